@@ -52,9 +52,9 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'parked events that do not wait for their key after a restart',
     plant: {
-      file: 'shared/delivery/core/lane.js',
-      text: 'this.isOrdered(redriven);',
-      becomes: 'false;',
+      file: 'shared/delivery/core/lane-contents.js',
+      text: '&& wantsOrder;',
+      becomes: '&& false;',
     },
     fault: /^stuck-.*: order/m,
     sharesRun: true,
@@ -62,9 +62,9 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'dead letters that are dropped',
     plant: {
-      file: 'shared/delivery/core/lane.js',
+      file: 'shared/delivery/core/lane-outcomes.js',
       text: `delivery.state = 'dead-lettering';`,
-      becomes: 'return this.close(delivery);',
+      becomes: 'return this.contents.close(delivery);',
     },
     fault: /^hopeless-.*: lost.*tried [1-9]/m,
     sharesRun: true,

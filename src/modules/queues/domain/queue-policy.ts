@@ -37,6 +37,7 @@ export function queuePolicy(
       jitter: JITTER,
     },
     maxDeliveries: settings.maxDeliveries ?? Infinity,
+    keepsDueTimes: true,
     leaseMs: settings.leaseSeconds * 1_000,
     delayMsOf: (event) => delayMsOf(event, settings, retentionSeconds()),
     maxOutstanding: settings.maxOutstanding,

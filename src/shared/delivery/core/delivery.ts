@@ -194,6 +194,11 @@ export class Delivery implements Keyed {
     return this.record !== undefined && !this.rowHasRecord && !this.hasFailed;
   }
 
+  /** Whether it must follow the earlier events of its key in the log. */
+  get keepsOrder(): boolean {
+    return this.orderKey !== null && this.operationId === null && !this.ofFormerTopic;
+  }
+
   private get hasFailed(): boolean {
     return this.attempts > 0 || (this.pause !== null && this.batch !== undefined);
   }

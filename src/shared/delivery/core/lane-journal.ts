@@ -72,6 +72,8 @@ const stateOf = (delivery: Delivery, keepsRecords: boolean): PendingWrite['state
 
 /** Collects a lane's changes and keeps them until they are stored. Pure. */
 export class LaneJournal {
+  /** Offsets that were settled since the lane's row was stored. */
+  unsaved: number[] = [];
   private readonly dirty = new Set<Delivery>();
   private ended: Position[] = [];
   /** Rows in the state `done`, kept until the stored floor has passed them. */
@@ -161,6 +163,7 @@ export class LaneJournal {
     this.shifts.push({ byMs });
   }
 
+  /** Records events that were gone before they were delivered. */
   gap(gap: Gap): void {
     this.gaps.push(gap);
   }

@@ -8,6 +8,20 @@ const deliveryOf = (offset: number, recordKey: string | null): Delivery => {
   return new Delivery({ topicId: 't', offset, recordKey, ordered: true, readAt: 0, record });
 };
 
+const orderOf = (exhausted = false, kind = {}): LaneOrder =>
+  new LaneOrder({ exhausted }, { fromOffset: null }, kind);
+
+/** Three deliveries at the limit on rows, of which one has a row. */
+function withOneRow(stored: number): LaneOrder {
+  const order = orderOf(true);
+  for (const offset of [1, 2, 3]) {
+    const delivery = deliveryOf(offset, null);
+    if (offset === stored) delivery.rowState = 'stored';
+    order.enter(delivery);
+  }
+  return order;
+}
+
 type Step = readonly [
   'enter' | 'next' | 'any' | 'leave' | 'wait' | 'putFirst' | 'unload' | 'drop',
   number,
@@ -26,7 +40,7 @@ const steps: fc.Arbitrary<readonly Step[]> = fc.array(
 
 /** A queue and its deliveries. */
 class Simulation {
-  readonly queue = new LaneOrder();
+  readonly queue = orderOf();
   readonly present = new Set<Delivery>();
   private readonly faults: string[] = [];
   private now = 0;
@@ -43,7 +57,7 @@ class Simulation {
     if (what === 'enter')
       this.enter(deliveryOf((this.offset += 1), [null, 'a', 'b'][n % 3] ?? null));
     else if (what === 'next') this.take(this.queue.next(this.now));
-    else if (what === 'any') this.take(this.queue.any(this.now, n / 21));
+    else if (what === 'any') this.take(this.queue.next(this.now, n / 21));
     else if (what === 'drop') this.drop(({ offset }) => offset % 4 === n % 4);
     else if (what === 'unload') for (const each of this.of('blocked')) this.queue.unload(each);
     else if (one !== undefined) this.end(one, what, n);
@@ -110,7 +124,7 @@ describe('the queue of a lane', () => {
   });
 
   it('alternates between due retries and new deliveries', () => {
-    const queue = new LaneOrder();
+    const queue = orderOf();
     for (let offset = 0; offset < 6; offset += 1) queue.enter(deliveryOf(offset, null));
     const failed = [1, 2, 3].map(() => queue.next(0));
     for (const each of failed) if (each !== undefined) queue.wait(each, 10);
@@ -123,7 +137,7 @@ describe('the queue of a lane', () => {
   });
 
   it('counts the bytes of a delivery once if it waited for its key', () => {
-    const queue = new LaneOrder();
+    const queue = orderOf();
     const [one, other] = [deliveryOf(1, 'a'), deliveryOf(2, 'a')];
     queue.enter(one);
     queue.enter(other);
@@ -136,26 +150,37 @@ describe('the queue of a lane', () => {
   });
 
   it('returns only deliveries that fit', () => {
-    const queue = new LaneOrder();
-    for (const offset of [1, 2, 3]) queue.enter(deliveryOf(offset, null));
-    const isThree = ({ offset }: Delivery): boolean => offset === 3;
-    expect(queue.next(0, isThree)?.offset).toBe(3);
-    expect(queue.next(0, isThree)).toBeUndefined();
+    const queue = withOneRow(3);
+    expect(queue.next(0)?.offset).toBe(3);
+    expect(queue.next(0)).toBeUndefined();
     expect(queue.first?.offset).toBe(1);
   });
 
   it('finds a fitting delivery to probe with, for any random number', () => {
     fc.assert(
       fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (random) => {
-        const queue = new LaneOrder();
-        for (const offset of [1, 2, 3]) queue.enter(deliveryOf(offset, null));
-        expect(queue.any(0, random, ({ offset }) => offset === 1)?.offset).toBe(1);
+        const queue = withOneRow(1);
+        expect(queue.next(0, random)?.offset).toBe(1);
       }),
     );
   });
 
+  it.each(['isSearching', 'hasUnknownKeys'])(
+    'lets no held delivery go while its kind %s',
+    (fact) => {
+      const kind = { [fact]: true };
+      const order = orderOf(false, kind);
+      const delivery = deliveryOf(1, 'a');
+      order.enter(delivery);
+      order.hold([delivery]);
+      expect([order.hasNext(0, false), order.next(0)]).toEqual([false, undefined]);
+      kind[fact] = false;
+      expect([order.hasNext(0, false), order.next(0)]).toEqual([true, delivery]);
+    },
+  );
+
   it('delays retries', () => {
-    const queue = new LaneOrder();
+    const queue = orderOf();
     queue.enter(deliveryOf(1, null));
     const delivery = queue.next(0);
     if (delivery !== undefined) queue.wait(delivery, 100);

@@ -16,9 +16,12 @@ function start(delivery: Delivery): void {
   if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
 }
 
+const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
+
 /**
- * Decides what a lane may send, and in which order: one delivery per key at a time, by offset,
- * whatever its source; tenants in turns; retries when they are due. Pure.
+ * Decides which delivery of a lane may go next, for every kind. A key has one delivery at a time,
+ * by offset, whether it was read live, caught up with or redriven. Tenants take turns, and retries
+ * wait until they are due. At the limit on rows, only deliveries that have a row go. Pure.
  */
 export class LaneOrder {
   readonly held = new HeldKeys();
@@ -27,6 +30,12 @@ export class LaneOrder {
   private readonly dues = new DueHeap<Delivery>();
   private retryTurn = false;
   private blockedBytes = 0;
+
+  constructor(
+    private readonly budget: { readonly exhausted: boolean },
+    private readonly position: { readonly fromOffset: number | null },
+    private readonly kind: { readonly isSearching?: boolean; readonly hasUnknownKeys?: boolean },
+  ) {}
 
   /** Bytes of the records that are ready or blocked. */
   get bytes(): number {
@@ -43,19 +52,19 @@ export class LaneOrder {
     return this.dues.size;
   }
 
-  /** The next delivery whose time has come. */
-  nextScheduled(now: number): Delivery | undefined {
-    return this.takeTurn(now, () => undefined);
-  }
-
   /** The ready delivery whose turn is next. Without tenants, it has waited longest. */
   get first(): Delivery | undefined {
     return this.ready.first;
   }
 
-  /** The delivery that became ready last. */
-  get last(): Delivery | undefined {
-    return this.ready.last;
+  /** The same among those that the limit on rows allows. */
+  get firstAllowed(): Delivery | undefined {
+    return this.budget.exhausted ? [...this.ready].find(hasRow) : this.ready.first;
+  }
+
+  /** The delivery that became ready last, unless there is no room for its row. */
+  get newest(): Delivery | undefined {
+    return this.budget.exhausted ? undefined : this.ready.last;
   }
 
   /** The ready deliveries, oldest first within each tenant. */
@@ -86,13 +95,6 @@ export class LaneOrder {
     for (const delivery of deliveries) this.held.add(delivery, true);
   }
 
-  /** See `HeldKeys.release`. */
-  releaseHeld(knownBelow: number): void {
-    for (const delivery of this.held.release(knownBelow)) {
-      if (this.keys.enter(delivery)) this.turnOf(delivery);
-    }
-  }
-
   /** Removes the delivery's record from memory. */
   unload(delivery: Delivery): void {
     const { record, bytes } = delivery;
@@ -103,26 +105,34 @@ export class LaneOrder {
   }
 
   /**
-   * The next delivery to send. Due retries and ready deliveries alternate.
-   * @param fits selects ready deliveries; undefined: all
+   * Takes the next delivery to send. Due retries and ready deliveries alternate.
+   * @param probe if set, any delivery will do; this number from 0 to 1 chooses it
    */
-  next(now: number, fits?: (delivery: Delivery) => boolean): Delivery | undefined {
-    return this.takeTurn(now, () =>
-      fits === undefined ? this.ready.take() : this.ready.takeFirst(fits),
-    );
+  next(now: number, probe?: number): Delivery | undefined {
+    return this.takeTurn(now, () => {
+      if (probe !== undefined) return this.takeAny(probe);
+      return this.budget.exhausted ? this.ready.takeFirst(hasRow) : this.ready.take();
+    });
   }
 
-  /**
-   * A delivery to probe with. It may be any ready one, because the receiver may never accept the
-   * first.
-   * @param random 0 to 1
-   */
-  any(now: number, random: number, fits?: (delivery: Delivery) => boolean): Delivery | undefined {
-    const skipped = Math.floor(random * this.ready.size);
-    let seen = 0;
-    const mayGo = fits ?? (() => true);
-    const chosen = (delivery: Delivery): boolean => seen++ >= skipped && mayGo(delivery);
-    return this.takeTurn(now, () => this.ready.takeFirst(chosen) ?? this.ready.takeFirst(mayGo));
+  /** Takes the next delivery whose time has come. */
+  nextScheduled(now: number): Delivery | undefined {
+    return this.takeTurn(now, () => undefined);
+  }
+
+  /** Whether a delivery may go now. @param onlyScheduled whether new events must wait */
+  hasNext(now: number, onlyScheduled: boolean): boolean {
+    this.releaseHeld();
+    if (this.kind.hasUnknownKeys) return false;
+    if ((this.nextDue ?? Infinity) <= now) return true;
+    const { first } = this;
+    return !onlyScheduled && first !== undefined && (hasRow(first) || !this.budget.exhausted);
+  }
+
+  /** Whether a delivery is ready or due, whatever the limits. */
+  hasReady(now: number): boolean {
+    this.releaseHeld();
+    return this.size > 0 || (this.nextDue ?? Infinity) <= now;
   }
 
   /** Puts the delivery before the other ready ones of its tenant. */
@@ -202,12 +212,32 @@ export class LaneOrder {
 
   /** Takes a due retry or a ready delivery, in turns. @param waiting takes the ready one */
   takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
+    this.releaseHeld();
+    if (this.kind.hasUnknownKeys) return undefined;
     this.retryTurn = !this.retryTurn;
     const delivery = this.retryTurn
       ? (this.dues.take(now) ?? waiting())
       : (waiting() ?? this.dues.take(now));
     if (delivery !== undefined) start(delivery);
     return delivery;
+  }
+
+  /** A probe may be any ready delivery, because the receiver may never accept the first. */
+  private takeAny(random: number): Delivery | undefined {
+    const skipped = Math.floor(random * this.ready.size);
+    let seen = 0;
+    const mayGo = this.budget.exhausted ? hasRow : () => true;
+    const chosen = (delivery: Delivery): boolean => seen++ >= skipped && mayGo(delivery);
+    return this.ready.takeFirst(chosen) ?? this.ready.takeFirst(mayGo);
+  }
+
+  /** Lets held deliveries go on once the lane knows all events before them. */
+  private releaseHeld(): void {
+    // During a search, the lane's position says nothing about the missed events.
+    if (this.held.isEmpty || this.kind.isSearching) return;
+    for (const delivery of this.held.release(this.position.fromOffset ?? Infinity)) {
+      if (this.keys.enter(delivery)) this.turnOf(delivery);
+    }
   }
 
   private block(delivery: Delivery): void {

@@ -11,6 +11,8 @@ const UNBOUNDED = Number.MAX_SAFE_INTEGER;
  * and does not hold the floor. A change between the two skips no offset and repeats none. Pure.
  */
 export class LanePosition {
+  /** Events that the former owner has settled. The lane reads them again, but does not send them. */
+  formerlySettled: FormerlySettled | undefined;
   private floor: Floor;
   private why: BehindReason | null;
   /** Where it rejoined live, while its row still covers earlier offsets. */
@@ -87,12 +89,17 @@ export class LanePosition {
   }
 
   /** The settled events beyond this position. A new owner reads them again, but sends none. */
-  settledOffsets(former: FormerlySettled | undefined): SettledOffsets {
+  settledOffsets(former = this.formerlySettled): SettledOffsets {
     const { floor } = this;
     const { settledUntil: until, nextOffset } = floor;
     const own = { until, except: floor.unsettledBefore(until) };
     if (former === undefined || nextOffset >= former.until) return own;
     return former.and(until, floor.unsettledBefore(nextOffset), nextOffset);
+  }
+
+  /** Whether it is behind, and has yet to read offsets before this one. */
+  isBefore(offset: number): boolean {
+    return this.why !== null && this.catchUp < offset;
   }
 
   isSettled(offset: number): boolean {

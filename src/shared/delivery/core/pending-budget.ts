@@ -69,10 +69,10 @@ export class PendingShare {
 export class LaneRows {
   constructor(
     private readonly journal: LaneJournal,
-    private readonly queue: LaneOrder,
+    private readonly order: LaneOrder,
     private readonly budget: PendingShare,
   ) {
-    budget.exempt = queue.held.withRow;
+    budget.exempt = order.held.withRow;
   }
 
   /** Whether the subscription has as many rows as it may have. */
@@ -95,6 +95,11 @@ export class LaneRows {
   park(delivery: Delivery): void {
     if (this.has(delivery) || !this.budget.mayPark) return;
     if (this.hasAllBefore(delivery)) this.keep(delivery);
+  }
+
+  /** Stores a running delivery if there is room, so that a full lane can read further. */
+  setAside(delivery: Delivery): void {
+    if (delivery.state === 'in-flight' && this.budget.mayPark) this.keep(delivery);
   }
 
   /** Writes the row of an event again whose former delivery is over. */
@@ -127,7 +132,7 @@ export class LaneRows {
    */
   unpark(next: Delivery): void {
     if (next.rowState !== 'none' || next.attempts > 0 || !this.has(next)) return;
-    for (const delivery of [next, ...this.queue.followers(next)]) {
+    for (const delivery of [next, ...this.order.followers(next)]) {
       if (delivery.rowState !== 'none' || !this.has(delivery)) continue;
       this.journal.dropWrite(delivery);
       this.budget.rows -= 1;
@@ -139,9 +144,9 @@ export class LaneRows {
    * while this row remains, and this delivery would be sent first. Redriven ones have no order.
    */
   private hasAllBefore(delivery: Delivery): boolean {
-    let before = this.queue.before(delivery);
+    let before = this.order.before(delivery);
     while (before?.state === 'blocked' && before.operationId !== null) {
-      before = this.queue.before(before);
+      before = this.order.before(before);
     }
     return before !== undefined && this.has(before);
   }

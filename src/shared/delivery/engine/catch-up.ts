@@ -146,7 +146,7 @@ export class CatchUp implements LoopOwner {
     const gap = skippedAfter(error, { topicId: owner.topicId, offset: lane.position.nextOffset });
     if (gap === undefined) return false;
     const to = Math.min(gap.to, owner.liveOffset);
-    lane.recordGap({ ...gap, to });
+    lane.journal.gap({ ...gap, to });
     lane.position.passTo(to);
     owner.laneChanged(lane.subscriptionUid);
     // Held deliveries may have waited for these offsets.
@@ -169,7 +169,7 @@ export class CatchUp implements LoopOwner {
   private async checkPut(leaderEpoch: number): Promise<void> {
     const { lane, owner } = this.owned;
     const { topic, partition } = owner.name;
-    const to = lane.putAt;
+    const to = lane.reading.putAt;
     const ended =
       to === 0
         ? undefined
@@ -177,9 +177,13 @@ export class CatchUp implements LoopOwner {
     this.isPutChecked = true;
     if (this.closed || ended === undefined || ended.endOffset >= to) return;
     const from = ended.endOffset;
-    lane.recordGap({ reason: 'truncated', topicId: owner.topicId, from, to });
+    lane.journal.gap({ reason: 'truncated', topicId: owner.topicId, from, to });
     lane.position.forgetPut();
-    lane.jump(Math.min(from, lane.position.nextOffset), lane.position.reason ?? 'start', from);
+    lane.reading.jump(
+      Math.min(from, lane.position.nextOffset),
+      lane.position.reason ?? 'start',
+      from,
+    );
     owner.laneChanged(lane.subscriptionUid);
   }
 
@@ -210,7 +214,7 @@ export class CatchUp implements LoopOwner {
     const { lane, owner } = this.owned;
     if (lane.position.followsLive) return true;
     if (!this.mayRejoin()) return false;
-    lane.rejoin(owner.liveOffset);
+    lane.reading.rejoin(owner.liveOffset);
     owner.laneChanged(lane.subscriptionUid);
     return true;
   }

@@ -18,7 +18,7 @@ import {
   type PendingRecord,
   type StoredSeek,
 } from '../core/checkpoint.js';
-import { defaultLaneLimits, type LaneLimits } from '../core/lane.js';
+import { defaultLaneLimits, type LaneLimits } from '../core/lane-options.js';
 import type { WindowLimits } from '../core/read-window.js';
 import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';

@@ -5,7 +5,7 @@ const MANY_BYTES = 32 * 1024;
 
 /**
  * Copies the events that lanes took from a slice out of Kafka's response, if they are few. Many are
- * usually delivered together, so a lane copies only those that wait long (`Lane.detachOld`).
+ * usually delivered together, so a lane copies only those that wait long (`LaneCheckpoints.detachOld`).
  */
 export function detachIfFew(taken: readonly ReadEvent[]): void {
   let bytes = 0;

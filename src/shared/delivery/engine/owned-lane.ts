@@ -59,7 +59,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Starts catching up. Call it once all rows are restored. */
   start(): void {
-    this.lane.restored(this.owner.liveOffset);
+    this.lane.reading.restored(this.owner.liveOffset);
     this.subscriptionChanged();
   }
 
@@ -81,21 +81,20 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Whether it has nothing to store or to read, and does not hold the floor. */
   get isIdle(): boolean {
-    const { isIdle, position } = this.lane;
-    return (
-      isIdle && (position.followsLive ? position.liveBound === undefined : this.subscriber.rests)
-    );
+    const { checkpoints, position } = this.lane;
+    if (!checkpoints.isIdle) return false;
+    return position.followsLive ? position.liveBound === undefined : this.subscriber.rests;
   }
 
   /** Sets how many rows count against the subscription's limit. @param stored as Postgres counts */
   recount(stored: number): void {
-    this.budget.rows = stored + this.lane.newRows;
+    this.budget.rows = stored + this.lane.journal.newRows;
     this.progressed();
   }
 
   /** Counts the lane's look-ahead against its share, and decides whether it may grow. */
   countLookAhead(): void {
-    const held = this.closed ? 0 : this.lane.lookAheadBytes;
+    const held = this.closed ? 0 : this.lane.reading.lookAheadBytes;
     if (held === 0 && this.lookAheadBytes === 0) return;
     const { name, services } = this.owner;
     const holder = [`subscription ${this.subscriber.state.id}`, `partition ${name.partition}`];
@@ -105,7 +104,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   next(now: number, probe?: number): Delivery | undefined {
-    const delivery = this.lane.next(now, probe);
+    const delivery = this.lane.order.next(now, probe);
     if (delivery !== undefined) this.attemptStarted();
     return delivery;
   }
@@ -167,7 +166,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   goBehind(reason: BehindReason): void {
-    this.lane.goBehind(reason, this.owner.liveOffset);
+    this.lane.reading.goBehind(reason, this.owner.liveOffset);
     this.progressed();
   }
 
@@ -177,7 +176,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const since = Date.parse(state.since);
     if (halted) this.lane.halt(since, this.owner.liveOffset);
     else this.lane.resume(since);
-    this.lane.reschedule();
+    this.lane.outcomes.reschedule();
     this.rematch();
     this.progressed();
   }
@@ -194,7 +193,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       this.goBehind('seek');
     }
     const knowsFilters = newestRevision(this.subscriber.state) >= filterRevision;
-    return knowsFilters && this.inFlight === 0 && !this.lane.hasChanges;
+    return knowsFilters && this.inFlight === 0 && !this.lane.checkpoints.hasChanges;
   }
 
   /** Stops reading and sending. Running attempts may still end. */
@@ -210,11 +209,12 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   private rematch(): void {
     const { state } = this.subscriber;
-    const { position, filterRevision } = this.lane;
+    const { position } = this.lane;
+    const { filterRevision } = this.lane.reading;
     const newest = newestRevision(state);
     if (newest === filterRevision) return;
     const reads = position.followsLive ? this.owner.liveOffset : position.readUntil;
-    const offset = Math.max(reads, this.lane.matchedUntil);
+    const offset = Math.max(reads, this.lane.reading.matchedUntil);
     const matched = { topicId: this.owner.topicId, offset, filterRevision };
     const from = rematchOffset(state, this.owner.name.partition, matched);
     if (this.subscriber.findMissed !== undefined && from < offset) {
@@ -222,8 +222,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       this.missedEvents = this.subscriber.findMissed(this, from);
       return this.catchUp.restart();
     }
-    this.lane.useFilter(newest, from, this.owner.liveOffset);
+    this.lane.reading.useFilter(newest, from, this.owner.liveOffset);
     if (from >= reads) return;
-    this.lane.jump(Math.min(from, position.lowestUnsettled ?? from), 'filter', from);
+    this.lane.reading.jump(Math.min(from, position.lowestUnsettled ?? from), 'filter', from);
   }
 }

@@ -5,7 +5,7 @@ import type { EventLog, LogRecord, LogSlice } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { OF_LANE, type PartitionCheckpoint } from '../core/checkpoint.js';
-import { defaultLaneLimits } from '../core/lane.js';
+import { defaultLaneLimits } from '../core/lane-options.js';
 import { BulkPace } from './bulk-pace.js';
 import { PartitionOwner } from './partition-owner.js';
 import { Subscriber, type SubscriberLane, type SubscriberServices } from './subscriber.js';
@@ -37,7 +37,7 @@ class ManualSubscriber extends Subscriber {
   }
 
   deliver(): void {
-    this.owned.lane.delivered(this.owned.next(0)!);
+    this.owned.lane.outcomes.delivered(this.owned.next(0)!);
     this.owned.attemptEnded();
   }
 }

@@ -153,7 +153,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
   /** Whether there are changes that should be stored soon. */
   get hasChanges(): boolean {
-    for (const { lane } of this.active) if (lane.hasChanges) return true;
+    for (const { lane } of this.active) if (lane.checkpoints.hasChanges) return true;
     return false;
   }
   /** Whether nothing changes until the next call of `onChange`. */
@@ -318,7 +318,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     }
     for (const lane of this.lanes.values()) {
       if (!lane.followsLive) continue;
-      lane.lane.recordGap(gap);
+      lane.lane.journal.gap(gap);
       this.active.add(lane);
     }
     this.reads = gap.to;
@@ -338,13 +338,13 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const readBefore = clock.monotonicMs() - laneLimits.settleWithinMs;
     for (const lane of this.active) {
       lane.lane.review(readBefore, this.reads);
-      lane.lane.detachOld(readBefore);
+      lane.lane.checkpoints.detachOld(readBefore);
       lane.countLookAhead();
       if (!lane.followsLive && lane.subscriber.readsOn) lane.progressed();
     }
     const floor = this.presentFloor();
     for (const lane of this.active) {
-      lane.lane.reviewSettled(floor);
+      lane.lane.checkpoints.reviewSettled(floor);
       if (lane.subscriber.budget.exhausted) this.services.onFull(lane.subscriber);
       // A lane with a part in this checkpoint is not idle, so it stays until the next one.
       if (lane.isIdle) this.active.delete(lane);
@@ -353,7 +353,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.recentEvents?.forgetIfUnusedSince(readBefore);
     const moved = floor !== this.storedFloor;
     const changed = [...this.active].filter(
-      ({ lane }) => lane.hasChanges || (moved && lane.hasDone),
+      ({ lane }) => lane.checkpoints.hasChanges || (moved && lane.journal.hasDone),
     );
     if (!moved && changed.length === 0) return undefined;
     this.endedBefore += this.ended;
@@ -367,13 +367,13 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.window.passed(checkpoint.floor);
     this.roomMade.wake();
     for (const [lane, changes] of parts) {
-      lane.lane.stored(changes);
+      lane.lane.checkpoints.stored(changes);
       if (changes.written.length + changes.ended.length > 0) lane.subscriber.pump();
     }
   }
 
   notStored({ parts }: OwnedCheckpoint): void {
-    for (const [lane, changes] of parts) lane.lane.notStored(changes);
+    for (const [lane, changes] of parts) lane.lane.journal.restore(changes);
   }
 
   /** Stops reading and sending. Running attempts continue. */
@@ -390,7 +390,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     for (const { lane } of this.active) {
       lane.review(Infinity, this.reads);
       const { followsLive, lowestUnsettled } = lane.position;
-      if (followsLive && lowestUnsettled !== undefined) lane.goBehind('full', this.reads);
+      if (followsLive && lowestUnsettled !== undefined) lane.reading.goBehind('full', this.reads);
     }
     this.changed();
   }
@@ -457,10 +457,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     try {
       for (const lane of lanes) {
         const inFlightDue = now + lane.subscriber.attemptTimeoutMs;
-        parts.push([lane, lane.lane.collect({ floor, sequence, inFlightDue })]);
+        parts.push([lane, lane.lane.checkpoints.collect({ floor, sequence, inFlightDue })]);
       }
     } catch (error) {
-      for (const [lane, collected] of parts) lane.lane.notStored(collected);
+      for (const [lane, collected] of parts) lane.lane.journal.restore(collected);
       throw error;
     }
     const changes = parts.map(([, part]) => part);

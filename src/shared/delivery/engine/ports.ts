@@ -14,6 +14,8 @@ export interface DeliveryPolicy {
   /** Attempts that start per second, over all processes; null: no limit. */
   readonly maxPerSecond: number | null;
   readonly schedule: RetrySchedule;
+  /** Whether a stored due time is final, whatever the schedule. See `LaneKind.keepsDueTimes`. */
+  readonly keepsDueTimes?: boolean;
 }
 
 /** Tells how to deliver the events of subscriptions. */

@@ -3,7 +3,8 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
-import { Lane, type LaneOptions } from '../core/lane.js';
+import type { LaneOptions } from '../core/lane-options.js';
+import { Lane } from '../core/lane.js';
 import { PendingBudget } from '../core/pending-budget.js';
 import { RateLimit } from '../core/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';

@@ -2,7 +2,7 @@ import { position, subscriptionState } from '#shared/subscriptions/testing/subsc
 import { laneStatus, type EventPendingRecord, type LaneStatusRow } from './lane-status.js';
 
 const push = { schedule: { pausesMs: [1_000], jitter: 0 } };
-const pull = { ...push, leaseMs: 1_000 };
+const pull = { ...push, keepsDueTimes: true };
 const until = new Date(1_000).toISOString();
 
 const lane = (more: Partial<LaneStatusRow['lane']> = {}) => ({

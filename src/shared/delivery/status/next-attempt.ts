@@ -7,7 +7,7 @@ export type ScheduledRecord = Pick<PendingRecord, 'state' | 'attempts' | 'due' |
 /** The part of a subscription's policy that determines it. */
 export interface SchedulingPolicy {
   readonly schedule: RetrySchedule;
-  readonly leaseMs?: number;
+  readonly keepsDueTimes?: boolean;
 }
 
 /**
@@ -19,8 +19,7 @@ export function nextAttemptOf(
   { state, attempts, due, pause }: ScheduledRecord,
 ): string | null {
   if ((state !== 'retry' && state !== 'delayed') || due === null) return null;
-  // Where workers ask for events, the stored time is final.
-  if ('leaseMs' in policy) return new Date(due).toISOString();
+  if (policy.keepsDueTimes) return new Date(due).toISOString();
   // The failure of a batch starts a pause, but uses up no attempt.
   if (attempts === 0) return pause === null ? null : new Date(due).toISOString();
   const at = pause === null ? due : dueUnder(policy.schedule, attempts, { ...pause, due });

@@ -22,7 +22,7 @@ export class LaneDelays {
   private readonly recalled = new Set<Delivery>();
 
   constructor(
-    private readonly queue: LaneOrder,
+    private readonly order: LaneOrder,
     private readonly rows: LaneRows,
     private readonly journal: LaneJournal,
     private readonly keeper: DelayKeeper,
@@ -45,7 +45,7 @@ export class LaneDelays {
     if (this.recalled.has(delivery)) return;
     if ((due ?? 0) <= this.keeper.nearUntil) return void this.near.add(delivery);
     this.near.delete(delivery);
-    this.queue.withdraw(delivery);
+    this.order.withdraw(delivery);
     if (this.rows.has(delivery)) this.rows.count(-1);
     delivery.state = 'deferring';
     this.journal.write(delivery);
@@ -67,7 +67,7 @@ export class LaneDelays {
     const leaves = delivery.state === 'deferring' && as === 'delayed';
     if (leaves) this.keeper.deferred(due);
     if (delivery.state === 'recalling') {
-      this.queue.wait(delivery, due);
+      this.order.wait(delivery, due);
       this.recalled.add(delivery);
     }
     return leaves;

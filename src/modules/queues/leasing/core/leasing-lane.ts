@@ -1,12 +1,13 @@
-import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import { Delivery } from '#shared/delivery/core/delivery.js';
 import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
-import { Lane, type LaneOptions, type Offer } from '#shared/delivery/core/lane.js';
+import type { LaneKind, LaneOptions, Offer } from '#shared/delivery/core/lane-options.js';
+import { Lane } from '#shared/delivery/core/lane.js';
 import { postpone } from '#shared/delivery/core/retry-schedule.js';
 import { LaneDelays, type DelayKeeper } from './lane-delays.js';
 import { LeaseEnds } from './lease-ends.js';
-import { censusOf, type MessageCensus, type MessageState } from './message-counts.js';
+import type { MessageState } from './message-counts.js';
 
 /** Larger records do not stay in memory while they are leased or delayed. */
 const SMALL_BYTES = 2_048;
@@ -20,11 +21,18 @@ const REDRIVEN: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
  * A lane whose events workers lease. Unlike a webhook's lane, it never repeats an event whose end
  * is stored, a key waits until that end is stored, and only dead letters store their record. Pure.
  */
-export class LeasingLane extends Lane {
+export class LeasingLane implements LaneKind {
+  /** The lane that the shared engine runs. */
+  readonly base: Lane;
+  readonly reliesOnLog = true;
+  readonly redrivesFollowPolicy = true;
+  readonly keysWaitForCheckpoint = true;
+  /** A worker may have chosen the pause, so a changed schedule applies only to later ones. */
+  readonly keepsDueTimes = true;
+  isSearching = false;
   private readonly leases = new LeaseEnds();
   /** Events that workers finished before the lane read them, until that is stored. */
   private readonly acknowledged = new Set<Delivery>();
-  private isMatching = true;
   private reviewedBefore = -Infinity;
   private readonly delays: LaneDelays;
   /** The newest deferred offset at the last `keepOvertaken`, and how many were deferred since. */
@@ -40,23 +48,19 @@ export class LeasingLane extends Lane {
    * @param onDeadLetters called when a checkpoint has stored dead letters
    */
   constructor(
-    options: LaneOptions,
+    private readonly options: LaneOptions,
     keeper: DelayKeeper,
     private readonly onFault: () => void,
     private readonly wantedReady: () => number,
     private readonly onDeadLetters: () => void,
   ) {
-    super(options);
-    this.delays = new LaneDelays(this.queue, this.rows, this.journal, keeper);
-  }
-
-  protected override get keepsRecords(): boolean {
-    return false;
+    this.base = new Lane(options, this);
+    this.delays = new LaneDelays(this.base.order, this.base.rows, this.base.journal, keeper);
   }
 
   /** A paused lane reads too, so users can count its events and look at them. */
-  override get wantsMore(): boolean {
-    return this.isMatching && this.hasRoomToCatchUp && !this.hasEnoughReady;
+  get wantsMore(): boolean {
+    return !this.isSearching && this.base.reading.hasRoomToCatchUp && !this.hasEnoughReady;
   }
 
   /**
@@ -65,17 +69,16 @@ export class LeasingLane extends Lane {
    */
   private get hasEnoughReady(): boolean {
     const enough = Math.max(this.options.limits.catchUpReady, this.wantedReady());
-    return this.queue.size >= enough && !this.looksAhead;
-  }
-
-  /** Deliveries that wait only for a worker, without those that became due. */
-  get ready(): number {
-    return this.queue.size;
+    return this.base.order.size >= enough && !this.base.contents.looksAhead;
   }
 
   /** Whether the lane waits for a checkpoint or for `rematch` before it goes on. */
   get isInterrupted(): boolean {
-    return !this.isMatching || this.acknowledged.size > 0;
+    return this.isSearching || this.hasUnknownKeys;
+  }
+
+  get hasUnknownKeys(): boolean {
+    return this.acknowledged.size > 0;
   }
 
   /** How many events workers have. */
@@ -85,7 +88,7 @@ export class LeasingLane extends Lane {
 
   /** How many events were returned, or are delayed and hold a key, whether they are due or not. */
   get scheduled(): number {
-    return this.queue.scheduled - this.delays.untried;
+    return this.base.order.scheduled - this.delays.untried;
   }
 
   /** How many events came from `delayed` rows, and wait for a worker. */
@@ -99,12 +102,12 @@ export class LeasingLane extends Lane {
   }
 
   find(position: Pick<Delivery, 'topicId' | 'offset'>): Delivery | undefined {
-    return this.deliveries.find(position);
+    return this.base.contents.deliveries.find(position);
   }
 
   /** The unfinished deliveries, in any order. */
   *messageStates(now: number): IterableIterator<readonly [Delivery, MessageState]> {
-    for (const delivery of this.deliveries) {
+    for (const delivery of this.base.contents.deliveries) {
       const { state, due, pause } = delivery;
       const isDue = (due ?? 0) <= (pause === null ? now : this.retryClock(now));
       if (state === 'in-flight') yield [delivery, 'leased'];
@@ -115,48 +118,20 @@ export class LeasingLane extends Lane {
     }
   }
 
-  /** Counts the unfinished deliveries. @param onlyScheduled whether new events must wait */
-  census(now: number, onlyScheduled: boolean): MessageCensus {
-    const room = { onlyScheduled, onlyStored: this.rows.full };
-    return censusOf([...this.messageStates(now)], room, now);
-  }
-
-  /** Whether the subscription has as many rows as it may have, so that the lane reads nothing. */
-  get isOutOfRows(): boolean {
-    return this.rows.full;
-  }
-
   /** Takes the next delivery for a worker. @param onlyScheduled whether new events must wait */
   take(now: number, onlyScheduled: boolean): Delivery | undefined {
-    this.releaseHeld();
-    // The keys of these events are unknown, so all keys wait.
-    if (this.acknowledged.size > 0) return undefined;
-    const delivery = onlyScheduled ? this.queue.nextScheduled(now) : this.next(now);
+    const { order } = this.base;
+    const delivery = onlyScheduled ? order.nextScheduled(now) : order.next(now);
     if (delivery?.due != null) this.delays.dismiss(delivery);
     return delivery;
-  }
-
-  /** Whether a delivery is ready or due, whatever the limits. */
-  hasReady(now: number): boolean {
-    this.releaseHeld();
-    return this.queue.size > 0 || (this.nextDue ?? Infinity) <= now;
   }
 
   /** Whether a delivery that is due by this time waits for an earlier one of its key. */
   hasBlocked(dueBy: number): boolean {
     if (!this.options.ordered()) return false;
-    for (const { state, due } of this.deliveries)
+    for (const { state, due } of this.base.contents.deliveries)
       if (state === 'blocked' && (due ?? 0) <= dueBy) return true;
     return false;
-  }
-
-  /** Whether `take` would return a delivery. */
-  canTake(now: number, onlyScheduled: boolean): boolean {
-    this.releaseHeld();
-    if (this.acknowledged.size > 0) return false;
-    if ((this.nextDue ?? Infinity) <= now) return true;
-    const { first } = this.queue;
-    return !onlyScheduled && first !== undefined && (first.rowState !== 'none' || !this.rows.full);
   }
 
   /** Starts or extends the lease of a taken delivery. @param until Unix milliseconds */
@@ -168,7 +143,7 @@ export class LeasingLane extends Lane {
     delivery.due = until;
     this.leases.set(delivery, until);
     this.unloadLarge(delivery);
-    if (this.rows.has(delivery)) this.rows.keep(delivery);
+    if (this.base.rows.has(delivery)) this.base.rows.keep(delivery);
   }
 
   /** Returns a delivery whose lease has run out. The caller decides what becomes of it. */
@@ -198,43 +173,39 @@ export class LeasingLane extends Lane {
     this.leases.delete(delivery);
     if (delivery.lease === null) this.delays.dismiss(delivery);
     delivery.lease = null;
-    this.queue.withdraw(delivery);
+    this.base.order.withdraw(delivery);
+  }
+
+  /** Ends an acknowledged delivery. Its key goes on once a checkpoint has stored that. */
+  ack(delivery: Delivery): void {
+    this.withdraw(delivery);
+    this.base.outcomes.delivered(delivery);
   }
 
   /** Takes a `delayed` row that is nearly due, unless its delivery is still in memory. */
   recall(stored: PendingRecord, readAt: number): void {
     if (this.find(stored) !== undefined) return;
-    const delivery = this.deliveryOf(stored, readAt);
-    if (!delivery.ofFormerTopic) this.skip.delete(delivery.offset);
-    this.deliveries.add(delivery);
+    const delivery = this.base.contents.deliveryOf(stored, readAt);
+    this.base.contents.add(delivery);
     this.delays.recall(delivery);
     const operationId = this.requested.get(delivery.offset);
     this.requested.delete(delivery.offset);
     if (operationId !== undefined) this.retryNow(delivery, operationId);
   }
 
-  override putBack(delivery: Delivery, due: number): void {
+  /** Takes back a delivery whose lease does not count. */
+  putBack(delivery: Delivery, due: number): void {
     if (delivery.state !== 'in-flight') return;
     delivery.due = null;
     delivery.pause = null;
-    super.putBack(delivery, due);
-    if (this.rows.has(delivery)) this.rows.keep(delivery);
+    this.base.outcomes.putBack(delivery, due);
+    if (this.base.rows.has(delivery)) this.base.rows.keep(delivery);
   }
 
   /** Counts a delivery, and lets the event wait. */
   retryAfter(delivery: Delivery, pauseMs: number, now: number, error: AttemptFault): void {
     const since = this.retryClock(now);
-    this.retry(delivery, { since, notBefore: null, due: since + pauseMs }, error);
-  }
-
-  /** Whether an event is settled that `find` does not know. Otherwise the lane will read it. */
-  isSettled(offset: number, liveOffset: number): boolean {
-    if (this.position.followsLive && offset < liveOffset) return true;
-    return (
-      this.position.isSettled(offset) ||
-      this.skip.has(offset) ||
-      this.formerlySettled?.has(offset) === true
-    );
+    this.base.outcomes.retry(delivery, { since, notBefore: null, due: since + pauseMs }, error);
   }
 
   /** Settles an event that the lane has yet to read, with a row in the state `done`. */
@@ -243,8 +214,8 @@ export class LeasingLane extends Lane {
     const delivery = new Delivery({ topicId, offset, recordKey: null, ordered: false, readAt: 0 });
     delivery.state = 'acknowledged';
     this.acknowledged.add(delivery);
-    this.deliveries.add(delivery);
-    this.rows.keep(delivery);
+    this.base.contents.deliveries.add(delivery);
+    this.base.rows.keep(delivery);
   }
 
   /**
@@ -252,54 +223,49 @@ export class LeasingLane extends Lane {
    * @returns whether `rematch` may follow now: all remaining deliveries have stored rows
    */
   stopMatching(liveOffset: number): boolean {
-    this.isMatching = false;
-    this.goBehind('filter', liveOffset);
-    super.review(Infinity, liveOffset);
-    return this.withoutRow.size === 0;
+    this.isSearching = true;
+    this.base.reading.goBehind('filter', liveOffset);
+    this.base.reading.review(Infinity, liveOffset);
+    return this.base.contents.withoutRow.size === 0;
   }
 
   /** Reads on with a newer filter. @param missed offsets that only it lets through, ascending */
   rematch(filterRevision: number, missed: readonly number[]): void {
-    const from = this.position.lowestUnsettled ?? this.position.nextOffset;
-    this.jump(Math.min(missed[0] ?? from, from), 'filter', Infinity);
-    this.formerlySettled = this.formerlySettled?.without(missed);
-    this.filterRevision = filterRevision;
-    this.isMatching = true;
+    const from = this.base.position.lowestUnsettled ?? this.base.position.nextOffset;
+    this.base.reading.jump(Math.min(missed[0] ?? from, from), 'filter', Infinity);
+    this.base.position.formerlySettled = this.base.position.formerlySettled?.without(missed);
+    this.base.reading.filterRevision = filterRevision;
+    this.isSearching = false;
   }
 
-  override canRejoin(liveOffset: number, readBefore: number): boolean {
-    return this.isMatching && !this.rows.full && super.canRejoin(liveOffset, readBefore);
+  canRejoin(liveOffset: number, readBefore: number): boolean {
+    if (this.isSearching || this.base.rows.full) return false;
+    return this.base.reading.canRejoin(liveOffset, readBefore);
   }
 
-  override goBehind(reason: BehindReason, liveOffset: number): void {
-    super.goBehind(reason, liveOffset);
+  onDropped(): void {
     this.delays.prune();
   }
 
-  override jump(offset: number, reason: BehindReason, settledBefore: number): void {
-    super.jump(offset, reason, settledBefore);
-    this.delays.prune();
-  }
-
-  override offer(offer: Offer, readAt: number): void {
+  offer(offer: Offer, readAt: number): void {
     if (offer.fault !== undefined) return this.refuse(offer, offer.fault, readAt);
-    super.offer(offer, readAt);
-    const delayed = offer.due == null ? undefined : this.deliveries.at(offer.offset);
+    this.base.contents.offer(offer, readAt);
+    const delayed = offer.due == null ? undefined : this.base.contents.deliveries.at(offer.offset);
     if (delayed?.state !== 'retrying') return;
     this.unloadLarge(delayed);
     this.delays.admit(delayed);
   }
 
   /** A stored lease continues, unless a seek came after it. */
-  override restore(stored: PendingRecord, readAt: number): void {
+  restore(stored: PendingRecord, readAt: number): void {
     const present = this.find(stored);
     // A user wants the event again.
     if (present?.state === 'acknowledged') this.endAcknowledged(present);
     if (present?.state === 'deferring') {
       this.delays.dismiss(present);
-      this.queue.wait(present, present.due ?? 0);
+      this.base.order.wait(present, present.due ?? 0);
     }
-    super.restore(stored, readAt);
+    this.base.contents.restore(stored, readAt);
     const delivery = this.find(stored);
     const { lease, due, state } = stored;
     if (state === 'redrive' && delivery?.lease === null) {
@@ -308,101 +274,76 @@ export class LeasingLane extends Lane {
     }
     if (state !== 'retry' || delivery?.state !== 'retrying') return;
     if (lease === undefined) return this.delays.admit(delivery);
-    if (lease.seek !== this.seek) return this.queue.wait(delivery, 0);
-    this.queue.withdraw(delivery);
+    if (lease.seek !== this.base.reading.seek) return this.base.order.wait(delivery, 0);
+    this.base.order.withdraw(delivery);
     delivery.lease = lease;
     delivery.lastLease = lease;
     this.leases.set(delivery, due ?? 0);
   }
 
   /** Ends a delay or a pause. A lease goes on, and its worker may still choose a pause. */
-  override retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
+  retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
     const delivery = this.find(position);
     if (delivery?.requestedRetry?.operationId === operationId) return;
-    if (delivery?.state === 'in-flight') return this.journal.retryFailed(position, operationId);
+    if (delivery?.state === 'in-flight')
+      return this.base.journal.retryFailed(position, operationId);
     if (delivery === undefined) this.requested.set(position.offset, operationId);
     else if (delivery.due !== null) delivery.due = 0;
-    super.retryNow(position, operationId);
+    this.base.outcomes.retryNow(position, operationId);
   }
 
-  override review(readBefore: number, liveOffset: number): void {
+  review(readBefore: number, liveOffset: number): void {
     if (readBefore < this.reviewedBefore + REVIEW_EVERY_MS) return;
     this.reviewedBefore = readBefore;
-    if (this.exceedsRows && this.position.followsLive) this.goBehind('full', liveOffset);
+    if (this.exceedsRows && this.base.position.followsLive)
+      this.base.reading.goBehind('full', liveOffset);
     this.exceedsRows = false;
-    super.review(readBefore, liveOffset);
+    this.base.reading.review(readBefore, liveOffset);
   }
 
-  override stored(changes: LaneChanges): void {
-    super.stored(changes);
+  onStored(changes: LaneChanges): void {
     if (changes.writes.some(({ state }) => state === 'dead')) this.onDeadLetters();
-    for (const delivery of changes.ended) this.leave(delivery);
     for (const [index, delivery] of changes.written.entries()) {
       if (this.delays.stored(delivery, changes.writes[index]?.state)) this.endDeferred(delivery);
       if (delivery.state !== 'acknowledged') continue;
       this.endAcknowledged(delivery);
-      this.journal.end(delivery);
-      this.skip.add(delivery.offset);
+      this.base.journal.end(delivery);
+      this.base.contents.leaveToRow(delivery);
     }
   }
 
-  /** Until `rematch`, the lane's position says nothing about the missed events. */
-  protected override releaseHeld(): void {
-    if (this.isMatching) super.releaseHeld();
-  }
-
-  protected override deliveryOf(stored: PendingRecord, readAt: number): Delivery {
-    const delivery = super.deliveryOf(stored, readAt);
-    delivery.firstDeliveredAt = stored.firstDeliveredAt ?? null;
-    delivery.endedLease = stored.endedLease ?? null;
-    return delivery;
-  }
-
-  protected override isOrdered(): boolean {
-    return this.options.ordered();
-  }
-
-  protected override freeKey(delivery: Delivery): void {
-    if (delivery.orderKey !== null) this.journal.keyWaits(delivery);
-  }
-
-  protected override mayUnload({ state, bytes }: Delivery): boolean {
+  mayUnload({ state, bytes }: Delivery): boolean {
     // Blocked events would fill the window, and keep other keys from being read.
     return state === 'blocked' || (state === 'retrying' && bytes > SMALL_BYTES);
   }
 
-  /** A worker may have chosen the pause, so a changed schedule applies only to later ones. */
-  protected override dueOf({ due }: Delivery): number | null {
-    return due;
-  }
-
   /** Leases and first delays go on during a pause of the subscription. */
-  protected override postponeRetries(byMs: number): void {
-    for (const delivery of this.deliveries) {
+  postponeRetries(byMs: number): void {
+    for (const delivery of this.base.contents.deliveries) {
       if (delivery.state !== 'retrying' || delivery.pause === null) continue;
       delivery.pause = postpone(delivery.pause, byMs);
-      this.queue.wait(delivery, (delivery.due ?? 0) + byMs);
-      this.rows.keep(delivery);
+      this.base.order.wait(delivery, (delivery.due ?? 0) + byMs);
+      this.base.rows.keep(delivery);
     }
   }
 
   /** Makes an event a dead letter without a delivery, unless the lane knows it already. */
   private refuse(offer: Offer, fault: AttemptFault, readAt: number): void {
-    const isKnown = this.deliveries.at(offer.offset) !== undefined;
+    const isKnown = this.base.contents.deliveries.at(offer.offset) !== undefined;
     // With a due time, it does not enter the list of ready ones.
-    super.offer({ ...offer, due: 0 }, readAt);
-    const delivery = this.deliveries.at(offer.offset);
+    this.base.contents.offer({ ...offer, due: 0 }, readAt);
+    const delivery = this.base.contents.deliveries.at(offer.offset);
     if (isKnown || delivery === undefined) return;
     this.withdraw(delivery);
     delivery.record = offer.record;
-    this.deadLetter(delivery, fault);
+    this.base.outcomes.deadLetter(delivery, fault);
     delivery.attempts = 0;
-    this.exceedsRows ||= this.rows.full;
+    this.exceedsRows ||= this.base.rows.full;
     this.onFault();
   }
 
   private endDeferred(delivery: Delivery): void {
-    this.leaveToRow(delivery);
+    this.base.contents.leaveToRow(delivery);
     this.overtaking.count += 1;
     if (this.overtaking.count > this.options.limits.maxWaiting) this.keepOvertaken(delivery.offset);
   }
@@ -412,9 +353,9 @@ export class LeasingLane extends Lane {
    * the lane remembers each deferred offset, and a new owner loads its row.
    */
   private keepOvertaken(offset: number): void {
-    for (const delivery of this.withoutRow) {
+    for (const delivery of this.base.contents.withoutRow) {
       const isOvertaken = delivery.state === 'ready' && delivery.offset < this.overtaking.from;
-      if (isOvertaken && !this.rows.full) this.rows.keep(delivery);
+      if (isOvertaken && !this.base.rows.full) this.base.rows.keep(delivery);
     }
     this.overtaking = { from: offset, count: 0 };
   }
@@ -422,18 +363,18 @@ export class LeasingLane extends Lane {
   private unloadLarge(delivery: Delivery): void {
     if (delivery.bytes <= SMALL_BYTES) return;
     delivery.summary ??= this.options.summarise(delivery);
-    this.queue.unload(delivery);
+    this.base.order.unload(delivery);
   }
 
   /** This clock stands still while the subscription is paused. */
   private retryClock(now: number): number {
-    return Math.min(now, this.haltedAt ?? now);
+    return Math.min(now, this.base.reading.haltedAt ?? now);
   }
 
   private endAcknowledged(delivery: Delivery): void {
     this.acknowledged.delete(delivery);
-    this.rows.count(-1);
+    this.base.rows.count(-1);
     delivery.state = 'finished';
-    this.forget(delivery);
+    this.base.contents.forget(delivery);
   }
 }

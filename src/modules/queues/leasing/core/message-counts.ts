@@ -5,7 +5,7 @@ import type { Delivery } from '#shared/delivery/core/delivery.js';
 export type MessageState = 'ready' | 'leased' | 'delayed' | 'blocked';
 
 /** The unfinished messages of one lane at one moment. */
-export interface MessageCensus extends MessageCounts {
+export interface LaneCounts extends MessageCounts {
   /** Ready and blocked messages that workers can get without waiting for a time or a limit. */
   readonly available: number;
   /** Among these is the message that has been due for longest. Only their events say which. */
@@ -38,7 +38,7 @@ function delayedFrom(messages: Messages, now: number): ReadonlyMap<string | null
 }
 
 /** Counts the messages of a lane. Pure. @param now Unix milliseconds */
-export function censusOf(messages: Messages, room: QueueRoom, now: number): MessageCensus {
+export function countMessages(messages: Messages, room: QueueRoom, now: number): LaneCounts {
   const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
   const heldFrom = delayedFrom(messages, now);
   // A low offset may have been delayed until just now, so each state has its own oldest message.

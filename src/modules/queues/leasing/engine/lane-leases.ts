@@ -136,21 +136,21 @@ export class LaneLeases {
     private readonly policy: () => PullPolicy,
     private readonly subscription: ReportedSubscription,
   ) {
-    if (!(owned.lane instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
-    this.lane = owned.lane;
+    if (!(owned.lane.kind instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
+    this.lane = owned.lane.kind;
     this.ownedSince = this.moment.now;
   }
 
   /** Whether the lane will soon have more events: the log has them already. */
   get catchesUp(): boolean {
-    const { position, wantsMore, isInterrupted } = this.lane;
+    const { base, wantsMore, isInterrupted } = this.lane;
     if (this.owned.decoding.isWaiting) return false;
-    return isInterrupted || (wantsMore && position.nextOffset < this.owned.owner.liveOffset);
+    return isInterrupted || (wantsMore && base.position.nextOffset < this.owned.owner.liveOffset);
   }
 
   /** The first offset that the filter has not seen yet. */
   get unreadFrom(): number {
-    const { followsLive, nextOffset, fromOffset } = this.lane.position;
+    const { followsLive, nextOffset, fromOffset } = this.lane.base.position;
     return followsLive ? this.owned.owner.liveOffset : Math.max(nextOffset, fromOffset ?? 0);
   }
 
@@ -158,7 +158,7 @@ export class LaneLeases {
   readsTowards({ topicId, offsets }: TopicOffsets): boolean {
     const { owner, decoding } = this.owned;
     if (topicId !== owner.topicId || decoding.isWaiting) return false;
-    const reads = this.lane.position.followsLive || this.lane.wantsMore;
+    const reads = this.lane.base.position.followsLive || this.lane.wantsMore;
     return reads && this.unreadFrom < (offsets.get(owner.name.partition) ?? 0);
   }
 
@@ -193,7 +193,7 @@ export class LaneLeases {
       await this.inTurn(() => this.services.records[how](this.owned, delivery));
     } catch (error) {
       if (!(error instanceof RecordMissing)) return this.warn(delivery.offset, error);
-      this.lane.skipAsGap(delivery, error.reason, this.owned.owner.liveOffset);
+      this.lane.base.outcomes.skipAsGap(delivery, error.reason, this.owned.owner.liveOffset);
     }
     return true;
   }
@@ -248,7 +248,7 @@ export class LaneLeases {
     const { ownerEpoch, topicId: incarnation, name: partitionName } = this.owned.owner;
     const first = deliveries[0]!;
     const { topicId, attempts, rowHasRecord: isKept } = first;
-    const id = { seek: this.lane.seek, ownerEpoch, number: (this.lastNumber += 1) };
+    const id = { seek: this.lane.base.reading.seek, ownerEpoch, number: (this.lastNumber += 1) };
     // First, because a lease takes a large record out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
@@ -284,7 +284,9 @@ export class LaneLeases {
   private refusalOf({ ownerEpoch, seek, incarnation }: LeaseName): Verdict | undefined {
     const { owner, mayDeliver } = this.owned;
     if (!mayDeliver || ownerEpoch > owner.ownerEpoch) return 'elsewhere';
-    return seek !== this.lane.seek || incarnation !== owner.topicId ? 'outdated' : undefined;
+    return seek !== this.lane.base.reading.seek || incarnation !== owner.topicId
+      ? 'outdated'
+      : undefined;
   }
 
   private mayBeTruncatedSince({ ownerEpoch, topicId }: LeaseName): boolean {
@@ -299,6 +301,7 @@ export class LaneLeases {
     moment: Moment,
     isLogged = false,
   ): Verdict | Promise<Verdict> {
+    if (settlement.verb === 'ack') return this.ack(delivery, moment);
     this.lane.withdraw(delivery);
     switch (settlement.verb) {
       case 'nack':
@@ -318,10 +321,6 @@ export class LaneLeases {
       case 'release':
         delivery.lastLease = delivery.leaseBefore;
         this.release(delivery, moment);
-        return 'done';
-      case 'ack':
-        this.recordAck(delivery, moment);
-        this.lane.delivered(delivery);
         return 'done';
     }
   }
@@ -359,7 +358,8 @@ export class LaneLeases {
     const position = { topicId: lease.topicId, offset };
     const delivery = this.lane.find(position);
     if (delivery === undefined) {
-      if (lease.topicId !== topicId || this.lane.isSettled(offset, liveOffset)) return 'settled';
+      if (lease.topicId !== topicId || this.lane.base.contents.isSettled(offset, liveOffset))
+        return 'settled';
       this.lane.settleUnread(offset);
       this.recordAck(this.lane.find(position)!, this.moment);
       return 'done';
@@ -367,9 +367,12 @@ export class LaneLeases {
     if (delivery.state === 'acknowledged') return 'done';
     if (delivery.state === 'dead-lettering' || this.deadLettering.has(delivery)) return 'dead';
     if (delivery.lastLease && compare(delivery.lastLease, lease) > 0) return 'leased-again';
-    this.recordAck(delivery, this.moment);
-    this.lane.withdraw(delivery);
-    this.lane.delivered(delivery);
+    return this.ack(delivery, this.moment);
+  }
+
+  private ack(delivery: Delivery, moment: Moment): Verdict {
+    this.recordAck(delivery, moment);
+    this.lane.ack(delivery);
     return 'done';
   }
 
@@ -408,7 +411,7 @@ export class LaneLeases {
     this.deadLettering.delete(delivery);
     const { moment } = this;
     const entry = this.entryOf(delivery, moment, error);
-    if (isLoaded) this.lane.deadLetter(delivery, error);
+    if (isLoaded) this.lane.base.outcomes.deadLetter(delivery, error);
     else this.lane.putBack(delivery, moment.now);
     entry?.record();
     this.services.counts.failedAttempts += 1;
@@ -448,7 +451,7 @@ export class LaneLeases {
   }
 
   private warn(offset: number, error: unknown): false {
-    const what = `Offset ${offset} of ${this.lane.subscriptionUid}`;
+    const what = `Offset ${offset} of ${this.lane.base.subscriptionUid}`;
     if (this.owned.mayDeliver && !(error instanceof RegistryUnavailable))
       this.services.log.warn(`${what} cannot be loaded yet: ${String(error)}`);
     return false;

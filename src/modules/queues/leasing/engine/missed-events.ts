@@ -40,12 +40,14 @@ export class MissedEvents implements LoopOwner {
     private offset: number,
   ) {
     lane.stopMatching(owned.owner.liveOffset);
-    lane.holdAfter(offset, owned.owner.liveOffset);
-    const filters = state.filters.filter(({ number }) => number <= lane.filterRevision);
+    lane.base.reading.holdAfter(offset, owned.owner.liveOffset);
+    const filters = state.filters.filter(
+      ({ number }) => number <= lane.base.reading.filterRevision,
+    );
     // If the older filter is forgotten, all events count as missed: a repeat is better than a loss.
     if (filters.length > 0) this.older = new SubscriptionMatcher({ ...state, filters });
     this.newer = new SubscriptionMatcher(state);
-    this.until = lane.matchedUntil;
+    this.until = lane.base.reading.matchedUntil;
     this.decoding = new LaneDecoding(owned, owned.owner.services.laneLimits);
     this.loop = new PartitionLoop(owned.owner.services.eventLog, this);
     void this.loop.run();
@@ -94,7 +96,7 @@ export class MissedEvents implements LoopOwner {
     const gap = skippedAfter(error, { topicId: this.owned.owner.topicId, offset: this.offset });
     if (gap === undefined) return false;
     this.offset = Math.min(gap.to, this.until);
-    this.lane.recordGap({ ...gap, to: this.offset });
+    this.lane.base.journal.gap({ ...gap, to: this.offset });
     this.owned.progressed();
     return true;
   }

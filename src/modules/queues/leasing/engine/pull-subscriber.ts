@@ -13,7 +13,8 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneOptions } from '#shared/delivery/core/lane.js';
+import type { LaneOptions } from '#shared/delivery/core/lane-options.js';
+import type { Lane } from '#shared/delivery/core/lane.js';
 import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 import type {
   DelayedRows,
@@ -153,16 +154,16 @@ export class PullSubscriber extends Subscriber {
     return due > this.now ? due : null;
   }
 
-  override createLane(options: LaneOptions): LeasingLane {
+  override createLane(options: LaneOptions): Lane {
     // One response, and the next one while the lane reads again.
     const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
-    return new LeasingLane(options, this.delayed, onFault, wantedReady, onDeadLetters);
+    return new LeasingLane(options, this.delayed, onFault, wantedReady, onDeadLetters).base;
   }
 
   override findMissed(owned: SubscriberLane & { owner: LaneOwner }, from: number): MissedEvents {
-    return new MissedEvents(owned, owned.lane as LeasingLane, this.state, from);
+    return new MissedEvents(owned, owned.lane.kind as LeasingLane, this.state, from);
   }
 
   override attach(owned: SubscriberLane): void {
@@ -362,7 +363,7 @@ export class PullSubscriber extends Subscriber {
    */
   private async readToEnd(enough = Infinity): Promise<void> {
     const lanes = (): LaneLeases[] => [...this.partitions.values()];
-    if (lanes().reduce((sum, { lane }) => sum + lane.ready, 0) >= enough) return;
+    if (lanes().reduce((sum, { lane }) => sum + lane.base.order.size, 0) >= enough) return;
     const { clock } = this.services;
     const until = clock.monotonicMs() + CATCH_UP_MS;
     this.readFor(0);
@@ -399,7 +400,7 @@ export class PullSubscriber extends Subscriber {
   private canTake(now: number, mono: number): boolean {
     const { isFull } = this;
     const has = ({ owned, lane }: LaneLeases): boolean =>
-      owned.mayDeliver && lane.canTake(now, isFull);
+      owned.mayDeliver && lane.base.order.hasNext(now, isFull);
     return this.mayGive(mono) && [...this.partitions.values()].some(has);
   }
 
@@ -497,7 +498,7 @@ export class PullSubscriber extends Subscriber {
     if (isAsked) consider(rateMs === Infinity || !this.saves ? RECHECK_MS : rateMs);
     for (const { lane, owned } of this.partitions.values()) {
       consider((lane.nextLeaseEnd ?? Infinity) - now);
-      if (isAsked) consider(owned.mayDeliver ? (lane.nextDue ?? Infinity) - now : RECHECK_MS);
+      if (isAsked) consider(owned.mayDeliver ? (lane.base.nextDue ?? Infinity) - now : RECHECK_MS);
     }
     this.wake(mono + inMs, mono);
   }

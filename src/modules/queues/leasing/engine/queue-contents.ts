@@ -3,6 +3,7 @@ import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
+import { countMessages } from '../core/message-counts.js';
 import type { LaneLeases } from './lane-leases.js';
 
 /**
@@ -21,15 +22,16 @@ export async function countsOf(
   const stopped: number[] = [];
   const dueTimes: Promise<number>[] = [];
   for (const leases of lanes) {
-    const { position, isOutOfRows } = leases.lane;
+    const { position, rows } = leases.owned.lane;
     const { name } = leases.owned.owner;
     unreadFrom[name.partition] = leases.unreadFrom;
-    const census = leases.lane.census(now, isFull);
+    const room = { onlyScheduled: isFull, onlyStored: rows.full };
+    const ofLane = countMessages([...leases.lane.messageStates(now)], room, now);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
-      counts[state] += census[state];
-    const moves = census.available + census.leased > 0 || position.followsLive;
-    if (isFull || isOutOfRows || !(moves || leases.catchesUp)) stopped.push(name.partition);
-    for (const delivery of census.oldest) {
+      counts[state] += ofLane[state];
+    const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;
+    if (isFull || rows.full || !(moves || leases.catchesUp)) stopped.push(name.partition);
+    for (const delivery of ofLane.oldest) {
       const loading = eventOf(leases, delivery, records);
       dueTimes.push(loading.then((event) => (event ? leases.dueSince(event) : Infinity)));
     }

@@ -10,9 +10,8 @@ export function laneFactsOf(
   budget: PendingBudget,
   now: number,
 ): LaneFacts {
-  const unread = lanes.filter(
-    ({ lane: { position }, owned }) =>
-      !position.followsLive && position.nextOffset < owned.owner.liveOffset,
+  const unread = lanes.filter(({ owned: { lane, owner } }) =>
+    lane.position.isBefore(owner.liveOffset),
   );
   const isBusy = ({ lane }: LaneLeases): boolean => lane.wantsMore || lane.isInterrupted;
   const cannotRead = unread.length > 0 && !unread.some(isBusy);
@@ -20,7 +19,7 @@ export function laneFactsOf(
   for (const { lane } of lanes) scheduled += lane.scheduled;
   return {
     scheduled,
-    hasWaiting: unread.length > 0 || lanes.some(({ lane }) => lane.hasReady(now)),
+    hasWaiting: unread.length > 0 || lanes.some(({ lane }) => lane.base.order.hasReady(now)),
     cannotRead,
     waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
     // Messages that are not due matter only if they keep the queue from reading others.

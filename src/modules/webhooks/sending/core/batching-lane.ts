@@ -1,12 +1,9 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { Batch, type StoredBatch } from '#shared/delivery/core/batch.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type {
-  CheckpointMoment,
-  LaneChanges,
-  LaneJournal,
-} from '#shared/delivery/core/lane-journal.js';
-import { Lane, type LaneOptions } from '#shared/delivery/core/lane.js';
+import type { LaneChanges, LaneJournal } from '#shared/delivery/core/lane-journal.js';
+import type { LaneKind, LaneOptions } from '#shared/delivery/core/lane-options.js';
+import { Lane } from '#shared/delivery/core/lane.js';
 import { dueUnder, type PauseWithEnd } from '#shared/delivery/core/retry-schedule.js';
 import { BatchFill, nextPauseOf, type BatchLimits } from './batch-rules.js';
 
@@ -129,49 +126,56 @@ export interface BatchMoment {
  * get no rows: the lane leaves live and keeps them in memory. Without limits it is a plain lane,
  * which reads further ahead and stays behind while the breaker is open. Pure.
  */
-export class BatchingLane extends Lane {
+export class BatchingLane implements LaneKind {
+  /** The lane that the shared engine runs. */
+  readonly base: Lane;
   readonly batches: LaneBatches;
   /** When the open batch closes, Unix milliseconds. */
   private closesAt: number | undefined;
 
   constructor(
-    options: LaneOptions,
+    private readonly options: LaneOptions,
     private readonly subscription: BatchingSubscription,
   ) {
-    super(options);
-    this.batches = new LaneBatches(options.row?.batches ?? [], this.journal);
+    this.base = new Lane(options, this);
+    this.batches = new LaneBatches(options.row?.batches ?? [], this.base.journal);
   }
 
-  override get nextDue(): number | undefined {
-    const { nextDue } = this.queue;
+  get nextDue(): number | undefined {
+    const { nextDue } = this.base.order;
     return this.closesAt === undefined ? nextDue : Math.min(this.closesAt, nextDue ?? Infinity);
   }
 
-  protected override get hasRoomToCatchUp(): boolean {
+  get wantsMore(): boolean {
+    return !this.base.reading.halted && this.hasRoomToCatchUp;
+  }
+
+  private get hasRoomToCatchUp(): boolean {
     const { batchLimits, breakerClosed } = this.subscription;
-    if (batchLimits === undefined && breakerClosed) return super.hasRoomToCatchUp;
-    const crowded = batchLimits === undefined ? this.overflows : this.isCrowded(batchLimits);
-    return !this.position.followsLive && !this.rows.full && !crowded;
+    if (batchLimits === undefined && breakerClosed) return this.base.reading.hasRoomToCatchUp;
+    const crowded =
+      batchLimits === undefined ? this.base.reading.overflows : this.isCrowded(batchLimits);
+    return !this.base.position.followsLive && !this.base.rows.full && !crowded;
   }
 
   /** Takes the deliveries of the next request, by ascending offset; none: nothing is due. */
   takeBatch(rules: BatchRules, moment: BatchMoment): readonly Delivery[] {
-    this.releaseHeld();
     this.closesAt = undefined;
     let ready: readonly Delivery[] | undefined;
-    const first = this.queue.takeTurn(moment.now, () => (ready = this.takeReady(rules, moment))[0]);
+    const { order } = this.base;
+    const first = order.takeTurn(moment.now, () => (ready = this.takeReady(rules, moment))[0]);
     if (first === undefined) return [];
     if (ready?.[0] === first) return this.formed(ready);
     const { batch } = first;
     if (batch === undefined || batch.sample === first) return [first];
     const { waiting } = batch;
     if (batch.sample?.state === 'in-flight') {
-      for (const member of [first, ...waiting]) this.queue.wait(member, moment.now + SAMPLE_MS);
+      for (const member of [first, ...waiting]) order.wait(member, moment.now + SAMPLE_MS);
       // Other batches may be ready.
       this.closesAt = moment.now;
       return [];
     }
-    this.queue.takeAll(waiting);
+    order.takeAll(waiting);
     return this.formed([first, ...waiting]);
   }
 
@@ -180,34 +184,27 @@ export class BatchingLane extends Lane {
    * wait in the log until there is room.
    */
   retryTogether(members: readonly Delivery[], pause: PauseWithEnd, error: AttemptFault): void {
-    const { full } = this.rows;
+    const { full } = this.base.rows;
     for (const member of members.toReversed()) {
-      if (full && !this.rows.has(member)) this.putBack(member, pause.due);
-      else this.schedule(member, pause, error);
+      if (full && !this.base.rows.has(member)) this.base.outcomes.putBack(member, pause.due);
+      else this.base.outcomes.schedule(member, pause, error);
     }
-    this.journal.rowMoved();
+    this.base.journal.rowMoved();
   }
 
   /** Changes when a delivery that waits for a retry is due. */
   setDue(delivery: Delivery, due: number): void {
     if (delivery.state !== 'retrying' || delivery.due === due) return;
-    this.queue.wait(delivery, due);
-    this.rows.keep(delivery);
+    this.base.order.wait(delivery, due);
+    this.base.rows.keep(delivery);
   }
 
   /** An event that fails by itself leaves its batch. */
-  override retry(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
+  onFailure(delivery: Delivery): void {
     this.batches.remove(delivery);
-    super.retry(delivery, pause, error);
   }
 
-  override deadLetter(delivery: Delivery, error: AttemptFault): void {
-    this.batches.remove(delivery);
-    super.deadLetter(delivery, error);
-  }
-
-  override reschedule(): void {
-    super.reschedule();
+  onRescheduled(): void {
     this.closesAt = undefined;
     for (const { failures, waiting, sample } of this.batches.all) {
       const schedule = nextPauseOf(this.options.schedule(), failures);
@@ -219,63 +216,62 @@ export class BatchingLane extends Lane {
     }
   }
 
-  override canRejoin(liveOffset: number, readBefore: number): boolean {
+  canRejoin(liveOffset: number, readBefore: number): boolean {
     const { batchLimits, breakerClosed } = this.subscription;
     if (!breakerClosed) return false;
-    if (batchLimits === undefined) return super.canRejoin(liveOffset, readBefore);
-    if (!this.hasCaughtUp(liveOffset)) return false;
-    const { reason } = this.position;
+    if (batchLimits === undefined) return this.base.reading.canRejoin(liveOffset, readBefore);
+    if (!this.base.reading.hasCaughtUp(liveOffset)) return false;
+    const { reason } = this.base.position;
     // With events in memory it leaves live again soon, but its former reason has ended.
-    return this.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
+    return (
+      this.base.contents.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp)
+    );
   }
 
-  override review(readBefore: number, liveOffset: number): void {
+  review(readBefore: number, liveOffset: number): void {
     const limits = this.subscription.batchLimits;
-    if (limits === undefined) return super.review(readBefore, liveOffset);
-    const [oldest] = this.withoutRow;
+    if (limits === undefined) return this.base.reading.review(readBefore, liveOffset);
+    const [oldest] = this.base.contents.withoutRow;
     if (oldest === undefined) return;
-    const { followsLive, reason } = this.position;
-    const stuck = this.rows.full && oldest.readAt <= readBefore;
+    const { followsLive, reason } = this.base.position;
+    const stuck = this.base.rows.full && oldest.readAt <= readBefore;
     if (stuck || (followsLive && this.isCrowded(limits))) {
-      return this.goBehind(reason === null || reason === 'batch' ? 'full' : reason, liveOffset);
+      return this.base.reading.goBehind(
+        reason === null || reason === 'batch' ? 'full' : reason,
+        liveOffset,
+      );
     }
     const waitedMs = readBefore + this.options.limits.settleWithinMs - oldest.readAt;
     if (!followsLive || waitedMs < HOLDS_FLOOR_MS) return;
-    this.position.goBehind('batch', liveOffset);
-    this.position.passTo(liveOffset);
-    this.journal.rowMoved();
+    this.base.position.goBehind('batch', liveOffset);
+    this.base.position.passTo(liveOffset);
+    this.base.journal.rowMoved();
   }
 
-  override collect(moment: CheckpointMoment): LaneChanges {
-    const changes = super.collect(moment);
+  onCollected(changes: LaneChanges): LaneChanges {
     const { row, coveredBelow } = changes;
     if (row === undefined || this.batches.all.length === 0) return changes;
     const batches = this.batches.collect(this.options.topicId, coveredBelow);
     return { ...changes, row: { ...row, batches } };
   }
 
-  protected override enter(delivery: Delivery): void {
+  onEnter(delivery: Delivery): void {
     this.batches.rejoin(delivery);
-    super.enter(delivery);
   }
 
-  protected override forget(delivery: Delivery): void {
+  onForget(delivery: Delivery): void {
     this.batches.remove(delivery);
-    super.forget(delivery);
   }
 
   /** Whether as many events wait in memory as may. */
   private isCrowded({ maxEvents, maxBytes }: BatchLimits): boolean {
     const { catchUpWaiting, catchUpBytes } = this.options.limits;
-    const { size, bytes } = this.queue;
+    const { size, bytes } = this.base.order;
     return size >= maxEvents + catchUpWaiting || bytes >= maxBytes + catchUpBytes;
   }
 
   private takeReady(rules: BatchRules, { now, mono, atOnce }: BatchMoment): readonly Delivery[] {
-    const { waiting } = this.queue;
-    const first = this.rows.full
-      ? [...waiting].find(({ rowState }) => rowState !== 'none')
-      : this.queue.first;
+    const { waiting, firstAllowed: first } = this.base.order;
     if (first === undefined) return [];
     const { members, waitMs } = nextBatch(first, waiting, rules);
     const leftMs = atOnce && first.batch === undefined ? 0 : first.readAt + waitMs - mono;
@@ -284,7 +280,7 @@ export class BatchingLane extends Lane {
       this.closesAt = now + leftMs;
       return [];
     }
-    this.queue.takeAll(members);
+    this.base.order.takeAll(members);
     return members;
   }
 

@@ -118,10 +118,11 @@ export class ProbeSearch {
     random: number,
   ): Owned | undefined {
     const untried = lanes.filter(
-      ({ lane }) => lane.newest !== undefined && lane.newest.offset !== this.tried.get(lane),
+      ({ lane }) =>
+        lane.order.newest !== undefined && lane.order.newest.offset !== this.tried.get(lane),
     );
     const chosen = this.newestTurn ? untried[Math.floor(random * untried.length)] : undefined;
-    if (chosen?.lane.newest) this.tried.set(chosen.lane, chosen.lane.newest.offset);
+    if (chosen?.lane.order.newest) this.tried.set(chosen.lane, chosen.lane.order.newest.offset);
     this.newestTurn = chosen === undefined;
     return chosen;
   }

@@ -1,6 +1,7 @@
 import type { Batch } from '#shared/delivery/core/batch.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { Lane, LaneOptions } from '#shared/delivery/core/lane.js';
+import type { LaneOptions } from '#shared/delivery/core/lane-options.js';
+import type { Lane } from '#shared/delivery/core/lane.js';
 import {
   notBeforeOf,
   pauseAfter,
@@ -45,7 +46,7 @@ class BatchRequest {
     readonly target: BatchTarget,
     public members: readonly Delivery[],
   ) {
-    this.lane = owned.lane as BatchingLane;
+    this.lane = owned.lane.kind as BatchingLane;
     this.batch = members[0]?.batch;
     this.isSample = this.batch?.sample === members[0];
   }
@@ -76,7 +77,7 @@ class BatchRequest {
 
   /** The attempt does not count. */
   putBack(due: number, members = this.members): void {
-    for (const member of members.toReversed()) this.lane.putBack(member, due);
+    for (const member of members.toReversed()) this.lane.base.outcomes.putBack(member, due);
   }
 
   /** The receiver takes no request of this size. */
@@ -101,7 +102,8 @@ class BatchRequest {
     const notBefore = notBeforeOf(now, retryAfterMs);
     if (notBefore === null) return;
     for (const member of batch.waiting) {
-      if (member.state === 'retrying') this.lane.retryFailed(member, notBefore, error);
+      if (member.state === 'retrying')
+        this.lane.base.outcomes.retryFailed(member, notBefore, error);
     }
   }
 
@@ -148,7 +150,7 @@ class BatchRequest {
         await records.load(this.owned, member);
       } catch (error) {
         if (!(error instanceof RecordMissing)) throw error;
-        this.lane.skipAsGap(member, error.reason, this.owned.owner.liveOffset);
+        this.lane.base.outcomes.skipAsGap(member, error.reason, this.owned.owner.liveOffset);
       }
     }
   }
@@ -179,7 +181,7 @@ export class BatchingSubscriber extends PushSubscriber {
   }
 
   override createLane(options: LaneOptions): Lane {
-    return new BatchingLane(options, this);
+    return new BatchingLane(options, this).base;
   }
 
   protected override take(
@@ -189,10 +191,11 @@ export class BatchingSubscriber extends PushSubscriber {
   ): Delivery | undefined {
     const { batches } = this.target;
     if (batches === undefined) return super.take(owned, now, probe);
-    const lane = owned.lane as BatchingLane;
+    const lane = owned.lane.kind as BatchingLane;
     const moment = { now, mono: this.services.clock.monotonicMs(), atOnce: probe !== undefined };
     // If each batch has a bad event, only a single event can close the breaker.
-    const alone = probe !== undefined && this.blamesEvents ? lane.next(now, probe) : undefined;
+    const alone =
+      probe !== undefined && this.blamesEvents ? lane.base.order.next(now, probe) : undefined;
     const members = alone ? [alone] : lane.takeBatch(rulesOf(owned, batches), moment);
     const [first] = members;
     if (first === undefined) return undefined;
@@ -291,9 +294,9 @@ export class BatchingSubscriber extends PushSubscriber {
     this.accepted += 1;
     this.succeeded();
     request.members.forEach((member, index) => {
-      if (rejected?.indexes.has(index) !== true) return owned.lane.delivered(member);
+      if (rejected?.indexes.has(index) !== true) return owned.lane.outcomes.delivered(member);
       // From now on it is retried alone, even if this was a requested retry of its batch.
-      (owned.lane as BatchingLane).batches.remove(member);
+      (owned.lane.kind as BatchingLane).batches.remove(member);
       const failed = { outcome: 'failed', error: rejected.error, slowDown: false } as const;
       super.waitAgain(owned, member, failed, true);
     });

@@ -193,8 +193,9 @@ export class PushSubscriber extends Subscriber {
     if (this.target.batches !== undefined) return undefined;
     const lanes = [...this.lanes].filter(({ mayDeliver }) => mayDeliver);
     const owned = this.search.choose(lanes, random);
-    const delivery = owned?.lane.takeNewest();
+    const delivery = owned?.lane.order.newest;
     if (owned === undefined || delivery === undefined) return undefined;
+    owned.lane.order.takeAll([delivery]);
     owned.attemptStarted();
     return { owned, delivery };
   }
@@ -242,8 +243,7 @@ export class PushSubscriber extends Subscriber {
 
   /** Whether the lane works off a backlog that no rate limit paces. */
   private isBulk({ lane: { position }, owner }: SubscriberLane): boolean {
-    const hasBacklog = !position.followsLive && position.nextOffset < owner.liveOffset;
-    return hasBacklog && this.policy.maxPerSecond === null;
+    return position.isBefore(owner.liveOffset) && this.policy.maxPerSecond === null;
   }
 
   protected take(owned: SubscriberLane, now: number, probe?: number): Delivery | undefined {
@@ -263,7 +263,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   protected putBack(owned: SubscriberLane, delivery: Delivery, due: number): void {
-    owned.lane.putBack(delivery, due);
+    owned.lane.outcomes.putBack(delivery, due);
   }
 
   private count(change: 1 | -1): void {
@@ -347,7 +347,7 @@ export class PushSubscriber extends Subscriber {
     switch (outcome.outcome) {
       case 'delivered':
         this.succeeded();
-        owned.lane.delivered(delivery);
+        owned.lane.outcomes.delivered(delivery);
         return;
       case 'failed':
         this.onFailure(owned, delivery, outcome);
@@ -358,7 +358,7 @@ export class PushSubscriber extends Subscriber {
         return;
       case 'refused':
         this.abandon(delivery);
-        owned.lane.deadLetter(delivery, outcome.error);
+        owned.lane.outcomes.deadLetter(delivery, outcome.error);
         this.services.counts.deadLetters += 1;
     }
   }
@@ -386,7 +386,7 @@ export class PushSubscriber extends Subscriber {
     // A receiver that has just recovered may not bear as much as before.
     this.limit.restrict(0);
     for (const each of this.lanes) each.goBehind('breaker');
-    if (decides) for (const each of this.lanes) each.lane.giveUpRetries();
+    if (decides) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
   }
 
   /** Whether the receiver answered a single event with a status that the event may have caused. */
@@ -397,9 +397,9 @@ export class PushSubscriber extends Subscriber {
 
   /** Behind an open breaker, waiting events get rows only if they may hide good ones. */
   private makeRoom(owned: SubscriberLane, delivery: Delivery, isRejectedProbe: boolean): void {
-    const mayHide = isRejectedProbe && [...this.lanes].some(({ lane }) => lane.overflows);
+    const mayHide = isRejectedProbe && [...this.lanes].some(({ lane }) => lane.reading.overflows);
     this.budget.reserved = mayHide ? this.budget.maximum / 2 : Infinity;
-    owned.lane.setAside(delivery);
+    if (owned.lane.reading.overflows) owned.lane.rows.setAside(delivery);
   }
 
   /** @param counts whether the failure uses up an attempt; that of a requested retry never does */
@@ -412,11 +412,11 @@ export class PushSubscriber extends Subscriber {
     const now = this.services.clock.now().getTime();
     const { error, retryAfterMs = 0 } = failed;
     if (delivery.isRequestedAttempt) return this.requestedRetryFailed(owned, delivery, failed);
-    if (!counts) return owned.lane.putBack(delivery, now);
+    if (!counts) return owned.lane.outcomes.putBack(delivery, now);
     const extra = { random: Math.random(), retryAfterMs };
     const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
-    if (pause !== undefined) return owned.lane.retry(delivery, pause, error);
-    owned.lane.deadLetter(delivery, error);
+    if (pause !== undefined) return owned.lane.outcomes.retry(delivery, pause, error);
+    owned.lane.outcomes.deadLetter(delivery, error);
     this.services.counts.deadLetters += 1;
   }
 
@@ -426,7 +426,7 @@ export class PushSubscriber extends Subscriber {
     failed: FailedOutcome,
   ): void {
     const notBefore = notBeforeOf(this.services.clock.now().getTime(), failed.retryAfterMs ?? 0);
-    owned.lane.retryFailed(delivery, notBefore, failed.error);
+    owned.lane.outcomes.retryFailed(delivery, notBefore, failed.error);
   }
 
   private slowDown(retryAfterMs: number): void {
@@ -453,7 +453,7 @@ export class PushSubscriber extends Subscriber {
   private giveBack(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
     if (this.ended.signal.aborted) return;
     if (error instanceof RecordMissing)
-      return owned.lane.skipAsGap(delivery, error.reason, owned.owner.liveOffset);
+      return owned.lane.outcomes.skipAsGap(delivery, error.reason, owned.owner.liveOffset);
     const mono = this.services.clock.monotonicMs();
     // The registry's client logs its outage once, for all subscriptions.
     if (mono >= this.quietUntil && !(error instanceof RegistryUnavailable)) {

@@ -4,7 +4,8 @@ import type { LaneRow, PartitionCheckpoint, PendingRecord } from '../checkpoint.
 import { reconcileClaim } from '../claim.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from '../lane-journal.js';
-import { Lane, type LaneLimits } from '../lane.js';
+import type { LaneLimits } from '../lane-options.js';
+import { Lane } from '../lane.js';
 import { PendingBudget, type PendingShare } from '../pending-budget.js';
 import { notBeforeOf, pauseAfter, type RetrySchedule } from '../retry-schedule.js';
 import { FilterModel } from './filter-model.js';
@@ -108,7 +109,7 @@ export class LaneSimulation {
     const { log, lane } = this;
     for (let loss = log.lossAt(this.reads); loss !== undefined; loss = log.lossAt(this.reads)) {
       const gap = { topicId: log.topicId, from: this.reads, ...loss };
-      if (lane.position.followsLive) lane.recordGap(gap);
+      if (lane.position.followsLive) lane.journal.gap(gap);
       this.reads = loss.to;
     }
     const { events, nextOffset } = log.read(this.reads, count);
@@ -133,7 +134,7 @@ export class LaneSimulation {
     const loss = log.lossAt(at);
     if (loss !== undefined) {
       const to = Math.min(loss.to, this.reads);
-      lane.recordGap({ reason: loss.reason, topicId: log.topicId, from: at, to });
+      lane.journal.gap({ reason: loss.reason, topicId: log.topicId, from: at, to });
       lane.position.passTo(to);
       return;
     }
@@ -199,7 +200,7 @@ export class LaneSimulation {
       if (this.halted || this.stopsForSeek || (this.open && probe === undefined)) return;
       if (this.ledger.underWay.length >= maxInFlight) return;
       this.mostHeld = Math.max(this.mostHeld, this.budget.exempt.size);
-      const delivery = this.lane.next(this.now, probe);
+      const delivery = this.lane.order.next(this.now, probe);
       if (delivery === undefined) return;
       delivery.startedAt = this.now;
       this.load(delivery);
@@ -211,7 +212,7 @@ export class LaneSimulation {
     if (delivery === undefined) return;
     this.open = false;
     this.ledger.delivered(delivery, this.now, this.checkpoints + 1);
-    this.lane.delivered(delivery);
+    this.lane.outcomes.delivered(delivery);
   }
 
   /** @param retryAfterMs the pause that the receiver asks for */
@@ -221,18 +222,18 @@ export class LaneSimulation {
     if (delivery.isRequestedAttempt) this.failRequestedRetry(delivery, retryAfterMs);
     else if (this.open) {
       this.ledger.abandoned(delivery);
-      this.lane.putBack(delivery, this.now);
+      this.lane.outcomes.putBack(delivery, this.now);
     } else return this.failScheduled(delivery, retryAfterMs);
     if (!this.open || this.stopsForSeek) return;
-    this.lane.goBehind('breaker', this.reads);
-    this.lane.giveUpRetries();
+    this.lane.reading.goBehind('breaker', this.reads);
+    this.lane.outcomes.giveUpRetries();
   }
 
   private failRequestedRetry(delivery: Delivery, retryAfterMs: number): void {
     const { attempts, due } = delivery;
     const notBefore = notBeforeOf(this.now, retryAfterMs);
     this.ledger.abandoned(delivery);
-    this.lane.retryFailed(delivery, notBefore, FAULT);
+    this.lane.outcomes.retryFailed(delivery, notBefore, FAULT);
     const isAsBefore =
       delivery.attempts === attempts && delivery.due === Math.max(due!, notBefore ?? 0);
     promise(isAsBefore, `a requested retry used up an attempt of ${delivery.offset}`);
@@ -242,22 +243,22 @@ export class LaneSimulation {
     this.ledger.failed(delivery, this.checkpoints + 1);
     const asked = { random: 0, retryAfterMs };
     const pause = pauseAfter(this.schedule, delivery.attempts + 1, this.now, asked);
-    if (pause === undefined) this.lane.deadLetter(delivery, FAULT);
-    else this.lane.retry(delivery, pause, FAULT);
+    if (pause === undefined) this.lane.outcomes.deadLetter(delivery, FAULT);
+    else this.lane.outcomes.retry(delivery, pause, FAULT);
   }
 
   refuse(index: number): void {
     const delivery = this.underWay(index);
     if (delivery === undefined) return;
     this.ledger.failed(delivery, this.checkpoints + 1);
-    this.lane.deadLetter(delivery, FAULT);
+    this.lane.outcomes.deadLetter(delivery, FAULT);
   }
 
   putBack(index: number): void {
     const delivery = this.underWay(index);
     if (delivery === undefined) return;
     this.ledger.abandoned(delivery);
-    this.lane.putBack(delivery, this.now + 100);
+    this.lane.outcomes.putBack(delivery, this.now + 100);
   }
 
   // What happens to the subscription
@@ -265,7 +266,7 @@ export class LaneSimulation {
   goBehind(reason: BehindReason): void {
     this.open ||= reason === 'breaker';
     if (this.stopsForSeek) return;
-    this.lane.goBehind(reason, this.reads);
+    this.lane.reading.goBehind(reason, this.reads);
   }
 
   closeBreaker(): void {
@@ -285,7 +286,7 @@ export class LaneSimulation {
   /** Changes the retry schedule. */
   reschedule(...pausesMs: readonly number[]): void {
     this.schedule = { pausesMs, jitter: 0 };
-    if (!this.stopsForSeek) this.lane.reschedule();
+    if (!this.stopsForSeek) this.lane.outcomes.reschedule();
   }
 
   /** A newer filter became valid at an earlier offset, before its owner learned of it. */
@@ -309,9 +310,9 @@ export class LaneSimulation {
     if (this.unanswered !== undefined || store.wanted?.topicId !== this.log.topicId) return;
     // As the engine does. It also counts the rows again, which this model does not.
     this.takeRedriven();
-    if (!this.stopsForSeek) lane.goBehind('seek', this.reads);
+    if (!this.stopsForSeek) lane.reading.goBehind('seek', this.reads);
     this.stopsForSeek = true;
-    if (this.ledger.underWay.length > 0 || lane.hasChanges) return;
+    if (this.ledger.underWay.length > 0 || lane.checkpoints.hasChanges) return;
     const { topicId, offset } = store.wanted;
     const position = { fromOffset: offset, reason: 'seek', haltedAt: null, settled: null } as const;
     const sought = { seek: store.wanted.number, putAt: offset, putEpoch: this.log.epoch };
@@ -398,14 +399,14 @@ export class LaneSimulation {
     const late = this.ledger.underWay.filter(({ startedAt }) => startedAt <= readBefore);
     this.checkMemory();
     const floor = this.presentFloor();
-    lane.reviewSettled(floor);
+    lane.checkpoints.reviewSettled(floor);
     const moved = floor !== this.storedFloor;
-    const isChanged = lane.hasChanges || (moved && lane.hasDone);
+    const isChanged = lane.checkpoints.hasChanges || (moved && lane.journal.hasDone);
     this.rejoins = 0;
     if (!isChanged && !moved) return;
     const number = (this.checkpoints += 1);
     const moment = { floor, sequence: number, inFlightDue: now + ATTEMPT_MS };
-    const changes = isChanged ? lane.collect(moment) : undefined;
+    const changes = isChanged ? lane.checkpoints.collect(moment) : undefined;
     const written = this.checkpointOf(floor, changes);
     this.unanswered = { number, reviewedAt: now, late, written, changes, applied: false };
   }
@@ -427,10 +428,10 @@ export class LaneSimulation {
     const { unanswered, lane } = this;
     this.unanswered = undefined;
     if (unanswered === undefined) return;
-    if (answer !== 'stored' && unanswered.changes) lane.notStored(unanswered.changes);
+    if (answer !== 'stored' && unanswered.changes) lane.journal.restore(unanswered.changes);
     if (answer !== 'stored') return;
     this.storedFloor = unanswered.written.floor;
-    if (unanswered.changes !== undefined) lane.stored(unanswered.changes);
+    if (unanswered.changes !== undefined) lane.checkpoints.stored(unanswered.changes);
     this.checkHold(unanswered);
   }
 
@@ -504,7 +505,7 @@ export class LaneSimulation {
     });
     const inOrder = pending.toSorted((one, other) => one.offset - other.offset);
     for (const one of inOrder) this.lane.restore(one, this.now);
-    this.lane.restored(this.reads);
+    this.lane.reading.restored(this.reads);
     if (this.halted) this.halt();
     else this.resume();
     this.learnFilters();
@@ -516,28 +517,29 @@ export class LaneSimulation {
     const { lane, log } = this;
     const { putEpoch, nextOffset, reason } = lane.position;
     const from = putEpoch === undefined ? undefined : log.bounds(putEpoch).epochEnd;
-    if (from === undefined || from >= lane.putAt) return;
-    lane.recordGap({ reason: 'truncated', topicId: log.topicId, from, to: lane.putAt });
+    if (from === undefined || from >= lane.reading.putAt) return;
+    lane.journal.gap({ reason: 'truncated', topicId: log.topicId, from, to: lane.reading.putAt });
     lane.position.forgetPut();
-    lane.jump(Math.min(from, nextOffset), reason ?? 'start', from);
+    lane.reading.jump(Math.min(from, nextOffset), reason ?? 'start', from);
   }
 
   /** As OwnedLane does. */
   private learnFilters(): void {
     const { lane, filters, log } = this;
-    const { position, filterRevision } = lane;
+    const { position } = lane;
+    const { filterRevision } = lane.reading;
     if (filterRevision === filters.newest) return;
     const reads = position.followsLive ? this.reads : position.readUntil;
-    const matchedUntil = Math.max(reads, lane.matchedUntil);
+    const matchedUntil = Math.max(reads, lane.reading.matchedUntil);
     const from = filters.rematchFrom(log.topicId, matchedUntil, filterRevision);
     const readAgain = from < reads ? Math.min(from, position.lowestUnsettled ?? from) : undefined;
     this.ledger.rematched(readAgain ?? from);
-    lane.useFilter(filters.newest, from, this.reads);
+    lane.reading.useFilter(filters.newest, from, this.reads);
     if (readAgain === undefined) return;
     this.rereadDead ||= [...this.store.rows.values()].some(
       ({ state, offset }) => offset >= from && (state === 'dead' || state === 'redrive'),
     );
-    lane.jump(readAgain, 'filter', from);
+    lane.reading.jump(readAgain, 'filter', from);
   }
 
   private offer(event: ModelEvent): void {
@@ -566,7 +568,7 @@ export class LaneSimulation {
         (event) => event.topicId === topicId.split('#')[0] && event.offset === offset && event.gone,
       );
       promise(lost, `${offset} is not found, though the log has it`);
-      this.lane.skipAsGap(delivery, 'expired', this.reads);
+      this.lane.outcomes.skipAsGap(delivery, 'expired', this.reads);
       return;
     }
     const event = this.log.eventOf(delivery.record);
@@ -583,7 +585,7 @@ export class LaneSimulation {
   private rejoin(): void {
     if (this.open || this.stopsForSeek || !this.lane.canRejoin(this.reads, this.now - KEEPS_UP_MS))
       return;
-    this.lane.rejoin(this.reads);
+    this.lane.reading.rejoin(this.reads);
     this.rejoins += 1;
   }
 
@@ -619,7 +621,7 @@ export class LaneSimulation {
     const { position } = this.lane;
     const held = position.lowestUnsettled;
     if (!position.followsLive || this.rejoins > 0 || held === undefined) return;
-    const readAt = this.lane['deliveries'].at(held)?.readAt ?? -Infinity;
+    const readAt = this.lane.contents.deliveries.at(held)?.readAt ?? -Infinity;
     promise(readAt > reviewedAt - limits.settleWithinMs, `${held} holds the floor too long`);
   }
 
@@ -627,7 +629,7 @@ export class LaneSimulation {
     const { maxInFlight } = this.options;
     const ahead = this.options.hasTenants ? limits.lookAhead : limits.catchUpWaiting;
     const most = limits.maxWaiting + ahead + maxInFlight + 5;
-    const withoutRow = this.lane['withoutRow'].size;
+    const withoutRow = this.lane.contents.withoutRow.size;
     promise(withoutRow <= most, `${withoutRow} deliveries without a row`);
   }
 
@@ -639,8 +641,8 @@ export class LaneSimulation {
       store.wanted?.topicId !== log.topicId &&
       lane.position.followsLive &&
       lane.position.fromOffset === null &&
-      [...lane['deliveries']].length === 0 &&
-      !lane.hasChanges &&
+      [...lane.contents.deliveries].length === 0 &&
+      !lane.checkpoints.hasChanges &&
       this.storedFloor === this.reads &&
       rows.every((row) => row.state === 'dead' || this.waitsForFloor(row))
     );
@@ -654,10 +656,10 @@ export class LaneSimulation {
   private checkRest(): void {
     this.ledger.checkNothingLost();
     const moment = { sequence: this.checkpoints, inFlightDue: this.now };
-    this.lane.stored(this.lane.collect({ floor: this.reads, ...moment }));
-    promise(this.lane['withoutRow'].size === 0, 'deliveries without a row are left');
-    promise(this.lane['skip'].size === 0, 'offsets to skip are left');
-    promise(!this.lane.hasDone, 'rows must still be deleted');
+    this.lane.checkpoints.stored(this.lane.checkpoints.collect({ floor: this.reads, ...moment }));
+    promise(this.lane.contents.withoutRow.size === 0, 'deliveries without a row are left');
+    promise(this.lane.contents['skip'].size === 0, 'offsets to skip are left');
+    promise(!this.lane.journal.hasDone, 'rows must still be deleted');
     const held = this.budget.rows;
     const isExact = held === this.store.counted || this.resent > 0 || this.rereadDead;
     for (const [name, total] of this.operations) {
@@ -670,13 +672,13 @@ export class LaneSimulation {
   private describe(): string {
     const { lane } = this;
     const { fromOffset, reason, nextOffset, liveBound } = lane.position;
-    const entries = [...lane['deliveries']].map(
+    const entries = [...lane.contents.deliveries].map(
       ({ offset, state, rowState, holdsFloor, due }) =>
         `${offset} ${state} ${rowState} ${holdsFloor} ${due}`,
     );
     const rows = [...this.store.rows.values()].map(({ offset, state }) => `${offset} ${state}`);
     const at = { reads: this.reads, end: this.log.end, floor: this.storedFloor, now: this.now };
-    const position = { fromOffset, reason, nextOffset, liveBound, halted: lane.halted };
+    const position = { fromOffset, reason, nextOffset, liveBound, halted: lane.reading.halted };
     return JSON.stringify({ ...at, ...position, held: this.budget.rows, entries, rows });
   }
 }

@@ -3,7 +3,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import { defaultLaneLimits, Lane } from '#shared/delivery/core/lane.js';
+import { defaultLaneLimits } from '#shared/delivery/core/lane-options.js';
+import { Lane } from '#shared/delivery/core/lane.js';
 import { PendingBudget } from '#shared/delivery/core/pending-budget.js';
 import { BulkPace } from '#shared/delivery/engine/bulk-pace.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
@@ -184,7 +185,7 @@ export class SubscriberSimulation {
       decoding: this.subscriber.decoding,
       mayDeliver: true,
       next: (now, probe) => {
-        const delivery = this.lane.next(now, probe);
+        const delivery = this.lane.order.next(now, probe);
         if (delivery !== undefined) this.sent += 1;
         return delivery;
       },

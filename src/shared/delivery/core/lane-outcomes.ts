@@ -1,0 +1,155 @@
+import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
+import { OF_LANE } from './checkpoint.js';
+import type { Delivery } from './delivery.js';
+import type { LaneContents } from './lane-contents.js';
+import type { LaneJournal } from './lane-journal.js';
+import type { LaneKind } from './lane-options.js';
+import type { LaneOrder } from './lane-order.js';
+import type { LanePosition } from './lane-position.js';
+import type { LaneReading } from './lane-reading.js';
+import type { LaneRows } from './pending-budget.js';
+import { postpone, type PauseWithEnd } from './retry-schedule.js';
+
+/** Applies the results of attempts to a lane's deliveries, and schedules their retries. Pure. */
+export class LaneOutcomes {
+  constructor(
+    private readonly kind: LaneKind,
+    private readonly position: LanePosition,
+    private readonly order: LaneOrder,
+    private readonly journal: LaneJournal,
+    private readonly rows: LaneRows,
+    private readonly contents: LaneContents,
+    private readonly reading: LaneReading,
+  ) {}
+
+  delivered(delivery: Delivery): void {
+    if (delivery.state === 'finished') return;
+    const { operationId } = delivery;
+    if (operationId !== null) this.journal.step({ operationId, delivered: 1, failed: 0 });
+    this.contents.close(delivery);
+  }
+
+  /** Takes back a delivery whose attempt does not count. One with a row waits until `due`. */
+  putBack(delivery: Delivery, due: number): void {
+    if (delivery.state !== 'in-flight') return;
+    const waitsUntil = delivery.isRequestedAttempt ? (delivery.due ?? due) : due;
+    if (delivery.requestedRetry?.state === 'running') delivery.setRetryState('requested');
+    if (this.rows.has(delivery)) this.order.wait(delivery, waitsUntil);
+    else this.order.putFirst(delivery);
+  }
+
+  /** Records a failed attempt and schedules the next one. */
+  retry(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
+    this.kind.onFailure?.(delivery);
+    if (delivery.state === 'finished') return;
+    delivery.attempts += 1;
+    this.schedule(delivery, pause, error);
+  }
+
+  /** Lets a failed delivery wait, without counting an attempt. */
+  schedule(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
+    delivery.error = error;
+    delivery.pause = pause;
+    const followers = this.order.followers(delivery);
+    if (delivery.requestedRetry?.state === 'running')
+      this.endRequestedRetries([delivery, ...followers]);
+    this.order.wait(delivery, pause.due);
+    this.rows.keep(delivery);
+    for (const follower of followers) this.rows.park(follower);
+  }
+
+  /** Makes the delivery a dead letter: its attempts are used up, or further ones are pointless. */
+  deadLetter(delivery: Delivery, error: AttemptFault): void {
+    this.kind.onFailure?.(delivery);
+    if (delivery.state === 'finished') return;
+    delivery.attempts += 1;
+    delivery.error = error;
+    delivery.due = null;
+    delivery.state = 'dead-lettering';
+    this.countFailure(delivery);
+    this.rows.keep(delivery);
+  }
+
+  /** Records a gap for an event that neither its row nor the log has any more. */
+  skipAsGap(delivery: Delivery, reason: GapReason, liveOffset: number): void {
+    if (delivery.state === 'finished') return;
+    if (delivery.unloadedBytes > 0 && delivery.lastLease === null && !this.rows.has(delivery)) {
+      // Thousands may be gone with it. The reader records one gap for all, and none for compaction.
+      this.order.putFirst(delivery);
+      return this.reading.goBehind(this.position.reason ?? 'full', liveOffset);
+    }
+    const { topicId, offset } = delivery;
+    this.journal.gap({ reason, topicId, from: offset, to: offset + 1 });
+    this.endRequestedRetries([delivery]);
+    this.countFailure(delivery);
+    this.contents.close(delivery);
+  }
+
+  /**
+   * Starts a requested retry. An event that the lane does not know is settled, or not read yet.
+   * @param position of an event, or OF_LANE
+   */
+  retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
+    if (position.offset === OF_LANE.offset) return this.journal.retryFailed(position, operationId);
+    const delivery = this.contents.deliveries.find(position);
+    if (delivery === undefined || delivery.requestedRetry?.operationId === operationId) return;
+    delivery.requestedRetry = { operationId, state: 'requested' };
+    if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due ?? 0);
+  }
+
+  /** Records a failed requested retry. Only the receiver's Retry-After changes the schedule. */
+  retryFailed(delivery: Delivery, notBefore: number | null, error: AttemptFault): void {
+    if (delivery.state === 'finished') return;
+    const { due, pause } = delivery;
+    delivery.error = error;
+    if (pause !== null && notBefore !== null) {
+      delivery.pause = { ...pause, notBefore: Math.max(notBefore, pause.notBefore ?? 0) };
+    }
+    this.endRequestedRetries([delivery, ...this.order.followers(delivery)]);
+    this.order.wait(delivery, Math.max(due ?? 0, notBefore ?? 0));
+    this.rows.keep(delivery);
+  }
+
+  /** Cancels requested retries, because the receiver accepts nothing. Their schedule stays. */
+  giveUpRetries(): void {
+    for (const delivery of this.contents.deliveries) {
+      if (delivery.requestedRetry?.state !== 'requested') continue;
+      this.endRequestedRetries([delivery]);
+      if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due ?? 0);
+    }
+  }
+
+  /** Applies a changed schedule to waiting deliveries. */
+  reschedule(): void {
+    for (const delivery of this.contents.deliveries) {
+      const due = this.contents.dueOf(delivery);
+      if (due === delivery.due || due === null) continue;
+      if (delivery.state === 'retrying') this.order.wait(delivery, due);
+      else delivery.due = due;
+    }
+    this.kind.onRescheduled?.();
+  }
+
+  postponeRetries(byMs: number): void {
+    this.journal.shift(byMs);
+    for (const delivery of this.contents.deliveries) {
+      if (delivery.due !== null) delivery.due += byMs;
+      if (delivery.pause !== null) delivery.pause = postpone(delivery.pause, byMs);
+    }
+    this.order.shift(byMs);
+  }
+
+  /** Ends requested retries that did not deliver their events. */
+  private endRequestedRetries(deliveries: readonly Delivery[]): void {
+    for (const delivery of deliveries) {
+      const { requestedRetry } = delivery;
+      if (requestedRetry === null || requestedRetry.state === 'finished') continue;
+      this.journal.retryFailed(delivery, requestedRetry.operationId);
+      delivery.setRetryState('finished');
+    }
+  }
+
+  private countFailure({ operationId }: Delivery): void {
+    if (operationId !== null) this.journal.step({ operationId, delivered: 0, failed: 1 });
+  }
+}

@@ -1,0 +1,190 @@
+import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { Delivery } from './delivery.js';
+import type { LaneContents } from './lane-contents.js';
+import type { LaneJournal } from './lane-journal.js';
+import type { LaneOptions } from './lane-options.js';
+import { isWaiting, type LaneOrder } from './lane-order.js';
+import type { LanePosition } from './lane-position.js';
+import type { LaneRows } from './pending-budget.js';
+import { FormerlySettled } from './settled-offsets.js';
+
+/** An estimate of the memory of a delivery, without its record and texts. */
+const DELIVERY_BYTES = 1024;
+
+/** Decides how far a lane reads, and when it leaves and rejoins the live reader. Pure. */
+export class LaneReading {
+  filterRevision: number;
+  /** Since when the subscription is paused or disabled, Unix milliseconds; null: it is active. */
+  haltedAt: number | null;
+  /** Number of the newest seek; 0: none. */
+  readonly seek: number;
+  /** See `LaneRow.putAt`. */
+  readonly putAt: number;
+
+  constructor(
+    private readonly options: LaneOptions,
+    private readonly position: LanePosition,
+    private readonly order: LaneOrder,
+    private readonly journal: LaneJournal,
+    private readonly rows: LaneRows,
+    private readonly contents: LaneContents,
+  ) {
+    const { row } = options;
+    this.filterRevision = row?.filterRevision ?? options.filterRevision;
+    this.haltedAt = row?.haltedAt ?? null;
+    this.seek = row?.seek ?? 0;
+    this.putAt = row === undefined ? options.startOffset : row.putAt;
+  }
+
+  get halted(): boolean {
+    return this.haltedAt !== null;
+  }
+
+  /** The memory that looking ahead takes beyond that of `catchUpWaiting` deliveries. */
+  get lookAheadBytes(): number {
+    if (!this.contents.looksAhead || this.position.followsLive) return 0;
+    const { size, summaryBytes } = this.contents.withoutRow;
+    return Math.max(0, (size - this.options.limits.catchUpWaiting) * DELIVERY_BYTES + summaryBytes);
+  }
+
+  get hasRoomToCatchUp(): boolean {
+    const { limits, mayLookAhead } = this.options;
+    if (mayLookAhead?.() === false && this.lookAheadBytes > 0) return false;
+    if (this.position.followsLive || this.rows.full) return false;
+    const { size } = this.contents.withoutRow;
+    if (this.contents.looksAhead) return size < limits.lookAhead;
+    return size < limits.catchUpWaiting && this.order.bytes < limits.catchUpBytes;
+  }
+
+  /** Whether more events wait in memory than a live lane may have. */
+  get overflows(): boolean {
+    const { maxWaiting, maxWaitingBytes } = this.options.limits;
+    return this.contents.withoutRow.size > maxWaiting || this.order.bytes > maxWaitingBytes;
+  }
+
+  /**
+   * Prepares a checkpoint: deliveries that wait too long become rows, or are read again later.
+   * @param readBefore deliveries that were read earlier have waited too long
+   */
+  review(readBefore: number, liveOffset: number): void {
+    let late = false;
+    let behind = this.overflows;
+    for (const delivery of this.contents.withoutRow) {
+      if (delivery.readAt > readBefore) break;
+      if (this.startedLate(delivery) && delivery.startedAt > readBefore) {
+        behind = true;
+        continue;
+      }
+      if (delivery.state === 'in-flight') this.rows.keep(delivery);
+      else if (delivery.state === 'blocked') this.rows.park(delivery);
+      else if (delivery.state === 'retrying' && !this.rows.full) this.rows.keep(delivery);
+      if (!this.rows.has(delivery)) late = true;
+    }
+    const { followsLive, reason } = this.position;
+    // Without room for rows, deliveries without one would block those of their key that have one.
+    const stuck = late && this.rows.full;
+    if (stuck || (followsLive && (late || behind))) {
+      this.goBehind(reason ?? 'full', liveOffset);
+    }
+  }
+
+  /** Leaves live, or stays behind for another reason. Waiting events are dropped and read again. */
+  goBehind(reason: BehindReason, liveOffset: number): void {
+    this.position.goBehind(reason, liveOffset);
+    this.journal.rowMoved();
+    this.contents.dropWaiting();
+  }
+
+  /**
+   * Whether catching up has reached live, and the receiver keeps up.
+   * @param readBefore no delivery that still waits to be sent may have been read earlier
+   */
+  canRejoin(liveOffset: number, readBefore: number): boolean {
+    if (!this.hasCaughtUp(liveOffset)) return false;
+    // Otherwise the next review would leave live again.
+    if (this.contents.hasTenants && this.overflows) return false;
+    const oldest = this.order.first;
+    if (oldest?.rowState === 'none' && oldest.readAt < readBefore) return false;
+    for (const delivery of this.contents.withoutRow) {
+      if (this.startedLate(delivery) && !this.rows.has(delivery)) return false;
+      // The next in turn may not be the oldest.
+      const isOld = delivery.state === 'ready' && delivery.readAt < readBefore;
+      if (isOld && this.contents.hasTenants && !this.rows.has(delivery)) return false;
+    }
+    return true;
+  }
+
+  hasCaughtUp(liveOffset: number): boolean {
+    const { followsLive, nextOffset } = this.position;
+    return !followsLive && !this.halted && nextOffset === liveOffset && this.order.held.isEmpty;
+  }
+
+  rejoin(liveOffset: number): void {
+    this.position.rejoin(liveOffset);
+    this.journal.rowMoved();
+  }
+
+  /**
+   * Reads again from an offset.
+   * @param settledBefore what is settled before this offset stays so
+   */
+  jump(offset: number, reason: BehindReason, settledBefore: number): void {
+    const settled = new FormerlySettled(this.position.settledOffsets());
+    for (const delivery of this.contents.withoutRow) {
+      if (delivery.state === 'in-flight') this.rows.keep(delivery);
+      delivery.holdsFloor = false;
+    }
+    this.position.jump(offset, reason);
+    this.position.formerlySettled = settled.before(settledBefore);
+    this.journal.rowMoved();
+    this.contents.dropWaiting();
+  }
+
+  /** An older filter may have been applied to the events before this offset. */
+  get matchedUntil(): number {
+    return Math.max(this.position.readUntil, this.position.formerlySettled?.until ?? 0);
+  }
+
+  /** @param from where the newer filter begins */
+  useFilter(filterRevision: number, from: number, liveOffset: number): void {
+    if (filterRevision === this.filterRevision) return;
+    this.filterRevision = filterRevision;
+    this.position.formerlySettled = this.position.formerlySettled?.before(from);
+    this.journal.rowMoved();
+    this.holdAfter(from, liveOffset);
+  }
+
+  /** Holds the rows that a former owner may have held. Call it once all rows are restored. */
+  restored(liveOffset: number): void {
+    const { row } = this.options;
+    if (row?.reason === 'filter' && row.fromOffset !== null) {
+      this.holdAfter(row.fromOffset, liveOffset);
+    }
+  }
+
+  /**
+   * A newer filter may match events from this offset on that the lane has not seen. Deliveries with
+   * rows are not read again, so they wait until the lane knows all events before them.
+   */
+  holdAfter(offset: number, liveOffset: number): void {
+    const held = [...this.contents.deliveries].filter(
+      (each) =>
+        each.offset > offset &&
+        each.keepsOrder &&
+        (each.state === 'in-flight' || (isWaiting(each) && this.rows.has(each))),
+    );
+    if (held.length === 0) return;
+    for (const delivery of held) if (!this.rows.has(delivery)) this.rows.keep(delivery);
+    this.order.hold(held);
+    this.goBehind('filter', liveOffset);
+  }
+
+  /**
+   * Whether a running attempt had to wait for its start. A row would give rows to all events that
+   * wait behind its key, although the receiver may answer in time.
+   */
+  private startedLate({ state, readAt, startedAt }: Delivery): boolean {
+    const waitedMs = startedAt - readAt;
+    return state === 'in-flight' && waitedMs > this.options.limits.settleWithinMs / 2;
+  }
+}
