@@ -24,7 +24,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'a restart at the end of the log',
     plant: {
-      file: 'shared/delivery/core/claim.js',
+      file: 'shared/delivery/core/reconcile.js',
       text: 'if (stored === undefined)',
       becomes: 'if (stored !== null)',
     },

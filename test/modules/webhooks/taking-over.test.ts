@@ -174,7 +174,7 @@ describe('a process that takes over partitions', () => {
     expect(receiver.mostAtOnceOfAKey).toBe(1);
   });
 
-  it('that lost a partition writes nothing more, and claims it again with its stored state', async () => {
+  it('that lost a partition writes nothing more, and acquires it again with its stored state', async () => {
     const app = await start();
     const topic = await app.createKafkaTopic(1);
     const state = webhookState(topic, receiver.receiver.url);

@@ -1,4 +1,4 @@
-/** What the engine stores, and reads back when it claims a partition. Times are Unix ms. */
+/** What the engine stores, and reads back when it acquires a partition. Times are Unix ms. */
 import type { RecordHeader } from '#kafka/client/event-log.js';
 import type { Gap } from '#kafka/client/position.js';
 import type {
@@ -228,13 +228,14 @@ export interface LaneMove {
  */
 export const OF_LANE = { topicId: '', offset: -1 } as const;
 
-/** A partition's stored state at its claim. */
-export interface ClaimedPartition extends PartitionName {
+/** A partition's stored state at its acquisition. */
+export interface AcquiredPartition extends PartitionName {
   /** Higher than that of every earlier owner. The store now rejects their writes. */
   readonly ownerEpoch: number;
   /** Undefined: the partition never had an owner. */
   readonly stored:
-    { readonly topicId: string; readonly floor: number; readonly leaderEpoch: number } | undefined;
+    | { readonly topicId: string; readonly floor: number; readonly leaderEpoch: number }
+    | undefined;
   readonly lanes: readonly LaneRow[];
   /** All except `dead` and `delayed` ones that are not read again. */
   readonly pending: readonly PendingRecord[];
@@ -245,7 +246,7 @@ export interface ClaimedPartition extends PartitionName {
 /** Stores checkpoints. src/shared/delivery/persistence implements it in Postgres. */
 export interface CheckpointStore {
   /** Durably raises the owner epochs, and returns the stored state. */
-  claim(partitions: readonly PartitionName[]): Promise<readonly ClaimedPartition[]>;
+  acquire(partitions: readonly PartitionName[]): Promise<readonly AcquiredPartition[]>;
   /**
    * Writes all partitions in one transaction, except those whose owner epoch is outdated. @returns
    * the partitions that were not written
@@ -258,7 +259,7 @@ export interface CheckpointStore {
   ): Promise<readonly (KeptRecord | undefined)[]>;
   /** Whether users may have requested a redrive, retries or a seek, in any partition. Cheap. */
   hasRequests(): Promise<boolean>;
-  /** Pending records in these partitions that became `redrive` since the last call or the claim. */
+  /** Pending records in these partitions that became `redrive` since the last call or the acquisition. */
   takeRedriven(partitions: readonly PartitionName[]): Promise<readonly PendingRecord[]>;
   /** Operations with unfinished requested retries in these partitions. */
   retryOperations(partitions: readonly PartitionName[]): Promise<readonly string[]>;

@@ -140,7 +140,7 @@ export class CatchUp implements LoopOwner {
     subscriber.pump();
   }
 
-  /** Records a gap for lost or unreadable events. The next claim handles a truncated log. */
+  /** Records a gap for lost or unreadable events. The next acquisition handles a truncated log. */
   onLost(error: PositionLost): boolean {
     const { lane, owner, subscriber } = this.owned;
     const gap = skippedAfter(error, { topicId: owner.topicId, offset: lane.position.nextOffset });

@@ -22,8 +22,8 @@ import { defaultLaneLimits, type LaneLimits } from '../core/lane-options.js';
 import type { WindowLimits } from '../core/read-window.js';
 import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
-import { claimPartitions, type ClaimServices } from './claim-partitions.js';
-import { PartitionOwner, type PartitionClaim } from './partition-owner.js';
+import { acquirePartitions, type AcquireServices } from './acquire-partitions.js';
+import { PartitionOwner, type Ownership } from './partition-owner.js';
 import type { Decoder, DecodingListener, DeliveryLog, SubscriptionSource } from './ports.js';
 import { RecordLoader } from './record-loader.js';
 import type { Subscriber, SubscriberServices } from './subscriber.js';
@@ -71,10 +71,10 @@ export interface DeliveryEngineOptions {
 
 const COMMIT_EVERY_MS = 5_000;
 const POLL_EVERY_MS = 1_000;
-const CLAIM_AGAIN_MS = 500;
+const ACQUIRE_AGAIN_MS = 500;
 /** How often a seek checks whether the lane's attempts have ended. */
 const SEEK_AGAIN_MS = 100;
-/** After this many failed rounds of claiming, the log names the remaining partitions. */
+/** After this many failed rounds of acquiring, the log names the remaining partitions. */
 const WARN_AFTER = 4;
 const RECOUNTED_AT_ONCE = 20;
 const HAND_OVER_POLL_MS = 20;
@@ -90,7 +90,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly subscribers = new Map<string, Subscriber>();
   private readonly topics = new Map<string, TopicSubscribers>();
   private readonly owners = new Map<string, PartitionOwner>();
-  /** Partitions assigned to this process, whether it owns them or still has to claim them. */
+  /** Partitions assigned to this process, whether it owns them or still has to acquire them. */
   private readonly assigned = new Set<string>();
   private readonly checkpointer: Checkpointer;
   private readonly services: SubscriberServices;
@@ -160,7 +160,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     return this.subscribers.values();
   }
 
-  /** Whether the group has assigned a partition to this process. Its claim may be under way. */
+  /** Whether the group has assigned a partition to this process. Its acquisition may be under way. */
   isAssigned(partition: PartitionName): boolean {
     return this.assigned.has(nameOf(partition)) && this.isMember();
   }
@@ -202,7 +202,7 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   onAssigned(partitions: readonly TopicPartition[]): void {
     for (const partition of partitions) this.assigned.add(nameOf(partition));
-    void this.claim(partitions);
+    void this.acquire(partitions);
   }
 
   async onRevoked(partitions: readonly TopicPartition[]): Promise<void> {
@@ -265,10 +265,10 @@ export class DeliveryEngine implements PartitionGroupListener {
     return [...this.owners.values()].filter(({ name }) => name.topic === topic);
   }
 
-  /** Claims partitions, and retries for as long as they are assigned to this process. */
-  private async claim(partitions: readonly TopicPartition[]): Promise<void> {
+  /** Acquires partitions, and retries for as long as they are assigned to this process. */
+  private async acquire(partitions: readonly TopicPartition[]): Promise<void> {
     const { eventLog, store, log } = this.options;
-    const services: ClaimServices = {
+    const services: AcquireServices = {
       eventLog,
       store,
       commit: (offsets) => this.proveMembership(offsets),
@@ -281,19 +281,19 @@ export class DeliveryEngine implements PartitionGroupListener {
       );
       if (left.length === 0 || this.stopped) return;
       try {
-        await claimPartitions(services, left, (claim) => this.own(claim));
+        await acquirePartitions(services, left, (ownership) => this.own(ownership));
       } catch (error) {
         if (this.stopped) return;
-        if (failures === 0) log.warn(`Partitions cannot be claimed yet: ${String(error)}`);
+        if (failures === 0) log.warn(`Partitions cannot be acquired yet: ${String(error)}`);
       }
       if (failures === WARN_AFTER) this.warnOfUnowned(left);
-      await pause(failures === 0 ? 0 : CLAIM_AGAIN_MS);
+      await pause(failures === 0 ? 0 : ACQUIRE_AGAIN_MS);
     }
   }
 
   private warnOfUnowned(partitions: readonly TopicPartition[]): void {
     const left = partitions.map(nameOf).filter((name) => !this.owners.has(name));
-    if (left.length > 0) this.options.log.warn(`Partitions not claimed yet: ${left.join(', ')}`);
+    if (left.length > 0) this.options.log.warn(`Partitions not acquired yet: ${left.join(', ')}`);
   }
 
   private async proveMembership(offsets: Parameters<PartitionGroup['commit']>[0]): Promise<void> {
@@ -301,11 +301,11 @@ export class DeliveryEngine implements PartitionGroupListener {
     await this.group.commit(offsets);
   }
 
-  private own(claim: PartitionClaim): void {
-    const name = nameOf(claim.name);
+  private own(ownership: Ownership): void {
+    const name = nameOf(ownership.name);
     if (!this.assigned.has(name) || this.owners.has(name)) return;
     const { eventLog, clock, log } = this.options;
-    const owner = new PartitionOwner(claim, {
+    const owner = new PartitionOwner(ownership, {
       eventLog,
       clock,
       log,
@@ -315,8 +315,8 @@ export class DeliveryEngine implements PartitionGroupListener {
       lookAhead: this.options.lookAhead,
       windowLimits: this.limits.window,
       mayDeliver: () => this.isMember(),
-      subscribers: this.topicOf(claim.name.topic),
-      onLogLost: (lost) => this.claimAgain(lost),
+      subscribers: this.topicOf(ownership.name.topic),
+      onLogLost: (lost) => this.acquireAgain(lost),
       onChange: (changed) => this.checkpointer.add(changed),
       onFull: (subscriber) => this.full.add(subscriber),
     });
@@ -343,14 +343,14 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   private onFenced(owner: PartitionOwner): void {
     const { topic, partition } = owner.name;
-    this.options.log.warn(`Another process has claimed ${topic}/${partition}`);
-    this.claimAgain(owner);
+    this.options.log.warn(`Another process has acquired ${topic}/${partition}`);
+    this.acquireAgain(owner);
   }
 
-  /** Releases the partition. If it is still assigned to this process, it is claimed again. */
-  private claimAgain(owner: PartitionOwner): void {
+  /** Releases the partition. If it is still assigned to this process, it is acquired again. */
+  private acquireAgain(owner: PartitionOwner): void {
     this.disown(owner);
-    void pause(CLAIM_AGAIN_MS).then(() => this.claim([owner.name]));
+    void pause(ACQUIRE_AGAIN_MS).then(() => this.acquire([owner.name]));
   }
 
   /** Commits the stored floors for tools that show lag. Millrace does not read them back. */
@@ -428,7 +428,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     try {
       if (await owner.seek(seek, this.options.store)) return true;
     } catch (error) {
-      this.claimAgain(owner);
+      this.acquireAgain(owner);
       throw error;
     }
     this.retried = new Set();

@@ -19,7 +19,7 @@ import {
   type StoredRetry,
   type StoredSeek,
 } from '../core/checkpoint.js';
-import type { ReconciledClaim } from '../core/claim.js';
+import type { ReconciledState } from '../core/reconcile.js';
 import type { LaneChanges } from '../core/lane-journal.js';
 import { ReadWindow, type WindowLimits } from '../core/read-window.js';
 import { detachIfFew } from './detach-if-few.js';
@@ -32,18 +32,18 @@ import { RecentEvents } from './recent-events.js';
 import type { Subscriber } from './subscriber.js';
 import type { TopicSubscribers } from './topic-subscribers.js';
 
-/** Sequence of the checkpoint that the claim writes. */
-export const CLAIM_SEQUENCE = 1;
+/** Sequence of the checkpoint that the acquisition writes. */
+export const FIRST_SEQUENCE = 1;
 
 const SLICE_RECORDS = 500;
 const SLICE_BYTES = 1024 * 1024;
 
-/** The result of a claim. */
-export interface PartitionClaim {
+/** The result of an acquisition. */
+export interface Ownership {
   readonly name: PartitionName;
   readonly topicId: string;
   readonly ownerEpoch: number;
-  readonly reconciled: ReconciledClaim;
+  readonly reconciled: ReconciledState;
   readonly counts: ReadonlyMap<string, number>;
 }
 
@@ -54,7 +54,7 @@ export interface PartitionServices extends LaneServices {
   readonly mayDeliver: () => boolean;
   readonly subscribers: TopicSubscribers;
   readonly decoder: Decoder;
-  /** The partition must be claimed again, because its log has changed. */
+  /** The partition must be acquired again, because its log has changed. */
   readonly onLogLost: (owner: PartitionOwner) => void;
   /** The partition has changes to store, or unsettled events. Called often. */
   readonly onChange: (owner: PartitionOwner) => void;
@@ -68,7 +68,7 @@ interface StoredLane {
   readonly pending: readonly PendingRecord[];
 }
 
-function storedLanesOf({ reconciled }: PartitionClaim): Map<string, StoredLane> {
+function storedLanesOf({ reconciled }: Ownership): Map<string, StoredLane> {
   const stored = new Map<string, StoredLane>();
   for (const row of reconciled.lanes) stored.set(row.subscriptionUid, { row, pending: [] });
   const kept = groupBy(reconciled.pending, ({ subscriptionUid }) => subscriptionUid);
@@ -91,15 +91,15 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   private readonly lanes = new Map<string, OwnedLane>();
   /** All lanes that may not be idle. Slices and checkpoints look at no others. */
   private readonly active = new Set<OwnedLane>();
-  private readonly counts: PartitionClaim['counts'];
+  private readonly counts: Ownership['counts'];
   private readonly live: PartitionLoop;
   private readonly window: ReadWindow;
   private readonly decoding: LiveDecoding;
   private readonly roomMade = new WakeUp();
   /** Stored state of subscriptions that this process does not know yet. */
-  private readonly unclaimed: Map<string, StoredLane>;
+  private readonly unattached: Map<string, StoredLane>;
   private reads: number;
-  private sequence = CLAIM_SEQUENCE;
+  private sequence = FIRST_SEQUENCE;
   private storedFloor: number;
   private ending = false;
   /** Its lanes are gone, so it knows nothing about unsettled events any more. */
@@ -109,22 +109,22 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   private endedBefore = 0;
 
   constructor(
-    claim: PartitionClaim,
+    ownership: Ownership,
     readonly services: PartitionServices,
   ) {
-    const { reconciled } = claim;
-    this.name = claim.name;
-    this.topicId = claim.topicId;
-    this.ownerEpoch = claim.ownerEpoch;
-    this.counts = claim.counts;
+    const { reconciled } = ownership;
+    this.name = ownership.name;
+    this.topicId = ownership.topicId;
+    this.ownerEpoch = ownership.ownerEpoch;
+    this.counts = ownership.counts;
     this.reads = reconciled.floor;
     this.window = new ReadWindow(services.windowLimits);
     this.decoding = new LiveDecoding(services, this.lanes);
     const { floor: offset, leaderEpoch, readUntil } = reconciled;
-    const taken = { topicId: claim.topicId, offset, leaderEpoch };
+    const taken = { topicId: ownership.topicId, offset, leaderEpoch };
     this.live = new PartitionLoop(services.eventLog, this, taken, readUntil);
     this.storedFloor = reconciled.floor;
-    this.unclaimed = storedLanesOf(claim);
+    this.unattached = storedLanesOf(ownership);
   }
 
   get liveOffset(): number {
@@ -186,8 +186,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   add(subscriber: Subscriber): void {
     const { uid } = subscriber.state;
     if (this.lanes.has(uid)) return;
-    const stored = this.unclaimed.get(uid);
-    this.unclaimed.delete(uid);
+    const stored = this.unattached.get(uid);
+    this.unattached.delete(uid);
     this.addLane(subscriber, stored?.row, stored?.pending ?? []);
   }
 
@@ -206,7 +206,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     for (const one of stored) {
       const owned = this.lanes.get(one.subscriptionUid);
       if (owned !== undefined) owned.lane.restore(one, now);
-      else this.keepUnclaimed(one);
+      else this.keepUnattached(one);
       this.laneChanged(one.subscriptionUid);
     }
     for (const { subscriptionUid } of stored) this.lanes.get(subscriptionUid)?.subscriber.pump();
@@ -230,7 +230,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
    * Replaces a lane by one at the position of a seek. No checkpoint may be under way. The first
    * call only stops the lane: an attempt that outlasts the seek could break the order of its key.
    * @returns whether to try again soon
-   * @throws if the store may or may not have moved the lane: then claim the partition again
+   * @throws if the store may or may not have moved the lane: then acquire the partition again
    */
   async seek(seek: StoredSeek, store: Pick<CheckpointStore, 'seek'>): Promise<boolean> {
     const { subscriptionUid, offset } = seek;
@@ -408,9 +408,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     if (!this.dropped) this.services.onChange(this);
   }
 
-  private keepUnclaimed(one: PendingRecord): void {
-    const { row, pending } = this.unclaimed.get(one.subscriptionUid) ?? { pending: [] };
-    this.unclaimed.set(one.subscriptionUid, { row, pending: [...pending, one] });
+  private keepUnattached(one: PendingRecord): void {
+    const { row, pending } = this.unattached.get(one.subscriptionUid) ?? { pending: [] };
+    this.unattached.set(one.subscriptionUid, { row, pending: [...pending, one] });
   }
 
   private addLane(

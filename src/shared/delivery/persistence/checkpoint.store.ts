@@ -7,7 +7,7 @@ import { stepOperations } from '#shared/subscriptions/persistence/operations.js'
 import {
   nameOf,
   type CheckpointStore,
-  type ClaimedPartition,
+  type AcquiredPartition,
   type CountedOnce,
   type PendingName,
   type KeptRecord,
@@ -42,18 +42,20 @@ import { moveLane, requestedSeeks } from './seeks.js';
  * that only the owner of a partition, or the holder of its floor, locks.
  */
 export class PostgresCheckpointStore implements CheckpointStore {
-  /** The epochs of this store's claims, under which it may take `redrive` rows. */
+  /** The epochs of this store's acquisitions, under which it may take `redrive` rows. */
   private readonly epochs = new Map<string, number>();
   /** Whether the last response with redriven pending records was lost. */
   private answerLost = false;
 
   constructor(private readonly dataSource: DataSource) {}
 
-  async claim(partitions: readonly PartitionName[]): Promise<readonly ClaimedPartition[]> {
+  async acquire(partitions: readonly PartitionName[]): Promise<readonly AcquiredPartition[]> {
     if (partitions.length === 0) return [];
-    const claimed = await this.dataSource.transaction((manager) => claimAll(manager, partitions));
-    for (const partition of claimed) this.remember(partition);
-    return claimed;
+    const acquired = await this.dataSource.transaction((manager) =>
+      acquireAll(manager, partitions),
+    );
+    for (const partition of acquired) this.remember(partition);
+    return acquired;
   }
 
   /**
@@ -82,7 +84,7 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * Returns nothing for partitions that another store has claimed since. After a failed call, rows
+   * Returns nothing for partitions that another store has acquired since. After a failed call, rows
    * that were taken but are still `redrive` are returned again.
    */
   async takeRedriven(partitions: readonly PartitionName[]): Promise<readonly PendingRecord[]> {
@@ -126,7 +128,7 @@ export class PostgresCheckpointStore implements CheckpointStore {
     return countOf(this.dataSource.manager, subscriptionUids, partitions);
   }
 
-  private remember(partition: ClaimedPartition): void {
+  private remember(partition: AcquiredPartition): void {
     const key = nameOf(partition);
     this.epochs.set(key, Math.max(this.epochs.get(key) ?? 0, partition.ownerEpoch));
   }
@@ -170,10 +172,10 @@ function onlyUncounted(checkpoint: PartitionCheckpoint, before: number): Partiti
   return { ...checkpoint, shifts: shifts.filter(isNew), operations: operations.filter(isNew) };
 }
 
-async function claimAll(
+async function acquireAll(
   manager: EntityManager,
   partitions: readonly PartitionName[],
-): Promise<readonly ClaimedPartition[]> {
+): Promise<readonly AcquiredPartition[]> {
   const raised = await raiseEpochs(manager, partitions);
   const lanes = groupBy(await lanesOf(manager, partitions), nameOf);
   const pending = groupBy(await takePending(manager, partitions), nameOf);

@@ -4,7 +4,7 @@ import { columnsOf } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
 import {
   nameOf,
-  type ClaimedPartition,
+  type AcquiredPartition,
   type PartitionCheckpoint,
   type PartitionName,
 } from '../core/checkpoint.js';
@@ -74,8 +74,8 @@ export async function storeFloors(
   return new Map(rows.map((row) => [nameOf(row), Number(row.before)]));
 }
 
-/** A partition's epoch row after a claim. */
-export type RaisedEpoch = Pick<ClaimedPartition, 'topic' | 'partition' | 'ownerEpoch' | 'stored'>;
+/** A partition's epoch row after an acquisition. */
+export type RaisedEpoch = Pick<AcquiredPartition, 'topic' | 'partition' | 'ownerEpoch' | 'stored'>;
 
 /** Raises the owner epochs and locks the rows until the transaction ends. */
 export async function raiseEpochs(
@@ -98,7 +98,7 @@ export async function raiseEpochs(
 
 type EpochRow = Omit<RaisedEpoch, 'stored'> & { readonly stored: RaisedEpoch['stored'] | null };
 
-/** Blocks writes by owners and new claims of these partitions until the transaction ends. */
+/** Blocks writes by owners and new acquisitions of these partitions until the transaction ends. */
 export async function shareFloors(
   manager: EntityManager,
   partitions: readonly PartitionName[],

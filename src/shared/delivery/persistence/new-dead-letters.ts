@@ -33,12 +33,12 @@ export class NewDeadLetters {
   async take(manager: EntityManager): Promise<readonly DeadLettersAdded[]> {
     await keepSubscriptions(manager);
     const rows = await manager.query<{ subscriptionUid: string; count: number; at: Date }[]>(
-      `WITH claimed AS (
+      `WITH announced AS (
          INSERT INTO dead_letter_announcements AS a SELECT subscription_uid, now() FROM (${DUE}) due
          ON CONFLICT (subscription_uid) DO UPDATE SET at = excluded.at WHERE ${IS_OLD}
          RETURNING subscription_uid),
        taken AS (
-         DELETE FROM new_dead_letters WHERE subscription_uid IN (TABLE claimed) RETURNING *)
+         DELETE FROM new_dead_letters WHERE subscription_uid IN (TABLE announced) RETURNING *)
        SELECT subscription_uid AS "subscriptionUid", sum(count)::int AS count, max(at) AS at
        FROM taken GROUP BY subscription_uid`,
     );

@@ -37,22 +37,22 @@ export async function takePending(
   partitions: readonly PartitionName[],
 ): Promise<readonly PendingRecord[]> {
   const rows = await manager.query<PendingRow[]>(
-    `WITH claimed AS MATERIALIZED (
+    `WITH acquired AS MATERIALIZED (
        SELECT topic, partition, topic_id, floor FROM partition_floors
          JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)
      ), taken AS (
        UPDATE pending_records SET taken = true WHERE id IN (
-         SELECT e.id FROM claimed c JOIN pending_records e USING (topic, partition)
+         SELECT e.id FROM acquired c JOIN pending_records e USING (topic, partition)
          WHERE e.state = 'redrive' AND NOT e.taken FOR UPDATE OF e SKIP LOCKED)
      ), found AS (
-       SELECT ${COLUMNS} FROM claimed c JOIN pending_records e USING (topic, partition)
+       SELECT ${COLUMNS} FROM acquired c JOIN pending_records e USING (topic, partition)
        WHERE e.state IN ('retry', 'parked', 'redrive', 'done')
        UNION ALL
-       SELECT ${COLUMNS} FROM claimed c JOIN pending_records e USING (topic, partition)
+       SELECT ${COLUMNS} FROM acquired c JOIN pending_records e USING (topic, partition)
        WHERE e.state IN ('dead', 'delayed') AND e."offset" >= coalesce(c.floor, 0)
          AND e.topic_id = coalesce(c.topic_id, e.topic_id)
        UNION ALL
-       SELECT ${COLUMNS} FROM claimed c JOIN lanes l USING (topic, partition)
+       SELECT ${COLUMNS} FROM acquired c JOIN lanes l USING (topic, partition)
          JOIN pending_records e ON e.subscription_uid = l.subscription_uid
            AND e.topic_id = c.topic_id AND e.partition = c.partition
            AND e."offset" >= l.from_offset AND e."offset" < c.floor
@@ -95,7 +95,7 @@ export interface OwnedPartition extends PartitionName {
 
 /**
  * Takes rows that became `redrive`, in the order of offsets. A former owner gets none: if there are
- * any, the epoch row is locked against claims.
+ * any, the epoch row is locked against acquisitions.
  * @param again whether to return rows that were already taken, too
  */
 export async function takeRedriven(

@@ -5,7 +5,7 @@ import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint
 import { storeFloors } from '#shared/delivery/persistence/floors.js';
 import {
   checkpoint,
-  claimOne,
+  acquireOne,
   dead,
   type DeliverySchema,
   end,
@@ -38,10 +38,10 @@ describe('a checkpoint', () => {
       [uid],
     );
 
-  /** A claimed partition, a subscription, and a function that writes for both. */
+  /** An acquired partition, a subscription, and a function that writes for both. */
   async function owned() {
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     return {
       partition: partition!,
       uid: randomUUID(),
@@ -52,12 +52,12 @@ describe('a checkpoint', () => {
 
   it('stores only floors, for several partitions with any former floors', async () => {
     const partitions = freshPartitions(3);
-    const claimed = await store.claim(partitions);
+    const acquired = await store.acquire(partitions);
     const all = (floor: number) =>
-      claimed.map((one) => checkpoint(one, one.ownerEpoch, { floor: floor + one.partition }));
+      acquired.map((one) => checkpoint(one, one.ownerEpoch, { floor: floor + one.partition }));
     expect(await store.write(all(100))).toEqual([]);
     expect(await store.write(all(50).toReversed())).toEqual([]);
-    const again = await store.claim(partitions);
+    const again = await store.acquire(partitions);
     expect(again.map(({ partition, stored }) => [partition, stored])).toEqual(
       partitions.map(({ partition }) => [
         partition,
@@ -69,9 +69,9 @@ describe('a checkpoint', () => {
   it('of a former owner changes nothing, while others are stored in the same call', async () => {
     const [taken, kept] = freshPartitions(2);
     const uid = randomUUID();
-    const [mine] = await store.claim([taken!, kept!]);
+    const [mine] = await store.acquire([taken!, kept!]);
     await store.write([checkpoint(taken!, mine!.ownerEpoch, { writes: [retry(uid, 1)] })]);
-    await new PostgresCheckpointStore(schema.dataSource).claim([taken!]);
+    await new PostgresCheckpointStore(schema.dataSource).acquire([taken!]);
     const changes = {
       floor: 77,
       retire: { fromOffset: 0, as: 'former' },
@@ -91,7 +91,7 @@ describe('a checkpoint', () => {
     expect(await store.write([checkpoint(taken!, mine!.ownerEpoch, { floor: 5 })])).toEqual([
       taken,
     ]);
-    const [first, second] = await store.claim([taken!, kept!]);
+    const [first, second] = await store.acquire([taken!, kept!]);
     expect(first).toMatchObject({ lanes: [], stored: { floor: 0 } });
     expect(first!.pending).toMatchObject([
       { offset: 1, state: 'retry', topicId: TOPIC_ID, due: retry(uid, 1).due },
@@ -119,11 +119,11 @@ describe('a checkpoint', () => {
     const { partition, uid, write } = await owned();
     const behind = lane(uid, { fromOffset: 5, reason: 'halted', haltedAt: 1_700_000_000_789 });
     await write({ lanes: [lane(uid), behind] });
-    const { lanes, ownerEpoch } = await claimOne(store, partition);
+    const { lanes, ownerEpoch } = await acquireOne(store, partition);
     expect(lanes).toEqual([behind]);
     const live = lane(uid, { filterRevision: 4 });
     await store.write([checkpoint(partition, ownerEpoch, { lanes: [live] })]);
-    expect((await claimOne(store, partition)).lanes).toEqual([live]);
+    expect((await acquireOne(store, partition)).lanes).toEqual([live]);
   });
 
   it('replaces a row, but keeps its record, summary and error if none is given', async () => {
@@ -189,7 +189,7 @@ describe('a checkpoint', () => {
       none,
       record(),
     ]);
-    const { pending } = await claimOne(store, partition);
+    const { pending } = await acquireOne(store, partition);
     expect(pending.map(({ orderKey }) => orderKey)).toEqual([
       writes[0]!.orderKey,
       writes[1]!.orderKey,
@@ -247,14 +247,14 @@ describe('a checkpoint', () => {
   it('delays earlier retries of only the subscription and partition', async () => {
     const { partition, uid, write } = await owned();
     const [elsewhere] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, elsewhere!);
+    const { ownerEpoch } = await acquireOne(store, elsewhere!);
     const other = randomUUID();
     const due = retry(uid, 1).due!;
     await store.write([checkpoint(elsewhere!, ownerEpoch, { writes: [retry(uid, 100)] })]);
     await write({ writes: [retry(uid, 1), dead(uid, 2), retry(other, 3)] });
     const by = (byMs: number) => ({ subscriptionUid: uid, byMs, ...NEW });
     await write({ shifts: [by(1_001), by(60_000)], writes: [retry(uid, 4)] });
-    const dues = (await store.claim([partition, elsewhere!])).flatMap(({ pending }) =>
+    const dues = (await store.acquire([partition, elsewhere!])).flatMap(({ pending }) =>
       pending.map((one) => [one.offset, one.due]),
     );
     expect(new Map(dues as [number, number | null][])).toEqual(
@@ -276,11 +276,11 @@ describe('a checkpoint', () => {
     await write({ sequence: 2, shifts: [shift(2, 1_000)] });
     await write({ sequence: 3, shifts: [shift(2, 1_000), shift(3, 20)] });
     await write({ sequence: 5, shifts: [shift(4, 300), shift(5, 4)] });
-    const { pending, ownerEpoch } = await claimOne(store, partition);
+    const { pending, ownerEpoch } = await acquireOne(store, partition);
     expect(pending).toMatchObject([{ due: due + 1_324 }]);
     const anew = { sequence: 1, shifts: [shift(1, 50_000)] };
     await store.write([checkpoint(partition, ownerEpoch, anew)]);
-    expect((await claimOne(store, partition)).pending).toMatchObject([{ due: due + 51_324 }]);
+    expect((await acquireOne(store, partition)).pending).toMatchObject([{ due: due + 51_324 }]);
   });
 
   it('that arrives after a newer one of its owner changes nothing', async () => {
@@ -288,7 +288,7 @@ describe('a checkpoint', () => {
     await write({ sequence: 7, floor: 20 });
     expect(await write({ sequence: 6, floor: 10 })).toEqual([partition]);
     expect(await write({ sequence: 6, floor: 10, writes: [retry(uid, 1)] })).toEqual([partition]);
-    expect(await claimOne(store, partition)).toMatchObject({
+    expect(await acquireOne(store, partition)).toMatchObject({
       stored: { floor: 20 },
       pending: [],
     });
@@ -351,7 +351,7 @@ describe('a checkpoint', () => {
 
   it('is still stored after a migration has changed the types of its columns', async () => {
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     const runner = schema.dataSource.createQueryRunner();
     const storeFloor = (floor: number) =>
       storeFloors(runner.manager, [checkpoint(partition!, ownerEpoch, { floor })]);

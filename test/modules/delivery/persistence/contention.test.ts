@@ -57,10 +57,10 @@ describe('concurrent transactions', () => {
     const reversed = freshPartitions(4).toReversed();
     const { topic } = reversed[0]!;
     // One after the other, so that the rows are not stored in the order of their names.
-    for (const one of reversed) await store.claim([one]);
+    for (const one of reversed) await store.acquire([one]);
     for (const work of [
       () => store.write(reversed.map((one) => checkpoint(one, 1))),
-      () => store.claim(reversed),
+      () => store.acquire(reversed),
     ]) {
       let working: Promise<unknown> | undefined;
       await whileLocked(LOCK_FLOORS, [topic, [0]], async () => {
@@ -78,7 +78,7 @@ describe('concurrent transactions', () => {
     const store = new PostgresCheckpointStore(dataSource);
     const partitions = freshPartitions(1);
     const uid = randomUUID();
-    const { ownerEpoch } = (await store.claim(partitions))[0]!;
+    const { ownerEpoch } = (await store.acquire(partitions))[0]!;
     await store.write([checkpoint(partitions[0]!, ownerEpoch, { writes: [dead(uid, 1)] })]);
     let resending: Promise<unknown> | undefined;
     await whileLocked(LOCK_FLOORS, [partitions[0]!.topic, [0]], async () => {
@@ -101,7 +101,7 @@ describe('concurrent transactions', () => {
     const store = new PostgresCheckpointStore(dataSource);
     const partitions = freshPartitions(1);
     const uid = randomUUID();
-    const { ownerEpoch } = (await store.claim(partitions))[0]!;
+    const { ownerEpoch } = (await store.acquire(partitions))[0]!;
     const writes = [dead(uid, 1), dead(uid, 2)];
     await store.write([checkpoint(partitions[0]!, ownerEpoch, { writes })]);
     const lock = `SELECT 1 FROM pending_records
@@ -150,7 +150,7 @@ describe('concurrent transactions', () => {
     };
 
     for (let round = 0; round < 6; round += 1) {
-      const { ownerEpoch } = (await store.claim(partitions))[0]!;
+      const { ownerEpoch } = (await store.acquire(partitions))[0]!;
       const ids = [randomUUID(), randomUUID()];
       await Promise.all([
         write(partitions, offsets, ownerEpoch),
@@ -160,13 +160,13 @@ describe('concurrent transactions', () => {
         removeFirst(),
         store.takeRedriven(partitions),
         new RowSweep(dataSource).sweepDone(),
-        store.claim(partitions.toReversed()),
+        store.acquire(partitions.toReversed()),
       ]);
       operationIds = [...ids, ...operationIds].toReversed();
     }
     await Promise.all([
       dataSource.transaction((manager) => forget(manager, laneTables, uid)),
-      store.claim(partitions),
+      store.acquire(partitions),
       redrives.redrive({ id: randomUUID(), subscriptionUid: uid, type: 'redrive' }, null),
       store.takeRedriven(partitions),
     ]);

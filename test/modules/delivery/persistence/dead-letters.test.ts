@@ -9,7 +9,7 @@ import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
 import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
 import {
   checkpoint,
-  claimOne,
+  acquireOne,
   dead,
   end,
   freshPartitions,
@@ -35,10 +35,10 @@ describe('the pending records of a subscription', () => {
 
   afterAll(() => schema.close());
 
-  /** A claimed partition with some rows. */
+  /** An acquired partition with some rows. */
   async function written(more: Partial<PartitionCheckpoint>) {
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     const write = (next: Partial<PartitionCheckpoint>) =>
       store.write([checkpoint(partition!, ownerEpoch, next)]);
     await write(more);
@@ -212,7 +212,7 @@ describe('the pending records of a subscription', () => {
       ],
       ends: [end(uid, 7, false)],
     });
-    await claimOne(store, { ...partition, partition: 1 });
+    await acquireOne(store, { ...partition, partition: 1 });
     expect(await progress.pending(uid)).toEqual({ retrying: 2, parked: 1, deadLetters: 3 });
     const at = { partition: 0, topicId: TOPIC_ID, floor: 10 };
     expect(await progress.partitions(uid, partition.topic)).toEqual([

@@ -9,7 +9,7 @@ import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.
 import { GapList } from '#shared/subscriptions/persistence/gaps.js';
 import {
   checkpoint,
-  claimOne,
+  acquireOne,
   freshPartitions,
   lane,
   openDeliverySchema,
@@ -35,7 +35,7 @@ afterAll(() => schema.close());
 async function laneWith(count: number, floor = count) {
   const uid = randomUUID();
   const partition = freshPartitions(1)[0]!;
-  const { ownerEpoch } = await claimOne(store, partition);
+  const { ownerEpoch } = await acquireOne(store, partition);
   const untried = {
     state: 'delayed',
     attempts: 0,
@@ -52,9 +52,9 @@ async function laneWith(count: number, floor = count) {
 }
 
 describe('delayed rows', () => {
-  it('count against no limit, and a claim loads only those that are read again', async () => {
+  it('count against no limit, and an acquisition loads only those that are read again', async () => {
     const { uid, partition } = await laneWith(5, 3);
-    const { pending, counts } = await claimOne(store, partition);
+    const { pending, counts } = await acquireOne(store, partition);
     expect(pending.map(({ offset }) => offset)).toEqual([3, 4]);
     expect(counts.size).toBe(0);
     const [backlog] = await laneTables.backlogs(schema.dataSource.manager, [uid]);

@@ -9,7 +9,7 @@ import { migrateSchema } from '#common/database/migrate-schema.js';
 import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type {
   CheckpointStore,
-  ClaimedPartition,
+  AcquiredPartition,
   PendingEnd,
   PendingWrite,
   KeptRecord,
@@ -70,13 +70,13 @@ export async function waitingSessions(dataSource: DataSource): Promise<number> {
   return row!.count;
 }
 
-/** Claims one partition. */
-export async function claimOne(
+/** Acquires one partition. */
+export async function acquireOne(
   store: CheckpointStore,
   partition: PartitionName,
-): Promise<ClaimedPartition> {
-  const [claimed] = await store.claim([partition]);
-  return claimed!;
+): Promise<AcquiredPartition> {
+  const [acquired] = await store.acquire([partition]);
+  return acquired!;
 }
 
 /** Partitions that no other test uses. */

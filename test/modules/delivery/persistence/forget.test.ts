@@ -9,7 +9,7 @@ import { eventually } from '../../../support/eventually.js';
 import {
   checkpoint,
   chosen,
-  claimOne,
+  acquireOne,
   dead,
   freshPartitions,
   lane,
@@ -49,7 +49,7 @@ describe('a deleted subscription', () => {
   async function subscription() {
     const uid = randomUUID();
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     const gap = { reason: 'expired', topicId: TOPIC_ID, from: 0, to: 1 } as const;
     const write = (...uids: readonly string[]) =>
       store.write([
@@ -86,7 +86,7 @@ describe('a deleted subscription', () => {
   it('leaves no rows even if one statement cannot delete them all', async () => {
     const uid = randomUUID();
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     const writes = Array.from({ length: 2_500 }, (_, offset) =>
       retry(uid, offset, { record: null }),
     );
@@ -221,13 +221,13 @@ describe('the floor of a partition', () => {
       [waitedFor!, { writes: [retry(randomUUID(), 1)] }],
       [unused!, {}],
     ] as const) {
-      const { ownerEpoch } = await claimOne(store, partition);
+      const { ownerEpoch } = await acquireOne(store, partition);
       await store.write([checkpoint(partition, ownerEpoch, more)]);
     }
     await schema.dataSource.query(
       `UPDATE partition_floors SET updated_at = now() - interval '25 hours'`,
     );
-    await claimOne(store, fresh!);
+    await acquireOne(store, fresh!);
     await new RowSweep(schema.dataSource).sweepFloors();
     const left = await schema.dataSource.query<{ partition: number }[]>(
       `SELECT partition FROM partition_floors ORDER BY partition`,

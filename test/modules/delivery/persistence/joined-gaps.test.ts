@@ -35,10 +35,10 @@ describe('recorded gaps', () => {
     const uid = randomUUID();
     const [partition] = freshPartitions(1);
     const store = new PostgresCheckpointStore(schema.dataSource);
-    const [claimed] = await store.claim([partition!]);
+    const [acquired] = await store.acquire([partition!]);
     for (const gaps of checkpoints)
       await store.write([
-        checkpoint(partition!, claimed!.ownerEpoch, {
+        checkpoint(partition!, acquired!.ownerEpoch, {
           gaps: gaps.map((one) => ({ subscriptionUid: uid, gap: one })),
         }),
       ]);
@@ -121,9 +121,9 @@ describe('recorded gaps', () => {
     const uid = randomUUID();
     const [partition] = freshPartitions(1);
     const store = new PostgresCheckpointStore(schema.dataSource);
-    const [claimed] = await store.claim([partition!]);
+    const [acquired] = await store.acquire([partition!]);
     const gaps = [0, 10, 20].map((from) => ({ subscriptionUid: uid, gap: gap(from, from + 1) }));
-    await store.write([checkpoint(partition!, claimed!.ownerEpoch, { gaps })]);
+    await store.write([checkpoint(partition!, acquired!.ownerEpoch, { gaps })]);
     const list = new GapList(schema.dataSource);
     const page = (after: string | null) => list.page({ subscriptionUid: uid, limit: 2, after });
     const first = await page(null);

@@ -5,7 +5,7 @@ import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint
 import { NewDeadLetters } from '#shared/delivery/persistence/new-dead-letters.js';
 import {
   checkpoint,
-  claimOne,
+  acquireOne,
   dead,
   freshPartitions,
   openDeliverySchema,
@@ -26,7 +26,7 @@ describe('new dead letters', () => {
   beforeEach(async () => {
     const store = new PostgresCheckpointStore(schema.dataSource);
     const partition = freshPartitions(1)[0]!;
-    const { ownerEpoch } = await claimOne(store, partition);
+    const { ownerEpoch } = await acquireOne(store, partition);
     uid = randomUUID();
     write = (...writes) => store.write([checkpoint(partition, ownerEpoch, { writes })]);
   });

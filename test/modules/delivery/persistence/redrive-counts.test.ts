@@ -8,7 +8,7 @@ import { KEPT_COUNTS, RedriveStore } from '#shared/delivery/persistence/redrive.
 import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
 import {
   checkpoint,
-  claimOne,
+  acquireOne,
   dead,
   freshPartitions,
   openDeliverySchema,
@@ -34,7 +34,7 @@ describe('a redrive of counted dead letters', () => {
     const store = new PostgresCheckpointStore(schema.dataSource);
     const uid = randomUUID();
     const partition = freshPartitions(1)[0]!;
-    const { ownerEpoch } = await claimOne(store, partition);
+    const { ownerEpoch } = await acquireOne(store, partition);
     const changes = (...writes: PendingWrite[]) => [checkpoint(partition, ownerEpoch, { writes })];
     const write = (...writes: PendingWrite[]) => store.write(changes(...writes));
     const another = () => ({ id: randomUUID(), subscriptionUid: uid, type: 'redrive' }) as const;

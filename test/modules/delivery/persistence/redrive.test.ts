@@ -8,7 +8,7 @@ import { OperationStore } from '#shared/subscriptions/persistence/operations.js'
 import {
   checkpoint,
   chosen,
-  claimOne,
+  acquireOne,
   dead,
   type DeliverySchema,
   end,
@@ -36,10 +36,10 @@ describe('an operation', () => {
 
   afterAll(() => schema.close());
 
-  /** A claimed partition with some rows. */
+  /** An acquired partition with some rows. */
   async function written(more: Partial<PartitionCheckpoint>) {
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     const write = (next: Partial<PartitionCheckpoint>) =>
       store.write([checkpoint(partition!, ownerEpoch, next)]);
     await write(more);
@@ -145,10 +145,10 @@ describe('an operation', () => {
   it('is finished when all its events are delivered or dead again, in all partitions', async () => {
     const uid = randomUUID();
     const partitions = freshPartitions(2);
-    const claimed = await store.claim(partitions);
+    const acquired = await store.acquire(partitions);
     const write = (steps: readonly (readonly [delivered: number, failed: number])[]) =>
       store.write(
-        claimed.map((one, index) => {
+        acquired.map((one, index) => {
           const [delivered, failed] = steps[index]!;
           return checkpoint(one, one.ownerEpoch, {
             operations: [{ operationId: operation.id, delivered, failed, ...NEW }],
@@ -157,7 +157,7 @@ describe('an operation', () => {
       );
     const operation = redriveOf(uid);
     await store.write(
-      claimed.map((one) =>
+      acquired.map((one) =>
         checkpoint(one, one.ownerEpoch, { writes: [dead(uid, 1), dead(uid, 2)] }),
       ),
     );
@@ -180,7 +180,7 @@ describe('an operation', () => {
   it('counts each event once, even if its step is written again after a lost response', async () => {
     const uid = randomUUID();
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     const write = (sequence: number, more: Parameters<typeof checkpoint>[2]) =>
       store.write([checkpoint(partition!, ownerEpoch, { sequence, ...more })]);
     const operation = redriveOf(uid);
@@ -239,7 +239,7 @@ describe('an operation', () => {
       const uid = randomUUID();
       const [partition] = freshPartitions(1);
       await redrives.resend(resendOf(uid), [keyed(partition!, 7)]);
-      expect((await claimOne(store, partition!)).pending).toMatchObject([
+      expect((await acquireOne(store, partition!)).pending).toMatchObject([
         { offset: 7, state: 'redrive' },
       ]);
     });

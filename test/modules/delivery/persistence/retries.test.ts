@@ -7,7 +7,7 @@ import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
 import {
   checkpoint,
-  claimOne,
+  acquireOne,
   dead,
   type DeliverySchema,
   end,
@@ -34,7 +34,7 @@ describe('requested retries', () => {
   /** A partition in which a subscription has some rows. */
   async function written(writes: PartitionCheckpoint['writes'], uid: string) {
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     const write = (more: Partial<PartitionCheckpoint>) =>
       store.write([checkpoint(partition!, ownerEpoch, more)]);
     await write({ writes, lanes: [lane(uid)] });

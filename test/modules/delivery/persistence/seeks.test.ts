@@ -9,7 +9,7 @@ import { SeekStore } from '#shared/delivery/persistence/seeks.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
 import {
   checkpoint,
-  claimOne,
+  acquireOne,
   dead,
   type DeliverySchema,
   freshPartitions,
@@ -38,7 +38,7 @@ describe('requested seeks', () => {
   async function sought(offset: number) {
     const uid = randomUUID();
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     const onRequest = retry(uid, 2, { operationId: 'redrive' });
     const writes = [retry(uid, 1), onRequest, dead(uid, 3), dead(uid, 4), retry(randomUUID(), 5)];
     await store.write([checkpoint(partition!, ownerEpoch, { writes, lanes: [lane(uid)] })]);
@@ -74,12 +74,12 @@ describe('requested seeks', () => {
       total: 2,
       failed: 1,
     });
-    const claimed = await claimOne(store, partition);
-    expect(claimed.lanes).toEqual([row]);
+    const acquired = await acquireOne(store, partition);
+    expect(acquired.lanes).toEqual([row]);
     // The dead letter at the new position no longer stands for the event that is read again.
-    const own = claimed.pending.filter(({ subscriptionUid }) => subscriptionUid === uid);
+    const own = acquired.pending.filter(({ subscriptionUid }) => subscriptionUid === uid);
     expect(own.map(({ offset }) => offset)).toEqual([2, 3]);
-    expect(claimed.counts.get(uid)).toBe(3);
+    expect(acquired.counts.get(uid)).toBe(3);
   });
 
   it('finish their operation, and those of the seeks that they replaced, once', async () => {
@@ -128,7 +128,7 @@ describe('requested seeks', () => {
     const { partition, ownerEpoch, ask, row, seek } = await sought(4);
     const newer = await ask(0);
     expect(await store.seek({ seek, ownerEpoch, row })).toBeUndefined();
-    await claimOne(store, partition);
+    await acquireOne(store, partition);
     expect(await store.seek({ seek: newer, ownerEpoch, row })).toBeUndefined();
     expect(await store.seeks([partition])).toEqual([newer]);
   });

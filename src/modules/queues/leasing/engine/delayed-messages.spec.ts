@@ -134,7 +134,7 @@ describe('delayed messages without an order', () => {
     expect(await receive()).toEqual([]);
   });
 
-  it('leave memory at the next claim if an ordered queue has stored them', async () => {
+  it('leave memory at the next acquisition if an ordered queue has stored them', async () => {
     await start(true);
     publish(3, (index) => ({ key: String(index), delayMs: WEEK }));
     await counts();

@@ -140,7 +140,7 @@ export class PullSubscriber extends Subscriber {
     return this.services.saves();
   }
 
-  /** Whether it has the lanes of all partitions. Otherwise some are still being claimed or moved. */
+  /** Whether it has the lanes of all partitions. Otherwise some are still being acquired or moved. */
   get isComplete(): boolean {
     return this.partitions.size >= (this.services.partitionCount(this.state.topic) ?? 1);
   }
@@ -374,7 +374,7 @@ export class PullSubscriber extends Subscriber {
     while (isReading() && clock.monotonicMs() <= until) await pause(CHECK_AGAIN_MS);
   }
 
-  /** Whether to wait for lanes that are still being claimed or read. @param until monotonic */
+  /** Whether to wait for lanes that are still being acquired or read. @param until monotonic */
   private catchesUp(until: number): boolean {
     if (this.services.clock.monotonicMs() > until) return false;
     if (!this.isComplete || this.delayed.isRecalling) return true;

@@ -12,7 +12,7 @@ export interface ReportedQueue {
 
 function stallOf(hold: Hold | null): Stall | null {
   if (hold?.stalledSince == null || hold.reason === 'rate-limit') return null;
-  // The kit judges this one, in the same way for all kinds.
+  // The kit detects this stall, in the same way for all kinds.
   if (hold.reason === 'registry-unavailable') return null;
   return { reason: hold.reason, message: hold.message, since: hold.stalledSince };
 }

@@ -1,7 +1,7 @@
 /** Long because it plays the whole engine around one lane: reader, sender, checkpoints, owners. */
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { LaneRow, PartitionCheckpoint, PendingRecord } from '../checkpoint.js';
-import { reconcileClaim } from '../claim.js';
+import { reconcileWithLog } from '../reconcile.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from '../lane-journal.js';
 import type { LaneLimits } from '../lane-options.js';
@@ -76,7 +76,7 @@ export class LaneSimulation {
   private reads = 0;
   private lastEpoch = -1;
   private storedFloor = 0;
-  private claimedFloor = 0;
+  private acquiredFloor = 0;
   private othersHold: number | undefined;
   private unanswered: Checkpoint | undefined;
   private checkpoints = 0;
@@ -473,10 +473,13 @@ export class LaneSimulation {
   }
 
   private own(): void {
-    const claim = this.store.claim(UID);
-    const reconciled = reconcileClaim(claim, this.log.bounds(claim.stored?.leaderEpoch ?? -1));
+    const ownership = this.store.acquire(UID);
+    const reconciled = reconcileWithLog(
+      ownership,
+      this.log.bounds(ownership.stored?.leaderEpoch ?? -1),
+    );
     const { floor, leaderEpoch, lanes, pending, gaps, retire } = reconciled;
-    Object.assign(this, { reads: floor, storedFloor: floor, claimedFloor: floor });
+    Object.assign(this, { reads: floor, storedFloor: floor, acquiredFloor: floor });
     this.lastEpoch = leaderEpoch;
     Object.assign(this, { othersHold: undefined, open: false, retried: new Set() });
     this.store.write({ ...this.checkpointOf(floor, undefined), lanes, gaps, retire });
@@ -650,7 +653,7 @@ export class LaneSimulation {
 
   /** The row was done before its owner came, and is deleted when the floor moves next. */
   private waitsForFloor({ state, topicId, offset }: ModelRow): boolean {
-    return state === 'done' && (topicId !== this.log.topicId || offset < this.claimedFloor);
+    return state === 'done' && (topicId !== this.log.topicId || offset < this.acquiredFloor);
   }
 
   private checkRest(): void {

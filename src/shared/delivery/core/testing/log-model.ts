@@ -1,5 +1,5 @@
 import type { KeptRecord } from '../checkpoint.js';
-import type { LogBounds } from '../claim.js';
+import type { LogBounds } from '../reconcile.js';
 
 /** A published event. The model uses the same object everywhere. */
 export interface ModelEvent {
@@ -103,7 +103,7 @@ export class LogModel {
     this.epochs = [{ epoch: this.epoch + 1, start: 0 }];
   }
 
-  /** Kafka's response at a claim. */
+  /** Kafka's response at an acquisition. */
   bounds(leaderEpoch: number): LogBounds {
     const { topicId, start: startOffset, end: endOffset } = this;
     const next = this.epochs.find(({ epoch }) => epoch > leaderEpoch);

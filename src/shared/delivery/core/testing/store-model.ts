@@ -1,6 +1,6 @@
 import type { Gap } from '#kafka/client/position.js';
 import type {
-  ClaimedPartition,
+  AcquiredPartition,
   CountedOnce,
   PendingEnd,
   PendingName,
@@ -31,7 +31,7 @@ export class StoreModel {
   /** Requested retries by offset, with their operations. */
   readonly asked = new Map<string, string>();
   lane: LaneRow | undefined;
-  partition: ClaimedPartition['stored'];
+  partition: AcquiredPartition['stored'];
   /** The requested seek. */
   wanted: Pick<StoredSeek, 'topicId' | 'offset' | 'number'> | undefined;
   private ownerEpoch = 0;
@@ -87,7 +87,7 @@ export class StoreModel {
     return waiting.length;
   }
 
-  claim(subscriptionUid: string): ClaimedPartition {
+  acquire(subscriptionUid: string): AcquiredPartition {
     this.ownerEpoch += 1;
     this.sequence = 0;
     this.takeRedriven();

@@ -87,7 +87,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     return (subject === DECODED) === (this.registry.isUsed && !this.state.raw);
   }
 
-  /** Starts a process that claims the partition. The former owner does not learn of it. */
+  /** Starts a process that acquires the partition. The former owner does not learn of it. */
   async takeOver(): Promise<void> {
     this.owner = this.startProcess();
     this.owner.engine.onAssigned([PARTITION]);

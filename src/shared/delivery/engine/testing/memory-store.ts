@@ -15,10 +15,10 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   outcome: WriteOutcome | Promise<WriteOutcome> = 'stored';
   private ownerEpoch = 0;
 
-  claim: CheckpointStore['claim'] = async () => {
-    const claimed = this.model.claim(UID);
-    this.ownerEpoch = claimed.ownerEpoch;
-    return [claimed];
+  acquire: CheckpointStore['acquire'] = async () => {
+    const acquired = this.model.acquire(UID);
+    this.ownerEpoch = acquired.ownerEpoch;
+    return [acquired];
   };
 
   write: CheckpointStore['write'] = async ([checkpoint]) => {

@@ -138,7 +138,7 @@ export class QueueRun {
     await this.takeOver(Infinity);
   }
 
-  /** Another process claims the partition. An `ok` of the former one, which runs on, must hold too. */
+  /** Another process acquires the partition. An `ok` of the former one, which runs on, must hold too. */
   async ackAtFormerOwner(age: number): Promise<void> {
     const former = this.simulation.owner;
     await this.takeOver(this.savedAt - 1_000);

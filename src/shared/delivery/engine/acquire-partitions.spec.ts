@@ -2,12 +2,12 @@ import type { EventLog } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type {
   CheckpointStore,
-  ClaimedPartition,
+  AcquiredPartition,
   LaneRow,
   PartitionCheckpoint,
   PartitionName,
 } from '../core/checkpoint.js';
-import { claimPartitions, type ClaimServices } from './claim-partitions.js';
+import { acquirePartitions, type AcquireServices } from './acquire-partitions.js';
 
 const row = (subscriptionUid: string, fromOffset: number | null): LaneRow => ({
   subscriptionUid,
@@ -40,7 +40,7 @@ function setUp(lanes: readonly LaneRow[] = []) {
     },
   };
   const store = {
-    claim: async (names: readonly PartitionName[]): Promise<readonly ClaimedPartition[]> => {
+    acquire: async (names: readonly PartitionName[]): Promise<readonly AcquiredPartition[]> => {
       groups.push(names.length);
       const stored = { topicId: 'k', floor: 200, leaderEpoch: 1 };
       return names.map((name) => ({
@@ -57,7 +57,7 @@ function setUp(lanes: readonly LaneRow[] = []) {
       return [];
     },
   };
-  const services: ClaimServices = {
+  const services: AcquireServices = {
     eventLog: { admin } as unknown as EventLog,
     store: store as unknown as CheckpointStore,
     commit: async (offsets) => {
@@ -65,43 +65,43 @@ function setUp(lanes: readonly LaneRow[] = []) {
     },
     knows: (uid) => uid === 'known',
   };
-  const claim = async (names: readonly PartitionName[]): Promise<readonly number[]> => {
-    const claimed: number[] = [];
-    await claimPartitions(services, names, ({ name }) => claimed.push(name.partition));
-    return claimed;
+  const acquire = async (names: readonly PartitionName[]): Promise<readonly number[]> => {
+    const acquired: number[] = [];
+    await acquirePartitions(services, names, ({ name }) => acquired.push(name.partition));
+    return acquired;
   };
-  return { claim, written, groups, committed };
+  return { acquire, written, groups, committed };
 }
 
 const orders = (count: number): readonly PartitionName[] =>
   Array.from({ length: count }, (_, partition) => ({ topic: 'orders', partition }));
 
-describe('claiming partitions', () => {
-  it('skips partitions whose state Kafka cannot return now, and claims the others', async () => {
-    const { claim, written, committed } = setUp();
+describe('acquiring partitions', () => {
+  it('skips partitions whose state Kafka cannot return now, and acquires the others', async () => {
+    const { acquire, written, committed } = setUp();
     const names = [...orders(8), { topic: 'gone', partition: 0 }];
     const sound = [0, 1, 2, 4, 6, 7];
-    expect(await claim([...names, { topic: 'forbidden', partition: 0 }])).toEqual(sound);
+    expect(await acquire([...names, { topic: 'forbidden', partition: 0 }])).toEqual(sound);
     expect(committed).toEqual(sound);
     expect(written.map(({ partition }) => partition)).toEqual(sound);
   });
 
   it('fails if Kafka describes no topic at all', async () => {
-    await expect(setUp().claim([{ topic: 'forbidden', partition: 0 }])).rejects.toThrow(
+    await expect(setUp().acquire([{ topic: 'forbidden', partition: 0 }])).rejects.toThrow(
       'not allowed',
     );
   });
 
-  it('claims partitions in groups', async () => {
-    const { claim, groups } = setUp();
-    expect(await claim(orders(40))).toHaveLength(38);
+  it('acquires partitions in groups', async () => {
+    const { acquire, groups } = setUp();
+    expect(await acquire(orders(40))).toHaveLength(38);
     expect(groups).toEqual([16, 16, 8]);
   });
 
   it('stores the position of subscriptions that this process does not know yet', async () => {
     const lanes = [row('known', null), row('behind', 20), row('unheard-of', null)];
-    const { claim, written } = setUp(lanes);
-    await claim(orders(1));
+    const { acquire, written } = setUp(lanes);
+    await acquire(orders(1));
     expect(written[0]!.lanes).toEqual([
       row('known', null),
       row('behind', 20),

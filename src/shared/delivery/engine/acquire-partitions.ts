@@ -6,16 +6,16 @@ import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import {
   nameOf,
   type CheckpointStore,
-  type ClaimedPartition,
+  type AcquiredPartition,
   type LaneRow,
   type PartitionCheckpoint,
   type PartitionName,
 } from '../core/checkpoint.js';
-import { reconcileClaim, type LogBounds, type ReconciledClaim } from '../core/claim.js';
-import { CLAIM_SEQUENCE, type PartitionClaim } from './partition-owner.js';
+import { reconcileWithLog, type LogBounds, type ReconciledState } from '../core/reconcile.js';
+import { FIRST_SEQUENCE, type Ownership } from './partition-owner.js';
 
-/** Dependencies of a claim. */
-export interface ClaimServices {
+/** Dependencies of an acquisition. */
+export interface AcquireServices {
   readonly eventLog: EventLog;
   readonly store: CheckpointStore;
   /** Rejects if Kafka does not accept this process as a member of the group. */
@@ -24,55 +24,58 @@ export interface ClaimServices {
   readonly knows: (subscriptionUid: string) => boolean;
 }
 
-/** Partitions per claim, which limits the rows that are read at once. */
-const CLAIMED_AT_ONCE = 16;
+/** Partitions per acquisition, which limits the rows that are read at once. */
+const ACQUIRED_AT_ONCE = 16;
 
 /**
  * Makes this process the owner of partitions. It raises their owner epochs, so former owners can
  * write nothing more, and checks the stored state against the log. A commit that Kafka accepts
  * proves that this process is still in the group.
- * @param onClaimed gets the claimed partitions, group by group. Those of a topic that is gone, or
+ * @param onAcquired gets the acquired partitions, group by group. Those of a topic that is gone, or
  * whose state Kafka cannot return now, are left out.
  * @throws LogMembershipLost, LogUnavailable, or an error of the store
  */
-export async function claimPartitions(
-  services: ClaimServices,
+export async function acquirePartitions(
+  services: AcquireServices,
   partitions: readonly PartitionName[],
-  onClaimed: (claim: PartitionClaim) => void,
+  onAcquired: (ownership: Ownership) => void,
 ): Promise<void> {
   const topics = await describeTopics(services.eventLog, partitions);
   const present = partitions.filter(({ topic }) => topics.has(topic));
-  for (let first = 0; first < present.length; first += CLAIMED_AT_ONCE) {
-    const group = present.slice(first, first + CLAIMED_AT_ONCE);
-    for (const claim of await claimGroup(services, topics, group)) onClaimed(claim);
+  for (let first = 0; first < present.length; first += ACQUIRED_AT_ONCE) {
+    const group = present.slice(first, first + ACQUIRED_AT_ONCE);
+    for (const ownership of await acquireGroup(services, topics, group)) onAcquired(ownership);
   }
 }
 
-async function claimGroup(
-  { eventLog, store, commit, knows }: ClaimServices,
+async function acquireGroup(
+  { eventLog, store, commit, knows }: AcquireServices,
   topics: Topics,
   group: readonly PartitionName[],
-): Promise<readonly PartitionClaim[]> {
-  const claimed = await store.claim(group);
+): Promise<readonly Ownership[]> {
+  const acquired = await store.acquire(group);
   // Not earlier: a former owner may have read on until it lost its epoch.
-  const boundsByName = await logBoundsOf(eventLog, claimed, topics);
-  const claims = claimed.flatMap((each): PartitionClaim[] => {
+  const boundsByName = await logBoundsOf(eventLog, acquired, topics);
+  const ownerships = acquired.flatMap((each): Ownership[] => {
     const log = boundsByName.get(nameOf(each));
     if (log === undefined) return [];
     const { topic, partition, ownerEpoch, counts } = each;
-    const reconciled = leaveBehind(reconcileClaim(each, log), knows);
+    const reconciled = leaveBehind(reconcileWithLog(each, log), knows);
     return [{ name: { topic, partition }, topicId: log.topicId, ownerEpoch, reconciled, counts }];
   });
-  if (claims.length === 0) return [];
-  await commit(claims.map(({ name, reconciled: { floor } }) => ({ ...name, offset: floor })));
-  return storeClaims(store, claims);
+  if (ownerships.length === 0) return [];
+  await commit(ownerships.map(({ name, reconciled: { floor } }) => ({ ...name, offset: floor })));
+  return storeOwnerships(store, ownerships);
 }
 
 /**
  * The live reader passes the events of subscriptions that this process does not know yet. Their
  * positions are stored first, so a crash does not move them to the floor.
  */
-function leaveBehind(reconciled: ReconciledClaim, knows: ClaimServices['knows']): ReconciledClaim {
+function leaveBehind(
+  reconciled: ReconciledState,
+  knows: AcquireServices['knows'],
+): ReconciledState {
   const { floor } = reconciled;
   const lanes = reconciled.lanes.map((lane): LaneRow =>
     lane.fromOffset !== null || knows(lane.subscriptionUid)
@@ -82,15 +85,15 @@ function leaveBehind(reconciled: ReconciledClaim, knows: ClaimServices['knows'])
   return { ...reconciled, lanes };
 }
 
-/** Stores the result before anything is read. @returns the claims that nobody has replaced */
-async function storeClaims(
+/** Stores the result before anything is read. @returns the acquisitions that nobody has replaced */
+async function storeOwnerships(
   store: CheckpointStore,
-  claims: readonly PartitionClaim[],
-): Promise<readonly PartitionClaim[]> {
-  const fenced = await store.write(claims.map(firstCheckpoint));
-  const isFenced = ({ name }: PartitionClaim): boolean =>
+  ownerships: readonly Ownership[],
+): Promise<readonly Ownership[]> {
+  const fenced = await store.write(ownerships.map(firstCheckpoint));
+  const isFenced = ({ name }: Ownership): boolean =>
     fenced.some(({ topic, partition }) => topic === name.topic && partition === name.partition);
-  return claims.filter((claim) => !isFenced(claim));
+  return ownerships.filter((ownership) => !isFenced(ownership));
 }
 
 const firstCheckpoint = ({
@@ -98,11 +101,11 @@ const firstCheckpoint = ({
   topicId,
   ownerEpoch,
   reconciled: { floor, leaderEpoch, lanes, gaps, retire },
-}: PartitionClaim): PartitionCheckpoint => ({
+}: Ownership): PartitionCheckpoint => ({
   ...name,
   topicId,
   ownerEpoch,
-  sequence: CLAIM_SEQUENCE,
+  sequence: FIRST_SEQUENCE,
   floor,
   leaderEpoch,
   lanes,
@@ -150,14 +153,14 @@ async function describeTopics(
   return found;
 }
 
-/** The log bounds of claimed partitions, by `nameOf`, without those that Kafka cannot return now. */
+/** The log bounds of acquired partitions, by `nameOf`, without those that Kafka cannot return now. */
 async function logBoundsOf(
   log: EventLog,
-  claimed: readonly ClaimedPartition[],
+  acquired: readonly AcquiredPartition[],
   topics: Topics,
 ): Promise<ReadonlyMap<string, LogBounds>> {
   const boundsByName = new Map<string, LogBounds>();
-  const byTopic = groupBy(claimed, ({ topic }) => topic);
+  const byTopic = groupBy(acquired, ({ topic }) => topic);
   const ofTopics = [...byTopic].map(async ([name, ofTopic]) => {
     const topicId = topics.get(name)?.id;
     if (topicId === undefined) return;
@@ -183,10 +186,10 @@ interface TopicOffsets {
 async function offsetsOf(
   log: EventLog,
   topic: string,
-  claimed: readonly ClaimedPartition[],
+  acquired: readonly AcquiredPartition[],
 ): Promise<TopicOffsets> {
   const { admin } = log;
-  const numbers = claimed.map(({ partition }) => partition);
+  const numbers = acquired.map(({ partition }) => partition);
   const [starts, ends] = await Promise.all([
     ifAvailable(admin.knownOffsets(topic, 'earliest', numbers)),
     ifAvailable(admin.knownOffsets(topic, 'latest', numbers)),
@@ -196,7 +199,7 @@ async function offsetsOf(
 
 async function boundsOf(
   { admin }: EventLog,
-  { topic, partition, stored }: ClaimedPartition,
+  { topic, partition, stored }: AcquiredPartition,
   { starts, ends, epochs }: TopicOffsets,
 ): Promise<Omit<LogBounds, 'topicId'> | undefined> {
   const startOffset = starts?.get(partition);

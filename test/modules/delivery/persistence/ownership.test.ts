@@ -1,4 +1,4 @@
-/** Long because it tests claims, fencing and redriven rows with the same partitions. */
+/** Long because it tests acquisitions, fencing and redriven rows with the same partitions. */
 import { randomUUID } from 'node:crypto';
 
 import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
@@ -8,7 +8,7 @@ import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { eventually } from '../../../support/eventually.js';
 import {
   checkpoint,
-  claimOne,
+  acquireOne,
   dead,
   end,
   freshPartitions,
@@ -20,7 +20,7 @@ import {
   type DeliverySchema,
 } from './delivery-schema.js';
 
-describe('a claim', () => {
+describe('an acquisition', () => {
   let schema: DeliverySchema;
   let store: PostgresCheckpointStore;
 
@@ -31,10 +31,10 @@ describe('a claim', () => {
 
   afterAll(() => schema.close());
 
-  /** Claims a partition and writes rows for it. */
+  /** Acquires a partition and writes rows for it. */
   async function written(more: Partial<PartitionCheckpoint>) {
     const [partition] = freshPartitions(1);
-    const { ownerEpoch } = await claimOne(store, partition!);
+    const { ownerEpoch } = await acquireOne(store, partition!);
     await store.write([checkpoint(partition!, ownerEpoch, more)]);
     return { partition: partition!, ownerEpoch };
   }
@@ -44,7 +44,7 @@ describe('a claim', () => {
 
   it('of a partition without an owner finds nothing, and raises its epoch each time', async () => {
     const [partition] = freshPartitions(1);
-    const first = await claimOne(store, partition!);
+    const first = await acquireOne(store, partition!);
     expect(first).toEqual({
       ...partition,
       ownerEpoch: 1,
@@ -53,18 +53,20 @@ describe('a claim', () => {
       pending: [],
       counts: new Map(),
     });
-    expect(await claimOne(store, partition!)).toEqual({ ...first, ownerEpoch: 2 });
+    expect(await acquireOne(store, partition!)).toEqual({ ...first, ownerEpoch: 2 });
   });
 
-  it('gives each of many concurrent claimants a different epoch', async () => {
+  it('gives each of many concurrent processes a different epoch', async () => {
     const partitions = freshPartitions(3);
     const stores = Array.from({ length: 5 }, () => new PostgresCheckpointStore(schema.dataSource));
-    const claims = await Promise.all(
-      stores.map((one, index) => one.claim(index % 2 === 0 ? partitions : partitions.toReversed())),
+    const ownerships = await Promise.all(
+      stores.map((one, index) =>
+        one.acquire(index % 2 === 0 ? partitions : partitions.toReversed()),
+      ),
     );
     for (const { partition } of partitions) {
-      const epochs = claims.map(
-        (claimed) => claimed.find((one) => one.partition === partition)!.ownerEpoch,
+      const epochs = ownerships.map(
+        (acquired) => acquired.find((one) => one.partition === partition)!.ownerEpoch,
       );
       expect(epochs.toSorted()).toEqual([1, 2, 3, 4, 5]);
       const written_ = await Promise.all(
@@ -74,7 +76,7 @@ describe('a claim', () => {
       );
       expect(written_.filter((refused) => refused.length === 0)).toHaveLength(1);
     }
-    const after = await store.claim(partitions);
+    const after = await store.acquire(partitions);
     expect(after.map(({ stored }) => stored?.floor)).toEqual([5, 5, 5]);
   });
 
@@ -84,11 +86,11 @@ describe('a claim', () => {
     const lanes = uids.map((uid, at) => lane(uid, { settled: settled[at] ?? null }));
     const { partition } = await written({ lanes });
     const found = async () => {
-      const { lanes: rows } = await claimOne(store, partition);
+      const { lanes: rows } = await acquireOne(store, partition);
       return uids.map((uid) => rows.find((row) => row.subscriptionUid === uid)?.settled);
     };
     expect(await found()).toEqual(settled);
-    // A claim may fail after it has raised the epoch.
+    // An acquisition may fail after it has raised the epoch.
     expect(await found()).toEqual(settled);
   });
 
@@ -123,7 +125,7 @@ describe('a claim', () => {
       ],
       ends: [end(live, 13, false)],
     });
-    const { pending, counts, lanes } = await claimOne(store, partition);
+    const { pending, counts, lanes } = await acquireOne(store, partition);
     expect(pending.map(({ offset, state }) => [offset, state])).toEqual([
       [11, 'retry'],
       [12, 'parked'],
@@ -164,7 +166,7 @@ describe('a claim', () => {
     await runner.query(`SELECT 1 FROM partition_floors WHERE topic = $1 FOR UPDATE`, [
       partition.topic,
     ]);
-    const claiming = store.claim([partition]);
+    const acquiring = store.acquire([partition]);
     await eventually(
       () => waitingSessions(schema.dataSource),
       (count) => count === 1,
@@ -172,10 +174,10 @@ describe('a claim', () => {
     await runner.query(`UPDATE partition_floors SET floor = 2 WHERE topic = $1`, [partition.topic]);
     await runner.commitTransaction();
     await runner.release();
-    expect(await claiming).toMatchObject([{ ownerEpoch: ownerEpoch + 1, stored: { floor: 2 } }]);
+    expect(await acquiring).toMatchObject([{ ownerEpoch: ownerEpoch + 1, stored: { floor: 2 } }]);
   });
 
-  it('rejects a write of the former owner that waited for the claim', async () => {
+  it('rejects a write of the former owner that waited for the acquisition', async () => {
     const { partition, ownerEpoch } = await written({ floor: 1 });
     const uid = randomUUID();
     const runner = schema.dataSource.createQueryRunner();
@@ -196,7 +198,7 @@ describe('a claim', () => {
     await runner.release();
     expect(await alone).toEqual([partition]);
     expect(await more).toEqual([partition]);
-    expect(await claimOne(store, partition)).toMatchObject({
+    expect(await acquireOne(store, partition)).toMatchObject({
       stored: { floor: 1 },
       pending: [],
     });
@@ -224,28 +226,28 @@ describe('a claim', () => {
       expect(await store.takeRedriven([partition])).toEqual([]);
     });
 
-    it('with the claim itself, if they were redriven before', async () => {
+    it('with the acquisition itself, if they were redriven before', async () => {
       const uid = randomUUID();
       const { partition } = await written({ floor: 10, writes: [dead(uid, 5)] });
       await redrive(uid);
-      expect((await claimOne(store, partition)).pending).toMatchObject([
+      expect((await acquireOne(store, partition)).pending).toMatchObject([
         { offset: 5, state: 'redrive' },
       ]);
       expect(await store.takeRedriven([partition])).toEqual([]);
-      expect((await claimOne(store, partition)).pending).toHaveLength(1);
+      expect((await acquireOne(store, partition)).pending).toHaveLength(1);
     });
 
     it('never for a former owner', async () => {
       const uid = randomUUID();
       const { partition } = await written({ floor: 10, writes: [dead(uid, 5)] });
       const next = new PostgresCheckpointStore(schema.dataSource);
-      await claimOne(next, partition);
+      await acquireOne(next, partition);
       await redrive(uid);
       expect(await store.takeRedriven([partition])).toEqual([]);
       expect(offsetsOf(await next.takeRedriven([partition]))).toEqual([5]);
     });
 
-    it('only for the new owner, even if the former one asks during the claim', async () => {
+    it('only for the new owner, even if the former one asks during the acquisition', async () => {
       const uid = randomUUID();
       const { partition } = await written({ floor: 10, writes: [dead(uid, 5)] });
       const runner = schema.dataSource.createQueryRunner();
@@ -263,7 +265,7 @@ describe('a claim', () => {
       await runner.commitTransaction();
       await runner.release();
       expect(await asked).toEqual([]);
-      expect((await claimOne(store, partition)).pending).toMatchObject([{ state: 'redrive' }]);
+      expect((await acquireOne(store, partition)).pending).toMatchObject([{ state: 'redrive' }]);
     });
 
     it('again after a lost response, except rows that have changed since', async () => {
@@ -302,7 +304,7 @@ describe('a claim', () => {
       const taken = await store.takeRedriven([partition]);
       expect(taken).toMatchObject([{ offset: 5, state: 'redrive', attempts: 0 }]);
       await store.write([checkpoint(partition, ownerEpoch, { floor: 10, ...late })]);
-      expect((await claimOne(store, partition)).pending).toEqual([]);
+      expect((await acquireOne(store, partition)).pending).toEqual([]);
     });
   });
 });

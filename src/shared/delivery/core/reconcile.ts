@@ -1,8 +1,8 @@
 import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
-import type { ClaimedPartition, LaneGap, LaneRow, PendingRecord } from './checkpoint.js';
+import type { AcquiredPartition, LaneGap, LaneRow, PendingRecord } from './checkpoint.js';
 import { settledBefore } from './settled-offsets.js';
 
-/** What Kafka reports about a partition at the moment of its claim. */
+/** What Kafka reports about a partition at the moment of its acquisition. */
 export interface LogBounds {
   readonly topicId: string;
   readonly startOffset: number;
@@ -14,7 +14,7 @@ export interface LogBounds {
 }
 
 /** Where a new owner resumes, and what it must store first. */
-export interface ReconciledClaim {
+export interface ReconciledState {
   readonly floor: number;
   readonly leaderEpoch: number;
   /** Former owners have read everything before this offset. */
@@ -25,7 +25,7 @@ export interface ReconciledClaim {
   readonly retire: { readonly fromOffset: number; readonly as: string } | null;
 }
 
-type Known = ClaimedPartition & { readonly stored: NonNullable<ClaimedPartition['stored']> };
+type Known = AcquiredPartition & { readonly stored: NonNullable<AcquiredPartition['stored']> };
 
 const gapOf = (
   lane: LaneRow,
@@ -36,7 +36,7 @@ const gapOf = (
 ): LaneGap => ({ subscriptionUid: lane.subscriptionUid, gap: { reason, topicId, from, to } });
 
 /** The topic was recreated: all lanes start at its first offset. */
-function recreated({ stored, lanes, pending }: Known): ReconciledClaim {
+function recreated({ stored, lanes, pending }: Known): ReconciledState {
   const offsetOf = (lane: LaneRow): number => lane.fromOffset ?? stored.floor;
   return {
     floor: 0,
@@ -77,23 +77,23 @@ const cutLane = (lane: LaneRow, end: number): LaneRow => ({
  * lanes get a gap up to `formerEnd`: nobody knows which of them received these events.
  */
 function truncated(
-  claimed: Known,
+  acquired: Known,
   end: number,
   formerEnd: number,
   log: LogBounds,
-): ReconciledClaim {
-  const { stored, ownerEpoch } = claimed;
+): ReconciledState {
+  const { stored, ownerEpoch } = acquired;
   const as = `${stored.topicId}#${ownerEpoch}`;
   const isLost = ({ offset, topicId }: PendingRecord): boolean =>
     topicId === stored.topicId && offset >= end;
   return {
     floor: Math.min(stored.floor, end),
-    // In the log, this epoch now ends at the cut, so the next claim detects another cut too.
+    // In the log, this epoch now ends at the cut, so the next acquisition detects another cut too.
     leaderEpoch: log.leaderEpoch ?? stored.leaderEpoch,
     readUntil: end,
-    lanes: claimed.lanes.map((lane) => cutLane(lane, end)),
-    pending: claimed.pending.map((one) => (isLost(one) ? { ...one, topicId: as } : one)),
-    gaps: claimed.lanes
+    lanes: acquired.lanes.map((lane) => cutLane(lane, end)),
+    pending: acquired.pending.map((one) => (isLost(one) ? { ...one, topicId: as } : one)),
+    gaps: acquired.lanes
       .filter(() => formerEnd > end)
       .map((lane) => gapOf(lane, 'truncated', stored.topicId, end, formerEnd)),
     retire: { fromOffset: end, as },
@@ -102,9 +102,9 @@ function truncated(
 
 /** Events expired before live read them. Lanes that are behind detect this themselves. */
 function expired(
-  reconciled: ReconciledClaim,
+  reconciled: ReconciledState,
   { topicId, startOffset }: LogBounds,
-): ReconciledClaim {
+): ReconciledState {
   const { floor, lanes, gaps } = reconciled;
   if (floor >= startOffset) return reconciled;
   const met = lanes
@@ -118,8 +118,8 @@ function expired(
  * truncated, or may have expired. A partition without a former owner starts at its end: each
  * subscription catches up on older events itself. Pure.
  */
-export function reconcileClaim(claimed: ClaimedPartition, log: LogBounds): ReconciledClaim {
-  const { stored, lanes, pending } = claimed;
+export function reconcileWithLog(acquired: AcquiredPartition, log: LogBounds): ReconciledState {
+  const { stored, lanes, pending } = acquired;
   if (stored === undefined) {
     const begin = {
       floor: log.endOffset,
@@ -128,7 +128,7 @@ export function reconcileClaim(claimed: ClaimedPartition, log: LogBounds): Recon
     };
     return { ...begin, lanes, pending, gaps: [], retire: null };
   }
-  const known: Known = { ...claimed, stored };
+  const known: Known = { ...acquired, stored };
   if (stored.topicId !== log.topicId) return expired(recreated(known), log);
   // If the log starts after the end of the epoch, events have expired. That alone is no truncation.
   const end = Math.max(log.startOffset, Math.min(log.epochEnd ?? log.endOffset, log.endOffset));

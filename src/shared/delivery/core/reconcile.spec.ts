@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 
 import { cases } from '../../../../test/support/property-cases.js';
-import type { ClaimedPartition, LaneRow, PendingRecord } from './checkpoint.js';
-import { reconcileClaim, type LogBounds, type ReconciledClaim } from './claim.js';
+import type { AcquiredPartition, LaneRow, PendingRecord } from './checkpoint.js';
+import { reconcileWithLog, type LogBounds, type ReconciledState } from './reconcile.js';
 
 const offsets = fc.nat({ max: 20 });
 const partition = { topic: 't', partition: 0 };
@@ -49,7 +49,7 @@ const pending = fc
     }),
   );
 
-const claims: fc.Arbitrary<ClaimedPartition> = fc.record({
+const acquisitions: fc.Arbitrary<AcquiredPartition> = fc.record({
   topic: fc.constant('t'),
   partition: fc.constant(0),
   ownerEpoch: fc.constant(7),
@@ -71,13 +71,13 @@ const logs: fc.Arbitrary<LogBounds> = fc
   });
 
 /** The offset where a lane continues. */
-const goesOnAt = (reconciled: ReconciledClaim, uid: string): number =>
+const goesOnAt = (reconciled: ReconciledState, uid: string): number =>
   reconciled.lanes.find(({ subscriptionUid }) => subscriptionUid === uid)?.fromOffset ??
   reconciled.floor;
 
 /** Whether a lane's gaps contain an offset of an incarnation. */
 const isInGap = (
-  { gaps }: ReconciledClaim,
+  { gaps }: ReconciledState,
   uid: string,
   topicId: string,
   offset: number,
@@ -90,15 +90,15 @@ const isInGap = (
       offset < Math.max(gap.to, gap.from + 1),
   );
 
-describe('reconciling a claim', () => {
+describe('reconciling an acquisition', () => {
   it('records every offset that a lane skips as a gap', () => {
     fc.assert(
-      fc.property(claims, logs, (claimed, log) => {
-        const reconciled = reconcileClaim(claimed, log);
-        expect(reconciled.lanes).toHaveLength(claimed.lanes.length);
-        if (claimed.stored === undefined) return;
-        const { topicId, floor } = claimed.stored;
-        for (const { subscriptionUid: uid, fromOffset } of claimed.lanes) {
+      fc.property(acquisitions, logs, (acquired, log) => {
+        const reconciled = reconcileWithLog(acquired, log);
+        expect(reconciled.lanes).toHaveLength(acquired.lanes.length);
+        if (acquired.stored === undefined) return;
+        const { topicId, floor } = acquired.stored;
+        for (const { subscriptionUid: uid, fromOffset } of acquired.lanes) {
           const from = fromOffset ?? floor;
           const next = goesOnAt(reconciled, uid);
           if (topicId !== log.topicId) {
@@ -119,10 +119,10 @@ describe('reconciling a claim', () => {
 
   it('keeps every lane within the log: none past its end, no live one before its start', () => {
     fc.assert(
-      fc.property(claims, logs, (claimed, log) => {
-        const reconciled = reconcileClaim(claimed, log);
+      fc.property(acquisitions, logs, (acquired, log) => {
+        const reconciled = reconcileWithLog(acquired, log);
         expect(reconciled.floor).toBeLessThanOrEqual(log.endOffset);
-        if (claimed.stored === undefined) return expect(reconciled.floor).toBe(log.endOffset);
+        if (acquired.stored === undefined) return expect(reconciled.floor).toBe(log.endOffset);
         expect(reconciled.floor).toBeGreaterThanOrEqual(log.startOffset);
         for (const { fromOffset, settled } of reconciled.lanes) {
           expect(fromOffset ?? 0).toBeLessThanOrEqual(log.endOffset);
@@ -136,12 +136,12 @@ describe('reconciling a claim', () => {
 
   it('retires exactly the rows whose records the log has lost, as the store does', () => {
     fc.assert(
-      fc.property(claims, logs, (claimed, log) => {
-        const { pending: after, retire } = reconcileClaim(claimed, log);
-        const isCut = claimed.stored?.topicId === log.topicId;
+      fc.property(acquisitions, logs, (acquired, log) => {
+        const { pending: after, retire } = reconcileWithLog(acquired, log);
+        const isCut = acquired.stored?.topicId === log.topicId;
         const logEnd = Math.min(log.epochEnd ?? log.endOffset, log.endOffset);
         const end = Math.max(log.startOffset, logEnd);
-        claimed.pending.forEach((one, at) => {
+        acquired.pending.forEach((one, at) => {
           const isLost = isCut && one.topicId === log.topicId && one.offset >= end;
           const isRetired =
             retire !== null && one.topicId === 'now' && one.offset >= retire.fromOffset;
@@ -155,34 +155,34 @@ describe('reconciling a claim', () => {
 
   it('changes nothing if the log still has everything', () => {
     fc.assert(
-      fc.property(claims, (claimed) => {
+      fc.property(acquisitions, (acquired) => {
         const log = { topicId: 'now', startOffset: 0, endOffset: 100, epochEnd: undefined };
-        const { stored, lanes: found, pending: kept } = claimed;
+        const { stored, lanes: found, pending: kept } = acquired;
         if (stored === undefined) return;
         const { floor, leaderEpoch } = stored;
         const same = { floor, leaderEpoch, lanes: found, pending: kept, gaps: [], retire: null };
-        expect(reconcileClaim(claimed, log)).toMatchObject(same);
+        expect(reconcileWithLog(acquired, log)).toMatchObject(same);
       }),
     );
   });
 
   it('changes nothing more when it is repeated', () => {
     fc.assert(
-      fc.property(claims, logs, (claimed, log) => {
-        if (claimed.stored === undefined) return;
-        const { floor, leaderEpoch, lanes: found, pending: kept } = reconcileClaim(claimed, log);
+      fc.property(acquisitions, logs, (acquired, log) => {
+        if (acquired.stored === undefined) return;
+        const { floor, leaderEpoch, lanes: found, pending: kept } = reconcileWithLog(acquired, log);
         const epochEnd = leaderEpoch < 0 ? undefined : log.epochEnd;
         const stored = { topicId: log.topicId, floor, leaderEpoch };
-        const again = { ...claimed, stored, lanes: found, pending: kept };
+        const again = { ...acquired, stored, lanes: found, pending: kept };
         const rest = { floor, gaps: [], retire: null };
-        expect(reconcileClaim(again, { ...log, epochEnd })).toMatchObject(rest);
+        expect(reconcileWithLog(again, { ...log, epochEnd })).toMatchObject(rest);
       }),
       { numRuns: cases(1_000) },
     );
   });
 });
 
-const claimOf = (change: Partial<ClaimedPartition>): ClaimedPartition => ({
+const storedOf = (change: Partial<AcquiredPartition>): AcquiredPartition => ({
   ...partition,
   ownerEpoch: 7,
   stored: { topicId: 'now', floor: 10, leaderEpoch: 3 },
@@ -224,10 +224,10 @@ const gapOf = (
   gap: { reason, topicId, from, to },
 });
 
-describe('a claim', () => {
+describe('an acquisition', () => {
   it('of a recreated topic starts at its first offset, with gaps for the lost events of both topics', () => {
     const log = { topicId: 'anew', startOffset: 2, endOffset: 5, epochEnd: undefined };
-    expect(reconcileClaim(claimOf({}), log)).toMatchObject({
+    expect(reconcileWithLog(storedOf({}), log)).toMatchObject({
       floor: 2,
       lanes: [{ fromOffset: null }, { fromOffset: null, reason: null }],
       gaps: [
@@ -242,7 +242,7 @@ describe('a claim', () => {
 
   it('of a truncated log resumes at the cut, even if the log has grown past it again', () => {
     const log = { topicId: 'now', startOffset: 0, endOffset: 50, epochEnd: 6 };
-    expect(reconcileClaim(claimOf({}), log)).toMatchObject({
+    expect(reconcileWithLog(storedOf({}), log)).toMatchObject({
       floor: 6,
       lanes: [{ fromOffset: null }, { fromOffset: 4 }],
       gaps: [gapOf('live', 'truncated', 6, 10), gapOf('behind', 'truncated', 6, 10)],
@@ -254,7 +254,7 @@ describe('a claim', () => {
     const log = { topicId: 'now', startOffset: 0, endOffset: 12, epochEnd: undefined };
     const rest = { orderKey: null, attempts: 1, due: null, pause: null, operationId: null };
     const row = { ...partition, ...rest, subscriptionUid: 'live', topicId: 'now', offset: 14 };
-    const found = reconcileClaim(claimOf({ pending: [{ ...row, state: 'retry' }] }), log);
+    const found = reconcileWithLog(storedOf({ pending: [{ ...row, state: 'retry' }] }), log);
     expect(found).toMatchObject({
       floor: 10,
       gaps: [gapOf('live', 'truncated', 12, 15), gapOf('behind', 'truncated', 12, 15)],
@@ -267,13 +267,13 @@ describe('a claim', () => {
     const log = { topicId: 'now', startOffset: 0, endOffset: 30, epochEnd: 12 };
     const rest = { orderKey: null, attempts: 0, due: null, pause: null, operationId: 'o' };
     const row = { ...partition, ...rest, subscriptionUid: 'live', topicId: 'now', offset: 20 };
-    const found = reconcileClaim(claimOf({ pending: [{ ...row, state: 'redrive' }] }), log);
+    const found = reconcileWithLog(storedOf({ pending: [{ ...row, state: 'redrive' }] }), log);
     expect(found).toMatchObject({ floor: 10, gaps: [] });
   });
 
   it('of a log with expired events records a gap for the lanes that follow live', () => {
     const log = { topicId: 'now', startOffset: 13, endOffset: 20, epochEnd: 20 };
-    expect(reconcileClaim(claimOf({}), log)).toMatchObject({
+    expect(reconcileWithLog(storedOf({}), log)).toMatchObject({
       floor: 13,
       lanes: [{ fromOffset: null }, { fromOffset: 4 }],
       gaps: [gapOf('live', 'expired', 10, 13)],
@@ -283,13 +283,13 @@ describe('a claim', () => {
   it('of a log that expired past the epoch of the floor finds no truncation', () => {
     const log = { topicId: 'now', startOffset: 13, endOffset: 20, epochEnd: 12 };
     const passed = { topicId: 'now', floor: 13, leaderEpoch: 3 };
-    const found = reconcileClaim(claimOf({ stored: passed }), log);
+    const found = reconcileWithLog(storedOf({ stored: passed }), log);
     expect(found).toMatchObject({ floor: 13, gaps: [], retire: null });
   });
 
   it('of a partition without a former owner starts at its end', () => {
     const log = { topicId: 'now', startOffset: 3, endOffset: 9, epochEnd: undefined };
-    const found = reconcileClaim(claimOf({ stored: undefined, lanes: [] }), log);
+    const found = reconcileWithLog(storedOf({ stored: undefined, lanes: [] }), log);
     expect(found).toMatchObject({ floor: 9, leaderEpoch: -1, gaps: [], retire: null });
   });
 });
