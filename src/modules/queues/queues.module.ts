@@ -27,7 +27,6 @@ import { StallStore } from './persistence/stall.store.js';
 import { CountMessages } from './use-cases/count-messages.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
-import { PeekMessages } from './use-cases/peek-messages.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
 import { SettleMessages } from './use-cases/settle-messages.js';
@@ -74,7 +73,6 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         storeOf(StallStore, 'queues'),
         LeaseForModule,
         MoveDeadLetters,
-        PeekMessages,
         PullDelivery,
         PurgeQueue,
         QueueAccess,

@@ -16,12 +16,10 @@ import { WebhooksHandlers } from './kafka/webhooks.handlers.js';
 import { EndpointStore } from './persistence/endpoint.store.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
 import { PushDelivery } from './sending/engine/push-delivery.js';
-import { WebhookReporter } from './sending/webhook-reporter.js';
 import { WebhookSenders } from './sending/webhook-senders.js';
 import { WebhookTargets } from './sending/webhook-targets.js';
+import { DebugWebhook } from './use-cases/debug-webhook.js';
 import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
-import { RebuildRequest } from './use-cases/rebuild-request.js';
-import { SendTest } from './use-cases/send-test.js';
 
 /** Subscriptions of kind `webhook`: each event is signed and sent until the endpoint accepts it. */
 @Module({
@@ -66,10 +64,8 @@ import { SendTest } from './use-cases/send-test.js';
         },
         storeOf(EndpointStore, 'webhooks'),
         PushDelivery,
-        RebuildRequest,
-        SendTest,
+        DebugWebhook,
         EndpointMonitor,
-        WebhookReporter,
         WebhookTargets,
       ],
     }),

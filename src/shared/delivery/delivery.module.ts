@@ -28,13 +28,9 @@ import { SeekStore } from './persistence/seeks.js';
 import { WaitingStore } from './persistence/waiting.store.js';
 import { SubscriptionProgress } from './status/subscription-progress.js';
 import { AnnounceDeadLetters } from './use-cases/announce-dead-letters.js';
-import { DeleteDeadLetter } from './use-cases/delete-dead-letter.js';
-import { FindDeadLetter } from './use-cases/find-dead-letter.js';
-import { FindDeadLetters } from './use-cases/find-dead-letters.js';
+import { DeliverAgain } from './use-cases/deliver-again.js';
 import { ListWaitingEvents } from './use-cases/list-waiting-events.js';
-import { ResendEvents } from './use-cases/resend-events.js';
-import { RetryEvents } from './use-cases/retry-events.js';
-import { StartRedrive } from './use-cases/start-redrive.js';
+import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { SweepExpired } from './use-cases/sweep-expired.js';
 import { SweepRows } from './use-cases/sweep-rows.js';
 
@@ -79,14 +75,10 @@ export class DeliveryModule {
         ...providers,
         ...stores.map((store) => storeOf(store, module)),
         AnnounceDeadLetters,
-        DeleteDeadLetter,
+        ManageDeadLetters,
         DeliveryProcess,
-        FindDeadLetter,
-        FindDeadLetters,
         ListWaitingEvents,
-        StartRedrive,
-        ResendEvents,
-        RetryEvents,
+        DeliverAgain,
         SubscriptionProgress,
         SweepExpired,
         SweepRows,

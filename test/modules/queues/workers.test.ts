@@ -11,10 +11,9 @@ import {
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { ADMIN } from '#shared/auth/principal.js';
-import { FindDeadLetters } from '#shared/delivery/use-cases/find-dead-letters.js';
+import { DeliverAgain } from '#shared/delivery/use-cases/deliver-again.js';
 import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';
-import { RetryEvents } from '#shared/delivery/use-cases/retry-events.js';
-import { StartRedrive } from '#shared/delivery/use-cases/start-redrive.js';
+import { ManageDeadLetters } from '#shared/delivery/use-cases/manage-dead-letters.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { HealthStore } from '#shared/subscriptions/persistence/health.store.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
@@ -224,10 +223,10 @@ describe('a queue', () => {
     await owner.publish(queue, 'a', { extensions: { delayseconds: '3d' } });
     await owner.counts(queue, { deadLetters: 1, ready: 0 });
     const page = { subscriptionUid: queue.uid, limit: 9, after: null };
-    expect(JSON.stringify(await owner.app.get(FindDeadLetters).execute(page))).toMatch(
+    expect(JSON.stringify(await owner.app.get(ManageDeadLetters).list(page))).toMatch(
       /QUEUES.DELAY_INVALID.*must be a number of seconds/,
     );
-    await owner.app.get(StartRedrive).execute({ ...operationOn(queue), ids: null, filter: null });
+    await owner.app.get(DeliverAgain).redrive({ ...operationOn(queue), ids: null, filter: null });
     expect(idsOf(await owner.receive(queue, 1))).toEqual(['a']);
   });
 
@@ -326,7 +325,7 @@ describe('a queue', () => {
     await owner.publish(queue, 'ab');
     const first = await owner.receive(queue, 2);
     await owner.settle(queue, 'reject', first);
-    await owner.app.get(StartRedrive).execute({ ...operationOn(queue), ids: null, filter: null });
+    await owner.app.get(DeliverAgain).redrive({ ...operationOn(queue), ids: null, filter: null });
     await owner.counts(queue, { ready: 2 });
     expect(await owner.settle(queue, 'ack', first)).toEqual(first.map(() => 'QUEUES.LEASED_AGAIN'));
     expect(await owner.settle(queue, 'ack', await owner.receive(queue, 2))).toEqual(['ok', 'ok']);
@@ -340,7 +339,7 @@ describe('a queue', () => {
     const { waiting } = await waitingOf(queue, 2);
     expect(waiting).toMatchObject([{ nextAttemptAt: null }, { nextAttemptAt: expect.any(String) }]);
     const retry = (messageIds: string[] | null) =>
-      owner.app.get(RetryEvents).execute({ ...operationOn(queue), messageIds });
+      owner.app.get(DeliverAgain).retry({ ...operationOn(queue), messageIds });
     expect((await retry(null)).total).toBe(0);
     await owner.settle(queue, 'nack', leased, { delaySeconds: 3_600 });
     expect((await retry(null)).total).toBe(1);

@@ -1,11 +1,10 @@
 import { mkdtemp, rm, stat, truncate } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
 import { Kafka, logLevel } from 'kafkajs';
-
 import { startBroker, type RunningBroker } from 'millrace-broker';
-import { StartRedrive } from '#shared/delivery/use-cases/start-redrive.js';
+
+import { DeliverAgain } from '#shared/delivery/use-cases/deliver-again.js';
 import { damageBatch, segmentOf } from '../../support/damaged-batch.js';
 import { eventually } from '../../support/eventually.js';
 import { failing, labels, LabelledReceiver } from '../../support/labelled-receiver.js';
@@ -88,9 +87,9 @@ describe('a process that takes over a partition whose log has changed', () => {
     ]);
     await stored(topic.name, 4);
     // The dead letter of a lost record remains, because it contains the event.
-    const redrive = app.get(StartRedrive);
+    const again = app.get(DeliverAgain);
     const all = { subscriptionUid: state.uid, operationId: 'op', ids: null, filter: null };
-    expect(await redrive.execute(all)).toMatchObject({ total: 1 });
+    expect(await again.redrive(all)).toMatchObject({ total: 1 });
     expect((await receiver.takes(5)).at(-1)).toBe('a3');
     expect(messageIds().size).toBe(5);
   });

@@ -19,7 +19,6 @@ import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
-import { PeekMessages } from '../use-cases/peek-messages.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
 import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
 import {
@@ -51,7 +50,6 @@ export class QueuesController {
     private readonly inspect: InspectSubscriptions,
     private readonly receiveMessages: ReceiveMessages,
     private readonly settleMessages: SettleMessages,
-    private readonly peekMessages: PeekMessages,
   ) {}
 
   @Post('receive')
@@ -194,7 +192,7 @@ export class QueuesController {
     @Query() { limit }: PeekQuery,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const text = await this.peekMessages.execute(principal, id, limit);
+    const text = await this.receiveMessages.peek(principal, id, limit);
     void reply.type(JSON_TYPE).send(text);
   }
 

@@ -20,7 +20,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
-import { FindDeadLetter } from '#shared/delivery/use-cases/find-dead-letter.js';
+import { ManageDeadLetters } from '#shared/delivery/use-cases/manage-dead-letters.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { movedEvent, wouldLoop, type Route } from '../domain/moved-event.js';
@@ -52,7 +52,7 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
     private readonly delivery: PullDelivery,
     private readonly store: DeadLetterStore,
     private readonly ingest: IngestClient,
-    private readonly letters: FindDeadLetter,
+    private readonly letters: ManageDeadLetters,
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
     registry: MetricsRegistry,

@@ -1,5 +1,4 @@
 import { Injectable, Logger } from '@nestjs/common';
-
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import type { Hold, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 import { receiveDefaults } from '#kafka/contracts/queue-settings.js';
@@ -70,6 +69,15 @@ export class ReceiveMessages {
     const hold = isAsked && status === 'active' ? await this.holdOf(principal, queue) : null;
     const json = endList(startList(), { ...whyEmpty(status, hold), ...acked });
     return { json, undo: async () => {} };
+  }
+
+  /**
+   * Returns messages that wait for a worker, without leasing them.
+   * @returns JSON @throws SubscriptionNotFound, SubscriptionBroken, OwnerUnavailable
+   */
+  async peek(principal: Principal, id: string, limit: number): Promise<string> {
+    const { uid } = await this.access.require(principal, id);
+    return this.owners.with(uid, (owner) => owner.peek(limit));
   }
 
   /**

@@ -10,20 +10,16 @@ import {
   type RebuiltRequest,
 } from '#kafka/contracts/webhooks.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
-import { RebuildRequest } from '../use-cases/rebuild-request.js';
-import { SendTest } from '../use-cases/send-test.js';
+import { DebugWebhook } from '../use-cases/debug-webhook.js';
 
 /** Requests that only the module `webhooks` handles. */
 @Controller()
 export class WebhooksHandlers {
-  constructor(
-    private readonly sendTest: SendTest,
-    private readonly rebuilding: RebuildRequest,
-  ) {}
+  constructor(private readonly debugWebhook: DebugWebhook) {}
 
   @HandlesRequest(rebuildRequest)
   rebuild(@Payload() attempted: AttemptedEvent): Promise<RebuiltRequest> {
-    return this.rebuilding.execute(attempted);
+    return this.debugWebhook.rebuildRequest(attempted);
   }
 
   @HandlesRequest(testWebhook)
@@ -31,6 +27,6 @@ export class WebhooksHandlers {
     @Payload()
     { subscriptionUid, event }: AboutSubscription & { readonly event: JsonCloudEvent | null },
   ): Promise<TestDelivery> {
-    return this.sendTest.execute(subscriptionUid, event);
+    return this.debugWebhook.sendTest(subscriptionUid, event);
   }
 }

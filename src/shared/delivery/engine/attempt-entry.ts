@@ -1,6 +1,7 @@
-/** Turns the ends of requests and leases into entries of the attempt log. */
+/** Turns the ends of requests and leases into entries of the attempt log, and into metrics. */
 import type { AttemptStatus, AttemptTrigger } from '#kafka/contracts/activity.contracts.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { AttemptRecorder, ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
@@ -78,4 +79,15 @@ export class AttemptEntry {
     if (this.error === undefined) return 'delivered';
     return this.delivery.state === 'dead-lettering' ? 'dead-lettered' : 'failed';
   }
+}
+
+/**
+ * Counts an event that has reached its receiver or was acknowledged. The size and the time of a
+ * former owner's lease may be unknown.
+ * @param now Unix milliseconds
+ */
+export function countDelivered(counts: DeliveryCounts, delivery: Delivery, now: number): void {
+  const { record, formerRecord } = delivery;
+  if (record !== undefined) counts.delivered(1, delivery.bytesInKafka, record.timestamp, now);
+  else counts.delivered(1, formerRecord?.bytes ?? 0, formerRecord?.timestamp ?? -1, now);
 }

@@ -9,10 +9,9 @@ import {
 import { skippedAfter } from '#kafka/client/position.js';
 import { nameOf } from '../core/checkpoint.js';
 import type { Lane } from '../core/lane.js';
-import { detachIfFew } from './detach-if-few.js';
 import { LaneDecoding, type DecodingLane } from './lane-decoding.js';
 import type { LaneOwner } from './lane-owner.js';
-import type { ReadEvent } from './read-event.js';
+import { detachIfFew, type ReadEvent } from './read-event.js';
 
 const SLICE_RECORDS = 256;
 const SLICE_BYTES = 256 * 1024;

@@ -20,9 +20,9 @@ import {
 } from '../core/checkpoint.js';
 import { defaultLaneLimits, type LaneLimits } from '../core/lane-options.js';
 import type { WindowLimits } from '../core/read-window.js';
+import { acquirePartitions, type AcquireServices } from './acquire-partitions.js';
 import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
-import { acquirePartitions, type AcquireServices } from './acquire-partitions.js';
 import { PartitionOwner, type Ownership } from './partition-owner.js';
 import type { Decoder, DecodingListener, DeliveryLog, SubscriptionSource } from './ports.js';
 import { RecordLoader } from './record-loader.js';

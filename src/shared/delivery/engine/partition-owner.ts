@@ -19,15 +19,14 @@ import {
   type StoredRetry,
   type StoredSeek,
 } from '../core/checkpoint.js';
-import type { ReconciledState } from '../core/reconcile.js';
 import type { LaneChanges } from '../core/lane-journal.js';
 import { ReadWindow, type WindowLimits } from '../core/read-window.js';
-import { detachIfFew } from './detach-if-few.js';
+import type { ReconciledState } from '../core/reconcile.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';
 import { LiveDecoding } from './live-decoding.js';
 import { OwnedLane } from './owned-lane.js';
 import type { Decoder } from './ports.js';
-import { ReadEvent } from './read-event.js';
+import { detachIfFew, ReadEvent } from './read-event.js';
 import { RecentEvents } from './recent-events.js';
 import type { Subscriber } from './subscriber.js';
 import type { TopicSubscribers } from './topic-subscribers.js';

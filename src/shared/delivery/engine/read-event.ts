@@ -1,5 +1,5 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { type ReadRecord, fromRecord } from '#common/events/codec/kafka-binding.js';
+import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
 import { keyFieldsOf } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
 import type { LogRecord, RecordHeader } from '#kafka/client/event-log.js';
@@ -130,4 +130,17 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   get partition(): number {
     return this.record.partition;
   }
+}
+
+/** Events of this size together are worth keeping Kafka's response in memory for a second. */
+const MANY_BYTES = 32 * 1024;
+
+/**
+ * Copies the events that lanes took from a slice out of Kafka's response, if they are few. Many are
+ * usually delivered together, so a lane copies only those that wait long (`LaneCheckpoints.detachOld`).
+ */
+export function detachIfFew(taken: readonly ReadEvent[]): void {
+  let bytes = 0;
+  for (const read of taken) bytes += read.bytes;
+  if (bytes < MANY_BYTES) for (const read of taken) read.detach();
 }

@@ -19,13 +19,9 @@ import type {
   RedriveCount,
 } from '#kafka/contracts/delivery-shapes.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
-import { DeleteDeadLetter } from '../use-cases/delete-dead-letter.js';
-import { FindDeadLetter } from '../use-cases/find-dead-letter.js';
-import { FindDeadLetters } from '../use-cases/find-dead-letters.js';
+import { DeliverAgain } from '../use-cases/deliver-again.js';
 import { ListWaitingEvents } from '../use-cases/list-waiting-events.js';
-import { ResendEvents } from '../use-cases/resend-events.js';
-import { RetryEvents } from '../use-cases/retry-events.js';
-import { StartRedrive } from '../use-cases/start-redrive.js';
+import { ManageDeadLetters } from '../use-cases/manage-dead-letters.js';
 
 /**
  * Creates the controller that answers the requests about dead letters and waiting events.
@@ -36,12 +32,8 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
   class DeliveryHandlers {
     constructor(
       private readonly listWaitingEvents: ListWaitingEvents,
-      private readonly findDeadLetters: FindDeadLetters,
-      private readonly findDeadLetter: FindDeadLetter,
-      private readonly deleteDeadLetter: DeleteDeadLetter,
-      private readonly startRedrive: StartRedrive,
-      private readonly resendEvents: ResendEvents,
-      private readonly retryEvents: RetryEvents,
+      private readonly letters: ManageDeadLetters,
+      private readonly deliverAgain: DeliverAgain,
     ) {}
 
     @HandlesRequest(requests.waiting)
@@ -51,43 +43,43 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
 
     @HandlesRequest(requests.deadLetters)
     deadLetters(@Payload() request: PageRequest): Promise<DeadLetterPage> {
-      return this.findDeadLetters.execute(request);
+      return this.letters.list(request);
     }
 
     @HandlesRequest(requests.deadLetter)
     deadLetter(@Payload() request: DeadLetterRequest): Promise<DeadLetterWithEvent> {
-      return this.findDeadLetter.execute(request);
+      return this.letters.find(request);
     }
 
     @HandlesRequest(requests.deleteDeadLetter)
     async delete(@Payload() request: DeadLetterDeletion): Promise<{ readonly deleted: true }> {
-      await this.deleteDeadLetter.execute(request);
+      await this.letters.delete(request);
       return { deleted: true };
     }
 
     @HandlesRequest(requests.redrive)
     redrive(@Payload() request: RedriveRequest): Promise<OperationState> {
-      return this.startRedrive.execute(request);
+      return this.deliverAgain.redrive(request);
     }
 
     @HandlesRequest(requests.countRedrive)
     countRedrive(@Payload() request: RedriveRequest): Promise<RedriveCount> {
-      return this.startRedrive.count(request);
+      return this.deliverAgain.count(request);
     }
 
     @HandlesRequest(requests.confirmRedrive)
     confirmRedrive(@Payload() request: OperationRequest): Promise<ConfirmedRedrive> {
-      return this.startRedrive.confirm(request);
+      return this.deliverAgain.confirm(request);
     }
 
     @HandlesRequest(requests.resend)
     resend(@Payload() request: ResendRequest): Promise<OperationState> {
-      return this.resendEvents.execute(request);
+      return this.deliverAgain.resend(request);
     }
 
     @HandlesRequest(requests.retry)
     retry(@Payload() request: RetryRequest): Promise<OperationState> {
-      return this.retryEvents.execute(request);
+      return this.deliverAgain.retry(request);
     }
   }
   return DeliveryHandlers;

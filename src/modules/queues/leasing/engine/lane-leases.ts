@@ -10,8 +10,7 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { EndedLease, LeaseId } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import { AttemptEntry } from '#shared/delivery/engine/attempt-entry.js';
-import { countDelivered } from '#shared/delivery/engine/count-delivered.js';
+import { AttemptEntry, countDelivered } from '#shared/delivery/engine/attempt-entry.js';
 import type { DeliverableEvent, LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane, SubscriberServices } from '#shared/delivery/engine/subscriber.js';

@@ -36,8 +36,7 @@ import { comesAlone } from '../core/redelivery.js';
 import { DelayedMessages } from './delayed-messages.js';
 import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
 import { MissedEvents } from './missed-events.js';
-import { countsOf, readyEventsOf } from './queue-contents.js';
-import { laneFactsOf } from './queue-facts.js';
+import { countsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
 import { TopicEnd, type TopicEndServices } from './topic-end.js';
 
 /** Where a leased event is in the log. */

@@ -1,34 +1,40 @@
-import { Injectable } from '@nestjs/common';
+import { Injectable, Inject } from '@nestjs/common';
+import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
+import { EgressProxy } from '#common/net/egress-proxy.js';
 import { Quotas } from '#common/quota/quotas.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import type { CreateSubscriber, DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
-import { WebhookReporter } from '../webhook-reporter.js';
+import { EndpointMonitor } from '../endpoint-monitor.js';
 import { WebhookTargets } from '../webhook-targets.js';
 import { BatchingSubscriber } from './batching-subscriber.js';
+import type { DeliveryListener, AttemptOutcome } from './ports.js';
 import { ShareQueues } from './share-queues.js';
 
-/** Sends the events of subscriptions to their receivers. */
+/** Sends the events of subscriptions to their receivers, and reports those that fail or are gone. */
 @Injectable()
-export class PushDelivery implements DeliveryMode {
+export class PushDelivery implements DeliveryMode, DeliveryListener {
   private readonly shareQueues = new ShareQueues();
 
   constructor(
     private readonly targets: WebhookTargets,
-    private readonly listener: WebhookReporter,
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
     private readonly quotas: Quotas,
+    private readonly registry: MetricsRegistry,
+    private readonly endpoints: EndpointMonitor,
+    @Inject(EgressProxy) private readonly proxy: EgressProxy | null,
   ) {}
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
-    const { targets, listener, quotas, shareQueues } = this;
+    const { targets, quotas, shareQueues } = this;
     return new BatchingSubscriber(state, {
       ...services,
       recorder: this.reporter.recorder,
       targets,
-      listener,
+      listener: this,
       counts: this.metrics.of(state.topic),
       attempts: quotas.of('webhook_requests'),
       extraAttempts: quotas.of('webhook_growth'),
@@ -36,11 +42,45 @@ export class PushDelivery implements DeliveryMode {
     });
   };
 
-  watch(engine: DeliveryEngine): void {
-    this.listener.watch(engine);
-  }
-
   close(): Promise<void> {
     return this.targets.close();
+  }
+
+  /** Exports the engine's state as metrics. */
+  watch(engine: DeliveryEngine): void {
+    showGauge(
+      this.registry,
+      'millrace_webhook_in_flight',
+      'Running attempts to deliver an event to a webhook.',
+      () => engine.inFlight,
+    );
+    showGauge(
+      this.registry,
+      'millrace_webhook_partitions',
+      'Partitions whose events this process delivers to webhooks.',
+      () => engine.owned.partitions,
+    );
+    showGauge(
+      this.registry,
+      'millrace_webhook_events_beyond_floor',
+      'Events read for webhooks that the stored floors have not passed.',
+      () => engine.owned.beyondFloor,
+    );
+    showGauge(
+      this.registry,
+      'millrace_webhook_proxy_failing',
+      '1 if the egress proxy was unreachable or refused this process, the last time it was asked.',
+      () => Number(this.proxy?.isFailing ?? false),
+    );
+  }
+
+  attempted({ uid }: SubscriptionState, result: AttemptOutcome): void {
+    if (result.outcome !== 'delivered') this.endpoints.failed(uid, result.error);
+    else if (result.rejected?.all) this.endpoints.failed(uid, result.rejected.error);
+    else this.endpoints.succeeded(uid);
+  }
+
+  gone({ uid }: SubscriptionState): Promise<void> {
+    return this.endpoints.gone(uid);
   }
 }

@@ -2,8 +2,11 @@ import { ownedBy, type Holder, type Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
-import { AttemptEntry, type AttemptEnd } from '#shared/delivery/engine/attempt-entry.js';
-import { countDelivered } from '#shared/delivery/engine/count-delivered.js';
+import {
+  AttemptEntry,
+  countDelivered,
+  type AttemptEnd,
+} from '#shared/delivery/engine/attempt-entry.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import {
   RECHECK_MS,

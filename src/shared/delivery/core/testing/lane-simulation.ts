@@ -1,12 +1,12 @@
 /** Long because it plays the whole engine around one lane: reader, sender, checkpoints, owners. */
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { LaneRow, PartitionCheckpoint, PendingRecord } from '../checkpoint.js';
-import { reconcileWithLog } from '../reconcile.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from '../lane-journal.js';
 import type { LaneLimits } from '../lane-options.js';
 import { Lane } from '../lane.js';
 import { PendingBudget, type PendingShare } from '../pending-budget.js';
+import { reconcileWithLog } from '../reconcile.js';
 import { notBeforeOf, pauseAfter, type RetrySchedule } from '../retry-schedule.js';
 import { FilterModel } from './filter-model.js';
 import { Ledger, promise } from './ledger.js';

@@ -5,7 +5,7 @@ import type { SubscriptionDirectory } from '#shared/subscriptions/subscription-d
 import type { DeliveryProcess } from '../delivery-process.js';
 import { SimulatedRegistry } from '../engine/testing/simulated-registry.js';
 import type { RedriveStore } from '../persistence/redrive.store.js';
-import { ResendEvents } from './resend-events.js';
+import { DeliverAgain } from './deliver-again.js';
 
 const BYTES = 1024 * 1024;
 
@@ -41,7 +41,7 @@ function setUp() {
     },
   } as unknown as RedriveStore;
   const directory = { require: async () => ({ topic: 't', tenant: null }) };
-  const resend = new ResendEvents(
+  const resend = new DeliverAgain(
     log,
     directory as unknown as SubscriptionDirectory,
     redrives,
@@ -50,9 +50,12 @@ function setUp() {
     } as unknown as DeliveryProcess,
     {} as UnitOfWork,
     new SimulatedRegistry() as never,
+    {} as never,
+    {} as never,
+    {} as never,
   );
   const execute = (offsets: readonly number[]) =>
-    resend.execute({
+    resend.resend({
       subscriptionUid: 'uid',
       operationId: 'operation',
       events: offsets.map((offset) => ({ partition: 0, offset })),

@@ -4,29 +4,40 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEvent } from '#common/events/codec/json-format.js';
 import { EventData } from '#common/events/event-data.js';
 import { messageId } from '#common/events/message-id.js';
+import { EventNotFound } from '#common/events/topic.errors.js';
 import { ownedBy } from '#common/quota/quota.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { findRecord } from '#kafka/client/read-record.js';
 import type { TestDelivery } from '#kafka/contracts/delivery-shapes.js';
 import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
+import type { AttemptedEvent, RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
+import { readOnce } from '#shared/schema-registry/read-once.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { asWebhook, WebhookTargets } from '../sending/webhook-targets.js';
 
-/** Sends one event to the endpoint, without storing, retrying or counting it. */
+const READ_WITHIN_MS = 2_000;
+
+/** Helps a user to find out why an endpoint fails. */
 @Injectable()
-export class SendTest {
+export class DebugWebhook {
   constructor(
     private readonly directory: SubscriptionDirectory,
     private readonly targets: WebhookTargets,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly quotas: Quotas,
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    private readonly decoder: RecordDecoder,
   ) {}
 
   /**
+   * Sends one event to the endpoint, without storing, retrying or counting it.
    * @param given the event to send; null: an event of type `millrace.test`
    * @throws EventError, SubscriptionNotFound, ShareUsedUp
    */
-  async execute(subscriptionUid: string, given: JsonCloudEvent | null): Promise<TestDelivery> {
+  async sendTest(subscriptionUid: string, given: JsonCloudEvent | null): Promise<TestDelivery> {
     const subscription = asWebhook(await this.directory.require(subscriptionUid));
     const now = this.clock.now();
     const event = given === null ? testEvent(subscription.id, now) : parseJsonEvent(given);
@@ -46,6 +57,22 @@ export class SendTest {
     }
     const { error } = result;
     return { delivered: false, messageId: id, status: error.status ?? null, durationMs, error };
+  }
+
+  /**
+   * Builds the request of an event with the code that sends it, and hides its secret values.
+   * @throws SubscriptionNotFound, EventNotFound, LogError, RegistryUnavailable, DecryptionFailed
+   */
+  async rebuildRequest(attempted: AttemptedEvent): Promise<RebuiltRequest> {
+    const { subscriptionUid, messageId: id, ...position } = attempted;
+    const subscription = await this.directory.require(subscriptionUid);
+    const { topic } = subscription;
+    const record = await findRecord(this.log, { topic, ...position }, READ_WITHIN_MS);
+    if (record === undefined) throw new EventNotFound();
+    const event = await readOnce(this.decoder, record, subscription);
+    if (event === undefined || messageId(topic, event) !== id) throw new EventNotFound();
+    const { timestamp, headers } = record;
+    return this.targets.prepare(subscription).rebuild({ event, messageId: id, timestamp, headers });
   }
 }
 

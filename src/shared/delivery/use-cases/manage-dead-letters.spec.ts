@@ -1,7 +1,7 @@
 import { DeadLetterTooLarge } from '../delivery.errors.js';
 import { SimulatedRegistry } from '../engine/testing/simulated-registry.js';
 import type { DeadLetterStore } from '../persistence/dead-letter.store.js';
-import { FindDeadLetter } from './find-dead-letter.js';
+import { ManageDeadLetters } from './manage-dead-letters.js';
 
 function findWith(json: string) {
   const stored = {
@@ -11,7 +11,12 @@ function findWith(json: string) {
   };
   const store = { find: async () => stored } as unknown as DeadLetterStore;
   const directory = { find: () => ({ topic: 'orders' }) };
-  return new FindDeadLetter(store, directory as never, new SimulatedRegistry() as never).execute({
+  return new ManageDeadLetters(
+    store,
+    directory as never,
+    new SimulatedRegistry() as never,
+    {} as never,
+  ).find({
     subscriptionUid: 'uid-1',
     id: '1',
   });

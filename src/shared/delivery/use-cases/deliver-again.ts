@@ -1,4 +1,5 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Injectable, Inject } from '@nestjs/common';
+import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
 import {
   EVENT_LOG,
@@ -7,19 +8,36 @@ import {
   type TopicDescription,
 } from '#kafka/client/event-log.js';
 import { findRecord } from '#kafka/client/read-record.js';
-import type { ResendRequest } from '#kafka/contracts/delivery-requests.js';
-import type { ChosenEvent, OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type {
+  OperationRequest,
+  RedriveRequest,
+  ResendRequest,
+  RetryRequest,
+} from '#kafka/contracts/delivery-requests.js';
+import type {
+  ConfirmedRedrive,
+  OperationState,
+  RedriveCount,
+  ChosenEvent,
+} from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { storedOrderKey } from '../core/order-key.js';
+import { DELIVERY_OPTIONS, type DeliveryModuleOptions } from '../delivery-module.options.js';
 import { DeliveryProcess } from '../delivery-process.js';
 import { ChosenEventsTooLarge } from '../delivery.errors.js';
 import { asDelivered } from '../engine/decoding.js';
 import { ReadEvent } from '../engine/read-event.js';
-import { RedriveStore, type ChosenRecord } from '../persistence/redrive.store.js';
+import {
+  RedriveStore,
+  type DeadLetterSelection,
+  type ChosenRecord,
+} from '../persistence/redrive.store.js';
+import { RequestedRetryStore } from '../persistence/requested-retries.js';
+import { WaitingStore } from '../persistence/waiting.store.js';
 
 const READ_WITHIN_MS = 2_000;
 const READ_AT_ONCE = 16;
@@ -27,9 +45,9 @@ const READ_AT_ONCE = 16;
 const MAX_BYTES = 32 * 1024 * 1024;
 const NOWHERE: ChosenEvent = { partition: 0, offset: 0 };
 
-/** Resends chosen events of the topic, delivered or not, whatever the filter says now. */
+/** Starts redrives, resends and retries. Repeating an operation id starts nothing. */
 @Injectable()
-export class ResendEvents {
+export class DeliverAgain {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly directory: SubscriptionDirectory,
@@ -37,19 +55,77 @@ export class ResendEvents {
     private readonly delivery: DeliveryProcess,
     private readonly unitOfWork: UnitOfWork,
     private readonly decoder: RecordDecoder,
+    @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
+    private readonly waiting: WaitingStore,
+    private readonly retries: RequestedRetryStore,
   ) {}
 
   /**
+   * Gives dead letters all their attempts again.
+   * @throws FilterInvalid, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable, or with
+   *   a filter RegistryUnavailable
+   */
+  async redrive(request: RedriveRequest): Promise<OperationState> {
+    const selection = this.selectionOf(request);
+    const operation = await this.operationOf(request);
+    const state = await this.redrives.redrive(operation, selection, request.deadSince);
+    return this.delivery.carryOut(request.subscriptionUid, state);
+  }
+
+  /** Counts the dead letters for a later `confirm`. @throws the errors of `redrive` */
+  async count(request: RedriveRequest): Promise<RedriveCount> {
+    const selection = this.selectionOf(request);
+    return { total: await this.redrives.count(await this.operationOf(request), selection) };
+  }
+
+  /** Redrives the letters that were counted for the operation. @throws the errors of `redrive` */
+  async confirm(request: OperationRequest): Promise<ConfirmedRedrive> {
+    const state = await this.redrives.redriveCounted(await this.operationOf(request));
+    return { operation: state ? this.delivery.carryOut(request.subscriptionUid, state) : null };
+  }
+
+  /**
+   * Resends chosen events of the topic, delivered or not, whatever the filter says now.
    * @throws EventNotFound, ChosenEventsTooLarge, SubscriptionNotFound, LogUnavailable,
    *   RegistryUnavailable, DatabaseUnavailable
    */
-  async execute(request: ResendRequest): Promise<OperationState> {
+  async resend(request: ResendRequest): Promise<OperationState> {
     const { subscriptionUid, events } = request;
     const subscription = await this.directory.require(subscriptionUid);
     const records = await this.read(subscription, events);
     const operation = requestedOperation('resend', request, this.unitOfWork);
     const state = await this.redrives.resend(operation, records);
     return this.delivery.carryOut(subscriptionUid, state);
+  }
+
+  /**
+   * Retries waiting events now. A delay ends only for a chosen message.
+   * @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable
+   */
+  async retry(request: RetryRequest): Promise<OperationState> {
+    const { subscriptionUid, messageIds } = request;
+    const { topic } = await this.directory.require(subscriptionUid);
+    const rowIds = messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds)));
+    const operation = requestedOperation('retry', request, this.unitOfWork);
+    const state = await this.retries.ask(operation, topic, rowIds, this.options.hasDelays);
+    return this.delivery.carryOut(subscriptionUid, state);
+  }
+
+  private async operationOf(request: OperationRequest) {
+    await this.directory.require(request.subscriptionUid);
+    return requestedOperation('redrive', request, this.unitOfWork);
+  }
+
+  /** The filter sees what the subscription's own filter sees. */
+  private selectionOf({ subscriptionUid, ids, filter }: RedriveRequest): DeadLetterSelection {
+    if (ids !== null || filter === null) return ids;
+    const passes = compileFilter(filter);
+    let found: Promise<SubscriptionState> | undefined;
+    return async (record, position) => {
+      const subscription = await (found ??= this.directory.require(subscriptionUid));
+      const read = await asDelivered(this.decoder, subscription, ReadEvent.at(record, position));
+      return passes(read.event);
+    };
   }
 
   /** Rejects the whole list if one event is missing. */

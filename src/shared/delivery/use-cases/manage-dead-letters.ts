@@ -1,14 +1,27 @@
 import { Injectable } from '@nestjs/common';
+import { decodePageCursor, readPage, type PageOrder } from '#common/collections/paging.js';
 import { toJsonEvent } from '#common/events/codec/json-event.js';
 import { applicationHeaders, showHeaders } from '#common/events/record-headers.js';
-import type { DeadLetterRequest } from '#kafka/contracts/delivery-requests.js';
+import { CursorInvalid } from '#common/http/request-errors.js';
+import type {
+  DeadLetterPage,
+  PageRequest,
+  DeadLetterRequest,
+  DeadLetterDeletion,
+} from '#kafka/contracts/delivery-requests.js';
 import type { DeadLetterWithEvent } from '#kafka/contracts/delivery-shapes.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { recording } from '#shared/telemetry/audit/record-action.js';
 import { DeliveryDeadLetterNotFound, DeadLetterTooLarge } from '../delivery.errors.js';
 import { asDelivered } from '../engine/decoding.js';
 import { ReadEvent } from '../engine/read-event.js';
-import { DeadLetterStore } from '../persistence/dead-letter.store.js';
+import {
+  DeadLetterStore,
+  isRowId,
+  type DeadLetterPosition,
+} from '../persistence/dead-letter.store.js';
 
 /** A reply travels in a Kafka record of at most 2 MiB. The rest is for its other fields. */
 const LARGEST_EVENT_BYTES = 2_000_000;
@@ -23,20 +36,33 @@ function fitsReply(value: object): boolean {
   }
 }
 
-/** Returns a dead letter with its event, as a redrive would deliver it. */
+/** Lists, shows and deletes a subscription's dead letters. */
 @Injectable()
-export class FindDeadLetter {
+export class ManageDeadLetters {
   constructor(
     private readonly deadLetters: DeadLetterStore,
     private readonly directory: SubscriptionDirectory,
     private readonly decoder: RecordDecoder,
+    private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /**
+   * Returns a page of a subscription's dead letters, the earliest first, without payloads.
+   * @throws CursorInvalid, DatabaseUnavailable
+   */
+  async list({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<DeadLetterPage> {
+    const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
+      this.deadLetters.list(subscriptionUid, count, after),
+    );
+    return { deadLetters: data, next: nextCursor };
+  }
+
+  /**
+   * Returns a dead letter with its event, as a redrive would deliver it.
    * @throws DeliveryDeadLetterNotFound, DeadLetterTooLarge, SubscriptionNotFound, RegistryUnavailable,
    *   DatabaseUnavailable
    */
-  async execute({ subscriptionUid, id }: DeadLetterRequest): Promise<DeadLetterWithEvent> {
+  async find({ subscriptionUid, id }: DeadLetterRequest): Promise<DeadLetterWithEvent> {
     const found = await this.deadLetters.find(subscriptionUid, id);
     if (found === undefined) throw new DeliveryDeadLetterNotFound(id);
     const { summary, position, record } = found;
@@ -55,4 +81,24 @@ export class FindDeadLetter {
       directory.find(subscriptionUid) ?? (await directory.require(subscriptionUid));
     return asDelivered(decoder, subscription, read);
   }
+
+  /**
+   * Deletes a dead letter for good.
+   * @throws DeliveryDeadLetterNotFound, DatabaseUnavailable
+   */
+  async delete({ subscriptionUid, id, audit }: DeadLetterDeletion): Promise<void> {
+    const onRemoved = audit && recording(this.unitOfWork, audit);
+    if (!(await this.deadLetters.remove(subscriptionUid, id, onRemoved)))
+      throw new DeliveryDeadLetterNotFound(id);
+  }
 }
+
+const ORDER: PageOrder<{ deadAt: string; id: string }, DeadLetterPosition> = {
+  keyOf: ({ deadAt, id }) => [Date.parse(deadAt), id],
+  positionOf: (cursor) => {
+    const [diedMs, id] = decodePageCursor(cursor, 2);
+    const deadAt = new Date(Number(diedMs));
+    if (Number.isNaN(deadAt.getTime()) || !isRowId(String(id))) throw new CursorInvalid();
+    return { deadAt, id: String(id) };
+  },
+};
