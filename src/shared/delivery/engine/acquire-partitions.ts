@@ -91,9 +91,8 @@ async function storeOwnerships(
   ownerships: readonly Ownership[],
 ): Promise<readonly Ownership[]> {
   const fenced = await store.write(ownerships.map(firstCheckpoint));
-  const isFenced = ({ name }: Ownership): boolean =>
-    fenced.some(({ topic, partition }) => topic === name.topic && partition === name.partition);
-  return ownerships.filter((ownership) => !isFenced(ownership));
+  const names = new Set(fenced.map(nameOf));
+  return ownerships.filter(({ name }) => !names.has(nameOf(name)));
 }
 
 const firstCheckpoint = ({

@@ -103,12 +103,6 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.mayLookAhead = held === 0 || services.lookAhead.allows(holder);
   }
 
-  next(now: number, probe?: number): Delivery | undefined {
-    const delivery = this.lane.order.next(now, probe);
-    if (delivery !== undefined) this.attemptStarted();
-    return delivery;
-  }
-
   /** The event of a delivery. Its record must be in memory. */
   eventOf({ record, topicId, offset }: Delivery): ReadEvent {
     if (record === undefined) throw new Error('The record is not loaded.');

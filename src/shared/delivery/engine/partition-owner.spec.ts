@@ -37,7 +37,8 @@ class ManualSubscriber extends Subscriber {
   }
 
   deliver(): void {
-    this.owned.lane.outcomes.delivered(this.owned.next(0)!);
+    this.owned.attemptStarted();
+    this.owned.lane.outcomes.delivered(this.owned.lane.order.next(0)!);
     this.owned.attemptEnded();
   }
 }

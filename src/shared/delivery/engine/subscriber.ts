@@ -39,15 +39,13 @@ export interface SubscriberLane extends LoadingLane {
   >;
   /** Whether this process is certain to own the partition. */
   readonly mayDeliver: boolean;
-  /** @param probe if set, any delivery will do; this number from 0 to 1 chooses it */
-  next(now: number, probe?: number): Delivery | undefined;
   eventOf(delivery: Delivery): LoggedEvent;
   /**
    * Makes a delivery that starts now load its record again, if Kafka may have erased it.
    * @param now monotonic milliseconds
    */
   dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void;
-  /** Counts an attempt whose deliveries did not come from `next`. */
+  /** Counts a running attempt. A handover and a seek wait for its end. */
   attemptStarted(): void;
   attemptEnded(): void;
   deliveryEnded(): void;

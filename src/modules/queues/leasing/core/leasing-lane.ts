@@ -30,11 +30,11 @@ export class LeasingLane implements LaneKind {
   /** A worker may have chosen the pause, so a changed schedule applies only to later ones. */
   readonly keepsDueTimes = true;
   isSearching = false;
-  private readonly leases = new LeaseEnds();
+  readonly delays: LaneDelays;
+  readonly leases = new LeaseEnds();
   /** Events that workers finished before the lane read them, until that is stored. */
   private readonly acknowledged = new Set<Delivery>();
   private reviewedBefore = -Infinity;
-  private readonly delays: LaneDelays;
   /** The newest deferred offset at the last `keepOvertaken`, and how many were deferred since. */
   private overtaking = { from: 0, count: 0 };
   /** Whether an event became a dead letter although there was no room for its row. */
@@ -81,24 +81,9 @@ export class LeasingLane implements LaneKind {
     return this.acknowledged.size > 0;
   }
 
-  /** How many events workers have. */
-  get leased(): number {
-    return this.leases.size;
-  }
-
   /** How many events were returned, or are delayed and hold a key, whether they are due or not. */
   get scheduled(): number {
     return this.base.order.scheduled - this.delays.untried;
-  }
-
-  /** How many events came from `delayed` rows, and wait for a worker. */
-  get recalled(): number {
-    return this.delays.recalledCount;
-  }
-
-  /** When the next lease ends, Unix milliseconds. */
-  get nextLeaseEnd(): number | undefined {
-    return this.leases.next;
   }
 
   find(position: Pick<Delivery, 'topicId' | 'offset'>): Delivery | undefined {

@@ -88,7 +88,7 @@ export class DelayedMessages implements DelayKeeper {
     const { budget, partitions } = this.queue;
     const most = Math.ceil(this.services.maxPending / 2);
     let recalled = 0;
-    for (const { lane } of partitions.values()) recalled += lane.recalled;
+    for (const { lane } of partitions.values()) recalled += lane.delays.recalledCount;
     return recalled > most / 2 ? 0 : Math.min(most - recalled, budget.maximum - budget.held);
   }
 

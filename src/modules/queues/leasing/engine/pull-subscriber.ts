@@ -121,7 +121,7 @@ export class PullSubscriber extends Subscriber {
   /** Events that workers have. */
   get busy(): number {
     let count = this.taken;
-    for (const { lane } of this.partitions.values()) count += lane.leased;
+    for (const { lane } of this.partitions.values()) count += lane.leases.size;
     return count;
   }
 
@@ -496,7 +496,7 @@ export class PullSubscriber extends Subscriber {
     const rateMs = this.nextOfRate(mono) - mono;
     if (isAsked) consider(rateMs === Infinity || !this.saves ? RECHECK_MS : rateMs);
     for (const { lane, owned } of this.partitions.values()) {
-      consider((lane.nextLeaseEnd ?? Infinity) - now);
+      consider((lane.leases.next ?? Infinity) - now);
       if (isAsked) consider(owned.mayDeliver ? (lane.base.nextDue ?? Infinity) - now : RECHECK_MS);
     }
     this.wake(mono + inMs, mono);

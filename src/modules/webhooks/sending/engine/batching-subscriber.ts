@@ -199,7 +199,6 @@ export class BatchingSubscriber extends PushSubscriber {
     const members = alone ? [alone] : lane.takeBatch(rulesOf(owned, batches), moment);
     const [first] = members;
     if (first === undefined) return undefined;
-    owned.attemptStarted();
     (this.requests ??= new Map()).set(first, new BatchRequest(owned, batches, members));
     return first;
   }

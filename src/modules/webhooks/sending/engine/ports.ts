@@ -60,8 +60,6 @@ export interface DeliveryTarget {
 /** Creates the targets of subscriptions. */
 export interface DeliveryTargets extends DeliveryPolicies<PushPolicy> {
   prepare(subscription: SubscriptionState): DeliveryTarget;
-  /** Called after the engine has stopped. */
-  close(): Promise<void>;
 }
 
 /** What the engine reports. */

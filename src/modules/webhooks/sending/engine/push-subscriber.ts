@@ -199,11 +199,11 @@ export class PushSubscriber extends Subscriber {
     const delivery = owned?.lane.order.newest;
     if (owned === undefined || delivery === undefined) return undefined;
     owned.lane.order.takeAll([delivery]);
-    owned.attemptStarted();
     return { owned, delivery };
   }
 
   private async attempt(owned: SubscriberLane, delivery: Delivery): Promise<void> {
+    owned.attemptStarted();
     this.count(1);
     const among = this.inFlight;
     let ended: Pick<EndedAttempt, 'delivered' | 'tookMs'> | undefined;
@@ -250,7 +250,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   protected take(owned: SubscriberLane, now: number, probe?: number): Delivery | undefined {
-    return owned.next(now, probe);
+    return owned.lane.order.next(now, probe);
   }
 
   /** Undefined: the delivery can be sent at once. */

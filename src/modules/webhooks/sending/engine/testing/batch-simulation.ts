@@ -110,7 +110,6 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       targets: {
         prepare: () => this.target,
         policyOf: () => this.policy,
-        close: async () => undefined,
       },
       listener: { attempted: ignore, gone: async () => undefined },
       counts: new DeliveryCounts(),

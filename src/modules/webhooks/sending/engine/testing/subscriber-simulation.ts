@@ -75,7 +75,6 @@ export class SubscriberSimulation {
       targets: {
         prepare: () => ({ policy: this.policy, deliver, causeOf: () => 'events' }),
         policyOf: () => this.policy,
-        close: () => Promise.resolve(),
       },
       listener: { attempted: ignore, gone: () => Promise.resolve() },
       counts: new DeliveryCounts(),
@@ -184,14 +183,9 @@ export class SubscriberSimulation {
       tenant: null,
       decoding: this.subscriber.decoding,
       mayDeliver: true,
-      next: (now, probe) => {
-        const delivery = this.lane.order.next(now, probe);
-        if (delivery !== undefined) this.sent += 1;
-        return delivery;
-      },
       eventOf: () => ({}) as LoggedEvent,
       dropStaleRecord: () => undefined,
-      attemptStarted: ignore,
+      attemptStarted: () => void (this.sent += 1),
       attemptEnded: ignore,
       deliveryEnded: ignore,
       progressed: ignore,
