@@ -51,8 +51,7 @@ export class LaneCheckpoints {
   }
 
   /**
-   * Adds the settled offsets to the next checkpoint if a crash would repeat many deliveries
-   * without.
+   * Adds the settled offsets to the next checkpoint if a crash would otherwise repeat many events.
    * @param floor the partition's floor in that checkpoint
    */
   reviewSettled(floor: number): void {

@@ -281,11 +281,9 @@ export class LaneLeases {
 
   /** Why this lane takes no settlement under a lease; undefined: it does. */
   private refusalOf({ ownerEpoch, seek, incarnation }: LeaseName): Verdict | undefined {
-    const { owner, mayDeliver } = this.owned;
+    const { owner, lane, mayDeliver } = this.owned;
     if (!mayDeliver || ownerEpoch > owner.ownerEpoch) return 'elsewhere';
-    return seek !== this.lane.base.reading.seek || incarnation !== owner.topicId
-      ? 'outdated'
-      : undefined;
+    return seek !== lane.reading.seek || incarnation !== owner.topicId ? 'outdated' : undefined;
   }
 
   private mayBeTruncatedSince({ ownerEpoch, topicId }: LeaseName): boolean {

@@ -39,15 +39,14 @@ export class MissedEvents implements LoopOwner {
     private readonly state: SubscriptionState,
     private offset: number,
   ) {
+    const { reading } = lane.base;
     lane.stopMatching(owned.owner.liveOffset);
-    lane.base.reading.holdAfter(offset, owned.owner.liveOffset);
-    const filters = state.filters.filter(
-      ({ number }) => number <= lane.base.reading.filterRevision,
-    );
+    reading.holdAfter(offset, owned.owner.liveOffset);
+    const filters = state.filters.filter(({ number }) => number <= reading.filterRevision);
     // If the older filter is forgotten, all events count as missed: a repeat is better than a loss.
     if (filters.length > 0) this.older = new SubscriptionMatcher({ ...state, filters });
     this.newer = new SubscriptionMatcher(state);
-    this.until = lane.base.reading.matchedUntil;
+    this.until = reading.matchedUntil;
     this.decoding = new LaneDecoding(owned, owned.owner.services.laneLimits);
     this.loop = new PartitionLoop(owned.owner.services.eventLog, this);
     void this.loop.run();

@@ -217,35 +217,32 @@ export class BatchingLane implements LaneKind {
   }
 
   canRejoin(liveOffset: number, readBefore: number): boolean {
+    const { position, reading, contents } = this.base;
     const { batchLimits, breakerClosed } = this.subscription;
     if (!breakerClosed) return false;
-    if (batchLimits === undefined) return this.base.reading.canRejoin(liveOffset, readBefore);
-    if (!this.base.reading.hasCaughtUp(liveOffset)) return false;
-    const { reason } = this.base.position;
+    if (batchLimits === undefined) return reading.canRejoin(liveOffset, readBefore);
+    if (!reading.hasCaughtUp(liveOffset)) return false;
+    const { reason } = position;
     // With events in memory it leaves live again soon, but its former reason has ended.
-    return (
-      this.base.contents.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp)
-    );
+    return contents.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
   }
 
   review(readBefore: number, liveOffset: number): void {
+    const { position, reading, contents, rows, journal } = this.base;
     const limits = this.subscription.batchLimits;
-    if (limits === undefined) return this.base.reading.review(readBefore, liveOffset);
-    const [oldest] = this.base.contents.withoutRow;
+    if (limits === undefined) return reading.review(readBefore, liveOffset);
+    const [oldest] = contents.withoutRow;
     if (oldest === undefined) return;
-    const { followsLive, reason } = this.base.position;
-    const stuck = this.base.rows.full && oldest.readAt <= readBefore;
+    const { followsLive, reason } = position;
+    const stuck = rows.full && oldest.readAt <= readBefore;
     if (stuck || (followsLive && this.isCrowded(limits))) {
-      return this.base.reading.goBehind(
-        reason === null || reason === 'batch' ? 'full' : reason,
-        liveOffset,
-      );
+      return reading.goBehind(reason === null || reason === 'batch' ? 'full' : reason, liveOffset);
     }
     const waitedMs = readBefore + this.options.limits.settleWithinMs - oldest.readAt;
     if (!followsLive || waitedMs < HOLDS_FLOOR_MS) return;
-    this.base.position.goBehind('batch', liveOffset);
-    this.base.position.passTo(liveOffset);
-    this.base.journal.rowMoved();
+    position.goBehind('batch', liveOffset);
+    position.passTo(liveOffset);
+    journal.rowMoved();
   }
 
   onCollected(changes: LaneChanges): LaneChanges {
