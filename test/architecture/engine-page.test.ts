@@ -31,7 +31,7 @@ function statesOf(text: string): string[] {
 /** The methods on arrows, and each `Class.member`, that the engine does not declare. */
 function unknownNames(text: string): string[] {
   const declares = (code: string, member: string): boolean =>
-    RegExp(`^  (?:private |protected |override )*${member}[(:]`, 'm').test(code);
+    RegExp(`^  (?:private |protected |override |async )*${member}[(:]`, 'm').test(code);
   const classOf = (name: string): string =>
     sources.find((source) => RegExp(`\\bclass ${name}\\b`).test(source.text))?.text ?? '';
   const arrows = found(text, /--> \w+: (.+)/g).flatMap((label) => label.split(', '));

@@ -2,11 +2,7 @@ import { ownedBy, type Holder, type Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
-import {
-  AttemptEntry,
-  countDelivered,
-  type AttemptEnd,
-} from '#shared/delivery/engine/attempt-entry.js';
+import { countDelivered } from '#shared/delivery/engine/attempt-entry.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import {
   RECHECK_MS,
@@ -26,6 +22,7 @@ import type {
   FailedOutcome,
   PushPolicy,
 } from './ports.js';
+import { entriesOfRequest } from './request-entries.js';
 import type { ShareQueues } from './share-queues.js';
 
 /** Services that all subscribers that send share. */
@@ -486,19 +483,4 @@ export class PushSubscriber extends Subscriber {
     }
     this.wake(at, mono);
   }
-}
-
-/** The entries for the events of a request. */
-export function entriesOfRequest(
-  end: AttemptEnd,
-  members: readonly Delivery[],
-  outcome: AttemptOutcome,
-): readonly AttemptEntry[] {
-  if (outcome.outcome !== 'delivered')
-    return members.map((member) => new AttemptEntry(end, member, outcome.error));
-  const { rejected, status } = outcome;
-  return members.map((member, index) => {
-    const error = rejected?.indexes.has(index) ? rejected.error : undefined;
-    return new AttemptEntry(end, member, error, status);
-  });
 }

@@ -1,7 +1,7 @@
 import { Delivery } from '#shared/delivery/core/delivery.js';
 import type { AttemptEnd } from '#shared/delivery/engine/attempt-entry.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
-import { entriesOfRequest } from './push-subscriber.js';
+import { entriesOfRequest } from './request-entries.js';
 
 const deliveryAt = (offset: number, more: Partial<Delivery> = {}): Delivery =>
   Object.assign(
