@@ -117,18 +117,24 @@ export const QueryFlag = (description: string): PropertyDecorator =>
   );
 
 /**
- * The base of a body with these fields.
- * @param checked wider schemas by name: see `Field`
+ * The fields whose checks do not follow from their schema. Each has a wider schema (see `Field`),
+ * or its own decorator, such as `OptionalObject`.
  */
+type Overrides<Of> = Partial<Record<keyof Of, s.Schema | PropertyDecorator>>;
+
+/** The base of a body with these fields. */
 export function bodyOf<Of extends s.Fields>(
   fields: Of,
-  checked: Partial<Record<keyof Of, s.Schema>> = {},
+  overrides: Overrides<Of> = {},
 ): new () => s.ObjectOf<Of> {
   class Body {}
   for (const [name, schema] of Object.entries(fields)) {
     // @nestjs/swagger needs the type that the compiler records for a declared property.
     Reflect.defineMetadata('design:type', Object, Body.prototype, name);
-    (s.isOptional(schema) ? OptionalField : Field)(schema, checked[name])(Body.prototype, name);
+    const override: s.Schema | PropertyDecorator | undefined = overrides[name];
+    const field = s.isOptional(schema) ? OptionalField : Field;
+    const decorate = typeof override === 'function' ? override : field(schema, override);
+    decorate(Body.prototype, name);
   }
   return Body as new () => s.ObjectOf<Of>;
 }
@@ -144,8 +150,7 @@ export function bulkBodyOf<Of extends s.Fields>(fields: Of): new () => s.ObjectO
 /** The base of a body with settings: each may be missing or null, which selects its default. */
 export function settingsBodyOf<Of extends s.Fields>(
   fields: Of,
-  defaults: Partial<Record<keyof Of, unknown>>,
-  checked: Partial<Record<keyof Of, s.Schema>> = {},
-): new () => { readonly [Name in keyof Of]?: s.Infer<Of[Name]> | null } {
-  return bodyOf<s.Fields>(s.settings(fields, defaults), checked) as new () => object;
+  overrides: Overrides<Of> = {},
+): new () => s.SettingsOf<Of> {
+  return bodyOf<s.Fields>(s.settings(fields, s.defaultsOf(fields)), overrides) as new () => object;
 }

@@ -41,3 +41,26 @@ describe('a schema', () => {
     expect(s.pick(order, row)).toEqual({ id: 'a', state: null });
   });
 });
+
+describe('a default', () => {
+  const fields = {
+    seconds: s.defaulted(s.integer(), 30),
+    limit: s.defaulted(s.nullable(s.integer()), 10),
+  };
+
+  it.each([
+    ['fills a missing field', null, { seconds: 30, limit: 10 }],
+    ['leaves a given value', { seconds: 0, other: 1 }, { seconds: 0, limit: 10 }],
+    [
+      'replaces null, unless null is a value',
+      { seconds: null, limit: null },
+      { seconds: 30, limit: null },
+    ],
+  ])('%s', (_, given, complete) => {
+    expect(s.withDefaults(fields, given)).toEqual(complete);
+  });
+
+  it('does not appear in the JSON of its schema', () => {
+    expect(JSON.stringify(fields.seconds)).toBe('{"type":"integer"}');
+  });
+});

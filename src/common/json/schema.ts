@@ -41,6 +41,9 @@ const make = <Value>(keywords: object, notes?: Notes): Schema<Value> => ({
   ...(typeof notes === 'string' ? { description: notes } : notes),
 });
 
+const mapFields = (fields: Fields, map: (schema: Schema, name: string) => unknown): object =>
+  Object.fromEntries(Object.entries(fields).map(([name, schema]) => [name, map(schema, name)]));
+
 export const string = (notes?: Notes) => make<string>({ type: 'string' }, notes);
 export const integer = (notes?: Notes) => make<number>({ type: 'integer' }, notes);
 export const number = (notes?: Notes) => make<number>({ type: 'number' }, notes);
@@ -113,17 +116,59 @@ export const page = <Item>(item: Schema<Item>, more: Fields = {}) =>
     { title: item.title?.replace(/View$/, 'PageView') },
   );
 
+/** The same fields, each of which an object may lack. */
+export const partial = <Of extends Fields>(fields: Of) =>
+  mapFields(fields, optional) as {
+    readonly [Name in keyof Of]: Schema<Infer<Of[Name]>> & Optional;
+  };
+
+/** The same fields without their descriptions. */
+export const undescribed = <Of extends Fields>(fields: Of) =>
+  mapFields(fields, (schema) => ({ ...schema, description: undefined })) as Of;
+
+/** A symbol, because responses and stored settings share the schema and have no defaults. */
+const DEFAULT = Symbol('default');
+type Defaulted = { readonly [DEFAULT]: unknown };
+
+/** Gives a field the value that it has if a request omits it. */
+export const defaulted = <Value>(
+  schema: Schema<Value>,
+  value: NoInfer<Value>,
+): Schema<Value> & Defaulted => ({ ...schema, [DEFAULT]: value });
+
+/** The defaults of those fields that have one. */
+export const defaultsOf = <Of extends Fields>(fields: Of) =>
+  mapFields(fields, (schema) => (schema as Defaulted)[DEFAULT]) as {
+    readonly [Name in keyof Of]: Of[Name] extends Defaulted ? Infer<Of[Name]> : undefined;
+  };
+
+/**
+ * Copies the declared fields of a request, and gives each missing one its default. Null also
+ * selects the default, unless the field is nullable: there it is a value, such as "no limit".
+ */
+export const withDefaults = <Of extends Readonly<Record<string, Schema & Defaulted>>>(
+  fields: Of,
+  given: NoInfer<SettingsOf<Of>> | null | undefined,
+) =>
+  mapFields(fields, (schema, name) => {
+    const value = given?.[name];
+    const isNullable = Array.isArray((schema as { type?: unknown }).type);
+    return value === null && isNullable ? null : (value ?? (schema as Defaulted)[DEFAULT]);
+  }) as Values<Of>;
+
+/** The type of `settings` with these fields. */
+export type SettingsOf<Of extends Fields> = {
+  readonly [Name in keyof Of]?: Infer<Of[Name]> | null;
+};
+
 /** Settings in a request: each may be missing or null, which selects its default. */
 export const settings = <Of extends Fields>(
   fields: Of,
   defaults: Partial<Record<keyof Of, unknown>> = {},
 ) =>
-  Object.fromEntries(
-    Object.entries(fields).map(([name, schema]) => [
-      name,
-      optional(nullable(schema, { default: defaults[name] })),
-    ]),
-  ) as { readonly [Name in keyof Of]: Schema<Infer<Of[Name]> | null> & Optional };
+  mapFields(fields, (schema, name) => optional(nullable(schema, { default: defaults[name] }))) as {
+    readonly [Name in keyof Of]: Schema<Infer<Of[Name]> | null> & Optional;
+  };
 
 /** Copies only the declared fields, so a response cannot show others. Nested values stay whole. */
 export function pick<Of extends Fields>(

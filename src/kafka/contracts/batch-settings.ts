@@ -18,7 +18,8 @@ export type FileEncoding = Pick<FilesSettings, 'format' | 'compression'>;
 /** How to reach an S3 bucket, without the credentials. */
 export const s3Fields = {
   endpoint: s.nullable(s.string("Null: Amazon's endpoint of the region.")),
-  region: s.string(),
+  // Most stores without regions accept the default.
+  region: s.defaulted(s.string(), 'us-east-1'),
   pathStyle: s.boolean('Whether the bucket is part of the path instead of the host name.'),
   machineRole: s.optional(
     s.boolean("Signs with the AWS role of Millrace's machine, instead of an access key."),
@@ -36,13 +37,19 @@ export type S3Settings = s.Infer<typeof s3Schema>;
 /** Where files go, and in which form. */
 export const filesFields = {
   url: s.string('`s3://bucket/prefix`, or `file:folder` below MILLRACE_FILES_DIR.'),
-  format: s.choice(fileFormats),
+  format: s.defaulted(s.choice(fileFormats), 'parquet'),
   compression: s.choice(
     fileCompressions,
     'NDJSON: `gzip`. Parquet: `snappy` (default), or `zstd` from Node 22.15 on.',
   ),
-  partitionBy: s.choice(filePartitionings, 'The period that each folder holds, in UTC.'),
-  successMarker: s.boolean('Whether a complete folder gets an empty file `_SUCCESS`.'),
+  partitionBy: s.defaulted(
+    s.choice(filePartitionings, 'The period that each folder holds, in UTC.'),
+    'hour',
+  ),
+  successMarker: s.defaulted(
+    s.boolean('Whether a complete folder gets an empty file `_SUCCESS`.'),
+    false,
+  ),
 };
 
 const filesSchema = s.object({ ...filesFields, s3: s.nullable(s3Schema, 'Null for a directory.') });
@@ -57,18 +64,27 @@ export const batchLimits = {
 
 /** The first of these limits closes a batch. */
 export const batchFields = {
-  maxEvents: s.integer({
-    ...batchLimits.maxEvents,
-    description: 'A batch closes when it has this many events.',
-  }),
-  maxBytes: s.integer({
-    ...batchLimits.maxBytes,
-    description: 'A batch closes before its file, as it is written, exceeds this size.',
-  }),
-  maxSeconds: s.integer({
-    ...batchLimits.maxSeconds,
-    description: 'A batch closes this long after it got its first event.',
-  }),
+  maxEvents: s.defaulted(
+    s.integer({
+      ...batchLimits.maxEvents,
+      description: 'A batch closes when it has this many events.',
+    }),
+    100_000,
+  ),
+  maxBytes: s.defaulted(
+    s.integer({
+      ...batchLimits.maxBytes,
+      description: 'A batch closes before its file, as it is written, exceeds this size.',
+    }),
+    64 * 1_024 * 1_024,
+  ),
+  maxSeconds: s.defaulted(
+    s.integer({
+      ...batchLimits.maxSeconds,
+      description: 'A batch closes this long after it got its first event.',
+    }),
+    300,
+  ),
 };
 
 /** The settings of a batch subscription. */

@@ -22,21 +22,3 @@ export const startSchema = s.oneOf([
   s.closed({ time: s.time() }),
   s.closed({ offsets: s.record(s.integer()) }),
 ]);
-
-/** The field `allTenants` of a subscription or a batch job in a request. */
-export const allTenantsSchema = s.optional(
-  s.nullable(
-    s.boolean(
-      'Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`.',
-    ),
-  ),
-);
-
-/** The field `raw` of a subscription or a batch job in a request. */
-export const rawSchema = s.optional(
-  s.nullable(
-    s.boolean(
-      'Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too.',
-    ),
-  ),
-);

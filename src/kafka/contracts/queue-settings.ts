@@ -25,46 +25,60 @@ export const queueLimits = {
 /** What a worker gets if it asks for nothing else. */
 export const receiveDefaults = { max: 1, waitSeconds: 1 } as const;
 
-/** The settings of a queue. */
+/** The settings of a queue. With the defaults, a message outlasts an outage of about 19 minutes. */
 export const queueSettingsSchema = s.named('QueueView', {
-  leaseSeconds: s.integer({
-    ...queueLimits.leaseSeconds,
-    description: 'How long a worker has a message, unless it asks for another time.',
-  }),
-  maxDeliveries: s.nullable(
-    s.integer(queueLimits.maxDeliveries),
-    'After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch.',
+  leaseSeconds: s.defaulted(
+    s.integer({
+      ...queueLimits.leaseSeconds,
+      description: 'How long a worker has a message, unless it asks for another time.',
+    }),
+    30,
   ),
-  delaySeconds: s.integer({
-    ...queueLimits.delaySeconds,
-    description:
-      "How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it.",
-  }),
-  backoffSeconds: s.array(s.integer(queueLimits.delaySeconds), {
-    maxItems: queueLimits.backoffEntries.maximum,
-    description:
-      'The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random.',
-  }),
-  ordering: s.choice(queueOrderings),
-  maxOutstanding: s.integer({
-    ...queueLimits.maxOutstanding,
-    description:
-      'Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due.',
-  }),
-  maxPerSecond: s.nullable(
-    s.number(queueLimits.maxPerSecond),
-    'Messages that workers receive per second. Null: no limit.',
+  maxDeliveries: s.defaulted(
+    s.nullable(
+      s.integer(queueLimits.maxDeliveries),
+      'After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch.',
+    ),
+    10,
   ),
-  deadLetterTopic: s.nullable(
-    s.string({ pattern: TOPIC_NAME.source }),
-    'Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue.',
+  delaySeconds: s.defaulted(
+    s.integer({
+      ...queueLimits.delaySeconds,
+      description:
+        "How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it.",
+    }),
+    0,
+  ),
+  backoffSeconds: s.defaulted(
+    s.array(s.integer(queueLimits.delaySeconds), {
+      maxItems: queueLimits.backoffEntries.maximum,
+      description:
+        'The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random.',
+    }),
+    [1, 5, 15, 30, 60, 120, 300],
+  ),
+  ordering: s.defaulted(s.choice(queueOrderings), 'none'),
+  maxOutstanding: s.defaulted(
+    s.integer({
+      ...queueLimits.maxOutstanding,
+      description:
+        'Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due.',
+    }),
+    20_000,
+  ),
+  maxPerSecond: s.defaulted(
+    s.nullable(
+      s.number(queueLimits.maxPerSecond),
+      'Messages that workers receive per second. Null: no limit.',
+    ),
+    null,
+  ),
+  deadLetterTopic: s.defaulted(
+    s.nullable(
+      s.string({ pattern: TOPIC_NAME.source }),
+      'Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue.',
+    ),
+    null,
   ),
 });
 export type QueueSettings = s.Infer<typeof queueSettingsSchema>;
-
-/** The settings in rows and state records. Those of older builds lack `deadLetterTopic`. */
-export const storedQueueSettingsSchema = s.object({
-  ...queueSettingsSchema.properties,
-  deadLetterTopic: s.optional(queueSettingsSchema.properties.deadLetterTopic),
-});
-export type StoredQueueSettings = s.Infer<typeof storedQueueSettingsSchema>;

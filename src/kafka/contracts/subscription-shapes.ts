@@ -1,10 +1,11 @@
 /** Subscriptions as REST and commands take and show them. These are no contracts. */
 import * as s from '#common/json/schema.js';
 import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from './batch-settings.js';
-import { allTenantsSchema, filterSchema, rawSchema, startSchema } from './event-shapes.js';
+import { filterSchema, startSchema } from './event-shapes.js';
 import { healthSchema, healthStates } from './health.contracts.js';
 import { queueSettingsSchema } from './queue-settings.js';
 import * as sample from './samples.js';
+import { optionFields, optionInputFields } from './subscription-options.js';
 import { subscriptionKinds, subscriptionStatuses } from './subscriptions.contracts.js';
 import { clientCertificateSchema, oauth2Schema } from './webhook-credentials.js';
 import {
@@ -22,7 +23,7 @@ export const MAX_NAME = 249;
 export const recordHeaderLimits = { names: 32, nameLength: 128 } as const;
 
 /** The optional fields of a subscription that do not depend on its kind. */
-export const optionFields = {
+export const commonFields = {
   name: s.optional(
     s.nullable(s.string('For people. Several subscriptions can have the same name.')),
   ),
@@ -36,8 +37,7 @@ export const optionFields = {
     }),
   ),
   tenant: s.optional(s.nullable(s.string('Immutable.'))),
-  allTenants: allTenantsSchema,
-  raw: rawSchema,
+  ...optionInputFields,
   start: s.optional(
     s.annotated(startSchema, {
       default: 'latest',
@@ -81,18 +81,21 @@ export const definitionSchema = s.closed({
   id: s.optional(s.string("Default at creation: generated. A tenant's key cannot choose it.")),
   topic: s.string({ maxLength: MAX_NAME }),
   kind: s.choice(subscriptionKinds),
-  ...optionFields,
+  ...commonFields,
   ...kindFields,
 });
+/** A request with a definition. The domain still has to check its values, including `kind`. */
+export type SubscriptionInput = s.Infer<typeof definitionSchema>;
 
 /** A JSON Merge Patch of a subscription. */
 export const patchSchema = s.closed({
   id: s.optional(s.string('Immutable.')),
   topic: s.optional(s.string('Immutable.')),
   kind: s.optional(s.choice(subscriptionKinds, 'Immutable.')),
-  ...optionFields,
+  ...commonFields,
   ...kindFields,
 });
+export type SubscriptionPatch = s.Infer<typeof patchSchema>;
 
 /** The descriptions of the texts that a list can be limited to. */
 export const searchTexts = {
@@ -118,8 +121,7 @@ export const subscriptionSchema = s.named('SubscriptionView', {
   kind: s.choice(subscriptionKinds),
   filter: s.nullable(s.anyObject()),
   tenant: s.nullable(s.string()),
-  allTenants: s.boolean(),
-  raw: s.boolean(),
+  ...s.undescribed(optionFields),
   start: s.annotated<unknown>(startSchema, 'As requested.'),
   startOffsets: s.record(s.integer(), 'The start as offsets by partition.'),
   recordHeaders: s.array(s.string(), 'Kafka headers that events are delivered with.'),
@@ -159,17 +161,13 @@ export const subscriptionExample: SubscriptionView = {
   name: null,
   ...definitionExample,
   tenant: null,
-  allTenants: false,
-  raw: false,
+  ...s.defaultsOf(optionFields),
   startOffsets: { 0: 0 },
   recordHeaders: [],
   queue: null,
   webhook: {
     ...webhook,
-    maxInFlight: null,
-    maxPerSecond: null,
-    payload: 'standard',
-    traceHeaders: null,
+    ...s.withDefaults(webhookFields, webhook),
     batch: null,
     headers: {},
     oauth2: null,

@@ -1,8 +1,9 @@
 import * as s from '#common/json/schema.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import { defineEvent, defineRequest, defineState, type JsonSchema } from './contract.js';
-import { storedQueueSettingsSchema, type StoredQueueSettings } from './queue-settings.js';
+import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
 import * as sample from './samples.js';
+import { optionFields } from './subscription-options.js';
 import { webhookSettingsSchema, type WebhookSettings } from './webhook-settings.js';
 
 /** How Millrace delivers a subscription's events. */
@@ -12,7 +13,7 @@ export type SubscriptionKind = (typeof subscriptionKinds)[number];
 /** The delivery settings of each kind; null: it has none. */
 export interface SettingsByKind {
   readonly stream: null;
-  readonly queue: StoredQueueSettings;
+  readonly queue: QueueSettings;
   readonly webhook: WebhookSettings;
   readonly batch: BatchSettings;
 }
@@ -20,7 +21,7 @@ export interface SettingsByKind {
 /** The schema of each kind's settings. */
 const settingsSchemas: Readonly<Record<SubscriptionKind, JsonSchema>> = {
   stream: { type: 'null' },
-  queue: storedQueueSettingsSchema,
+  queue: queueSettingsSchema,
   webhook: webhookSettingsSchema,
   batch: batchSettingsSchema,
 };
@@ -66,8 +67,8 @@ export const subscriptionBaseSchema = s.object({
   topicUid: s.string(),
   kafkaTopicId: s.string("Kafka's id of the topic to which `start` belongs."),
   tenant: s.nullable(s.string()),
-  allTenants: s.optional(s.boolean('Its creator has confirmed that it has no tenant.')),
-  raw: s.optional(s.boolean('It gets the bytes of records, even if its topic decodes them.')),
+  // A record that was published before an option was added lacks that option.
+  ...s.partial(optionFields),
   start: s.annotated(offsets, 'First offsets. Partitions that are added later start at 0.'),
   startEpochs: s.optional(leaderEpochsSchema),
   filters: s.array(filterRevision, { minItems: 1, description: 'The last one is the present.' }),

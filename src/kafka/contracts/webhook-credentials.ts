@@ -6,14 +6,18 @@ const KEPT = 'Stored encrypted and never shown again. The value `[hidden]` keeps
 const openOAuth2Fields = {
   tokenUrl: s.string({ format: 'uri', description: 'The token endpoint.' }),
   clientId: s.string(),
-  authentication: s.choice(
-    ['basic', 'body'],
-    'Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.',
+  authentication: s.defaulted(
+    s.choice(
+      ['basic', 'body'],
+      'Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.',
+    ),
+    'basic',
   ),
   scope: s.nullable(s.string(), 'Scopes, separated by spaces.'),
   parameters: s.record(s.string(), 'Further parameters of the token request, such as `audience`.'),
-  useClientCertificate: s.boolean(
-    'Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705).',
+  useClientCertificate: s.defaulted(
+    s.boolean('Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705).'),
+    false,
   ),
 };
 

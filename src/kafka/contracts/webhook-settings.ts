@@ -29,15 +29,22 @@ export const webhookLimits = {
 
 /** When failed attempts are repeated. */
 export const webhookRetrySchema = s.named('RetryView', {
-  scheduleSeconds: s.array(s.integer(webhookLimits.scheduleSeconds), {
-    maxItems: webhookLimits.scheduleEntries.maximum,
-    description:
-      'Pause before each further attempt. After the last attempt, the event is a dead letter.',
-  }),
-  jitter: s.number({
-    ...webhookLimits.jitter,
-    description: 'Share of a pause that is added at random.',
-  }),
+  // The default is the schedule that Standard Webhooks proposes.
+  scheduleSeconds: s.defaulted(
+    s.array(s.integer(webhookLimits.scheduleSeconds), {
+      maxItems: webhookLimits.scheduleEntries.maximum,
+      description:
+        'Pause before each further attempt. After the last attempt, the event is a dead letter.',
+    }),
+    [5, 300, 1_800, 7_200, 18_000, 36_000, 50_400, 72_000, 86_400],
+  ),
+  jitter: s.defaulted(
+    s.number({
+      ...webhookLimits.jitter,
+      description: 'Share of a pause that is added at random.',
+    }),
+    0.1,
+  ),
 });
 
 /** The ranges of the limits that close a batch. */
@@ -49,34 +56,53 @@ export const webhookBatchLimits = {
 
 /** The first of these limits closes a batch of a webhook. */
 export const webhookBatchSchema = s.named('WebhookBatchView', {
-  maxEvents: s.integer({ ...webhookBatchLimits.maxEvents, description: 'Events in one request.' }),
-  maxBytes: s.integer({
-    ...webhookBatchLimits.maxBytes,
-    description: 'Bytes of the body. A larger event is sent alone.',
-  }),
-  maxSeconds: s.number({
-    ...webhookBatchLimits.maxSeconds,
-    description: 'How long the first event waits for others.',
-  }),
+  maxEvents: s.defaulted(
+    s.integer({ ...webhookBatchLimits.maxEvents, description: 'Events in one request.' }),
+    100,
+  ),
+  // Common proxies accept a body of 1 MiB.
+  maxBytes: s.defaulted(
+    s.integer({
+      ...webhookBatchLimits.maxBytes,
+      description: 'Bytes of the body. A larger event is sent alone.',
+    }),
+    1_048_576,
+  ),
+  maxSeconds: s.defaulted(
+    s.number({
+      ...webhookBatchLimits.maxSeconds,
+      description: 'How long the first event waits for others.',
+    }),
+    1,
+  ),
 });
 export type WebhookBatch = s.Infer<typeof webhookBatchSchema>;
 
 /** The plain values among a webhook's settings. */
 export const webhookFields = {
-  ordering: s.choice(webhookOrderings),
-  maxInFlight: s.nullable(
-    s.integer(webhookLimits.maxInFlight),
-    'The maximum number of concurrent requests. Null: Millrace finds the limit.',
+  ordering: s.defaulted(s.choice(webhookOrderings), 'none'),
+  maxInFlight: s.defaulted(
+    s.nullable(
+      s.integer(webhookLimits.maxInFlight),
+      'The maximum number of concurrent requests. Null: Millrace finds the limit.',
+    ),
+    null,
   ),
-  maxPerSecond: s.nullable(
-    s.number(webhookLimits.maxPerSecond),
-    'The maximum number of requests per second, retries included. Null: no limit.',
+  maxPerSecond: s.defaulted(
+    s.nullable(
+      s.number(webhookLimits.maxPerSecond),
+      'The maximum number of requests per second, retries included. Null: no limit.',
+    ),
+    null,
   ),
-  timeoutSeconds: s.integer(webhookLimits.timeoutSeconds),
-  payload: s.choice(webhookPayloads),
-  traceHeaders: s.nullable(
-    s.boolean(),
-    "Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.",
+  timeoutSeconds: s.defaulted(s.integer(webhookLimits.timeoutSeconds), 15),
+  payload: s.defaulted(s.choice(webhookPayloads), 'standard'),
+  traceHeaders: s.defaulted(
+    s.nullable(
+      s.boolean(),
+      "Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.",
+    ),
+    null,
   ),
 };
 
@@ -98,8 +124,6 @@ export type EncryptedSecret = s.Infer<typeof secretSchema>;
 /** The delivery settings of a webhook subscription. */
 export const webhookSettingsSchema = s.object({
   ...openWebhookFields,
-  // Settings that were stored before this field existed lack it.
-  traceHeaders: s.optional(webhookFields.traceHeaders),
   encryptedHeaders: s.nullable(
     s.string(),
     'Extra request headers as a JSON object, encrypted like the secrets; null: none.',

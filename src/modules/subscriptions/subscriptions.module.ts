@@ -24,14 +24,13 @@ import { PortalActionsController } from './http/portal-actions.controller.js';
 import { PortalEndpointsController } from './http/portal-endpoints.controller.js';
 import { SecretsController } from './http/secrets.controller.js';
 import { SubscriptionActionsController } from './http/subscription-actions.controller.js';
-import { SubscriptionViews } from './http/subscription-views.js';
 import { SubscriptionsController } from './http/subscriptions.controller.js';
 import { SubscriptionCommandsHandlers } from './kafka/subscription-commands.handlers.js';
 import { SubscriptionsHandlers } from './kafka/subscriptions.handlers.js';
-import { BatchDefinitions } from './kinds/batch-definitions.js';
 import { Confirmations } from './kinds/confirmations.js';
 import { DeliveryKinds } from './kinds/delivery-kinds.js';
 import { SubscriptionSettings } from './kinds/subscription-settings.js';
+import { SubscriptionViews } from './kinds/subscription-views.js';
 import { WebhookDefinitions } from './kinds/webhook-definitions.js';
 import { WebhookEncryption } from './kinds/webhook-encryption.js';
 import { ClearedSubscriptions } from './persistence/cleared-subscriptions.js';
@@ -43,6 +42,7 @@ import { AddSubscriptionName1798243260000 } from './persistence/migrations/17982
 import { AddClearedSubscriptions1798243440002 } from './persistence/migrations/1798243440002-add-cleared-subscriptions.js';
 import { AddAllTenants1798243450001 } from './persistence/migrations/1798243450001-add-all-tenants.js';
 import { AddRaw1798243530001 } from './persistence/migrations/1798243530001-add-raw.js';
+import { StoreOptionsAsJson1798243610001 } from './persistence/migrations/1798243610001-store-options-as-json.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
@@ -54,8 +54,6 @@ import { CreateSubscription } from './use-cases/create-subscription.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { ManageSecrets } from './use-cases/manage-secrets.js';
-import { PatchSubscription } from './use-cases/patch-subscription.js';
-import { PutSubscription } from './use-cases/put-subscription.js';
 import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
 import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
@@ -70,8 +68,6 @@ const useCases = [
   DeleteSubscription,
   ManageDeadLetters,
   ManageSecrets,
-  PatchSubscription,
-  PutSubscription,
   ReadSubscriptions,
   ReencryptSubscriptions,
   SeekSubscription,
@@ -103,6 +99,7 @@ const fromSettings: Provider[] = [
         AddClearedSubscriptions1798243440002,
         AddAllTenants1798243450001,
         AddRaw1798243530001,
+        StoreOptionsAsJson1798243610001,
       ],
     }),
     TransportModule.forModule({ module: 'subscriptions', sendsRequests: true }),
@@ -125,7 +122,6 @@ const fromSettings: Provider[] = [
     ...useCases,
     OpaqueIds,
     ...fromSettings,
-    BatchDefinitions,
     ClearedSubscriptions,
     Confirmations,
     DeletedTopics,

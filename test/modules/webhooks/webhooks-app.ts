@@ -63,6 +63,7 @@ export function webhookState(
       timeoutSeconds: 15,
       retry: { scheduleSeconds: Array.from({ length: 30 }, () => 1), jitter: 0 },
       payload: 'standard',
+      traceHeaders: null,
       encryptedHeaders: null,
       secrets: [{ encrypted: new Cipher(ENCRYPTION_KEY).encrypt(secret, uid), expiresAt: null }],
       ...webhook,

@@ -25,7 +25,7 @@ import {
 } from '../domain/tenant.js';
 import type { FoundTenant } from '../use-cases/find-tenants.js';
 
-class TenantLimitsBody extends settingsBodyOf(tenantLimitsSchema.properties, {}) {}
+class TenantLimitsBody extends settingsBodyOf(tenantLimitsSchema.properties) {}
 
 /** Body of PUT /v1/tenants/{id}. An omitted field becomes empty. */
 export class TenantBody {

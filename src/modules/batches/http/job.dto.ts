@@ -5,12 +5,8 @@ import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#common/htt
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { filesViewSchema } from '#kafka/contracts/batch-settings.js';
-import {
-  allTenantsSchema,
-  filterSchema,
-  rawSchema,
-  startSchema,
-} from '#kafka/contracts/event-shapes.js';
+import { filterSchema, startSchema } from '#kafka/contracts/event-shapes.js';
+import { optionInputFields } from '#kafka/contracts/subscription-options.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { showFiles } from '#shared/subscriptions/file-settings/domain/files-definition.js';
@@ -33,8 +29,8 @@ const limit = (name: keyof typeof jobLimits, description: string) =>
 /** The fields that requests and responses share. */
 const jobFields = {
   topic: s.string({ maxLength: MAX_NAME }),
-  allTenants: allTenantsSchema,
-  raw: rawSchema,
+  allTenants: optionInputFields.allTenants,
+  raw: optionInputFields.raw,
   filter: s.optional(s.nullable(filterSchema)),
   from: s.optional(s.annotated(startSchema, { default: 'earliest', description: 'Inclusive.' })),
   to: s.optional(s.annotated(startSchema, { default: 'latest', description: 'Exclusive.' })),

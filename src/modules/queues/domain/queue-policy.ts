@@ -2,7 +2,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { delayProblem, ownDelayOf } from '#common/events/delay.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
-import type { StoredQueueSettings } from '#kafka/contracts/queue-settings.js';
+import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
 import type { DeliveryPolicy } from '#shared/delivery/engine/ports.js';
 import type { RedeliveryRules } from '../leasing/core/redelivery.js';
@@ -26,7 +26,7 @@ const DELAY_INVALID = 'QUEUES.DELAY_INVALID';
  * @param retentionSeconds returns the present retention of its topic; undefined: unknown
  */
 export function queuePolicy(
-  settings: StoredQueueSettings,
+  settings: QueueSettings,
   retentionSeconds: () => number | undefined,
 ): PullPolicy {
   return {
@@ -46,7 +46,7 @@ export function queuePolicy(
 
 function delayMsOf(
   event: CloudEvent,
-  { delaySeconds }: StoredQueueSettings,
+  { delaySeconds }: QueueSettings,
   retentionSeconds: number | undefined,
 ): number | AttemptFault {
   const own = ownDelayOf(event, retentionSeconds);

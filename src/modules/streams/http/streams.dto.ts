@@ -12,7 +12,8 @@ import {
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { gapSchema, positionFields, recordHeaderSchema } from '#kafka/contracts/delivery-shapes.js';
-import { envelopeFields, filterSchema, rawSchema } from '#kafka/contracts/event-shapes.js';
+import { envelopeFields, filterSchema } from '#kafka/contracts/event-shapes.js';
+import { optionInputFields } from '#kafka/contracts/subscription-options.js';
 
 const MAX_CURSOR = 64 * 1024;
 
@@ -127,7 +128,7 @@ export class TryFilterBody {
   })
   readonly tenant?: string | null;
 
-  @OptionalField(rawSchema)
+  @OptionalField(optionInputFields.raw)
   readonly raw?: boolean | null;
 
   @OptionalField(s.integer({ minimum: 1, maximum: MAX_PAGE_LIMIT, default: DEFAULT_PAGE_LIMIT }))

@@ -1,4 +1,5 @@
-import { batchLimits, type BatchSettings } from '#kafka/contracts/batch-settings.js';
+import * as s from '#common/json/schema.js';
+import { batchFields, batchLimits, type BatchSettings } from '#kafka/contracts/batch-settings.js';
 import {
   filesDefaults,
   showFiles,
@@ -22,13 +23,6 @@ type BatchDesign = BatchLimits & { readonly files: FilesInput };
 /** The field `batch` in a request. */
 export type BatchInput = InputOf<BatchDesign>;
 
-/** The default limits. */
-export const batchDefaults: BatchLimits = {
-  maxEvents: 100_000,
-  maxBytes: 64 * 1_024 * 1_024,
-  maxSeconds: 300,
-};
-
 /**
  * Completes the limits with their defaults. FilesDefinitions checks the rest of `files`.
  * @throws SettingsMissing, BatchLimitInvalid, FilesFieldInvalid
@@ -38,12 +32,12 @@ export function designBatch(input: BatchInput | null): BatchDesign {
   // A subscription's only folder is never complete.
   if (input.files.successMarker === true && input.files.partitionBy === 'none')
     throw new FilesFieldInvalid('successMarker', 'needs `partitionBy` hour or day');
-  return {
-    maxEvents: requireLimit(input, 'maxEvents'),
-    maxBytes: requireLimit(input, 'maxBytes'),
-    maxSeconds: requireLimit(input, 'maxSeconds'),
-    files: input.files,
-  };
+  const limits = s.withDefaults(batchFields, input);
+  for (const [field, { minimum, maximum }] of Object.entries(batchLimits)) {
+    const value = limits[field as keyof typeof batchLimits];
+    if (value < minimum || value > maximum) throw new BatchLimitInvalid(field, minimum, maximum);
+  }
+  return { ...limits, files: input.files };
 }
 
 /** Stored settings without the credentials. */
@@ -70,11 +64,4 @@ export function patchBatch(
     ...(isDirectoryUrl(url ?? '') ? { s3: null } : {}),
   };
   return mergePatch({ ...present, files }, patch) as BatchInput | null;
-}
-
-function requireLimit(input: BatchInput, field: keyof BatchLimits): number {
-  const value = input[field] ?? batchDefaults[field];
-  const { minimum, maximum } = batchLimits[field];
-  if (value < minimum || value > maximum) throw new BatchLimitInvalid(field, minimum, maximum);
-  return value;
 }

@@ -1,49 +1,34 @@
-import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
+import type {
+  SubscriptionInput,
+  SubscriptionPatch,
+  SubscriptionView,
+} from '#kafka/contracts/subscription-shapes.js';
 import {
   subscriptionKinds,
-  type FilterExpression,
   type SubscriptionKind,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import type { BatchDefinition, BatchInput } from './batch-definition.js';
-import type { QueueInput } from './queue-definition.js';
+import { patchBatch } from './batch-definition.js';
+import { mergePatch } from './merge-patch.js';
 import { UnknownKind } from './subscription.errors.js';
-import type { WebhookDefinition, WebhookInput } from './webhook/webhook-definition.js';
+import { patchWebhook } from './webhook/webhook-definition.js';
 
-/** Settings in a request, with a field for each kind that has settings. */
-export interface SettingsInput {
-  readonly queue: QueueInput | null;
-  readonly webhook: WebhookInput | null;
-  readonly batch: BatchInput | null;
-}
-
-/** Creates the new settings from the present ones; null: the subscription has none. */
-export interface SettingsChange {
-  readonly queue: (present: QueueSettings | null) => QueueInput | null;
-  readonly webhook: (present: WebhookDefinition | null) => WebhookInput | null;
-  readonly batch: (present: BatchDefinition | null) => BatchInput | null;
-}
-
-/** Settings in a response. */
-export interface SettingsView {
-  readonly queue: QueueSettings | null;
-  readonly webhook: WebhookDefinition | null;
-  readonly batch: BatchDefinition | null;
-}
-
-/** The definition of a subscription in a request, of which only the format is checked. */
-export interface SubscriptionInput extends SettingsInput {
-  readonly name: string | null;
-  readonly topic: string;
-  readonly kind: string;
-  readonly filter: FilterExpression | null;
-  /** Headers of records to deliver with events. */
-  readonly recordHeaders: readonly string[];
-  /** Undefined: not specified. */
-  readonly tenant?: string | null;
-  readonly allTenants: boolean;
-  readonly raw: boolean;
-  /** Not checked yet; undefined: not specified. */
-  readonly start?: unknown;
+/**
+ * Applies a JSON Merge Patch (RFC 7396) to a subscription as a caller reads it. The result is the
+ * body of a PUT, in which null selects the default. Secrets stay hidden in it, so a patch can do
+ * nothing with them that a PUT cannot.
+ */
+export function applyPatch(present: SubscriptionView, patch: SubscriptionPatch): SubscriptionInput {
+  const { start, filter, queue, webhook, batch } = patch;
+  return {
+    ...present,
+    ...patch,
+    start,
+    filter: filter === undefined ? present.filter : mergePatch(present.filter, filter),
+    // `mergePatch` would remove `maxDeliveries: null`, and so bring the default limit back.
+    queue: queue === undefined ? present.queue : queue && { ...present.queue, ...queue },
+    webhook: patchWebhook(present.webhook, webhook),
+    batch: patchBatch(present.batch, batch),
+  } as SubscriptionInput;
 }
 
 /** @throws UnknownKind */

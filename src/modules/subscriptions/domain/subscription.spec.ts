@@ -25,6 +25,7 @@ const active: Subscription = {
   kafkaTopicId: 'k1',
   kind: 'stream',
   tenant: null,
+  options: {},
   requestedStart: 'latest',
   start: { '0': 7 },
   filters: appendRevision([], { from: {}, filter: null }),

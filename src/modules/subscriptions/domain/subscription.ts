@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import * as s from '#common/json/schema.js';
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
+import { optionFields, type SubscriptionOptions } from '#kafka/contracts/subscription-options.js';
 import {
   lifecycleSchema,
   subscriptionBaseSchema,
@@ -56,10 +57,17 @@ export function appendRevision(
 /** What only this module knows of a subscription. SubscriptionState describes the other fields. */
 interface SubscriptionBase extends Omit<
   SubscriptionState,
-  keyof KindAndSettings | 'name' | 'recordHeaders' | 'since' | 'createdAt'
+  | keyof KindAndSettings
+  | keyof SubscriptionOptions
+  | 'name'
+  | 'recordHeaders'
+  | 'since'
+  | 'createdAt'
 > {
   /** For people; several subscriptions can have the same one. */
   readonly name: string | null;
+  /** A row lacks the options that were added after its last change. Read them with `optionsOf`. */
+  readonly options: Partial<SubscriptionOptions>;
   /** The start as requested. */
   readonly requestedStart: StartPosition;
   readonly recordHeaders: readonly string[];
@@ -75,12 +83,16 @@ interface SubscriptionBase extends Omit<
 export type Subscription = SubscriptionBase & KindAndSettings;
 
 /** The fields of a subscription that never change, as a request contains them. */
-export interface SubscriptionChange {
+export interface SubscriptionIdentity {
   readonly topic?: string;
   readonly kind?: string;
   readonly tenant?: string | null;
   readonly start?: StartPosition;
 }
+
+/** All options of a subscription. */
+export const optionsOf = ({ options }: Subscription): SubscriptionOptions =>
+  s.withDefaults(optionFields, options);
 
 /** The filter that applies to new events. */
 export const currentFilter = (subscription: Subscription): FilterExpression | null =>
@@ -89,8 +101,11 @@ export const currentFilter = (subscription: Subscription): FilterExpression | nu
 /**
  * Rejects a change of a fixed field. Repeating the present value is allowed. @throws FieldImmutable
  */
-export function requireSameIdentity(subscription: Subscription, change: SubscriptionChange): void {
-  const present: Required<SubscriptionChange> = {
+export function requireSameIdentity(
+  subscription: Subscription,
+  change: SubscriptionIdentity,
+): void {
+  const present: Required<SubscriptionIdentity> = {
     topic: subscription.topic,
     kind: subscription.kind,
     tenant: subscription.tenant,
@@ -108,6 +123,19 @@ export const changesFilter = (
   subscription: Subscription,
   filter: FilterExpression | null,
 ): boolean => !isDeepStrictEqual(currentFilter(subscription), filter);
+
+/** The fields that a change has altered, by their names in REST, for the audit log. */
+export function changedFields(before: Subscription, after: Subscription): readonly string[] {
+  const fieldsOf = (subscription: Subscription): Readonly<Record<string, unknown>> => ({
+    name: subscription.name,
+    ...optionsOf(subscription),
+    filter: subscription.filters,
+    recordHeaders: subscription.recordHeaders,
+    [subscription.kind]: subscription.settings,
+  });
+  const [was, is] = [fieldsOf(before), fieldsOf(after)];
+  return Object.keys(is).filter((field) => !isDeepStrictEqual(was[field], is[field]));
+}
 
 /** The subscription with a filter that applies from certain offsets. */
 export const withFilter = (
@@ -176,6 +204,7 @@ export const subscriptionStateOf = (subscription: Subscription): SubscriptionSta
   ...({ kind: subscription.kind, settings: subscription.settings } as KindAndSettings),
   ...s.pick(subscriptionBaseSchema, {
     ...subscription,
+    ...optionsOf(subscription),
     name: subscription.name ?? undefined,
     since: subscription.since.toISOString(),
     createdAt: subscription.createdAt.toISOString(),

@@ -7,13 +7,12 @@ import { RequestInvalid } from '#common/http/request-errors.js';
 import * as s from '#common/json/schema.js';
 import { parseTimestamp } from '#common/time/timestamp.js';
 import * as sample from '#kafka/contracts/samples.js';
-import { MAX_NAME } from '#kafka/contracts/subscription-shapes.js';
+import { MAX_NAME, type SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
 import type { Principal } from '#shared/auth/principal.js';
-import type { SubscriptionInput } from '../domain/subscription-input.js';
+import { applyPatch } from '../domain/subscription-input.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
 import { filterOfTypes, typesOfFilter } from '../domain/webhook/event-types.js';
-import { patchWebhook } from '../domain/webhook/webhook-definition.js';
-import type { SubscriptionRevision } from '../use-cases/change-subscription.js';
+import type { Edit } from '../use-cases/change-subscription.js';
 import { overlapSchema } from './secret.dto.js';
 
 /** Every process keeps 32 revisions of each filter in memory. */
@@ -82,38 +81,20 @@ export const inputOfEndpoint = (
 ): SubscriptionInput => ({
   topic: group ?? onlyGroupOf(principal),
   kind: 'webhook',
-  name: name ?? null,
+  name,
   filter: filterOf(eventTypes ?? null),
-  allTenants: false,
-  raw: false,
-  recordHeaders: [],
   webhook: { url },
-  queue: null,
-  batch: null,
 });
 
 /** The change of an endpoint. It keeps what the operator has set. @throws RequestInvalid */
-export function revisionOfEndpoint({
-  url,
-  name,
-  eventTypes,
-}: PatchEndpointBody): SubscriptionRevision {
+export function editOfEndpoint({ url, name, eventTypes }: PatchEndpointBody): Edit {
   const filter = eventTypes === undefined ? undefined : filterOf(eventTypes);
-  return {
-    identity: {},
-    name,
-    filterOf: (present) => (filter === undefined ? currentFilter(present) : filter),
-    allTenants: undefined,
-    raw: undefined,
-    recordHeaders: undefined,
-    settingsOf: {
-      webhook: (present) => patchWebhook(present, url === undefined ? undefined : { url }),
-      queue: () => null,
-      batch: () => null,
-    },
-    ifMatch: undefined,
-    dryRun: false,
-  };
+  return (present) => ({
+    ...applyPatch(present, url === undefined ? {} : { webhook: { url } }),
+    ...(name !== undefined && { name }),
+    // The event types replace the filter. A patch would merge them into it.
+    ...(filter !== undefined && { filter }),
+  });
 }
 
 /** An endpoint in a response. */

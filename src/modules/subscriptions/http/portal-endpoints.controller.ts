@@ -17,13 +17,13 @@ import { DeleteSubscription } from '../use-cases/delete-subscription.js';
 import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 import {
   CreateEndpointBody,
+  editOfEndpoint,
   endpointExample,
   endpointPageSchema,
   endpointSchema,
   endpointView,
   inputOfEndpoint,
   PatchEndpointBody,
-  revisionOfEndpoint,
   type EndpointPageView,
   type EndpointView,
 } from './portal-endpoint.dto.js';
@@ -107,8 +107,7 @@ export class PortalEndpointsController {
     @Param('id') id: string,
     @Body() body: PatchEndpointBody,
   ): Promise<EndpointView> {
-    const revision = revisionOfEndpoint(body);
-    return endpointView(await this.changeSubscription.execute(principal, id, revision));
+    return endpointView(await this.changeSubscription.replace(principal, id, editOfEndpoint(body)));
   }
 
   @Delete(':id')

@@ -16,35 +16,29 @@ import {
   webhookRetrySchema,
 } from '#kafka/contracts/webhook-settings.js';
 import { FilesBody } from '#shared/subscriptions/file-settings/http/files.dto.js';
-import { batchDefaults } from '../domain/batch-definition.js';
-import { queueDefaults } from '../domain/queue-definition.js';
-import { oauth2Defaults } from '../domain/webhook/oauth2-client.js';
-import { webhookBatchDefaults } from '../domain/webhook/webhook-batch.js';
-import { webhookDefaults } from '../domain/webhook/webhook-definition.js';
 
 /** When failed attempts are repeated. The domain checks the schedule. */
-export class RetryBody extends settingsBodyOf(webhookRetrySchema.properties, webhookDefaults, {
+export class RetryBody extends settingsBodyOf(webhookRetrySchema.properties, {
   scheduleSeconds: s.array(s.number()),
 }) {}
 
 /** The first of these limits closes a batch. The domain checks their ranges. */
-export class WebhookBatchBody extends settingsBodyOf(
-  webhookBatchSchema.properties,
-  webhookBatchDefaults,
-  { maxEvents: s.number(), maxBytes: s.number(), maxSeconds: s.number() },
-) {}
+export class WebhookBatchBody extends settingsBodyOf(webhookBatchSchema.properties, {
+  maxEvents: s.number(),
+  maxBytes: s.number(),
+  maxSeconds: s.number(),
+}) {}
 
 /** An OAuth 2.0 client. The domain reports missing fields. */
-export class WebhookOAuth2Body extends settingsBodyOf(oauth2Schema.properties, oauth2Defaults) {}
+export class WebhookOAuth2Body extends settingsBodyOf(oauth2Schema.properties) {}
 
 /** A certificate for mutual TLS. The domain reports missing fields. */
 export class WebhookClientCertificateBody extends settingsBodyOf(
   clientCertificateSchema.properties,
-  {},
 ) {}
 
 /** How to send events; null: the default. */
-class WebhookOptions extends settingsBodyOf(webhookFields, webhookDefaults) {
+class WebhookOptions extends settingsBodyOf(webhookFields) {
   @OptionalObject(RetryBody)
   readonly retry?: RetryBody | null;
 
@@ -81,7 +75,7 @@ export class WebhookPatchBody extends WebhookOptions {
 }
 
 /** The field `queue` of a subscription; null: the default. The domain checks the pauses. */
-export class QueueBody extends settingsBodyOf(queueSettingsSchema.properties, queueDefaults, {
+export class QueueBody extends settingsBodyOf(queueSettingsSchema.properties, {
   backoffSeconds: s.array(s.number()),
 }) {}
 
@@ -89,7 +83,7 @@ export class QueueBody extends settingsBodyOf(queueSettingsSchema.properties, qu
 const checked = { maxEvents: s.integer(), maxBytes: s.integer(), maxSeconds: s.integer() };
 
 /** The field `batch` of a subscription; null: the default. */
-export class BatchBody extends settingsBodyOf(batchFields, batchDefaults, checked) {
+export class BatchBody extends settingsBodyOf(batchFields, checked) {
   @OptionalObject(FilesBody, 'Where files go, and in which form. Required, except in a patch.')
   readonly files?: FilesBody | null;
 }

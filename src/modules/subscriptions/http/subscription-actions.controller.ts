@@ -22,12 +22,12 @@ import {
   startedSeekSchema,
 } from '#shared/subscriptions/http/operation.dto.js';
 import type { SubscriptionStats } from '../kinds/delivery-kinds.js';
+import { SubscriptionViews } from '../kinds/subscription-views.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { SeekSubscription } from '../use-cases/seek-subscription.js';
 import { SeekBody, seekPreviewSchema } from './delivery.dto.js';
 import { gapsSchema, statsSchema } from './progress.dto.js';
-import { SubscriptionViews } from './subscription-views.js';
 
 const moves = { partitions: [{ partition: 0, from: 42, to: 0 }] };
 

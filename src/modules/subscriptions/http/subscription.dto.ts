@@ -1,76 +1,54 @@
+import { applyDecorators } from '@nestjs/common';
 import { Length, NotContains } from 'class-validator';
 
 import { EntityName, IsEntityId } from '#common/http/entity-id.js';
-import { Field, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
+import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import type { HealthState } from '#kafka/contracts/health.contracts.js';
 import {
+  commonFields,
+  definitionSchema,
   MAX_NAME,
-  optionFields,
+  patchSchema,
   recordHeaderLimits,
   searchChoices,
   searchTexts,
-  subscriptionSchema,
-  type SubscriptionView,
 } from '#kafka/contracts/subscription-shapes.js';
-import {
-  subscriptionKinds,
-  type FilterExpression,
-  type SubscriptionKind,
-  type SubscriptionStatus,
+import type {
+  SubscriptionKind,
+  SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { healthOf } from '#shared/subscriptions/domain/health.js';
-import type { SettingsView, SubscriptionInput } from '../domain/subscription-input.js';
-import { FieldImmutable } from '../domain/subscription.errors.js';
-import { currentFilter, type Subscription } from '../domain/subscription.js';
 import { BatchBody, QueueBody, WebhookBody, WebhookPatchBody } from './settings.dto.js';
 
 const name = s.string({ maxLength: MAX_NAME });
 
-/** The optional fields of a subscription. */
-class SubscriptionOptions {
-  @EntityName(optionFields.name.description!)
-  readonly name?: string | null;
+/** The checks that the schemas do not state. The domain checks the kind. */
+const checks = {
+  name: EntityName(commonFields.name.description!),
+  recordHeaders: applyDecorators(
+    Length(1, recordHeaderLimits.nameLength, { each: true }),
+    OptionalField(commonFields.recordHeaders),
+  ),
+  tenant: applyDecorators(
+    NotContains('\0', { message: 'tenant must not contain a NUL character' }),
+    OptionalField(commonFields.tenant, name),
+  ),
+  topic: name,
+  kind: name,
+};
 
-  @OptionalField(optionFields.filter)
-  readonly filter?: FilterExpression | null;
+// OpenAPI lists the common fields first.
+const { id: _, ...definitionFields } = { ...commonFields, ...definitionSchema.properties };
+const patchFields = { ...commonFields, ...patchSchema.properties };
 
-  @OptionalField(optionFields.recordHeaders)
-  @Length(1, recordHeaderLimits.nameLength, { each: true })
-  readonly recordHeaders?: string[] | null;
-
-  @OptionalField(optionFields.tenant, s.string({ maxLength: MAX_NAME }))
-  @NotContains('\0', { message: 'tenant must not contain a NUL character' })
-  readonly tenant?: string | null;
-
-  @OptionalField(optionFields.allTenants)
-  readonly allTenants?: boolean | null;
-
-  @OptionalField(optionFields.raw)
-  readonly raw?: boolean | null;
-
-  @OptionalField(optionFields.start)
-  readonly start?: unknown;
-}
-
-/** The complete definition of a subscription. The domain checks the kind. */
-class SubscriptionDefinition extends SubscriptionOptions {
-  @Field(name)
-  readonly topic!: string;
-
-  @Field(s.choice(subscriptionKinds), name)
-  readonly kind!: string;
-
-  @OptionalObject(QueueBody, 'For kind `queue`.')
-  readonly queue?: QueueBody | null;
-
-  @OptionalObject(WebhookBody, 'For kind `webhook`.')
-  readonly webhook?: WebhookBody | null;
-
-  @OptionalObject(BatchBody, 'For kind `batch`.')
-  readonly batch?: BatchBody | null;
-}
+/** The complete definition of a subscription. */
+class SubscriptionDefinition extends bodyOf(definitionFields, {
+  ...checks,
+  queue: OptionalObject(QueueBody, definitionFields.queue.description),
+  webhook: OptionalObject(WebhookBody, definitionFields.webhook.description),
+  batch: OptionalObject(BatchBody, definitionFields.batch.description),
+}) {}
 
 /** Body of PUT /v1/subscriptions/{id}. */
 export class PutSubscriptionBody extends SubscriptionDefinition {
@@ -87,26 +65,13 @@ export class CreateSubscriptionBody extends SubscriptionDefinition {
 }
 
 /** Body of PATCH /v1/subscriptions/{id}: a JSON Merge Patch. */
-export class PatchSubscriptionBody extends SubscriptionOptions {
-  @OptionalField(s.string('Immutable.'))
-  @IsEntityId()
-  readonly id?: string;
-
-  @OptionalField(s.string('Immutable.'), name)
-  readonly topic?: string;
-
-  @OptionalField(s.choice(subscriptionKinds, 'Immutable.'), name)
-  readonly kind?: string;
-
-  @OptionalObject(QueueBody, 'Merged into the present settings.')
-  readonly queue?: QueueBody | null;
-
-  @OptionalObject(WebhookPatchBody, 'Merged into the present settings.')
-  readonly webhook?: WebhookPatchBody | null;
-
-  @OptionalObject(BatchBody, 'Merged into the present settings.')
-  readonly batch?: BatchBody | null;
-}
+export class PatchSubscriptionBody extends bodyOf(patchFields, {
+  ...checks,
+  id: applyDecorators(IsEntityId(), OptionalField(patchFields.id)),
+  queue: OptionalObject(QueueBody, 'Merged into the present settings.'),
+  webhook: OptionalObject(WebhookPatchBody, 'Merged into the present settings.'),
+  batch: OptionalObject(BatchBody, 'Merged into the present settings.'),
+}) {}
 
 /** Query of GET /v1/subscriptions. */
 export class SubscriptionListQuery extends PageQuery {
@@ -131,42 +96,3 @@ export class SubscriptionListQuery extends PageQuery {
   @OptionalText(MAX_NAME, searchTexts.tenant)
   readonly tenant?: string;
 }
-
-/** @throws FieldImmutable if a body names another id than its request */
-export function requireSameId(named: string | undefined, id: string): void {
-  if (named !== undefined && named !== id) throw new FieldImmutable('id');
-}
-
-/** Replaces missing fields by empty ones. */
-export const inputOf = (body: PutSubscriptionBody): SubscriptionInput => ({
-  ...body,
-  name: body.name ?? null,
-  filter: body.filter ?? null,
-  allTenants: body.allTenants ?? false,
-  raw: body.raw ?? false,
-  recordHeaders: body.recordHeaders ?? [],
-  queue: body.queue ?? null,
-  webhook: body.webhook ?? null,
-  batch: body.batch ?? null,
-});
-
-/** Shows a subscription with its readable settings. The stored ones, with their secrets, stay out. */
-export const subscriptionView = (
-  subscription: Subscription,
-  settings: SettingsView,
-): SubscriptionView =>
-  s.pick(subscriptionSchema, {
-    ...subscription,
-    ...settings,
-    filter: currentFilter(subscription),
-    allTenants: subscription.allTenants ?? false,
-    raw: subscription.raw ?? false,
-    start: subscription.requestedStart,
-    startOffsets: subscription.start,
-    since: subscription.since.toISOString(),
-    createdAt: subscription.createdAt.toISOString(),
-    health: healthOf(
-      { ...subscription, since: subscription.since.toISOString() },
-      subscription.health,
-    ),
-  });

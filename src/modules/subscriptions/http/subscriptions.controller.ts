@@ -33,18 +33,15 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import type { Subscription } from '../domain/subscription.js';
+import { SubscriptionViews } from '../kinds/subscription-views.js';
+import { ChangeSubscription } from '../use-cases/change-subscription.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
-import { PatchSubscription } from '../use-cases/patch-subscription.js';
-import { PutSubscription } from '../use-cases/put-subscription.js';
 import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
-import { SubscriptionViews } from './subscription-views.js';
 import {
   CreateSubscriptionBody,
-  inputOf,
   PatchSubscriptionBody,
   PutSubscriptionBody,
-  requireSameId,
   SubscriptionListQuery,
 } from './subscription.dto.js';
 
@@ -56,8 +53,7 @@ export class SubscriptionsController {
   constructor(
     private readonly createSubscription: CreateSubscription,
     private readonly subscriptions: ReadSubscriptions,
-    private readonly putSubscription: PutSubscription,
-    private readonly patchSubscription: PatchSubscription,
+    private readonly changeSubscription: ChangeSubscription,
     private readonly deleteSubscription: DeleteSubscription,
     private readonly views: SubscriptionViews,
   ) {}
@@ -80,8 +76,7 @@ export class SubscriptionsController {
     @Query() { dryRun = false }: DryRunQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
-    const input = inputOf(body);
-    const created = await this.createSubscription.execute(principal, body.id, input, dryRun);
+    const created = await this.createSubscription.execute(principal, body.id, body, dryRun);
     return this.show(reply, created, dryRun);
   }
 
@@ -138,9 +133,7 @@ export class SubscriptionsController {
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
-    requireSameId(body.id, id);
-    const input = inputOf(body);
-    const result = await this.putSubscription.execute(principal, id, input, { ifMatch, dryRun });
+    const result = await this.changeSubscription.put(principal, id, body, { ifMatch, dryRun });
     reply.code(result.created ? 201 : 200);
     return this.show(reply, result.subscription, dryRun);
   }
@@ -164,8 +157,7 @@ export class SubscriptionsController {
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
-    requireSameId(body.id, id);
-    const changed = await this.patchSubscription.execute(principal, id, body, { ifMatch, dryRun });
+    const changed = await this.changeSubscription.patch(principal, id, body, { ifMatch, dryRun });
     return this.show(reply, changed, dryRun);
   }
 

@@ -21,19 +21,16 @@ import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { SubscriptionViews } from '../http/subscription-views.js';
 import {
   CreateSubscriptionBody,
-  inputOf,
   PatchSubscriptionBody,
   PutSubscriptionBody,
-  requireSameId,
 } from '../http/subscription.dto.js';
+import { SubscriptionViews } from '../kinds/subscription-views.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
+import { ChangeSubscription } from '../use-cases/change-subscription.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
-import { PatchSubscription } from '../use-cases/patch-subscription.js';
-import { PutSubscription } from '../use-cases/put-subscription.js';
 import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 
 /** Commands about subscriptions over Kafka. REST's bodies check them, and its views answer. */
@@ -41,8 +38,7 @@ import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 export class SubscriptionCommandsHandlers {
   constructor(
     private readonly creating: CreateSubscription,
-    private readonly putting: PutSubscription,
-    private readonly patching: PatchSubscription,
+    private readonly changing: ChangeSubscription,
     private readonly subscriptions: ReadSubscriptions,
     private readonly deleting: DeleteSubscription,
     private readonly changeStatus: ChangeStatus,
@@ -56,7 +52,7 @@ export class SubscriptionCommandsHandlers {
     @Payload('subscription', validationPipe()) body: CreateSubscriptionBody,
     @Payload() { dryRun = false }: RequestOf<typeof createSubscription>,
   ): Promise<SubscriptionView> {
-    return this.views.show(await this.creating.execute(principal, body.id, inputOf(body), dryRun));
+    return this.views.show(await this.creating.execute(principal, body.id, body, dryRun));
   }
 
   @HandlesRequest(putSubscription)
@@ -67,8 +63,7 @@ export class SubscriptionCommandsHandlers {
     @Payload('subscription', validationPipe()) body: PutSubscriptionBody,
     @Payload() { dryRun = false, ifMatch }: RequestOf<typeof putSubscription>,
   ): Promise<SubscriptionView> {
-    requireSameId(body.id, id);
-    const result = await this.putting.execute(principal, id, inputOf(body), { ifMatch, dryRun });
+    const result = await this.changing.put(principal, id, body, { ifMatch, dryRun });
     return this.views.show(result.subscription);
   }
 
@@ -79,8 +74,7 @@ export class SubscriptionCommandsHandlers {
     @Payload('patch', validationPipe()) body: PatchSubscriptionBody,
     @Payload() { id, dryRun = false, ifMatch }: RequestOf<typeof updateSubscription>,
   ): Promise<SubscriptionView> {
-    requireSameId(body.id, id);
-    return this.views.show(await this.patching.execute(principal, id, body, { ifMatch, dryRun }));
+    return this.views.show(await this.changing.patch(principal, id, body, { ifMatch, dryRun }));
   }
 
   @HandlesRequest(getSubscription)

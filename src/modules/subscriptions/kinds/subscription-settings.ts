@@ -1,107 +1,71 @@
 import { Injectable } from '@nestjs/common';
 
+import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
 import {
+  subscriptionKinds,
   type KindAndSettings,
   type SubscriptionKind,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import type { Caller } from '#shared/subscriptions/file-settings/files-definitions.js';
-import { showBatch } from '../domain/batch-definition.js';
-import { designQueue, reviseQueue, showQueue } from '../domain/queue-definition.js';
-import type { SettingsInput, SettingsView, SettingsChange } from '../domain/subscription-input.js';
+import {
+  FilesDefinitions,
+  type Caller,
+} from '#shared/subscriptions/file-settings/files-definitions.js';
+import { designBatch } from '../domain/batch-definition.js';
+import { designQueue } from '../domain/queue-definition.js';
 import { SettingsUnexpected } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
-import { BatchDefinitions } from './batch-definitions.js';
-import { WebhookDefinitions, type Owned } from './webhook-definitions.js';
+import { WebhookDefinitions } from './webhook-definitions.js';
+
+/** A subscription that gets settings. A new one has none yet. */
+type Target = Pick<Subscription, 'uid' | 'tenant'> &
+  (KindAndSettings | { readonly kind: SubscriptionKind; readonly settings?: undefined });
 
 /** Applies the rules of each kind to its settings. The compiler requires rules for a new kind. */
 @Injectable()
 export class SubscriptionSettings {
   constructor(
     private readonly webhooks: WebhookDefinitions,
-    private readonly batches: BatchDefinitions,
+    private readonly files: FilesDefinitions,
   ) {}
 
   /**
-   * @throws SettingsUnexpected, SettingsUnexpected, QueueBackoffInvalid, and the
-   *   errors of WebhookDefinitions.create and BatchDefinitions.create
+   * Turns a request into stored settings, without any I/O. If the request changes nothing, they
+   * equal the present ones, including their encrypted texts.
+   * @throws SettingsUnexpected, and the errors of `designQueue`, `designBatch`,
+   *   FilesDefinitions.revise, WebhookDefinitions.create and WebhookDefinitions.revise
    */
-  async create(
-    owned: Owned,
-    kind: SubscriptionKind,
-    { queue, webhook, batch }: SettingsInput,
-    caller: Caller,
-  ): Promise<KindAndSettings> {
-    requireOnlyOwn(kind, { queue, webhook, batch });
+  design(target: Target, input: SubscriptionInput, caller: Caller): KindAndSettings {
+    const { uid, kind, settings: present } = target;
+    for (const other of subscriptionKinds)
+      if (other !== kind && other !== 'stream' && input[other])
+        throw new SettingsUnexpected(kind, other);
     switch (kind) {
       case 'stream':
         return { kind, settings: null };
       case 'queue':
-        return { kind, settings: designQueue(queue) };
-      case 'webhook':
-        return { kind, settings: await this.webhooks.create(owned, webhook) };
-      case 'batch':
-        return { kind, settings: await this.batches.create(owned.uid, batch, caller) };
-    }
-  }
-
-  /**
-   * The subscription with the new settings, or the same object if nothing changes.
-   * @throws SettingsUnexpected, SettingsUnexpected, QueueBackoffInvalid, and the
-   *   errors of WebhookDefinitions.revise and BatchDefinitions.revise
-   */
-  revise(present: Subscription, change: SettingsChange, caller: Caller): Subscription {
-    const { kind } = present;
-    requireOnlyOwn(kind, {
-      queue: kind === 'queue' ? null : change.queue(null),
-      webhook: kind === 'webhook' ? null : change.webhook(null),
-      batch: kind === 'batch' ? null : change.batch(null),
-    });
-    switch (present.kind) {
-      case 'stream':
-        return present;
-      case 'queue': {
-        const settings = reviseQueue(present.settings, change.queue(showQueue(present.settings)));
-        return settings === present.settings ? present : { ...present, settings };
-      }
+        return { kind, settings: designQueue(input.queue) };
       case 'webhook': {
-        const settings = this.webhooks.revise(present.uid, present.settings, change.webhook);
-        return settings === present.settings ? present : { ...present, settings };
+        const settings = present
+          ? this.webhooks.revise(uid, present, input.webhook ?? null)
+          : this.webhooks.create(uid, input.webhook ?? null);
+        return { kind, settings };
       }
       case 'batch': {
-        const settings = this.batches.revise(present.uid, present.settings, change.batch, caller);
-        return settings === present.settings ? present : { ...present, settings };
+        const batch = designBatch(input.batch ?? null);
+        const files = this.files.revise(uid, present?.files ?? null, batch.files, caller);
+        return { kind, settings: { ...batch, files } };
       }
     }
   }
 
   /**
-   * Checks the new destination, unless the present settings already have it.
-   * @throws WebhookAddressForbidden, FilesAddressForbidden, and the errors of `revise`
+   * Checks the address of the wanted destination in DNS, unless the subscription already has it.
+   * @throws WebhookAddressForbidden, FilesAddressForbidden
    */
-  async requirePermitted(
-    present: Subscription,
-    change: SettingsChange,
-    caller: Caller,
-  ): Promise<void> {
-    const wanted = this.revise(present, change, caller);
-    if (wanted.kind === 'webhook' && present.kind === 'webhook')
-      await this.webhooks.requirePermitted(present.tenant, wanted.settings, present.settings);
-    if (wanted.kind === 'batch' && present.kind === 'batch')
-      await this.batches.requirePermitted(wanted.settings, present.settings);
+  async requirePermitted(target: Target, wanted: KindAndSettings): Promise<void> {
+    if (wanted.kind === 'webhook' && target.kind === 'webhook')
+      await this.webhooks.requirePermitted(target.tenant, wanted.settings, target.settings);
+    if (wanted.kind === 'batch' && target.kind === 'batch')
+      await this.files.requirePermitted(wanted.settings.files, target.settings?.files ?? null);
   }
-
-  show({ uid, kind, settings }: Subscription): SettingsView {
-    return {
-      queue: kind === 'queue' ? showQueue(settings) : null,
-      webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
-      batch: kind === 'batch' ? showBatch(settings) : null,
-    };
-  }
-}
-
-/** @throws SettingsUnexpected, SettingsUnexpected */
-function requireOnlyOwn(kind: SubscriptionKind, { queue, webhook, batch }: SettingsInput): void {
-  if (queue !== null && kind !== 'queue') throw new SettingsUnexpected(kind, 'queue');
-  if (webhook !== null && kind !== 'webhook') throw new SettingsUnexpected(kind, 'webhook');
-  if (batch !== null && kind !== 'batch') throw new SettingsUnexpected(kind, 'batch');
 }

@@ -6,7 +6,6 @@ import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
-import type { SettingsChange } from '../domain/subscription-input.js';
 import { newSecret, requireSecret } from '../domain/webhook/signing-secrets.js';
 import {
   designWebhook,
@@ -20,12 +19,6 @@ import {
   WebhookSecretImmutable,
 } from '../domain/webhook/webhook.errors.js';
 import { WebhookEncryption } from './webhook-encryption.js';
-
-/** A new subscription, and whose it is. */
-export interface Owned {
-  readonly uid: string;
-  readonly tenant: string | null;
-}
 
 /** Creates and changes a webhook's stored settings: checks them, and encrypts the secret ones. */
 @Injectable()
@@ -45,13 +38,11 @@ export class WebhookDefinitions {
 
   /**
    * The settings of a new subscription.
-   * @throws WebhookSecretInvalid, WebhookAddressForbidden, and the errors of `design`
+   * @throws WebhookSecretInvalid, and the errors of `design`
    */
-  async create({ uid, tenant }: Owned, input: WebhookInput | null): Promise<WebhookSettings> {
+  create(uid: string, input: WebhookInput | null): WebhookSettings {
     const definition = this.design(input);
     const secret = input?.secret === undefined ? newSecret() : requireSecret(input.secret);
-    await this.requireAddress(tenant, definition.url);
-    if (definition.oauth2) await this.requireAddress(tenant, definition.oauth2.tokenUrl);
     return this.encryption.encrypt(uid, definition, [{ secret, expiresAt: null }]);
   }
 
@@ -59,13 +50,8 @@ export class WebhookDefinitions {
    * The new settings, or the present object if nothing changes.
    * @throws WebhookSecretImmutable, and the errors of `design`
    */
-  revise(
-    uid: string,
-    present: WebhookSettings,
-    change: SettingsChange['webhook'],
-  ): WebhookSettings {
+  revise(uid: string, present: WebhookSettings, input: WebhookInput | null): WebhookSettings {
     const definition = this.encryption.definitionOf(uid, present);
-    const input = change(hideSecrets(definition));
     const wanted = this.design(input, definition);
     const secrets = this.encryption.secretsOf(uid, present);
     if (input?.secret !== undefined && input.secret !== secrets[0]?.secret)
@@ -75,14 +61,14 @@ export class WebhookDefinitions {
       : this.encryption.encrypt(uid, wanted, secrets);
   }
 
-  /** Checks the addresses that have changed. @throws WebhookAddressForbidden */
+  /** Checks the addresses that are new. @throws WebhookAddressForbidden */
   async requirePermitted(
     tenant: string | null,
     wanted: WebhookSettings,
-    present: WebhookSettings,
+    present: WebhookSettings | undefined,
   ): Promise<void> {
-    if (wanted.url !== present.url) await this.requireAddress(tenant, wanted.url);
-    if (wanted.oauth2 && wanted.oauth2.tokenUrl !== present.oauth2?.tokenUrl)
+    if (wanted.url !== present?.url) await this.requireAddress(tenant, wanted.url);
+    if (wanted.oauth2 && wanted.oauth2.tokenUrl !== present?.oauth2?.tokenUrl)
       await this.requireAddress(tenant, wanted.oauth2.tokenUrl);
   }
 

@@ -18,7 +18,6 @@ function definitionOf(
   const headers = encryptedHeaders === null ? '{}' : decrypt(encryptedHeaders);
   return {
     ...open,
-    traceHeaders: open.traceHeaders ?? null,
     headers: JSON.parse(headers) as WebhookDefinition['headers'],
     ...decryptCredentials(settings, decrypt),
   };

@@ -1,6 +1,7 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
+import type { SubscriptionOptions } from '#kafka/contracts/subscription-options.js';
 import type {
   FilterRevision,
   KindAndSettings,
@@ -38,11 +39,8 @@ export class SubscriptionEntity {
   @Column('text', { nullable: true })
   tenant!: string | null;
 
-  @Column('boolean', { name: 'all_tenants', default: false })
-  allTenants?: boolean;
-
-  @Column('boolean', { default: false })
-  raw?: boolean;
+  @Column('jsonb')
+  options!: Partial<SubscriptionOptions>;
 
   @Column('jsonb', { name: 'requested_start' })
   requestedStart!: StartPosition;

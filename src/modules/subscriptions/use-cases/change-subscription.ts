@@ -1,38 +1,46 @@
 import { Injectable } from '@nestjs/common';
-import { isDeepStrictEqual } from 'node:util';
 
 import { requireIfMatch } from '#common/entities/etag.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { requireAudience } from '#common/events/tenant-rule.js';
+import * as s from '#common/json/schema.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import {
-  subscriptionUpdated,
-  type FilterExpression,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { optionFields } from '#kafka/contracts/subscription-options.js';
+import type {
+  SubscriptionInput,
+  SubscriptionPatch,
+  SubscriptionView,
+} from '#kafka/contracts/subscription-shapes.js';
+import { subscriptionUpdated } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import { requireSubscription } from '#shared/auth/permissions.js';
+import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
+import { parseStart } from '#shared/subscriptions/positions/start-position.js';
+import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
-import type { SettingsChange } from '../domain/subscription-input.js';
+import { applyPatch } from '../domain/subscription-input.js';
+import { FieldImmutable, SubscriptionIdTaken } from '../domain/subscription.errors.js';
 import {
+  changedFields,
   changesFilter,
   requireSameIdentity,
   withFilter,
   type FilterStart,
   type Subscription,
-  type SubscriptionChange,
 } from '../domain/subscription.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
+import { SubscriptionViews } from '../kinds/subscription-views.js';
 import { requireVisible, SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
+import { CreateSubscription } from './create-subscription.js';
 
 /** How a request applies its change. */
 export interface WriteOptions {
@@ -41,39 +49,14 @@ export interface WriteOptions {
   readonly dryRun: boolean;
 }
 
-/** A change of an existing subscription. */
-export interface SubscriptionRevision extends WriteOptions {
-  readonly identity: SubscriptionChange;
-  /** Undefined keeps the present one. */
-  readonly name: string | null | undefined;
-  /** Undefined keeps the present value. */
-  readonly allTenants: boolean | undefined;
-  /** Undefined keeps the present value. */
-  readonly raw: boolean | undefined;
-  /** Creates the new filter from the present one; null: all events. */
-  readonly filterOf: (present: Subscription) => FilterExpression | null;
-  /** Undefined keeps the present ones. */
-  readonly recordHeaders: readonly string[] | undefined;
-  readonly settingsOf: SettingsChange;
-}
-
-/** The names that REST has for the changed fields. The settings have the name of their kind. */
-function changedFields(before: Subscription, after: Subscription): readonly string[] {
-  const names = {
-    name: 'name',
-    allTenants: 'allTenants',
-    raw: 'raw',
-    filters: 'filter',
-    recordHeaders: 'recordHeaders',
-    settings: before.kind,
-  };
-  return (Object.keys(names) as (keyof typeof names)[])
-    .filter((field) => !isDeepStrictEqual(before[field], after[field]))
-    .map((field) => names[field]);
-}
+/**
+ * Returns the complete definition that a request wants, given the present subscription. It runs
+ * again once the row is locked, so two concurrent patches do not undo each other.
+ */
+export type Edit = (present: SubscriptionView) => SubscriptionInput;
 
 /**
- * Changes an existing subscription, for both PUT and PATCH. Positions and status stay as they are.
+ * Replaces the definition of a subscription. Positions and status stay as they are.
  * A changed filter applies from the present end of each partition, a changed webhook from the next
  * attempt.
  */
@@ -86,95 +69,143 @@ export class ChangeSubscription {
     private readonly positions: LogPositions,
     private readonly writer: SubscriptionWriter,
     private readonly settings: SubscriptionSettings,
+    private readonly views: SubscriptionViews,
+    private readonly creation: CreateSubscription,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
     this.topicsByName = topics.indexBy(({ name }) => name);
   }
 
   /**
-   * @throws SubscriptionNotFound, PreconditionFailed, FieldImmutable, FilterInvalid,
-   * RecordHeadersForbidden, QueueDelayInvalid, TenantRequired, AllTenantsConflict, LogUnavailable,
-   * and the errors of SubscriptionSettings.requirePermitted, requireRightToMove and
-   * requireDeadLetterTopic
+   * Creates a subscription or changes it to the given definition. Idempotent. It never moves a
+   * position, resumes a subscription or changes a signing secret. A missing start keeps its value.
+   * Other missing fields get their defaults. That includes the tenant, which cannot change: so
+   * nobody replaces a tenant's subscription by mistake.
+   * @throws the errors of CreateSubscription and `replace`
    */
-  async execute(
+  async put(
     principal: Principal,
     id: string,
-    revision: SubscriptionRevision,
+    input: SubscriptionInput,
+    options: WriteOptions,
+  ): Promise<{ readonly subscription: Subscription; readonly created: boolean }> {
+    requireSameId(input.id, id);
+    requireSubscription(principal, id);
+    const present = await this.store.findById(id);
+    // A hidden subscription looks like a missing one.
+    if (present === undefined || !seesSubscription(principal, present)) {
+      if (principal.tenant !== null) throw new SubscriptionNotFound(id);
+      requireIfMatch(options.ifMatch, undefined);
+      try {
+        const subscription = await this.creation.execute(principal, id, input, options.dryRun);
+        return { subscription, created: true };
+      } catch (error) {
+        // With two concurrent PUTs, the second one changes the subscription of the first.
+        if (!(error instanceof SubscriptionIdTaken)) throw error;
+      }
+    }
+    const edit = () => ({ ...input, tenant: input.tenant ?? principal.tenant });
+    return { subscription: await this.replace(principal, id, edit, options), created: false };
+  }
+
+  /** Changes only the given fields (RFC 7396). @throws the errors of `replace` */
+  async patch(
+    principal: Principal,
+    id: string,
+    patch: SubscriptionPatch,
+    options: WriteOptions,
   ): Promise<Subscription> {
+    requireSameId(patch.id, id);
+    // An invalid start is reported even if the subscription does not exist.
+    parseStart(patch.start);
+    return this.replace(principal, id, (present) => applyPatch(present, patch), options);
+  }
+
+  /**
+   * Gives an existing subscription the definition that `edit` returns. If that changes nothing, it
+   * stores nothing, and the version stays.
+   * @throws SubscriptionNotFound, PositionInvalid, PreconditionFailed, FieldImmutable,
+   * FilterInvalid, RecordHeadersForbidden, QueueDelayInvalid, TenantRequired, AllTenantsConflict,
+   * LogUnavailable, and the errors of SubscriptionSettings, requireRightToMove and
+   * requireDeadLetterTopic
+   */
+  async replace(
+    principal: Principal,
+    id: string,
+    edit: Edit,
+    { ifMatch, dryRun = false }: Partial<WriteOptions> = {},
+  ): Promise<Subscription> {
+    const inputFor = (present: Subscription): SubscriptionInput => {
+      const input = edit(this.views.show(present));
+      const start = input.start === undefined ? undefined : parseStart(input.start);
+      requireIfMatch(ifMatch, present);
+      requireSameIdentity(present, { ...input, start });
+      return input;
+    };
     requireSubscription(principal, id);
     const seen = requireVisible(id, await this.store.findById(id), principal);
-    const from = await this.prepare(principal, seen, revision);
+    const from = await this.checkBeforeLock(principal, seen, inputFor(seen));
     return this.writer.change(
       principal,
       id,
       async (tx, present, at) => {
-        requireIfMatch(revision.ifMatch, present);
-        requireSameIdentity(present, revision.identity);
-        const changed = this.changed(principal, present, revision, from);
-        requireNoneAdded(principal.tenant, present.recordHeaders, changed.recordHeaders);
-        if (changed === present) return present;
-        const subject = subjectOf('subscription', present);
+        const changed = this.changed(principal, present, inputFor(present), from);
         const fields = changedFields(present, changed);
+        if (fields.length === 0) return present;
+        const subject = subjectOf('subscription', present);
         recordAction(tx, auditEntry(principal, 'subscription.changed', subject, { fields }));
         return this.writer.update(tx, changed, subscriptionUpdated, at);
       },
-      revision.dryRun,
+      dryRun,
     );
   }
 
-  /** The changed subscription, or the same object if nothing changes. */
+  /** Checks a definition against the locked subscription, and applies it. */
   private changed(
     principal: Principal,
     present: Subscription,
-    revision: SubscriptionRevision,
+    input: SubscriptionInput,
     from: FilterStart,
   ): Subscription {
-    const { name = present.name, allTenants = present.allTenants, raw = present.raw } = revision;
-    const isSame =
-      name === present.name && allTenants === present.allTenants && raw === present.raw;
-    const named = isSame ? present : { ...present, name, allTenants, raw };
     const topic = this.topics.get(present.topicUid);
-    const revised = this.settings.revise(named, revision.settingsOf, principal);
-    if (revised.kind === 'queue' && present.kind === 'queue')
-      requireWithinRetention(revised.settings, topic?.retentionSeconds, present.settings);
-    // Again, because another request may have changed the setting before the lock.
-    requireRightToMove(principal, revised, present);
-    requireAudience(revised, topic);
-    const filter = revision.filterOf(present);
-    const filtered = changesFilter(present, filter) ? withFilter(revised, filter, from) : revised;
-    const recordHeaders = requireRecordHeaders(
-      present.kind,
-      revision.recordHeaders ?? present.recordHeaders,
-    );
-    requireNoHeadersInBatches(revised, recordHeaders);
-    return isDeepStrictEqual(recordHeaders, present.recordHeaders)
-      ? filtered
-      : { ...filtered, recordHeaders };
+    const wanted = this.settings.design(present, input, principal);
+    if (wanted.kind === 'queue' && present.kind === 'queue')
+      requireWithinRetention(wanted.settings, topic?.retentionSeconds, present.settings);
+    // This check runs again, because another request may have changed the queue before the lock.
+    requireRightToMove(principal, wanted, present);
+    const options = s.withDefaults(optionFields, input);
+    requireAudience({ tenant: present.tenant, ...options }, topic);
+    const recordHeaders = requireRecordHeaders(present.kind, input.recordHeaders ?? []);
+    requireNoHeadersInBatches(wanted, recordHeaders);
+    requireNoneAdded(principal.tenant, present.recordHeaders, recordHeaders);
+    const { name = null, filter = null } = input;
+    const changed = { ...present, ...wanted, name, options, recordHeaders };
+    return changesFilter(present, filter) ? withFilter(changed, filter, from) : changed;
   }
 
   /**
    * Queries Kafka and DNS before the row is locked, so no lock waits for them.
    * @returns the offsets from which a changed filter applies
    */
-  private async prepare(
+  private async checkBeforeLock(
     principal: Principal,
     seen: Subscription,
-    revision: SubscriptionRevision,
+    input: SubscriptionInput,
   ): Promise<FilterStart> {
-    requireIfMatch(revision.ifMatch, seen);
-    requireSameIdentity(seen, revision.identity);
-    const filter = revision.filterOf(seen);
+    const { filter = null } = input;
     compileFilter(filter);
-    await this.settings.requirePermitted(seen, revision.settingsOf, principal);
-    if (seen.kind === 'queue') {
-      const wanted = this.settings.revise(seen, revision.settingsOf, principal);
-      const target = requireRightToMove(principal, wanted, seen);
-      if (target !== undefined) await requireDeadLetterTopic(this.topicsByName, target, seen.topic);
-    }
+    const wanted = this.settings.design(seen, input, principal);
+    await this.settings.requirePermitted(seen, wanted);
+    const target = requireRightToMove(principal, wanted, seen);
+    if (target !== undefined) await requireDeadLetterTopic(this.topicsByName, target, seen.topic);
     const keepsFilter = seen.status === 'broken' || !changesFilter(seen, filter);
     if (keepsFilter) return { from: {} };
     const { offsets, leaderEpochs } = await this.positions.fixStart(seen.topic, 'latest');
     return { from: offsets, leaderEpochs };
   }
+}
+
+/** @throws FieldImmutable if a body names another id than its request */
+function requireSameId(named: string | undefined, id: string): void {
+  if (named !== undefined && named !== id) throw new FieldImmutable('id');
 }

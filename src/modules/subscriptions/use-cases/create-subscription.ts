@@ -4,16 +4,17 @@ import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { lacksTenant, requireAudience } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
+import * as s from '#common/json/schema.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { optionFields } from '#kafka/contracts/subscription-options.js';
+import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
 import { subscriptionCreated } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   requireChoiceOfId,
   requireSubscription,
@@ -24,12 +25,14 @@ import {
 import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { parseStart } from '#shared/subscriptions/positions/start-position.js';
-import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
-import { requireKind, type SubscriptionInput } from '../domain/subscription-input.js';
+import { requireKind } from '../domain/subscription-input.js';
 import { SubscriptionIdTaken, TooManyEndpoints } from '../domain/subscription.errors.js';
 import { appendRevision, type Subscription } from '../domain/subscription.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
@@ -65,7 +68,7 @@ export class CreateSubscription {
    * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid,
    * TopicNotFound, TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid,
    * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, and the errors of
-   * SubscriptionSettings.create, requireRightToMove and requireDeadLetterTopic
+   * SubscriptionSettings, requireRightToMove and requireDeadLetterTopic
    */
   async execute(
     principal: Principal,
@@ -129,16 +132,15 @@ export class CreateSubscription {
   ): Promise<Subscription> {
     const kind = requireKind(input.kind);
     const requestedStart = parseStart(input.start);
-    const audience = { tenant: tenantFor(principal, input.tenant), allTenants: input.allTenants };
-    compileFilter(input.filter);
-    const recordHeaders = requireRecordHeaders(kind, input.recordHeaders);
+    const tenant = tenantFor(principal, input.tenant);
+    const options = s.withDefaults(optionFields, input);
+    const audience = { tenant, ...options };
+    const { name = null, filter = null } = input;
+    compileFilter(filter);
+    const recordHeaders = requireRecordHeaders(kind, input.recordHeaders ?? []);
     requireNoneAdded(principal.tenant, [], recordHeaders);
-    const kindAndSettings = await this.settings.create(
-      { uid, tenant: audience.tenant },
-      kind,
-      input,
-      principal,
-    );
+    const kindAndSettings = this.settings.design({ uid, tenant, kind }, input, principal);
+    await this.settings.requirePermitted({ uid, tenant, kind }, kindAndSettings);
     requireNoHeadersInBatches(kindAndSettings, recordHeaders);
     const target = requireRightToMove(principal, kindAndSettings);
     // The topic may just have got `requireTenant`, through another process.
@@ -158,17 +160,17 @@ export class CreateSubscription {
     return {
       uid,
       id,
-      name: input.name,
+      name,
       topic: topic.name,
       topicUid: topic.uid,
       kafkaTopicId,
       ...kindAndSettings,
-      ...audience,
-      raw: input.raw,
+      tenant,
+      options,
       requestedStart,
       start: offsets,
       startEpochs: leaderEpochs,
-      filters: appendRevision([], { from: {}, filter: input.filter }),
+      filters: appendRevision([], { from: {}, filter }),
       recordHeaders,
       status: 'active',
       reason: null,

@@ -1,4 +1,5 @@
-import type { OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
+import * as s from '#common/json/schema.js';
+import { oauth2Schema, type OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
 import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
 import { requireWebhookUrl } from './webhook-url.js';
 import { WebhookCredentialsInvalid, WebhookUrlInvalid } from './webhook.errors.js';
@@ -7,7 +8,7 @@ import { WebhookCredentialsInvalid, WebhookUrlInvalid } from './webhook.errors.j
 export type OAuth2Input = InputOf<OAuth2Client>;
 
 /** The defaults of the optional fields. */
-export const oauth2Defaults = { authentication: 'basic', useClientCertificate: false } as const;
+const oauth2Defaults = s.defaultsOf(oauth2Schema.properties);
 
 const MAX_TEXT_LENGTH = 2_048;
 const MAX_PARAMETERS = 8;

@@ -1,11 +1,17 @@
-import type * as s from '#common/json/schema.js';
-import { webhookLimits, type webhookDefinitionSchema } from '#kafka/contracts/webhook-settings.js';
-import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
+import * as s from '#common/json/schema.js';
+import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
+import {
+  webhookFields,
+  webhookLimits,
+  webhookRetrySchema,
+  type webhookDefinitionSchema,
+} from '#kafka/contracts/webhook-settings.js';
 import { mergePatch } from '../merge-patch.js';
+import { requirePauses } from '../pauses.js';
 import { SettingsMissing } from '../subscription.errors.js';
-import { designClientCertificate, type ClientCertificateInput } from './client-certificate.js';
-import { designOAuth2, type OAuth2Input } from './oauth2-client.js';
-import { designWebhookBatch, type WebhookBatchInput } from './webhook-batch.js';
+import { designClientCertificate } from './client-certificate.js';
+import { designOAuth2 } from './oauth2-client.js';
+import { designWebhookBatch } from './webhook-batch.js';
 import { lowerCaseNames, requireHeaders } from './webhook-headers.js';
 import { requireWebhookUrl } from './webhook-url.js';
 import { WebhookCredentialsInvalid, WebhookScheduleInvalid } from './webhook.errors.js';
@@ -14,39 +20,16 @@ import { WebhookCredentialsInvalid, WebhookScheduleInvalid } from './webhook.err
 export type WebhookDefinition = s.Infer<typeof webhookDefinitionSchema>;
 
 /** A webhook in a request, of which only the format is checked; null and undefined: the default. */
-export interface WebhookInput extends InputOf<
-  Omit<WebhookDefinition, 'retry' | 'batch' | 'headers' | 'oauth2' | 'clientCertificate'>
-> {
-  readonly retry?: InputOf<WebhookDefinition['retry']> | null;
-  readonly batch?: WebhookBatchInput | null;
+export type WebhookInput = Omit<NonNullable<SubscriptionInput['webhook']>, 'url' | 'headers'> & {
+  readonly url?: string | null;
   readonly headers?: Readonly<Record<string, unknown>> | null;
-  readonly oauth2?: OAuth2Input | null;
-  readonly clientCertificate?: ClientCertificateInput | null;
-  readonly secret?: string;
-}
+};
 
-/** The default settings. The schedule is the one that Standard Webhooks proposes. */
-export const webhookDefaults = {
-  ordering: 'none',
-  maxInFlight: null,
-  maxPerSecond: null,
-  timeoutSeconds: 15,
-  scheduleSeconds: [5, 300, 1_800, 7_200, 18_000, 36_000, 50_400, 72_000, 86_400],
-  jitter: 0.1,
-  payload: 'standard',
-  traceHeaders: null,
-} as const satisfies Record<string, unknown>;
-
-function requireSchedule(pauses: readonly number[]): readonly number[] {
-  const { scheduleEntries, scheduleSeconds } = webhookLimits;
-  if (pauses.length > scheduleEntries.maximum)
-    throw new WebhookScheduleInvalid(`may have at most ${scheduleEntries.maximum} pauses`);
-  const { minimum, maximum } = scheduleSeconds;
-  const fits = (pause: number): boolean =>
-    Number.isInteger(pause) && pause >= minimum && pause <= maximum;
-  if (!pauses.every(fits))
-    throw new WebhookScheduleInvalid(`must consist of whole seconds from ${minimum} to ${maximum}`);
-  return [...pauses];
+function designRetry(input: WebhookInput['retry']): WebhookDefinition['retry'] {
+  const retry = s.withDefaults(webhookRetrySchema.properties, input);
+  const { scheduleEntries: entries, scheduleSeconds: seconds } = webhookLimits;
+  requirePauses(retry.scheduleSeconds, entries.maximum, seconds, WebhookScheduleInvalid);
+  return retry;
 }
 
 const isHttps = (url: string): boolean => new URL(url).protocol === 'https:';
@@ -76,21 +59,12 @@ function requireNoConflict(definition: WebhookDefinition): WebhookDefinition {
  */
 export function designWebhook(input: WebhookInput | null): WebhookDefinition {
   if (input === null) throw new SettingsMissing('webhook', 'webhook.url');
-  const defaults = webhookDefaults;
-  const ordering = input.ordering ?? defaults.ordering;
+  const plain = s.withDefaults(webhookFields, input);
   return requireNoConflict({
     url: requireWebhookUrl(input.url),
-    ordering,
-    maxInFlight: input.maxInFlight ?? defaults.maxInFlight,
-    maxPerSecond: input.maxPerSecond ?? defaults.maxPerSecond,
-    timeoutSeconds: input.timeoutSeconds ?? defaults.timeoutSeconds,
-    retry: {
-      scheduleSeconds: requireSchedule(input.retry?.scheduleSeconds ?? defaults.scheduleSeconds),
-      jitter: input.retry?.jitter ?? defaults.jitter,
-    },
-    payload: input.payload ?? defaults.payload,
-    traceHeaders: input.traceHeaders ?? defaults.traceHeaders,
-    batch: designWebhookBatch(input.batch ?? null, ordering),
+    ...plain,
+    retry: designRetry(input.retry),
+    batch: designWebhookBatch(input.batch ?? null, plain.ordering),
     headers: requireHeaders(input.headers ?? {}),
     oauth2: input.oauth2 ? designOAuth2(input.oauth2) : null,
     clientCertificate: input.clientCertificate

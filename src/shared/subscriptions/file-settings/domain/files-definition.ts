@@ -1,7 +1,9 @@
-import type {
-  FileCompression,
-  FileFormat,
-  FilesSettings,
+import * as s from '#common/json/schema.js';
+import {
+  filesFields,
+  type FileCompression,
+  type FileFormat,
+  type FilesSettings,
 } from '#kafka/contracts/batch-settings.js';
 import { bucketPathOf, isDirectoryUrl, requireFilesUrl } from './files-url.js';
 import { CompressionUnsupported, FilesFieldInvalid } from './files.errors.js';
@@ -16,11 +18,7 @@ export interface FilesDefinition extends Omit<FilesSettings, 's3'> {
 export type FilesInput = InputOf<Omit<FilesSettings, 's3'> & { readonly s3: S3Input }>;
 
 /** The default settings. */
-export const filesDefaults = {
-  format: 'parquet',
-  partitionBy: 'hour',
-  successMarker: false,
-} as const;
+export const filesDefaults = s.defaultsOf(filesFields);
 
 /** The first one is the default. */
 const compressionsOf: Readonly<Record<FileFormat, [FileCompression, ...FileCompression[]]>> = {

@@ -1,8 +1,6 @@
-import type { S3Settings } from '#kafka/contracts/batch-settings.js';
+import * as s from '#common/json/schema.js';
+import { s3Fields, type S3Settings } from '#kafka/contracts/batch-settings.js';
 import { CredentialsMissing, FilesFieldInvalid } from './files.errors.js';
-
-/** Most stores without regions accept this one. */
-export const DEFAULT_REGION = 'us-east-1';
 
 /** How to reach a bucket, without the secrets. */
 export type S3Definition = Omit<S3Settings, 'encryptedCredentials'>;
@@ -23,7 +21,7 @@ export type S3Input = InputOf<S3Definition & S3Credentials>;
 /** Completes a definition with the defaults. @throws FilesFieldInvalid */
 export function designS3(bucket: string, input: S3Input): S3Definition {
   const endpoint = typeof input.endpoint === 'string' ? requireEndpoint(input.endpoint) : null;
-  const region = input.region ?? DEFAULT_REGION;
+  const region = input.region ?? s.defaultsOf(s3Fields).region;
   if (!/^[\w-]{1,63}$/.test(region))
     throw new FilesFieldInvalid('s3.region', 'must be a name such as eu-central-1');
   // Amazon's certificates do not cover bucket names with dots.

@@ -1,20 +1,14 @@
 import { OptionalObject, settingsBodyOf } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { filesInputFields, MAX_S3_TEXT, s3InputFields } from '#kafka/contracts/batch-settings.js';
-import { filesDefaults } from '../domain/files-definition.js';
-import { DEFAULT_REGION } from '../domain/s3-definition.js';
 
 const text = s.string({ maxLength: MAX_S3_TEXT });
 
 /** The field `files.s3`; null: the default. */
-export class S3Body extends settingsBodyOf(
-  s3InputFields,
-  { region: DEFAULT_REGION },
-  { endpoint: text, region: text },
-) {}
+export class S3Body extends settingsBodyOf(s3InputFields, { endpoint: text, region: text }) {}
 
 /** The field `files` of a subscription or job; null: the default. */
-export class FilesBody extends settingsBodyOf(filesInputFields, filesDefaults) {
+export class FilesBody extends settingsBodyOf(filesInputFields) {
   @OptionalObject(S3Body, 'For an `s3:` URL.')
   readonly s3?: S3Body | null;
 }

@@ -1,0 +1,25 @@
+/** The plain settings that subscriptions of every kind have. This is no contract. */
+import * as s from '#common/json/schema.js';
+
+/**
+ * The only declaration of each option. Requests, responses, the stored JSON, the state record and
+ * the audit log all follow from it.
+ */
+export const optionFields = {
+  allTenants: s.defaulted(
+    s.boolean(
+      'Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`.',
+    ),
+    false,
+  ),
+  raw: s.defaulted(
+    s.boolean(
+      'Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too.',
+    ),
+    false,
+  ),
+};
+export type SubscriptionOptions = s.ObjectOf<typeof optionFields>;
+
+/** The options in a request. Batch jobs and trials of a filter have some of them too. */
+export const optionInputFields = s.settings(optionFields);

@@ -1,0 +1,33 @@
+import { Injectable } from '@nestjs/common';
+
+import * as s from '#common/json/schema.js';
+import { subscriptionSchema, type SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
+import { healthOf } from '#shared/subscriptions/domain/health.js';
+import { showBatch } from '../domain/batch-definition.js';
+import { currentFilter, optionsOf, type Subscription } from '../domain/subscription.js';
+import { WebhookDefinitions } from './webhook-definitions.js';
+
+/** Shows subscriptions as callers may read them: in responses, and as the base of a patch. */
+@Injectable()
+export class SubscriptionViews {
+  constructor(private readonly webhooks: WebhookDefinitions) {}
+
+  /** Shows the readable settings. The stored ones, with their secrets, stay out. */
+  show(subscription: Subscription): SubscriptionView {
+    const { uid, kind, settings } = subscription;
+    const since = subscription.since.toISOString();
+    return s.pick(subscriptionSchema, {
+      ...subscription,
+      ...optionsOf(subscription),
+      queue: kind === 'queue' ? settings : null,
+      webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
+      batch: kind === 'batch' ? showBatch(settings) : null,
+      filter: currentFilter(subscription),
+      start: subscription.requestedStart,
+      startOffsets: subscription.start,
+      since,
+      createdAt: subscription.createdAt.toISOString(),
+      health: healthOf({ ...subscription, since }, subscription.health),
+    });
+  }
+}

@@ -1,0 +1,91 @@
+import * as s from '#common/json/schema.js';
+import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
+import { optionFields } from '#kafka/contracts/subscription-options.js';
+import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
+import { StoreOptionsAsJson1798243610001 } from '#modules/subscriptions/persistence/migrations/1798243610001-store-options-as-json.js';
+import { uniqueName } from '../../support/client.js';
+import { ForeignProgram } from '../../support/foreign-program.js';
+import { SubscriptionsApp } from './subscriptions-app.js';
+
+let app: SubscriptionsApp;
+let program: ForeignProgram;
+let queue: object;
+
+beforeAll(async () => {
+  app = await SubscriptionsApp.start();
+  queue = { topic: (await app.createTopic()).name, kind: 'queue' };
+  // Without the module activity, the first entry creates the topic of the audit log.
+  await call('PUT', 'first', queue);
+  program = await ForeignProgram.start(app.client.installation, [actionRecorded]);
+});
+afterAll(async () => {
+  await program.stop();
+  await app.stop();
+});
+
+const call = (method: 'GET' | 'PUT' | 'PATCH', id: string, json?: object) =>
+  app.client.must<SubscriptionView>(method, `/v1/subscriptions/${id}`, { json });
+
+const flags = Object.entries(s.defaultsOf(optionFields)).filter(
+  ([, value]) => typeof value === 'boolean',
+);
+
+describe.each(flags)('the option %s', (option, usual) => {
+  it('goes from PUT and PATCH to GET, the state record and the audit log', async () => {
+    const id = uniqueName('option');
+    const steps = [
+      ['PUT', { ...queue, [option]: !usual }, !usual],
+      ['PATCH', {}, !usual],
+      ['PATCH', { [option]: null }, usual],
+      ['PATCH', { [option]: !usual }, !usual],
+      ['PUT', queue, usual],
+    ] as const;
+    for (const [method, body, value] of steps) {
+      const { uid } = await call(method, id, body);
+      expect(await call('GET', id)).toHaveProperty(option, value);
+      await app.app.get(Reconciliation, { strict: false }).settled(subscriptionsState);
+      expect(app.tableOf(subscriptionsState).get(uid)).toHaveProperty(option, value);
+    }
+    const entry = await program.event(
+      actionRecorded,
+      ({ action, subject }) => action === 'subscription.changed' && subject.id === id,
+    );
+    expect(entry.details).toEqual({ fields: [option] });
+  });
+
+  it('has its default in a row that lacks it', async () => {
+    const { id } = await call('PUT', uniqueName('older'), queue);
+    await app.dataSource.query(`UPDATE subscriptions SET options = '{}' WHERE id = $1`, [id]);
+    expect(await call('GET', id)).toHaveProperty(option, usual);
+  });
+});
+
+describe('concurrent patches', () => {
+  it('do not undo each other', async () => {
+    const { id } = await call('PUT', uniqueName('patched'), queue);
+    const patches = [
+      { raw: true },
+      { name: 'Mail' },
+      { queue: { maxDeliveries: null } },
+      { queue: { leaseSeconds: 5 } },
+    ];
+    await Promise.all(patches.map((patch) => call('PATCH', id, patch)));
+    const result = await call('GET', id);
+    for (const patch of patches) expect(result).toMatchObject(patch);
+  });
+});
+
+describe('the migration of the options', () => {
+  it('keeps their values, and completes the settings', async () => {
+    const before = await call('PUT', uniqueName('migrated'), { ...queue, raw: true });
+    await app.dataSource.transaction(async (manager) => {
+      const migration = new StoreOptionsAsJson1798243610001();
+      await migration.down(manager.queryRunner!);
+      await manager.query(`UPDATE subscriptions SET settings = settings - 'deadLetterTopic'`);
+      await migration.up(manager.queryRunner!);
+    });
+    expect(await call('GET', before.id)).toEqual(before);
+  });
+});
