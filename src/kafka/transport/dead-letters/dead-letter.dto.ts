@@ -1,19 +1,18 @@
-import { OptionalField } from '#common/http/fields.js';
+import { bodyOf } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import type { ModuleDeadLetter } from './dead-letter.js';
 import type { RedriveResult } from './redrive-module-dead-letters.js';
 
 /** Selects the dead letters to redrive. */
-export class RedriveInput {
-  @OptionalField(
+export class RedriveInput extends bodyOf({
+  ids: s.optional(
     s.array(s.string(), {
       minItems: 1,
       maxItems: 1_000,
       description: 'If omitted: all waiting ones.',
     }),
-  )
-  readonly ids?: string[];
-}
+  ),
+}) {}
 
 /** A dead letter in a list, without its payload. */
 export const moduleDeadLetterSchema = s.named('DeadLetterView', {

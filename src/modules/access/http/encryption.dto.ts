@@ -1,4 +1,4 @@
-import { OptionalField } from '#common/http/fields.js';
+import { bodyOf } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import {
   verdictOf,
@@ -8,16 +8,15 @@ import {
 } from '../domain/key-rotation.js';
 
 /** Body of POST /v1/encryption/reencrypt. */
-export class ReencryptBody {
-  @OptionalField(
+export class ReencryptBody extends bodyOf({
+  now: s.optional(
     s.boolean({
       default: false,
       description:
         'Retires the old key without waiting for `signaturesEndAt`. Its receipts, read tokens and sessions end when it is removed.',
     }),
-  )
-  readonly now?: boolean;
-}
+  ),
+}) {}
 
 /** The installation's encryption keys. It shows their fingerprints, never a key. */
 export const encryptionSchema = s.named('EncryptionView', {

@@ -1,18 +1,17 @@
-import { OptionalField } from '#common/http/fields.js';
+import { bodyOf } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { finishOf, type TenantDeletion } from '../domain/tenant-deletion.js';
 
 /** Body of POST /v1/tenants/{id}/release. */
-export class ReleaseTenantBody {
-  @OptionalField(
+export class ReleaseTenantBody extends bodyOf({
+  force: s.optional(
     s.boolean({
       default: false,
       description:
         "Releases the id although topics may still have the tenant's events. The id's next owner can read them.",
     }),
-  )
-  readonly force?: boolean;
-}
+  ),
+}) {}
 
 const status = s.choice(['running', 'done']);
 

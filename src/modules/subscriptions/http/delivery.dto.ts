@@ -20,7 +20,6 @@ import {
   waitingEventSchema,
 } from '#kafka/contracts/delivery-shapes.js';
 import { startSchema } from '#kafka/contracts/event-shapes.js';
-import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
 import * as sample from '#kafka/contracts/samples.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
 
@@ -39,16 +38,13 @@ const ChosenIds = (description: string): PropertyDecorator =>
   );
 
 /** The fields of an action that a caller can preview, and confirm later. */
-class TwoStepBody {
-  @OptionalField(
+class TwoStepBody extends bodyOf({
+  dryRun: s.optional(
     s.nullable(s.boolean('Change nothing. Return what would happen, and a `confirmation`.')),
-  )
-  readonly dryRun?: boolean | null;
-
+  ),
   // Null is rejected: a script that has lost its confirmation must not redrive all dead letters.
-  @OptionalField(s.string('Carries out a dry run. Send it without other fields.'))
-  readonly confirmation?: string;
-}
+  confirmation: s.optional(s.string('Carries out a dry run. Send it without other fields.')),
+}) {}
 
 /** Body of POST …/dead-letters/redrive. An empty one selects all. */
 export class RedriveBody extends TwoStepBody {
@@ -95,14 +91,13 @@ export class SeekBody extends TwoStepBody {
 }
 
 /** Body of POST …/test. */
-export class TestBody {
-  @OptionalField(
+export class TestBody extends bodyOf({
+  event: s.optional(
     s.anyObject(
       'A CloudEvent in JSON format; `specversion`, `id`, `source`, `type` and `time` are optional. Default: an event of type `millrace.test`.',
     ),
-  )
-  readonly event?: JsonCloudEvent;
-}
+  ),
+}) {}
 
 /** A page of waiting events. */
 export const waitingPageSchema = s.page(waitingEventSchema, {

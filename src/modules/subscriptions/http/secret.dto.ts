@@ -1,4 +1,4 @@
-import { OptionalField } from '#common/http/fields.js';
+import { bodyOf } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 
 /** How long former secrets sign beside a new one, in seconds. */
@@ -10,13 +10,10 @@ export const overlapSchema = s.integer({
 });
 
 /** Body of POST …/secret/rotate. It is optional. */
-export class RotateSecretBody {
-  @OptionalField(s.string({ example: 'whsec_…', description: 'Default: a generated secret.' }))
-  readonly secret?: string;
-
-  @OptionalField(overlapSchema)
-  readonly previousExpiresInSeconds?: number;
-}
+export class RotateSecretBody extends bodyOf({
+  secret: s.optional(s.string({ example: 'whsec_…', description: 'Default: a generated secret.' })),
+  previousExpiresInSeconds: s.optional(overlapSchema),
+}) {}
 
 const secret = s.named('SecretView', {
   secret: s.string({ example: 'whsec_…' }),
