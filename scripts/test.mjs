@@ -20,17 +20,13 @@ const build = [join(root, 'scripts/build.mjs')];
 const bundle = [join(root, 'scripts/bundle.mjs')];
 const packages = [join(root, 'scripts/packages.mjs'), '--build'];
 const webConsole = [join(root, 'scripts/console.mjs')];
-/** The checks end before most of V8's optimising pays: see docs/adr/0177. */
-const CHECK_FLAGS = [
-  '--max-semi-space-size=64',
-  '--min-semi-space-size=64',
-  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : []),
-];
+/** TypeScript 7. Nest's command line and other tools still need the API of TypeScript 6. */
+const tsc = [bin('typescript-native/bin/tsc'), '--singleThreaded', '-p'];
 const checks = [
-  ['typecheck', [bin('typescript/bin/tsc'), '-p', 'tsconfig.json']],
-  ['typecheck web', [bin('typescript/bin/tsc'), '-p', 'web/tsconfig.json']],
+  ['typecheck', [...tsc, 'tsconfig.json']],
+  ['typecheck web', [...tsc, 'web/tsconfig.json']],
   ['lint', [bin('oxlint/bin/oxlint')]],
-  ['format', [bin('prettier/bin/prettier.cjs'), '--check', '.', '--log-level', 'warn', '--cache']],
+  ['format', [bin('oxfmt/bin/oxfmt'), '--check']],
 ];
 
 const isAll = process.argv[2] === '--all';
@@ -79,7 +75,7 @@ const runChecks = () =>
   Promise.all(
     checks.map(async ([name, args]) => ({
       name,
-      ...(await run([...CHECK_FLAGS, ...args], 'pipe')),
+      ...(await run(args, 'pipe')),
     })),
   );
 

@@ -45,7 +45,10 @@ export function queryPosition(text: string): string {
 
 /** A position in a topic, in the form of a body. */
 export type Position =
-  'earliest' | 'latest' | { time: string } | { offsets: Record<string, number> };
+  | 'earliest'
+  | 'latest'
+  | { time: string }
+  | { offsets: Record<string, number> };
 
 /** Like `queryPosition`, for a body. */
 export function position(text: string): Position {

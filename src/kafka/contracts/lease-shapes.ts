@@ -107,4 +107,10 @@ export type Settlement =
  * own the partition. `not-saved`: the result cannot be saved now, but may count.
  */
 export type SettleResult =
-  'done' | 'dead' | 'ended' | 'leased-again' | 'outdated' | 'elsewhere' | 'not-saved';
+  | 'done'
+  | 'dead'
+  | 'ended'
+  | 'leased-again'
+  | 'outdated'
+  | 'elsewhere'
+  | 'not-saved';

@@ -227,63 +227,58 @@ describe('sessions of a few seconds on Apache Kafka', () => {
     await until(true);
   });
 
-  it.concurrent(
-    'cost Millrace no event and no request, also while the issuer is away',
-    async () => {
-      const { issuer, env } = await withIssuer();
-      issuer.lifetimeSeconds = 40;
-      const installation = await startInstallation('together', { env });
-      cleanUps.push(() => installation.stop());
-      const millrace = new MillraceClient(installation);
-      const orders = await millrace.createTopic({ partitions: 1 });
-      const reader = await SseConnection.open(millrace, await millrace.createStream(orders));
-      cleanUps.push(() => reader.close());
+  it.concurrent('cost Millrace no event and no request, also while the issuer is away', async () => {
+    const { issuer, env } = await withIssuer();
+    issuer.lifetimeSeconds = 40;
+    const installation = await startInstallation('together', { env });
+    cleanUps.push(() => installation.stop());
+    const millrace = new MillraceClient(installation);
+    const orders = await millrace.createTopic({ partitions: 1 });
+    const reader = await SseConnection.open(millrace, await millrace.createStream(orders));
+    cleanUps.push(() => reader.close());
 
-      const valueOf = async (series: string): Promise<number> => {
-        const { text } = await millrace.must<{ text: string }>('GET', '/metrics');
-        const line = text.split('\n').find((one) => one.startsWith(`millrace_kafka_${series}`));
-        return Number(line?.split(' ').at(-1));
-      };
-      const untilValue = (series: string, isRight: (value: number) => boolean) =>
-        eventually(() => delay(250).then(() => valueOf(series)), isRight);
-      async function outlastOutage(): Promise<void> {
-        issuer.isAway = true;
-        await untilValue('sign_in_failing', (failing) => failing === 1);
-        const detail = SIGN_IN_TROUBLE;
-        await untilPasses(async () =>
-          expect((await millrace.call('GET', '/readyz')).body['checks']).toContainEqual({
-            name: 'kafka-sign-in',
-            ok: true,
-            detail,
-          }),
-        );
-        // The outbox needs a new connection for this.
-        await millrace.createTopic({ partitions: 1 });
-        const RENEWED = 'sign_ins_total{outcome="renewed"}';
-        const before = await valueOf(RENEWED);
-        await untilValue(RENEWED, (renewed) => renewed > before);
-        issuer.isAway = false;
-        await untilValue('sign_in_failing', (failing) => failing === 0);
-      }
-
-      const statuses: number[] = [];
-      const publish = async () => {
-        const json = { n: statuses.length };
-        statuses.push(
-          (await millrace.call('POST', `/v1/topics/${orders}/events`, { json })).status,
-        );
-      };
-      let isOver = false;
-      await Promise.all([
-        outlastOutage().finally(() => (isOver = true)),
-        repeatUntil(() => isOver, publish),
-      ]);
-      expect(new Set(statuses)).toEqual(new Set([202]));
-      const read = envelopes(await reader.events(statuses.length));
-      expect(read.map(({ event }) => event.data)).toEqual(statuses.map((_, n) => ({ n })));
-      expect(await valueOf('credential_expiry_timestamp_seconds{credential="certificate"}')).toBe(
-        credentialsOf(kafkaConfig(env)).files!.current().expiresAt!.getTime() / 1_000,
+    const valueOf = async (series: string): Promise<number> => {
+      const { text } = await millrace.must<{ text: string }>('GET', '/metrics');
+      const line = text.split('\n').find((one) => one.startsWith(`millrace_kafka_${series}`));
+      return Number(line?.split(' ').at(-1));
+    };
+    const untilValue = (series: string, isRight: (value: number) => boolean) =>
+      eventually(() => delay(250).then(() => valueOf(series)), isRight);
+    async function outlastOutage(): Promise<void> {
+      issuer.isAway = true;
+      await untilValue('sign_in_failing', (failing) => failing === 1);
+      const detail = SIGN_IN_TROUBLE;
+      await untilPasses(async () =>
+        expect((await millrace.call('GET', '/readyz')).body['checks']).toContainEqual({
+          name: 'kafka-sign-in',
+          ok: true,
+          detail,
+        }),
       );
-    },
-  );
+      // The outbox needs a new connection for this.
+      await millrace.createTopic({ partitions: 1 });
+      const RENEWED = 'sign_ins_total{outcome="renewed"}';
+      const before = await valueOf(RENEWED);
+      await untilValue(RENEWED, (renewed) => renewed > before);
+      issuer.isAway = false;
+      await untilValue('sign_in_failing', (failing) => failing === 0);
+    }
+
+    const statuses: number[] = [];
+    const publish = async () => {
+      const json = { n: statuses.length };
+      statuses.push((await millrace.call('POST', `/v1/topics/${orders}/events`, { json })).status);
+    };
+    let isOver = false;
+    await Promise.all([
+      outlastOutage().finally(() => (isOver = true)),
+      repeatUntil(() => isOver, publish),
+    ]);
+    expect(new Set(statuses)).toEqual(new Set([202]));
+    const read = envelopes(await reader.events(statuses.length));
+    expect(read.map(({ event }) => event.data)).toEqual(statuses.map((_, n) => ({ n })));
+    expect(await valueOf('credential_expiry_timestamp_seconds{credential="certificate"}')).toBe(
+      credentialsOf(kafkaConfig(env)).files!.current().expiresAt!.getTime() / 1_000,
+    );
+  });
 });

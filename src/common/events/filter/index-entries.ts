@@ -7,7 +7,8 @@ import type { DataCondition, DataPath, FilterNode } from './filter-node.js';
  * to an array, and the next one continues in all its elements. Equal fields have the same `id`.
  */
 export type IndexedField = { readonly id: string } & (
-  { readonly name: string } | { readonly paths: readonly DataPath[] }
+  | { readonly name: string }
+  | { readonly paths: readonly DataPath[] }
 );
 
 /** A value that a filter names for a field. A number is its double, which its neighbours may share. */

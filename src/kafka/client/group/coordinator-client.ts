@@ -57,7 +57,8 @@ const LEAVE_TIMEOUT_MS = 2_000;
 export class CoordinatorClient {
   private readonly finder: CoordinatorFinder;
   private joinConnection:
-    { readonly broker: number; readonly connection: BrokerConnection } | undefined;
+    | { readonly broker: number; readonly connection: BrokerConnection }
+    | undefined;
 
   constructor(
     private readonly cluster: Cluster,

@@ -37,10 +37,8 @@ const nameOrHash = (text: string | undefined): string | undefined =>
     ? text
     : `sha256:${createHash('sha256').update(text, 'utf16le').digest('hex')}`;
 
-const templatesOf = (
-  place: string | undefined,
-  usual: readonly string[] = [],
-): readonly string[] => (place === undefined ? usual : [`{${place}}`]);
+const templatesOf = (place: string | undefined, usual: readonly string[] = []): readonly string[] =>
+  place === undefined ? usual : [`{${place}}`];
 
 /** Reads the kept headers. It leaves out a value with a secret, as in a proxy's copy of the URL. */
 function extensionsReader(

@@ -3,7 +3,14 @@ import type { EventPosition } from '#common/events/event-envelope.js';
 
 /** Why a reader has ended. */
 export type EndReason =
-  'complete' | 'deleted' | 'broken' | 'revoked' | 'superseded' | 'expired' | 'shutdown' | 'closed';
+  | 'complete'
+  | 'deleted'
+  | 'broken'
+  | 'revoked'
+  | 'superseded'
+  | 'expired'
+  | 'shutdown'
+  | 'closed';
 
 /** An event for a client, and where it is stored. */
 export interface FoundEvent {

@@ -79,7 +79,8 @@ export class DeliveryKinds {
     options?: RequestOptions,
   ): Promise<ReplyOf<Name>> {
     const contract = requestsByKind[kind]?.[name] as
-      RequestContract<RequestOf<Name>, ReplyOf<Name>> | undefined;
+      | RequestContract<RequestOf<Name>, ReplyOf<Name>>
+      | undefined;
     if (contract === undefined) throw new UnsupportedByKind(kind, subjects[name]);
     return this.client.request(contract, request, options);
   }

@@ -5,7 +5,10 @@ import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.
 
 /** Where a new subscription starts to read, as requested. */
 export type StartPosition =
-  'earliest' | 'latest' | { readonly time: string } | { readonly offsets: PartitionOffsets };
+  | 'earliest'
+  | 'latest'
+  | { readonly time: string }
+  | { readonly offsets: PartitionOffsets };
 
 const PARTITION = /^(0|[1-9]\d{0,5})$/;
 

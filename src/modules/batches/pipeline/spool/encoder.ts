@@ -26,7 +26,8 @@ export interface EncoderResult {
 
 /** The thread's message. An error loses its code between threads, so the code is sent beside it. */
 export type EncoderReply =
-  { readonly result: EncoderResult } | { readonly error: Error; readonly code?: string };
+  | { readonly result: EncoderResult }
+  | { readonly error: Error; readonly code?: string };
 
 const IDLE_MS = 30_000;
 
