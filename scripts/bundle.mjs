@@ -182,7 +182,8 @@ async function removeOld() {
 }
 
 if (target === undefined) process.exit(0);
-setPriority(constants.priority.PRIORITY_LOW);
+// In the foreground somebody waits for it, and a busy machine would give it almost no time.
+if (process.argv.includes('--background')) setPriority(constants.priority.PRIORITY_LOW);
 if (!existsSync(target)) await bundleAll();
 if (!existsSync(codePath(target))) await compileAll();
 await removeOld();

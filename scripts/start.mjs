@@ -27,7 +27,7 @@ if (path !== undefined && !hasCode) {
   const bundler = join(import.meta.dirname, 'bundle.mjs');
   // V8 accepts compiled code only under the same flags. Without a bundle, the next start takes
   // longer. That is no reason to end this one.
-  spawn(process.execPath, [...process.execArgv, bundler], { stdio: 'ignore' })
+  spawn(process.execPath, [...process.execArgv, bundler, '--background'], { stdio: 'ignore' })
     .on('error', () => undefined)
     .unref();
 }

@@ -5,11 +5,11 @@
 import { execFileSync, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdtempSync, openSync, renameSync, rmSync } from 'node:fs';
-import { register } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { canRunApacheKafka } from '../kafka/apache-kafka.mjs';
+import { formatStack, importForTest } from '../support/jest/loader.mjs';
 
 /** The exit code of main.ts if it has started nothing. */
 const MISUSED = 2;
@@ -37,6 +37,7 @@ async function supervise() {
   const log = join(folder, 'millrace.log');
   const run = fork(import.meta.filename, process.argv.slice(2), {
     detached: true,
+    execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
     env: { MILLRACE_TEST_LOG_LEVEL: 'info', ...process.env, TMPDIR: folder },
     // The instances inherit the output. So a full disk hits their log too.
     stdio: ['ignore', openSync(log, 'a'), 'inherit', 'ipc'],
@@ -58,6 +59,6 @@ async function supervise() {
 if (process.send === undefined) process.exitCode = await supervise();
 else {
   process.once('disconnect', () => killGroup(0));
-  register('../support/jest/loader.mjs', import.meta.url);
-  await import('./main.js');
+  Error.prepareStackTrace = formatStack;
+  await importForTest(join(import.meta.dirname, 'main.ts'), 'test');
 }

@@ -51,7 +51,13 @@ const patternOf = (path: string): RegExp =>
 
 /** What the document promises, as checks of single exchanges. */
 export class OpenApiContract {
-  private readonly ajv = new Ajv({ strict: false, allErrors: true });
+  /** A check runs only a few times, so these options make it quick to compile, not quick to run. */
+  private readonly ajv = new Ajv({
+    strict: false,
+    allErrors: true,
+    inlineRefs: false,
+    code: { optimize: false },
+  });
   private readonly checks = new Map<Schema, ValidateFunction>();
   private readonly operations: readonly {
     readonly method: string;

@@ -23,6 +23,7 @@ export async function violationsIn(root: string): Promise<readonly Violation[]> 
   const { output } = await cruise(folders, {
     baseDir: root,
     validate: true,
+    skipAnalysisNotInRules: true,
     ruleSet: { forbidden: [...boundaryRules] },
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },

@@ -2,6 +2,7 @@
 import { TestEnvironment as Sandbox } from 'jest-environment-node';
 import { ModuleMocker } from 'jest-mock';
 import { readFileSync } from 'node:fs';
+import { formatStack } from './loader.mjs';
 
 /** These would reach the code that all files of a worker share. */
 const NEEDS_SANDBOX = /\bjest\.(useFakeTimers|unstable_mockModule)\(/;
@@ -31,7 +32,7 @@ class SharedEnvironment {
 
   async setup() {
     // Jest has just installed its own formatter, which does not know the loader's source maps.
-    Error.prepareStackTrace = undefined;
+    Error.prepareStackTrace = formatStack;
   }
 
   async teardown() {

@@ -1,10 +1,5 @@
-/** Each violation checks every source file against every pattern. */
-const compiled = new Map<string, RegExp>();
-
-/** `*`, `?` and `**` as Docker reads them, for a whole path with forward slashes. */
+/** `*`, `?` and `**` as Docker reads them, for a path and everything below it. */
 function patternOf(glob: string): RegExp {
-  const known = compiled.get(glob);
-  if (known) return known;
   const source = glob
     .replace(/^\/|\/$/g, '')
     .split(/(\*\*\/|\*\*|\*|\?)/)
@@ -16,30 +11,27 @@ function patternOf(glob: string): RegExp {
       return part.replace(/[.+^${}()|[\]\\]/g, '\\$&');
     })
     .join('');
-  const pattern = new RegExp(`^${source}$`);
-  compiled.set(glob, pattern);
-  return pattern;
+  return new RegExp(`^${source}(?:/|$)`);
 }
 
-/** The path and the folders above it, longest first. */
-function withParents(path: string): readonly string[] {
-  const parts = path.split('/');
-  return parts.map((_, index) => parts.slice(0, parts.length - index).join('/'));
-}
+const parse = (dockerignore: string) =>
+  dockerignore
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('#'))
+    .map((line) => ({
+      ignores: !line.startsWith('!'),
+      pattern: patternOf(line.replace(/^!/, '')),
+    }));
+
+/** Each violation checks every source file, so each text is parsed only once. */
+const parsed = new Map<string, ReturnType<typeof parse>>();
 
 /**
  * Whether a .dockerignore keeps a path from the build: the last pattern that matches it, or a
  * folder above it, decides; `!` lets in again.
  */
 export function isIgnored(dockerignore: string, path: string): boolean {
-  const candidates = withParents(path);
-  return dockerignore
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'))
-    .reduce((ignored, line) => {
-      const lets = line.startsWith('!');
-      const pattern = patternOf(lets ? line.slice(1) : line);
-      return candidates.some((candidate) => pattern.test(candidate)) ? !lets : ignored;
-    }, false);
+  if (!parsed.has(dockerignore)) parsed.set(dockerignore, parse(dockerignore));
+  return parsed.get(dockerignore)!.findLast(({ pattern }) => pattern.test(path))?.ignores ?? false;
 }
