@@ -51,38 +51,58 @@ const PACKAGING = [
   'helm-chart',
   'librdkafka-build',
 ];
-/** E2e files about HTTP and clients. They ask nothing of Kafka that other files do not ask. */
-const ABOVE_KAFKA = ['access-limits', 'command-line', 'openapi', 'webhook-requests'];
+/** E2e files and groups whose result depends on the broker. */
+const ON_THE_BROKER = ['publishing-and-reading', 'deliveries', 'kafka-commands'];
+/** E2e files and groups about HTTP alone. They run in one process on the embedded broker. */
+const ABOUT_HTTP = ['access-limits', 'openapi', 'http'];
 /** Together they make modules exchange states, events and requests, and wait for each other. */
 const BETWEEN_MODULES = ['kafka-commands', 'read-your-writes.long'];
-/** Files that need all routes in one process, or start their own installation. */
-const ONE_PROCESS = ['access-limits', 'openapi', '*.long'];
-/** Files about programs that call the routes which other files test in both layouts. */
-const CALLERS = ['client', 'command-line'];
-/** Files about what one module sends. `webhooks` covers how its settings and events reach it. */
-const INSIDE_A_MODULE = ['webhook-requests', 'webhook-retries'];
+/** Long tests that only `.ci/run --full` runs. */
+const SLOW = [
+  // Repeats in a further layout.
+  'e2e/read-your-writes',
+  'console/split',
+  'split/gateway',
+  // Other projects' programs.
+  'e2e/openapi-tools',
+  'crash/alerts',
+  // Long runs: installs, builds, floods and demos.
+  'e2e/tarballs',
+  'split/steps',
+  'docs/slow-pages',
+  'conformance/bad-peers',
+  'crash/abuse',
+  'crash/shop',
+].map((name) => `${name}.long`);
 const GROUPS = new URL('test/e2e/groups/', import.meta.url);
 /** The e2e files that a group imports, and runs on one installation. */
 const IN_A_GROUP = readdirSync(GROUPS).flatMap((name) =>
   readFileSync(new URL(name, GROUPS), 'utf8').match(/(?<=^import '\.\.\/)[\w-]+/gm),
 );
-const FILES_AND_GROUPS = ['test/e2e/*.test.ts', 'test/e2e/groups/*.test.ts'];
 
-/** The projects of `npm test`, of `npm run test:all`, and of the passes of `npm run test:kafka`. */
+/** The test files with these names, wherever they are. */
+const named = (...names) =>
+  names.flatMap((name) => [`test/**/${name}.test.ts`, `packages/*/test/**/${name}.test.ts`]);
+const e2e = (...names) => names.map((name) => `test/e2e/**/${name}.test.ts`);
+
+/** The projects of each command. CONTRIBUTING.md says which part of `.ci/run` runs them. */
 export const suites = {
-  quick: ['unit', 'architecture', 'e2e', 'e2e-rest', 'kill'],
+  quick: ['unit', 'architecture', 'e2e', 'e2e-features', 'e2e-http', 'kill'],
   // `unit` runs again, because only this suite tries all cases of a property.
-  all: ['unit', 'broker', 'packaging', 'split', 'split-rest', 'crash', 'long'],
-  // The second part of `npm run test:all`. A file of these keeps about a third of a core busy.
-  waiting: ['modules', 'conformance'],
-  guardedKafka: ['e2e-grouped', 'split'],
-  kafka: ['conformance', 'clients', 'sign-in'],
-  ownKafka: ['clients', 'generators', 'sqs-clients', 'three-nodes'],
+  all: ['unit', 'broker', 'conformance', 'modules', 'split', 'split-rest', 'crash', 'long'],
+  slow: ['slow', 'packaging', 'planted-bugs'],
+  // The passes of `npm run test:kafka`.
+  guardedKafka: ['e2e'],
+  plainKafka: ['conformance'],
+  kafkaLayouts: ['e2e-features', 'split'],
+  kafkaClients: ['clients', 'sign-in'],
+  embeddedClients: ['clients', 'generators', 'sqs-clients', 'three-nodes'],
 };
 
 export default {
   // More than there are cores on a small machine: many tests wait for servers and receivers.
   maxWorkers: 3,
+  reporters: ['default', '<rootDir>/test/support/jest/time-reporter.mjs'],
   testSequencer: '<rootDir>/test/support/jest/longest-first.mjs',
   // No test depends on it: a busy machine may take several times as long as an idle one.
   testTimeout: 180_000,
@@ -95,38 +115,32 @@ export default {
       'web/src/**/*.spec.ts',
     ]),
     project('architecture', ['test/architecture/*.test.ts'], without(...PACKAGING)),
-    project('e2e', ['test/e2e/*.test.ts'], {
+    project('e2e', e2e(...ON_THE_BROKER), withServers),
+    project('e2e-features', e2e('*'), {
       ...withServers,
-      ...without(...ABOVE_KAFKA, '*.long'),
-    }),
-    project('e2e-grouped', FILES_AND_GROUPS, {
-      ...withServers,
-      ...without(...ABOVE_KAFKA, '*.long', ...IN_A_GROUP),
+      ...without(...ON_THE_BROKER, ...ABOUT_HTTP, ...IN_A_GROUP, '*.long'),
     }),
     project(
-      'e2e-rest',
-      [
-        `test/e2e/{${ABOVE_KAFKA}}.test.ts`,
-        'test/console/*.test.ts',
-        'examples/shop/payments/test/*.test.ts',
-      ],
-      {
-        ...withServers,
-        ...without('*.long'),
-      },
+      'e2e-http',
+      [...e2e(...ABOUT_HTTP), 'test/console/*.test.ts', 'examples/shop/payments/test/*.test.ts'],
+      { ...withServers, ...without('*.long') },
     ),
+    // For `npm test -- PATH`. The suites run these files through their groups.
+    project('e2e-alone', e2e(...IN_A_GROUP), withServers),
     project('kill', ['test/crash/kill.test.ts']),
     project('broker', ['packages/{broker,kafka-protocol}/src/**/*.spec.ts']),
     project('packaging', [`test/architecture/{${PACKAGING}}.test.ts`]),
     project('conformance', ['packages/broker/test/conformance/**/*.test.ts'], without('*.long')),
     project('modules', ['test/modules/**/*.test.ts'], withServers),
-    project('split', [`test/e2e/{${BETWEEN_MODULES}}.test.ts`], withProcessPerModule),
-    project('split-rest', FILES_AND_GROUPS, {
+    project('split', e2e(...BETWEEN_MODULES), withProcessPerModule),
+    project('split-rest', e2e('*'), {
       ...withProcessPerModule,
-      ...without(...BETWEEN_MODULES, ...ONE_PROCESS, ...CALLERS, ...INSIDE_A_MODULE, ...IN_A_GROUP),
+      ...without(...BETWEEN_MODULES, ...ABOUT_HTTP, 'client-and-retries', ...IN_A_GROUP, '*.long'),
     }),
     project('crash', ['test/crash/**/*.test.ts'], without('kill', '*.long')),
-    project('long', ['test/**/*.long.test.ts', 'packages/*/test/**/*.long.test.ts'], withServers),
+    project('long', named('*.long'), { ...withServers, ...without(...SLOW, 'planted-*') }),
+    project('slow', named(...SLOW), withServers),
+    project('planted-bugs', ['test/crash/planted-*.test.ts'], withServers),
     project('clients', ['test/clients/**/*.test.ts'], {
       globalSetup: '<rootDir>/test/clients/support/global-setup.mjs',
       globalTeardown: '<rootDir>/test/clients/support/global-teardown.mjs',

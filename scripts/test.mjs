@@ -2,6 +2,7 @@
  * Runs tests, and prints the number of passed and failed checks and tests. See CONTRIBUTING.md.
  * - Without arguments (`npm test`): types, lint, format and the quick suite.
  * - With `--all` first (`npm run test:all`): the other tests, and all cases of each property.
+ * - With `--slow` first (`npm run test:slow`): long runs, packages and planted bugs.
  * - Other arguments go to Jest, and no check runs: `npm test -- test/e2e/queues.test.ts`.
  */
 import { spawn } from 'node:child_process';
@@ -15,11 +16,9 @@ import { suites } from '../jest.config.mjs';
 const root = resolve(import.meta.dirname, '..');
 const bin = (path) => join(root, 'node_modules', path);
 
-const build = [join(root, 'scripts/build.mjs')];
+const script = (name, ...args) => [name, [join(root, `scripts/${name}.mjs`), ...args]];
 /** `npm start` runs the bundle, so tests of whole programs must not run anything else. */
-const bundle = [join(root, 'scripts/bundle.mjs')];
-const packages = [join(root, 'scripts/packages.mjs'), '--build'];
-const webConsole = [join(root, 'scripts/console.mjs')];
+const programs = [script('bundle'), script('packages', '--build'), script('console')];
 /** TypeScript 7. Nest's command line and other tools still need the API of TypeScript 6. */
 const tsc = [bin('typescript-native/bin/tsc'), '--singleThreaded', '-p'];
 const checks = [
@@ -29,13 +28,14 @@ const checks = [
   ['format', [bin('oxfmt/bin/oxfmt'), '--check']],
 ];
 
-const isAll = process.argv[2] === '--all';
-const given = process.argv.slice(isAll ? 3 : 2);
+const suite = { '--all': 'all', '--slow': 'slow' }[process.argv[2]] ?? 'quick';
+const isQuick = suite === 'quick';
+const given = process.argv.slice(isQuick ? 2 : 3);
 const isWholeSuite = given.length === 0;
 const environment = {
   ...process.env,
   NODE_NO_WARNINGS: '1',
-  ...(isAll ? { MILLRACE_TEST_ALL_CASES: '1' } : {}),
+  ...(isQuick ? {} : { MILLRACE_TEST_ALL_CASES: '1' }),
 };
 
 /** `.ci/run` sets this variable. Then the projects that `npm run test:all` repeats run only there. */
@@ -43,17 +43,13 @@ const quick = process.env.TEST_ALL_FOLLOWS
   ? suites.quick.filter((project) => !suites.all.includes(project))
   : suites.quick;
 
-/** Jest's arguments for each of its runs. A file that the user names runs once, in one process. */
-function jestRuns() {
-  // Most quick tests wait for servers and receivers, so one more worker fills the cores.
-  if (isWholeSuite && !isAll) return [['--maxWorkers=4', '--selectProjects', ...quick]];
+/** A file that the user names runs once, in one process. */
+function jestArguments() {
+  // Most tests wait for servers and receivers, so it takes more workers than cores to fill them.
   if (isWholeSuite)
-    return [
-      ['--selectProjects', ...suites.all],
-      ['--maxWorkers=5', '--selectProjects', ...suites.waiting],
-    ];
-  if (given.includes('--selectProjects')) return [given];
-  return [[...given, '--ignoreProjects', 'e2e-grouped', 'split', 'split-rest']];
+    return ['--maxWorkers=5', '--selectProjects', ...(isQuick ? quick : suites[suite])];
+  if (given.includes('--selectProjects')) return given;
+  return [...given, '--ignoreProjects', 'split', 'split-rest'];
 }
 
 /** Runs a Node program. @returns whether it succeeded, and its output if `stdio` is `pipe` */
@@ -70,14 +66,9 @@ async function run(args, stdio = 'inherit') {
   return { succeeded: status === 0, output };
 }
 
-/** Runs the checks beside the tests. One after the other, they would outlast them on one core. */
-const runChecks = () =>
-  Promise.all(
-    checks.map(async ([name, args]) => ({
-      name,
-      ...(await run(args, 'pipe')),
-    })),
-  );
+/** Runs named programs side by side, and keeps their output. */
+const runAll = (steps) =>
+  Promise.all(steps.map(async ([name, args]) => ({ name, ...(await run(args, 'pipe')) })));
 
 const total = { passed: 0, failed: 0 };
 
@@ -123,21 +114,13 @@ async function runJest(args) {
   }
 }
 
-count({ name: 'build', ...(await run(build)) });
+for (const result of await runAll([script('build')])) count(result);
 // Specs start no program that needs more than dist/.
-if (isWholeSuite || !given.every((path) => path.endsWith('.spec.ts'))) {
-  count({ name: 'bundle', ...(await run(bundle)) });
-  count({ name: 'packages', ...(await run(packages)) });
-  count({ name: 'console', ...(await run(webConsole)) });
-}
+if (isWholeSuite || !given.every((path) => path.endsWith('.spec.ts')))
+  for (const result of await runAll(programs)) count(result);
 // The linter follows imports into what the build writes.
-const checking = isWholeSuite && !isAll ? runChecks() : [];
-const tests = { passed: 0, failed: 0 };
-for (const args of jestRuns()) {
-  const counts = await runJest(args);
-  tests.passed += counts.passed;
-  tests.failed += counts.failed;
-}
+const checking = isWholeSuite && isQuick ? runAll(checks) : [];
+const tests = await runJest(jestArguments());
 // Printed at the end, so that a failure does not get lost among the tests' output.
 for (const result of await checking) count(result);
 const passed = total.passed + tests.passed;

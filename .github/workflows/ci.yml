@@ -4,26 +4,32 @@ on:
   push:
     branches: [main]
   pull_request:
+  # These two run all parts, each as a job of its own.
+  schedule:
+    - cron: '23 2 * * *'
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   test:
-    name: Node ${{ matrix.node }}
+    name: ${{ matrix.part }}, Node ${{ matrix.node }}
     # The image has Maven, Python, Go and a C++ compiler.
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
         # The oldest supported major, and the one in the Dockerfile.
         node: [20, 24]
+        part: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
+          && '["main"]' || '["main", "slow", "layouts", "clients"]') }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -36,7 +42,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 21
-      # Without these two, .ci/run would skip the tests on Apache Kafka and still pass.
+      # With a JRE alone, .ci/run would skip the Java clients and still pass.
       - name: Check the JDK and Maven
         run: javac -version && mvn -version
-      - run: .ci/run
+      - run: .ci/run --full ${{ matrix.part }}

@@ -1,14 +1,6 @@
 /**
- * `npm run test:kafka`, in four passes. Each prints what it runs on, and ends with
- * `N passed, N failed`:
- * 1. The e2e tests on the system's Postgres, and on an Apache Kafka where Millrace has only the
- *    documented permissions. `npm run test:kafka -- e2e` runs only this pass.
- * 2. The conformance suite and the foreign clients, on Apache Kafka.
- * 3. The foreign clients on the embedded broker, with the same expectations. Beside them: generated
- *    clients, the clients of SQS, and three brokers of which one is stopped.
- * 4. Some e2e tests again, on a Kafka with unusual defaults.
- *
- * `npm run test:kafka -- librdkafka` only compiles librdkafka for a later run.
+ * `npm run test:kafka [-- PART]`. Each pass prints what it runs on, and ends with
+ * `N passed, N failed`. The parts are at the end of this file.
  */
 import { spawn } from 'node:child_process';
 import { suites } from '../../jest.config.mjs';
@@ -26,6 +18,7 @@ import { grantDocumentedPermissions } from './permissions.mjs';
 import { findSystemPostgres, startSystemPostgres } from './system-postgres.mjs';
 
 const CLIENTS = 'clients';
+const NO_CLIENTS = { binding: '', missing: [] };
 /** Without the optimizing compiler, which costs more time than it saves under the tests' light load. */
 const JVM = ['-Xms512m', '-Xmx2g', '-XX:TieredStopAtLevel=1'];
 
@@ -90,20 +83,26 @@ async function runTests(projects, { binding, missing }, env, more = []) {
     env: { ...process.env, MILLRACE_CLIENTS_LIBRDKAFKA: binding, ...env },
   });
   return new Promise((resolve) => {
-    child.once('exit', resolve);
+    child.once('exit', (code) => resolve(code ?? 1));
   });
 }
 
-async function runOnApacheKafka(clients) {
-  const kafka = await startApacheKafka(JVM, [], await memoryFolder(), true);
+async function runOnApacheKafka(projects, clients, more) {
+  const withSignIn = projects.includes('sign-in');
+  const kafka = await startApacheKafka(JVM, [], await memoryFolder(), withSignIn);
   try {
     console.log(`On Apache Kafka ${kafka.version}`);
-    return await runTests(suites.kafka, clients, {
-      MILLRACE_TEST_KAFKA: kafka.address,
-      MILLRACE_TEST_KAFKA_SIGN_IN: JSON.stringify(kafka.signIn),
-      KAFKA_CONFORMANCE_BROKERS: kafka.address,
-      KAFKA_CONFORMANCE_SASL_BROKERS: kafka.saslAddress,
-    });
+    return await runTests(
+      projects,
+      clients,
+      {
+        MILLRACE_TEST_KAFKA: kafka.address,
+        MILLRACE_TEST_KAFKA_SIGN_IN: JSON.stringify(kafka.signIn),
+        KAFKA_CONFORMANCE_BROKERS: kafka.address,
+        KAFKA_CONFORMANCE_SASL_BROKERS: kafka.saslAddress,
+      },
+      more,
+    );
   } finally {
     await kafka.stop();
   }
@@ -127,8 +126,10 @@ async function runOnGuardedKafka(projects, defaults, env, names = '') {
       KAFKA_SASL_USERNAME: saslUser.name,
       KAFKA_SASL_PASSWORD: saslUser.password,
     };
-    const nobody = { binding: '', missing: [] };
-    return await runTests(projects, nobody, { ...signIn, ...env }, ['--testNamePattern', names]);
+    return await runTests(projects, NO_CLIENTS, { ...signIn, ...env }, [
+      '--testNamePattern',
+      names,
+    ]);
   } finally {
     await kafka.stop();
   }
@@ -146,29 +147,38 @@ async function withSystemPostgres(run) {
   }
 }
 
-const runEndToEnd = () =>
-  withSystemPostgres((env) => runOnGuardedKafka(suites.guardedKafka, [], env));
+const runEndToEnd = (projects) => withSystemPostgres((env) => runOnGuardedKafka(projects, [], env));
 
+/** Each part resolves with the exit codes of its passes. */
+const parts = {
+  /** The default: the tests whose result depends on the broker. */
+  broker: async () => [
+    await runEndToEnd(suites.guardedKafka),
+    // These files mostly wait.
+    await runOnApacheKafka(suites.plainKafka, NO_CLIENTS, ['--maxWorkers=5']),
+  ],
+  /** The other e2e tests, a process per module, and a Kafka with unusual defaults. */
+  layouts: async () => [
+    await runEndToEnd(suites.kafkaLayouts),
+    await runOnGuardedKafka(['e2e', 'e2e-features'], UNUSUAL_DEFAULTS, {}, WITH_EVERY_TOPIC),
+  ],
+  /** Other projects' clients, with the same expectations on both brokers. */
+  clients: async () => {
+    const clients = await findClients();
+    const onApacheKafka = await runOnApacheKafka(suites.kafkaClients, clients);
+    console.log('The foreign clients on the embedded broker, and three nodes of Apache Kafka');
+    const env = { KAFKA_CONFORMANCE_BROKERS: '' };
+    return [onApacheKafka, await runTests(suites.embeddedClients, clients, env)];
+  },
+};
+
+const [part = 'broker'] = process.argv.slice(2);
+if (!Object.hasOwn(parts, part)) {
+  console.error(`There is no part "${part}". Choose one of: ${Object.keys(parts).join(', ')}.`);
+  process.exit(2);
+}
 if (!(await canRunApacheKafka())) {
   console.error('Apache Kafka needs a JVM (17 or newer) and Maven on the PATH.');
   process.exit(1);
 }
-if (process.argv[2] === 'librdkafka') {
-  await builtLibrdkafka();
-  process.exit(0);
-}
-if (process.argv[2] === 'e2e') process.exit(await runEndToEnd());
-const clients = await findClients();
-const endToEnd = await runEndToEnd();
-const onApacheKafka = await runOnApacheKafka(clients);
-console.log('The foreign clients on the embedded broker, and three nodes of Apache Kafka');
-const onEmbeddedBroker = await runTests(suites.ownKafka, clients, {
-  KAFKA_CONFORMANCE_BROKERS: '',
-});
-const onUnusualKafka = await runOnGuardedKafka(
-  ['e2e-grouped'],
-  UNUSUAL_DEFAULTS,
-  {},
-  WITH_EVERY_TOPIC,
-);
-process.exitCode = endToEnd || onApacheKafka || onEmbeddedBroker || onUnusualKafka || 0;
+process.exitCode = Math.max(...(await parts[part]()));

@@ -1,9 +1,8 @@
 /**
- * E2e files that share one installation where a start is costly: with a process per module, and on
- * Apache Kafka. They run in this order. Only the first may assume that the installation is new.
+ * The e2e files of a group share one installation, because a start costs more than most of them.
+ * They run in this order. Only the first may assume that the installation is new.
  */
 import '../cluster.test.js';
-import '../access.test.js';
 import '../topics.test.js';
 import '../publishing.test.js';
 import '../streams.test.js';

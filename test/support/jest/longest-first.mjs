@@ -2,10 +2,10 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Test files by how long they take, the longest first. */
 const ORDER = [
-  /\/(pages\.long\.test|groups\/deliveries\.test|three-brokers\.test|sqs\/clients\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
-  /\/(test\/(docs|crash)\/.*\.long|bad-peers\.long|publishing-and-reading)\.test\.ts$/,
+  /\/((slow-)?pages\.long\.test|groups\/[\w-]+\.test|three-brokers\.test|sqs\/clients\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
+  /\/(test\/(docs|crash)\/.*\.long|bad-peers\.long)\.test\.ts$/,
   /\.long\.test\.ts$/,
-  /\/test\/crash\/[^/]+$|(-package|\/boundaries|e2e\/(subscriptions|access-limits))\.test\.ts$/,
+  /\/test\/crash\/[^/]+$|(-package|\/boundaries|e2e\/(kafka-commands|access-limits))\.test\.ts$/,
   /\/test\/e2e\//,
   /\/(full-disk|jobs|outbox|generated-clients)\.test\.ts$|\/test\/modules\/(queues|webhooks)\//,
   /\.test\.ts$/,

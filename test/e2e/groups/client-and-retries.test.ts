@@ -1,0 +1,3 @@
+/** These add no message between modules to the other groups, so they run only in one process. */
+import '../client.test.js';
+import '../webhook-retries.test.js';

@@ -1,0 +1,8 @@
+/** Features that reach Kafka only in ways that the other groups cover. */
+import '../activity.test.js';
+import '../access.test.js';
+import '../decoded-deliveries.test.js';
+import '../sources.test.js';
+import '../scheduling.test.js';
+import '../tenants.test.js';
+import '../tenant-deletion.test.js';
