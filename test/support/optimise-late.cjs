@@ -1,6 +1,6 @@
 /**
  * A test's processes live for seconds, and V8's optimising compiler took a fifth of their processor
- * time. With this flag it compiles only code that runs very often. See docs/adr/0177.
+ * time. With this flag it compiles only code that runs very often. See docs/design/tests.md.
  */
 const { setFlagsFromString } = require('node:v8');
 

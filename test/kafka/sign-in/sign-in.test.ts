@@ -102,7 +102,7 @@ async function repeatUntil(isDone: () => boolean, ...steps: (() => Promise<unkno
 }
 
 beforeAll(async () => {
-  // `npm run test:kafka` has a Kafka with these listeners.
+  // `npm run test:kafka -- clients` has a Kafka with these listeners.
   const given = process.env['MILLRACE_TEST_KAFKA_SIGN_IN'];
   if (given === undefined) {
     const kafka = await startApacheKafka(['-XX:TieredStopAtLevel=1'], [], undefined, true);

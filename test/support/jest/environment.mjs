@@ -1,4 +1,4 @@
-/** Runs a test file in the worker's own realm instead of a sandbox. See docs/adr/0111. */
+/** Runs a test file in the worker's own realm instead of a sandbox. See docs/design/tests.md. */
 import { TestEnvironment as Sandbox } from 'jest-environment-node';
 import { ModuleMocker } from 'jest-mock';
 import { readFileSync } from 'node:fs';

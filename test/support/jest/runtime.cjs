@@ -1,4 +1,4 @@
-/** Loads a test outside Jest's sandbox, so that a worker's files share them. See docs/adr/0111. */
+/** Loads a test outside Jest's sandbox, so that a worker's files share code. See docs/design/tests.md. */
 const { default: SandboxRuntime } = require('jest-runtime');
 const { optimiseLate } = require('../optimise-late.cjs');
 
