@@ -35,7 +35,7 @@ export class TransportRegistry implements OnApplicationShutdown {
     return this.closing;
   }
 
-  /** For transports that were never connected to an application. */
+  /** Closes the transports, including those that were never connected to an application. */
   onApplicationShutdown(): Promise<void> {
     return this.close();
   }

@@ -23,7 +23,7 @@ export interface StatsSource {
   execute(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object>;
 }
 
-/** What distinguishes one delivery kind from another. */
+/** These options adapt the shared delivery module to webhooks or to queues. */
 export interface DeliveryModuleOptions extends Pick<
   KindOptions,
   'module' | 'kind' | 'healthReported' | 'sendsRequests' | 'controllers' | 'providers'

@@ -9,7 +9,7 @@ const KEPT_DAYS = 8;
  * an attempt that is not, or may not be, the first: events that succeed at once cost nothing.
  */
 export class AttemptCount {
-  /** From 1. */
+  /** The number of the present attempt. The first one is 1. */
   attempt = 1;
   private isNoted = false;
 

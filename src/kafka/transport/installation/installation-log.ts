@@ -12,7 +12,7 @@ const SOLE_KEY = 'encryption-key.sole';
 const ROLL_CALL = 'roll-call';
 const PROCESS = 'process.';
 
-/** As long as Kafka waits for the member of a group. */
+/** A process has this long to answer a roll call. Kafka waits as long for a member of a group. */
 const ANSWER_WITHIN_MS = 10_000;
 const POLL_MS = 50;
 
@@ -79,7 +79,7 @@ function schemaOf(name: string): s.Schema {
   return name.startsWith(PROCESS) ? processSchema : homeSchema;
 }
 
-/** What the user of an InstallationLog wants to hear. */
+/** An InstallationLog reports to its user through these callbacks. */
 export interface InstallationListener {
   readonly onChange?: () => void;
   /** The records before this offset are skipped. */

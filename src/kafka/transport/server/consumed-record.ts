@@ -11,7 +11,7 @@ export interface ConsumedRecord {
   readonly timestamp: number;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
-  /** In their original form, which dead letters keep. */
+  /** The headers as Kafka returned them. A dead letter keeps them in this form. */
   readonly rawHeaders: readonly RecordHeader[];
   /** Decoded as text. */
   readonly headers: Readonly<Record<string, string>>;

@@ -11,7 +11,10 @@ import type { ConsumedRecord } from './consumed-record.js';
 export interface ReplyAddress {
   readonly topic: string;
   readonly partition?: number;
-  /** As bytes, because some clients send no text. Undefined only for the error that says so. */
+  /**
+   * The id stays in bytes, because some clients send ids that are not text. It is undefined only in
+   * the error reply to a request that has no id.
+   */
   readonly correlationId: Buffer | undefined;
   /** Whether the receiver joins a reply that takes several records. */
   readonly joinsParts?: boolean;

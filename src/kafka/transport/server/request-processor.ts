@@ -30,7 +30,7 @@ import { JsonReply, NO_REPLY } from './special-replies.js';
 import type { UnansweredRequests } from './unanswered-requests.js';
 import pDefer from 'p-defer';
 
-/** For requests without a deadline, counted from the record's timestamp. */
+/** A request without a deadline expires this long after its record's timestamp. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A handler gets no more time than this, however late the deadline. */
 const MAX_TIMEOUT_MS = 300_000;

@@ -72,7 +72,7 @@ export class SharedCatchUp {
   }
 }
 
-/** What a table can do with its topic. */
+/** A table uses its topic through these operations. */
 export interface TableTopic {
   readonly name: string;
   /** Recreates the topic if it was deleted. */

@@ -120,7 +120,7 @@ export class StateReconciler<State> {
     });
   }
 
-  /** With a time limit, because the second comparison blocks all writers of the module. */
+  /** This read has a time limit, because the second comparison blocks all writers of the module. */
   private async readToEnd(): Promise<void> {
     const late = () => new TransportUnavailable('Kafka did not return the whole topic in time.');
     await within(READ_WITHIN_MS, this.parts.table.caughtUp(), late);

@@ -44,7 +44,7 @@ export interface Publication {
   readonly deduplication?: readonly (Deduplication | undefined)[];
 }
 
-/** Who publishes, and with which keys. */
+/** The publisher, and the deduplication keys that it gave its events. */
 type Caller = Pick<Publication, 'principal' | 'deduplication'>;
 
 const isDeduplicated = ({ deduplicationSeconds = 0 }: TopicState, caller: Caller): boolean =>
@@ -100,8 +100,10 @@ export class PublishEvents {
       const full = this.reservations.refusalOf(principal.tenant);
       if (full !== undefined && isDeduplicated(topic, publication)) throw full;
     } catch (refusal) {
-      const sparesRepeats = refusal instanceof EventError || refusal instanceof TooManyReservations;
-      if (!(sparesRepeats && isDeduplicated(topic, publication))) throw refusal;
+      // A refused request still succeeds if earlier requests have stored all of its events.
+      const exemptsRepeats =
+        refusal instanceof EventError || refusal instanceof TooManyReservations;
+      if (!(exemptsRepeats && isDeduplicated(topic, publication))) throw refusal;
       accepted = acceptAll(events, batch, withoutTopicRules(admission));
       const positions = await this.findRepeats(topic, accepted, publication);
       if (!positions.every((position) => position !== undefined)) throw refusal;
@@ -159,6 +161,7 @@ export class PublishEvents {
     });
     this.faults.execute(topic, accepted, outcomes);
     this.tenants.execute(topic.uid, accepted, outcomes);
+    // A compacted topic needs record keys. Kafka's error does not say so, so it is replaced.
     const lacksKeys =
       failures > 0 &&
       accepted.some((event, index) => isRejectedWithoutKey(event, outcomes[index])) &&

@@ -55,7 +55,8 @@ type GroupAnswer = ReadonlyMap<TimedRequest, readonly Accepted[]> | undefined;
 const MAX_GROUPED_EVENTS = 100;
 
 /**
- * Limits a group to about 500 events or 256 KiB of data, which fit into one request to `ingest`.
+ * Weighs a request for `GroupCommit`, which closes a group at a weight of 1,000. A group thus has
+ * about 500 events or 256 KiB of data, which fit into one request to `ingest`.
  */
 const weightOf = ({ events }: TimedRequest): number =>
   events.reduce((sum, { data }) => sum + 2 + (data?.bytes.length ?? 0) / 256, 0);
@@ -112,7 +113,8 @@ export class ScheduleEvents {
 
   /**
    * Lets concurrent requests with the same topic and API key share one transaction. Separate
-   * transactions would wait for each other, because each locks the due list.
+   * transactions would wait for each other, because each locks the due list: the scheduled events
+   * of one topic and tenant.
    * @returns undefined if the group was refused; the caller then tries its request alone
    */
   private async scheduleInGroup(timed: TimedRequest): Promise<readonly Accepted[] | undefined> {
@@ -172,6 +174,7 @@ export class ScheduleEvents {
   ): Promise<Accepted[]> {
     const { idempotency } = timed;
     const { manager } = transaction;
+    // This refuses a deleted tenant, and makes sure that a concurrent deletion finds the new rows.
     await this.fence.pass(
       manager,
       rows.map(({ event }) => event.tenant),
@@ -196,6 +199,7 @@ export class ScheduleEvents {
     const events = mapItems(await this.store.add(manager, rows), batch, requireAccepted);
     const isRepeat = events.every(({ duplicate }) => duplicate);
     if (tenant === null || (isRepeat && idempotency === undefined)) return events;
+    // Published events and saved answers stay for a day. The answer's size estimates their space.
     const answerBytes = Buffer.byteLength(JSON.stringify(events));
     if ((await this.store.countToday(manager, tenant, answerBytes)) > MAX_DAILY_BYTES)
       throw new TenantFull(

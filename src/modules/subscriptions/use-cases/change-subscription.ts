@@ -79,8 +79,8 @@ export class ChangeSubscription {
   /**
    * Creates a subscription or changes it to the given definition. Idempotent. It never moves a
    * position, resumes a subscription or changes a signing secret. A missing start keeps its value.
-   * Other missing fields get their defaults. That includes the tenant, which cannot change: so
-   * nobody replaces a tenant's subscription by mistake.
+   * Other missing fields get their defaults. The tenant defaults to the caller's and cannot change.
+   * So an operator who omits it gets an error, and replaces no tenant's subscription by mistake.
    * @throws the errors of CreateSubscription and `replace`
    */
   async put(
@@ -171,7 +171,8 @@ export class ChangeSubscription {
     const wanted = this.settings.design(present, input, principal);
     if (wanted.kind === 'queue' && present.kind === 'queue')
       requireWithinRetention(wanted.settings, topic?.retentionSeconds, present.settings);
-    // This check runs again, because another request may have changed the queue before the lock.
+    // The caller must be allowed to publish to a new dead-letter topic. This check runs again,
+    // because another request may have changed the queue before the lock.
     requireRightToMove(principal, wanted, present);
     const options = s.withDefaults(optionFields, input);
     requireAudience({ tenant: present.tenant, ...options }, topic);
@@ -198,6 +199,7 @@ export class ChangeSubscription {
     await this.settings.requirePermitted(seen, wanted);
     const target = requireRightToMove(principal, wanted, seen);
     if (target !== undefined) await requireDeadLetterTopic(this.topicsByName, target, seen.topic);
+    // The topic of a broken subscription was deleted, so Kafka has no offsets for it.
     const keepsFilter = seen.status === 'broken' || !changesFilter(seen, filter);
     if (keepsFilter) return { from: {} };
     const { offsets, leaderEpochs } = await this.positions.fixStart(seen.topic, 'latest');

@@ -60,7 +60,7 @@ export interface WebhookRequest {
   readonly event: OutgoingEvent;
   /** Further headers of this request only, names and values in turn. */
   readonly headers?: readonly string[];
-  /** Of the attempt's span. Without one, the receiver gets that of the event. */
+  /** The trace context of the attempt's span. If it is missing, the receiver gets the event's. */
   readonly traceparent?: string | undefined;
 }
 
@@ -70,7 +70,7 @@ export interface WebhookBatchRequest {
   readonly items: readonly OutgoingEvent[];
 }
 
-/** It is retried, because a new certificate also serves the events that wait. */
+/** An attempt with an expired client certificate is retried, because a user may still renew it. */
 const expired = ({ expiresAt }: ClientTls): AttemptResult => ({
   outcome: 'failed',
   error: {

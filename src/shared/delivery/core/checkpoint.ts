@@ -1,4 +1,4 @@
-/** What the engine stores, and reads back when it acquires a partition. Times are Unix ms. */
+/** The engine stores this state, and loads it when it acquires a partition. Times are Unix ms. */
 import type { RecordHeader } from '#kafka/client/event-log.js';
 import type { Gap } from '#kafka/client/position.js';
 import type {
@@ -71,7 +71,7 @@ export interface EndedLease {
   readonly id: LeaseId;
   /** `receive`: the worker asked for a lease of no time. */
   readonly by: 'expiry' | 'nack' | 'receive';
-  /** The counts while it ran. */
+  /** The delivery had these counts before the lease ended. */
   readonly attempts: number;
   readonly expiredLeases: number;
 }

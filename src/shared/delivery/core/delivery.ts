@@ -91,7 +91,7 @@ export class Delivery implements Keyed {
   record: KeptRecord | undefined;
   /** Size of the record, if the lane has read it and kept only its offset; otherwise 0. */
   unloadedBytes = 0;
-  /** For metrics, if its record has left memory during a lease or a wait. */
+  /** Metrics need the record's size and time, even after the record has left memory. */
   formerRecord: { readonly bytes: number; readonly timestamp: number } | undefined;
   /** When its record was read, or its last load began, in monotonic milliseconds. */
   loadedAt: number;
@@ -115,7 +115,7 @@ export class Delivery implements Keyed {
   holdsFloor = false;
   rowState: RowState = 'none';
   rowHasRecord = false;
-  /** For its first row, if the record has left memory before that. */
+  /** Keeps the summary for the delivery's first row, if the record leaves memory before that. */
   summary: EventSummary | null = null;
   /** Size of its texts, if it entered the lane without its record. Their length has no limit. */
   summaryBytes = 0;
@@ -174,7 +174,7 @@ export class Delivery implements Keyed {
     return record?.bytes ?? (record?.value?.length ?? 0) + (record?.key?.length ?? 0);
   }
 
-  /** The same without its decoded form. */
+  /** The record's size in bytes, without its decoded form. */
   get bytesInKafka(): number {
     return this.bytes - (this.record?.decodedBytes ?? 0);
   }

@@ -53,11 +53,11 @@ export class LaneContents {
     this.deliveries.add(delivery);
     this.withoutRow.add(delivery);
     this.enter(delivery);
-    // It was delivered before a jump, and its row has not ended yet. That end would remove its new
-    // row too.
+    // The lane may have delivered this event before it jumped back. If the end of its old row is
+    // not stored yet, that end would remove a new row too. So the row is written again instead.
     if (!this.journal.revived(delivery)) return;
     this.rows.renew(delivery);
-    // With its row, it would pass an earlier event of its key that is dropped.
+    // The delivery has a row now, so it could overtake an earlier event of its key that is dropped.
     if (!this.position.followsLive && delivery.keepsOrder) {
       this.order.hold([delivery]);
       this.journal.rowMoved();

@@ -38,7 +38,7 @@ export interface CheckpointMoment {
   readonly inFlightDue: number;
 }
 
-/** The same for one lane. */
+/** The properties of a checkpoint that one lane's journal needs. */
 export interface JournalMoment extends Omit<CheckpointMoment, 'floor'> {
   /** Offsets of `topicId` below this are not read again after the checkpoint. */
   readonly coveredBelow: number;

@@ -10,7 +10,7 @@ export interface LaneLimits {
   /** Deliveries, and their bytes, that may wait in memory while the lane follows live. */
   readonly maxWaiting: number;
   readonly maxWaitingBytes: number;
-  /** The same while it catches up. */
+  /** Deliveries, and their bytes, that may wait in memory while the lane catches up. */
   readonly catchUpWaiting: number;
   readonly catchUpBytes: number;
   /** Queues only: with this many ready deliveries, catching up waits unless workers want more. */

@@ -19,11 +19,17 @@ function start(delivery: Delivery): void {
 const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
 
 /**
- * Decides which delivery of a lane may go next, for every kind. A key has one delivery at a time,
- * by offset, whether it was read live, caught up with or redriven. Tenants take turns, and retries
- * wait until they are due. At the limit on rows, only deliveries that have a row go. Pure.
+ * Decides which delivery of a lane may go next, for webhooks and queues. A key has one delivery at
+ * a time, by offset, whether it was read live, caught up with or redriven. Tenants take turns, and
+ * retries wait until they are due. Pure.
+ *
+ * A delivery's "row" is its pending record in Postgres. When the subscription has used up its
+ * budget of rows, a ready delivery goes only if it has a row, because a failure would need one.
  */
 export class LaneOrder {
+  /**
+   * These deliveries wait because a changed filter may still match earlier events of their keys.
+   */
   readonly held = new HeldKeys();
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
@@ -57,7 +63,7 @@ export class LaneOrder {
     return this.ready.first;
   }
 
-  /** The same among those that the limit on rows allows. */
+  /** The first ready delivery that the budget of rows allows to go. */
   get firstAllowed(): Delivery | undefined {
     return this.budget.exhausted ? [...this.ready].find(hasRow) : this.ready.first;
   }
@@ -80,7 +86,7 @@ export class LaneOrder {
   /** Adds a delivery. It becomes ready, waits for its due time, or is `blocked` behind its key. */
   enter(delivery: Delivery): void {
     if (this.held.precedes(delivery)) this.held.add(delivery, delivery.rowState !== 'none');
-    else if (this.keys.enter(delivery)) return this.turnOf(delivery);
+    else if (this.keys.enter(delivery)) return this.unblock(delivery);
     this.block(delivery);
   }
 
@@ -150,7 +156,10 @@ export class LaneOrder {
     this.dues.set(delivery, delivery.skipsSchedule ? AT_ONCE : due);
   }
 
-  /** Takes a delivery that waits, whenever its turn would be. It keeps its key if it has it. */
+  /**
+   * Makes a waiting delivery `in-flight` out of turn. If it is the first of its key, the later ones
+   * still wait for it.
+   */
   withdraw(delivery: Delivery): void {
     if (delivery.state === 'ready') this.ready.prune((each) => each !== delivery);
     if (delivery.state === 'blocked') {
@@ -185,7 +194,7 @@ export class LaneOrder {
     this.dues.delete(delivery);
     this.held.delete(delivery);
     const next = this.keys.leave(delivery);
-    if (next !== undefined) this.turnOf(next);
+    if (next !== undefined) this.unblock(next);
     return next;
   }
 
@@ -198,7 +207,7 @@ export class LaneOrder {
       this.dues.delete(delivery);
       this.held.delete(delivery);
     }
-    for (const delivery of promoted) this.turnOf(delivery);
+    for (const delivery of promoted) this.unblock(delivery);
   }
 
   /** Takes deliveries that are ready or wait for a time, to send them together. */
@@ -233,10 +242,10 @@ export class LaneOrder {
 
   /** Lets held deliveries go on once the lane knows all events before them. */
   private releaseHeld(): void {
-    // During a search, the lane's position says nothing about the missed events.
+    // A queue may still be searching for earlier events that only its new filter matches.
     if (this.held.isEmpty || this.kind.isSearching) return;
     for (const delivery of this.held.release(this.position.fromOffset ?? Infinity)) {
-      if (this.keys.enter(delivery)) this.turnOf(delivery);
+      if (this.keys.enter(delivery)) this.unblock(delivery);
     }
   }
 
@@ -252,7 +261,8 @@ export class LaneOrder {
     this.block(delivery);
   }
 
-  private turnOf(delivery: Delivery): void {
+  /** No earlier delivery of the key is left, so this one becomes ready or waits until it is due. */
+  private unblock(delivery: Delivery): void {
     if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
     if (delivery.due !== null) return this.wait(delivery, delivery.due);
     delivery.state = 'ready';

@@ -12,9 +12,12 @@ import { LaneRows } from './pending-budget.js';
 import { FormerlySettled } from './settled-offsets.js';
 
 /**
- * One subscription in one partition. It joins its parts, and has the steps that a kind may replace.
- * Pure: the caller passes the times, and sends and stores what the lane returns. Times of reading
- * are monotonic milliseconds, due times are Unix milliseconds.
+ * A lane holds the unfinished events of one subscription in one partition. This class creates the
+ * lane's parts. Queues and webhooks can replace some steps through a `LaneKind`, so call a method
+ * here rather than the part's method of the same name (docs/design/engine.md).
+ *
+ * A lane is pure: the caller passes the times, and sends and stores what the lane returns. `readAt`
+ * and `readBefore` are monotonic milliseconds. `now` and due times are Unix milliseconds.
  */
 export class Lane {
   readonly subscriptionUid: string;
@@ -65,19 +68,22 @@ export class Lane {
     else this.contents.offer(offer, readAt);
   }
 
-  /** Takes a stored row. */
+  /** Takes a pending record from Postgres: one that was stored earlier, or a user's redrive. */
   restore(stored: PendingRecord, readAt: number): void {
     if (this.kind.restore) this.kind.restore(stored, readAt);
     else this.contents.restore(stored, readAt);
   }
 
-  /** Starts a requested retry. */
+  /** Lets a delivery skip its pause, because a user requested a retry. */
   retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
     if (this.kind.retryNow) this.kind.retryNow(position, operationId);
     else this.outcomes.retryNow(position, operationId);
   }
 
-  /** Prepares a checkpoint. */
+  /**
+   * Prepares a checkpoint. Deliveries that were read before `readBefore` must stop holding the
+   * floor. They get a pending record, or the lane goes behind and reads them again later.
+   */
   review(readBefore: number, liveOffset: number): void {
     if (this.kind.review) this.kind.review(readBefore, liveOffset);
     else this.reading.review(readBefore, liveOffset);

@@ -2,7 +2,7 @@ import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
 import type { AcquiredPartition, LaneGap, LaneRow, PendingRecord } from './checkpoint.js';
 import { settledBefore } from './settled-offsets.js';
 
-/** What Kafka reports about a partition at the moment of its acquisition. */
+/** The bounds of a partition's log, as Kafka reports them during the acquisition. */
 export interface LogBounds {
   readonly topicId: string;
   readonly startOffset: number;

@@ -6,7 +6,7 @@ export interface RetrySchedule {
   readonly jitter: number;
 }
 
-/** What determines the time of the next attempt, in Unix milliseconds. */
+/** These times determine when the next attempt is due. They are Unix milliseconds. */
 export interface RetryPause {
   /** When the last attempt failed. */
   readonly since: number;

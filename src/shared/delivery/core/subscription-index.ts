@@ -26,7 +26,7 @@ const isInPayload = ({ field }: IndexEntry): boolean => 'paths' in field;
  */
 export class SubscriptionIndex<Item extends Indexed> {
   private readonly unconditional = new Set<Item>();
-  /** The same as a list, which most events get as it is; undefined: it has changed. */
+  /** Caches `unconditional` as a list, which is the result for most events. A change clears it. */
   private always: readonly Item[] | undefined;
   private readonly byField = new Map<
     string,

@@ -15,7 +15,7 @@ const turnFor = (tenant?: string): Turn => ({ tenant, list: new ReadyList(), nex
  * own are first in, first out. Deliveries without a tenant share one turn. Pure.
  */
 export class TenantTurns {
-  /** It lasts, so a lane without tenants allocates nothing and looks nothing up. */
+  /** Deliveries without a tenant reuse this turn, so they need no allocation and no lookup. */
   private readonly common = turnFor();
   private readonly byTenant = new Map<string, Turn>();
   /** The turns that have deliveries, as a linked list. */

@@ -54,7 +54,7 @@ async function acquireGroup(
   group: readonly PartitionName[],
 ): Promise<readonly Ownership[]> {
   const acquired = await store.acquire(group);
-  // Not earlier: a former owner may have read on until it lost its epoch.
+  // The bounds are read after the acquisition, because a former owner may have read on until then.
   const boundsByName = await logBoundsOf(eventLog, acquired, topics);
   const ownerships = acquired.flatMap((each): Ownership[] => {
     const log = boundsByName.get(nameOf(each));

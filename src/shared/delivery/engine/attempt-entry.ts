@@ -66,7 +66,7 @@ export class AttemptEntry {
     const { partition } = owned.owner.name;
     const topicId = topicIdOf(delivery);
     const durationMs = tookMs === Infinity ? -1 : Math.round(tookMs);
-    // It gives each failed event a row of its own.
+    // The message id gives each failed event its own row in the attempt log.
     const messageId = error && names?.messageId;
     recorder.record(
       subscription,

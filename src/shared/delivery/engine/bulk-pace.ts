@@ -10,7 +10,7 @@ const TURN_MS = 0.5;
 const BUSY_SHARE = 1 / 4;
 /** A live event needs this many turns from a response of Kafka to its request. */
 const FREE_TURNS = 3;
-/** In a busy process, free turns would starve bulk work. */
+/** The free turns end after this time. Otherwise they would starve bulk work in a busy process. */
 const FREE_MS = 3;
 
 /** Resolves when everything has run that promises can run at present. */

@@ -74,7 +74,7 @@ export class Checkpointer {
     return this.run();
   }
 
-  /** The same for many callers: one write serves all that come while another one is under way. */
+  /** Saves like `flush`, but all callers that arrive during one write share the next write. */
   save(): Promise<boolean> {
     this.next ??= this.writeNext();
     return this.next;

@@ -68,7 +68,10 @@ export interface DecodingServices {
 
 /** Decodes for the deliveries of one subscription, and reports when they wait for the registry. */
 export class SubscriptionDecoding {
-  /** Only their success ends the wait. Other records may have their schemas all the time. */
+  /**
+   * The waiters for which the registry was unavailable. Only a success of one of them ends the
+   * wait, because other records may decode with cached schemas during an outage.
+   */
   private failed: WeakSet<object> | undefined;
   private failedAt = -Infinity;
 
@@ -77,7 +80,9 @@ export class SubscriptionDecoding {
     private readonly services: DecodingServices,
   ) {}
 
-  /** Undefined: it gets records as they are. Its topic and its settings can change that any time. */
+  /**
+   * The decoder, or undefined if the subscription gets raw records. That can change at any time.
+   */
   get decoder(): Decoder | undefined {
     const { decoder } = this.services;
     return decodesFor(decoder, this.subscriber.state) ? decoder : undefined;

@@ -33,7 +33,7 @@ import { TopicSubscribers } from './topic-subscribers.js';
 export interface DeliveryLimits {
   readonly maxPending: number;
   readonly lane: LaneLimits;
-  /** What may be read of one partition beyond its stored floor. */
+  /** Limits how far the live reader may read beyond a partition's stored floor. */
   readonly window: WindowLimits;
   /** How long the handover of a partition waits for running attempts. */
   readonly handOverMs: number;

@@ -43,10 +43,11 @@ export interface Ownership {
   readonly topicId: string;
   readonly ownerEpoch: number;
   readonly reconciled: ReconciledState;
+  /** The number of pending records that count against each subscription's limit, by its uid. */
   readonly counts: ReadonlyMap<string, number>;
 }
 
-/** What a partition needs from the engine. */
+/** The engine provides these services and callbacks to each partition. */
 export interface PartitionServices extends LaneServices {
   readonly windowLimits: WindowLimits;
   /** Whether this process is certain to be a member of the group. */
@@ -88,24 +89,25 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   readonly ownerEpoch: number;
   recentEvents: RecentEvents | undefined;
   private readonly lanes = new Map<string, OwnedLane>();
-  /** All lanes that may not be idle. Slices and checkpoints look at no others. */
+  /** The lanes that may have events or changes. Checkpoints skip all other lanes. */
   private readonly active = new Set<OwnedLane>();
-  private readonly counts: Ownership['counts'];
+  private readonly rowCounts: Ownership['counts'];
   private readonly live: PartitionLoop;
   private readonly window: ReadWindow;
   private readonly decoding: LiveDecoding;
   private readonly roomMade = new WakeUp();
   /** Stored state of subscriptions that this process does not know yet. */
   private readonly unattached: Map<string, StoredLane>;
-  private reads: number;
+  private nextOffset: number;
   private sequence = FIRST_SEQUENCE;
   private storedFloor: number;
   private ending = false;
-  /** Its lanes are gone, so it knows nothing about unsettled events any more. */
+  /** Whether `drop` has removed the lanes. A later checkpoint would miss their unsettled events. */
   private dropped = false;
-  /** Attempts that ended since the last checkpoint was collected, and those before that. */
-  private ended = 0;
-  private endedBefore = 0;
+  /** Counts the attempts that ended since the last checkpoint was collected. */
+  private endedAttempts = 0;
+  /** Counts the ended attempts whose checkpoint is collected, but not stored yet. */
+  private collectedAttempts = 0;
 
   constructor(
     ownership: Ownership,
@@ -115,8 +117,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.name = ownership.name;
     this.topicId = ownership.topicId;
     this.ownerEpoch = ownership.ownerEpoch;
-    this.counts = ownership.counts;
-    this.reads = reconciled.floor;
+    this.rowCounts = ownership.counts;
+    this.nextOffset = reconciled.floor;
     this.window = new ReadWindow(services.windowLimits);
     this.decoding = new LiveDecoding(services, this.lanes);
     const { floor: offset, leaderEpoch, readUntil } = reconciled;
@@ -127,12 +129,12 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   get liveOffset(): number {
-    return this.reads;
+    return this.nextOffset;
   }
   get mayDeliver(): boolean {
     return !this.ending && this.services.mayDeliver();
   }
-  /** The stored floor. */
+  /** A new owner's live reader would start here. Lanes that are behind store their own offsets. */
   get floor(): number {
     return this.storedFloor;
   }
@@ -148,7 +150,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
 
   /** Events beyond the stored floor, or attempts since it was stored. A crash could repeat them. */
   get unsaved(): number {
-    return Math.max(this.beyondFloor, this.endedBefore + this.ended);
+    return Math.max(this.beyondFloor, this.collectedAttempts + this.endedAttempts);
   }
   /** Whether there are changes that should be stored soon. */
   get hasChanges(): boolean {
@@ -157,7 +159,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
   /** Whether nothing changes until the next call of `onChange`. */
   get isIdle(): boolean {
-    return this.storedFloor === this.reads && this.active.size === 0;
+    return this.storedFloor === this.nextOffset && this.active.size === 0;
   }
 
   leaderEpochOf(offset: number): number {
@@ -172,7 +174,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   attemptEnded(): void {
-    this.ended += 1;
+    this.endedAttempts += 1;
   }
 
   /** Creates the lanes of all subscriptions and starts reading. */
@@ -226,8 +228,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   /**
-   * Replaces a lane by one at the position of a seek. No checkpoint may be under way. The first
-   * call only stops the lane: an attempt that outlasts the seek could break the order of its key.
+   * Replaces a lane by one at the position of a seek. No checkpoint may be under way. The lane stops
+   * at once, but moves only after its attempts have ended: a late one could break its key's order.
    * @returns whether to try again soon
    * @throws if the store may or may not have moved the lane: then acquire the partition again
    */
@@ -258,9 +260,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.lanes.get(uid)?.recount(rows);
   }
 
+  /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
   get next(): ReadFrom {
     const { topic, partition } = this.name;
-    const { topicId, reads: offset } = this;
+    const { topicId, nextOffset: offset } = this;
     return { topic, partition, topicId, offset, maxRecords: SLICE_RECORDS, maxBytes: SLICE_BYTES };
   }
 
@@ -300,15 +303,15 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       offerDecoded?.(read);
     }
     detachIfFew(taken);
-    this.reads = Math.max(this.reads, slice.nextOffset);
-    this.window.add({ nextOffset: this.reads, records: slice.records.length, bytes });
+    this.nextOffset = Math.max(this.nextOffset, slice.nextOffset);
+    this.window.add({ nextOffset: this.nextOffset, records: slice.records.length, bytes });
     for (const subscriber of touched) subscriber.pump();
     for (const lane of this.active) if (!lane.followsLive) lane.progressed();
     this.changed();
   }
 
   onLost(error: PositionLost): boolean {
-    const gap = skippedAfter(error, { topicId: this.topicId, offset: this.reads });
+    const gap = skippedAfter(error, { topicId: this.topicId, offset: this.nextOffset });
     if (gap === undefined) {
       this.services.log.warn(`The log of ${nameOf(this.name)} has changed: ${error.message}`);
       this.live.close();
@@ -320,7 +323,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       lane.lane.journal.gap(gap);
       this.active.add(lane);
     }
-    this.reads = gap.to;
+    this.nextOffset = gap.to;
     this.changed();
     return true;
   }
@@ -336,7 +339,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const { laneLimits, clock } = this.services;
     const readBefore = clock.monotonicMs() - laneLimits.settleWithinMs;
     for (const lane of this.active) {
-      lane.lane.review(readBefore, this.reads);
+      lane.lane.review(readBefore, this.nextOffset);
       lane.lane.checkpoints.detachOld(readBefore);
       lane.countLookAhead();
       if (!lane.followsLive && lane.subscriber.readsOn) lane.progressed();
@@ -355,14 +358,14 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       ({ lane }) => lane.checkpoints.hasChanges || (moved && lane.journal.hasDone),
     );
     if (!moved && changed.length === 0) return undefined;
-    this.endedBefore += this.ended;
-    this.ended = 0;
+    this.collectedAttempts += this.endedAttempts;
+    this.endedAttempts = 0;
     return this.checkpointOf(floor, changed);
   }
 
   stored({ checkpoint, parts }: OwnedCheckpoint): void {
     this.storedFloor = checkpoint.floor;
-    this.endedBefore = 0;
+    this.collectedAttempts = 0;
     this.window.passed(checkpoint.floor);
     this.roomMade.wake();
     for (const [lane, changes] of parts) {
@@ -382,14 +385,15 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   /**
-   * Prepares a handover. Lanes with unsettled events get a position of their own, so the next owner
-   * starts all others after everything that they received.
+   * Prepares a handover. Lanes with unsettled events go behind and store their own offsets. The
+   * floor can then advance, so the next owner does not repeat the events of the other lanes.
    */
   separateLanes(): void {
     for (const { lane } of this.active) {
-      lane.review(Infinity, this.reads);
+      lane.review(Infinity, this.nextOffset);
       const { followsLive, lowestUnsettled } = lane.position;
-      if (followsLive && lowestUnsettled !== undefined) lane.reading.goBehind('full', this.reads);
+      if (followsLive && lowestUnsettled !== undefined)
+        lane.reading.goBehind('full', this.nextOffset);
     }
     this.changed();
   }
@@ -418,7 +422,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     pending: readonly PendingRecord[],
   ): void {
     const { uid } = subscriber.state;
-    const rows = this.counts.get(uid) ?? 0;
+    const rows = this.rowCounts.get(uid) ?? 0;
     const lane = new OwnedLane(this, subscriber, { row, rows });
     const now = this.services.clock.monotonicMs();
     // A leased event keeps its key, even before a redriven one with a lower offset.
@@ -432,7 +436,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     subscriber.pump();
   }
 
-  /** Remembering events pays only if another lane reads them soon. */
+  /** Keeps a cache of parsed events only while several lanes catch up and can share it. */
   private reviewRecentEvents(): void {
     let readers = 0;
     for (const { lane, subscriber } of this.active)
@@ -441,7 +445,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   private presentFloor(): number {
-    let floor = this.reads;
+    let floor = this.nextOffset;
     for (const { lane } of this.active) {
       const bound = lane.position.liveBound;
       if (bound !== undefined && bound < floor) floor = bound;

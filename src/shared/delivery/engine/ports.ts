@@ -1,4 +1,4 @@
-/** What a delivery kind provides to the engine. */
+/** A delivery kind provides these interfaces to the engine. */
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { RecordHeader } from '#kafka/client/event-log.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';

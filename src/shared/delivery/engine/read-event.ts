@@ -44,7 +44,10 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return new ReadEvent({ ...positioned, fallbackId: names?.eventId }, names?.messageId);
   }
 
-  /** The same record with JSON as its event. The decoder must have resolved it; undefined: bytes. */
+  /**
+   * Returns this record with its payload decoded to JSON, or with its raw bytes if `decoder` is
+   * undefined. The decoder must have resolved the record's schema before.
+   */
   decodedBy(decoder: Decoder | undefined): ReadEvent {
     return decoder === this.decoder ? this : new ReadEvent(this.record, this.id, decoder);
   }

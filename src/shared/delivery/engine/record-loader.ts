@@ -85,7 +85,7 @@ export class RecordLoader {
     delivery.record = lane.decoding.isLoaded({ record })
       ? record
       : await lane.decoding.of(read, delivery);
-    // It may have had the other form when it was measured.
+    // Decoding may have been switched on or off, so a batch must measure the record again.
     delivery.batchBytes = 0;
   }
 
@@ -111,7 +111,8 @@ export class RecordLoader {
       const position = { ...owner.name, topicId, offset };
       const record = await readRecord(this.log, position, READ_TIMEOUT_MS);
       if (record === undefined) throw new RecordMissing('expired');
-      // It is another event, perhaps another tenant's. The live reader will find the cut.
+      // A newer leader epoch means that the log was truncated, and that this offset now has another
+      // event, perhaps another tenant's. The live reader will detect the truncation.
       const newest = owner.leaderEpochOf(offset);
       if (newest >= 0 && record.leaderEpoch > newest)
         throw new LogUnavailable(`The log was truncated before offset ${offset}.`);

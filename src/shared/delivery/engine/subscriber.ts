@@ -194,7 +194,11 @@ export abstract class Subscriber {
     return this.rate.nextAt;
   }
 
-  /** Goes on at a monotonic time. The earliest call counts. @param at Infinity: only a change goes on */
+  /**
+   * Sets a timer that calls `proceed`, unless an earlier timer is set.
+   * @param at monotonic milliseconds; Infinity sets no timer
+   * @param mono the present monotonic time
+   */
   protected wake(at: number, mono: number): void {
     if (at === Infinity || (this.wakeTimer !== undefined && this.wakeAt <= at)) return;
     clearTimeout(this.wakeTimer);

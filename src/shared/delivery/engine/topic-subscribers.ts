@@ -70,9 +70,9 @@ class TenantIndex {
 
 /** The subscriptions of one topic. */
 export class TopicSubscribers {
-  /** Those that get decoded events if the topic decodes. */
+  /** These subscribers get decoded events if the topic decodes. */
   readonly decoding = new TenantIndex();
-  /** Those that always get the bytes. */
+  /** These subscribers always get the raw bytes. */
   readonly raw = new TenantIndex();
   private readonly members = new Map<string, Subscriber>();
 

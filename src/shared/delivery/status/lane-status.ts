@@ -38,7 +38,7 @@ export interface LaneStatusRow extends StatusRow {
   readonly pending: readonly EventPendingRecord[];
 }
 
-/** What a row is compared with. */
+/** Names the event, the subscription and the time for which `laneStatus` finds the status. */
 export interface LaneQuestion {
   readonly subscription: SubscriptionState;
   readonly policy: SchedulingPolicy;

@@ -29,7 +29,7 @@ export class ListWaitingEvents {
   async execute({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<WaitingPage> {
     const subscription = await this.directory.require(subscriptionUid);
     const { partitions, offlinePartitions } = await this.progress.known(subscription);
-    // Not earlier: rows that these floors rely on could be missing.
+    // The rows are read after the floors. Otherwise a row that a floor has passed could be missing.
     const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
       this.store.list(subscriptionUid, count, after),
     );

@@ -1,5 +1,7 @@
 /**
- * The steps that put each event in exactly one file: seal, write, commit (docs/design/files.md).
+ * Three steps put each event in exactly one file (docs/design/files.md). The writer first stores
+ * the file's range and name in Postgres: that record is the seal. It then writes the file, and
+ * commits it. After a crash, the next owner finds the seal and writes that range under that name.
  */
 import { randomBytes } from 'node:crypto';
 
@@ -25,9 +27,10 @@ interface BatchStart {
 }
 
 /**
- * Whether compaction or DeleteRecords may have erased events since the batch collected them. The
- * retention moves the log's start just like DeleteRecords, so its events count too
- * (docs/design/files.md). False if Kafka cannot answer, because the batch may be the only copy.
+ * Whether compaction or DeleteRecords may have erased events since the batch collected them. Erased
+ * events must not reach a file, so the caller then reads the range again. Expired events count as
+ * erased, because Kafka does not say what moved the log's start. The result is false if Kafka
+ * cannot answer, because the batch may be the only copy.
  */
 async function mayHaveErasedEvents(
   { services, partition }: OwnedPartition,
@@ -48,7 +51,8 @@ async function mayHaveErasedEvents(
   }
 }
 
-const SEAL_BYTES = 6;
+const NAME_SUFFIX_BYTES = 6;
+/** A permit to read a range again expires after this time, so a stuck reader blocks no others. */
 const REREAD_PERMIT_MS = 10_000;
 
 /** Events that were collected for one file. */
@@ -75,7 +79,7 @@ export async function writeBatch(
   const file = await batch.draft.finish();
   const seal: Seal = {
     folder: folderOf(partitionBy, batch.period.hour),
-    name: fileNameOf(range, randomBytes(SEAL_BYTES).toString('hex'), format),
+    name: fileNameOf(range, randomBytes(NAME_SUFFIX_BYTES).toString('hex'), format),
     from: range.from,
     readFrom: batch.firstOffset,
     end,

@@ -20,9 +20,9 @@ export type Send = (events: readonly AcceptedEvent[]) => Promise<readonly Publis
 export interface OnceRequest {
   readonly log: TopicLog;
   readonly accepted: readonly AcceptedEvent[];
-  /** Of each event. */
+  /** The names that reveal a repeat, by the event's index: its source and id, or a caller's key. */
   readonly identities: readonly (readonly Identity[])[];
-  /** Gets the reservations that the request leaves behind. */
+  /** Receives the reservations that stay stored after sending, to count them for the tenant. */
   readonly onReserved?: (reservations: readonly Reservation[]) => void;
 }
 
@@ -60,7 +60,8 @@ export class Deduplicator {
     for (let round = 0; ; round += 1) {
       const attempt = new Attempt(accepted, planOf(identities, originals.found), log.ends);
       if (await this.reserveAll(attempt)) return this.sendReserved(attempt, send, onReserved);
-      // The second round is the normal end of a batch with repeats, however long the first took.
+      // A batch with repeats normally needs two rounds: the first finds the repeats, and the second
+      // sends the rest. So neither a pause nor a check of the deadline comes between these two.
       if (round > 0) await this.pause(round, arrivedAt);
       const wanted = attempt.reservations.map(({ identity }) => identity);
       await this.decide(originals, wanted, arrivedAt);
@@ -68,7 +69,7 @@ export class Deduplicator {
   }
 
   /**
-   * Reserves and sends nothing.
+   * Looks up which events are repeats. It neither reserves nor sends any event.
    * @returns for each repeat, the position of its original
    * @throws as `publish` does
    */
@@ -132,7 +133,7 @@ export class Deduplicator {
     return attempt.outcomes(sent);
   }
 
-  /** The caller needs Kafka's answer more than this error. */
+  /** Releases reservations. It only reports a failure, so the caller still gets Kafka's answer. */
   private release(reservations: readonly ReservationId[]): Promise<void> {
     return this.parts.store.release(reservations).catch(this.parts.onReleaseFailed);
   }

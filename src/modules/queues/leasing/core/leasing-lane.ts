@@ -11,10 +11,10 @@ import type { MessageState } from './message-counts.js';
 
 /** Larger records do not stay in memory while they are leased or delayed. */
 const SMALL_BYTES = 2_048;
-/** Every ack causes a checkpoint, and a review looks at all events in memory. */
+/** Reviews are at least this far apart. Otherwise each ack's checkpoint would scan the lane. */
 const REVIEW_EVERY_MS = 50;
 
-/** Later than every lease. */
+/** This id sorts after every real lease, so an old receipt cannot acknowledge a redriven event. */
 const REDRIVEN: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
 
 /**
@@ -64,8 +64,8 @@ export class LeasingLane implements LaneKind {
   }
 
   /**
-   * Whether reading further would give no worker a message sooner. Deliveries that wait long
-   * outlive the young generation of the heap, which costs more than all else that a lane does.
+   * Whether reading further would give no worker a message sooner. Reading too early is expensive:
+   * deliveries that wait long move to V8's old generation, where garbage collection costs more.
    */
   private get hasEnoughReady(): boolean {
     const enough = Math.max(this.options.limits.catchUpReady, this.wantedReady());
@@ -77,11 +77,15 @@ export class LeasingLane implements LaneKind {
     return this.isSearching || this.hasUnknownKeys;
   }
 
+  /** Whether an ack of an unread event is not stored yet. Its key is unknown, so all keys wait. */
   get hasUnknownKeys(): boolean {
     return this.acknowledged.size > 0;
   }
 
-  /** How many events were returned, or are delayed and hold a key, whether they are due or not. */
+  /**
+   * Counts the events that wait to be delivered again, and the delayed ones that block their key.
+   * It includes those that are due already.
+   */
   get scheduled(): number {
     return this.base.order.scheduled - this.delays.untried;
   }
@@ -138,13 +142,16 @@ export class LeasingLane implements LaneKind {
     return delivery;
   }
 
-  /** Remembers the lease that has just ended, before its end changes the counts. */
+  /** Saves the ended lease for `undoEnd`. Call it before the end is counted as an attempt. */
   noteEnd(delivery: Delivery, by: EndedLease['by']): void {
     const { lastLease: id, attempts, expiredLeases } = delivery;
     delivery.endedLease = id && { id, by, attempts, expiredLeases };
   }
 
-  /** Takes a waiting delivery, as if this lease had not ended. The caller decides what becomes of it. */
+  /**
+   * Takes a waiting delivery and restores the counts from before its lease ended. The caller can
+   * then apply a worker's late `extend` or `nack` as usual.
+   */
   undoEnd(delivery: Delivery, { id, attempts, expiredLeases }: EndedLease): void {
     this.withdraw(delivery);
     delivery.lastLease = id;
@@ -167,7 +174,9 @@ export class LeasingLane implements LaneKind {
     this.base.outcomes.delivered(delivery);
   }
 
-  /** Takes a `delayed` row that is nearly due, unless its delivery is still in memory. */
+  /**
+   * Brings a delayed event back from its row when it is nearly due, unless it is still in memory.
+   */
   recall(stored: PendingRecord, readAt: number): void {
     if (this.find(stored) !== undefined) return;
     const delivery = this.base.contents.deliveryOf(stored, readAt);
@@ -178,7 +187,10 @@ export class LeasingLane implements LaneKind {
     if (operationId !== undefined) this.retryNow(delivery, operationId);
   }
 
-  /** Takes back a delivery whose lease does not count. */
+  /**
+   * Returns a taken delivery to the lane without counting an attempt: for example, its worker
+   * released it, or its record could not be loaded.
+   */
   putBack(delivery: Delivery, due: number): void {
     if (delivery.state !== 'in-flight') return;
     delivery.due = null;
@@ -187,13 +199,16 @@ export class LeasingLane implements LaneKind {
     if (this.base.rows.has(delivery)) this.base.rows.keep(delivery);
   }
 
-  /** Counts a delivery, and lets the event wait. */
+  /** Counts a failed attempt, and lets the event wait for `pauseMs`. */
   retryAfter(delivery: Delivery, pauseMs: number, now: number, error: AttemptFault): void {
     const since = this.retryClock(now);
     this.base.outcomes.retry(delivery, { since, notBefore: null, due: since + pauseMs }, error);
   }
 
-  /** Settles an event that the lane has yet to read, with a row in the state `done`. */
+  /**
+   * Applies a late ack of an event that the lane has not read yet, for example after a change of
+   * owner. The event gets a `done` row, so the lane skips it later.
+   */
   settleUnread(offset: number): void {
     const { topicId } = this.options;
     const delivery = new Delivery({ topicId, offset, recordKey: null, ordered: false, readAt: 0 });
@@ -302,7 +317,10 @@ export class LeasingLane implements LaneKind {
     return state === 'blocked' || (state === 'retrying' && bytes > SMALL_BYTES);
   }
 
-  /** Leases and first delays go on during a pause of the subscription. */
+  /**
+   * Postpones retries by the time for which the subscription was paused. The ends of leases and the
+   * delays before a first delivery do not move.
+   */
   postponeRetries(byMs: number): void {
     for (const delivery of this.base.contents.deliveries) {
       if (delivery.state !== 'retrying' || delivery.pause === null) continue;
@@ -315,7 +333,7 @@ export class LeasingLane implements LaneKind {
   /** Makes an event a dead letter without a delivery, unless the lane knows it already. */
   private refuse(offer: Offer, fault: AttemptFault, readAt: number): void {
     const isKnown = this.base.contents.deliveries.at(offer.offset) !== undefined;
-    // With a due time, it does not enter the list of ready ones.
+    // The due time keeps the delivery out of the list of ready ones.
     this.base.contents.offer({ ...offer, due: 0 }, readAt);
     const delivery = this.base.contents.deliveries.at(offer.offset);
     if (isKnown || delivery === undefined) return;
@@ -327,6 +345,7 @@ export class LeasingLane implements LaneKind {
     this.onFault();
   }
 
+  /** Removes a deferred delivery from memory: it is due much later, and its row is stored now. */
   private endDeferred(delivery: Delivery): void {
     this.base.contents.leaveToRow(delivery);
     this.overtaking.count += 1;
@@ -334,8 +353,9 @@ export class LeasingLane implements LaneKind {
   }
 
   /**
-   * Gives rows to ready events that many deferred ones have overtaken. While they hold the floor,
-   * the lane remembers each deferred offset, and a new owner loads its row.
+   * Gives rows to old ready events, so that the floor can pass them and the many deferred events
+   * after them. Until it does, the lane remembers each deferred offset, and a new owner loads the
+   * row of each.
    */
   private keepOvertaken(offset: number): void {
     for (const delivery of this.base.contents.withoutRow) {

@@ -95,7 +95,8 @@ export class DelayedMessages implements DelayKeeper {
   private async recallUpTo(limit: number): Promise<void> {
     const { earliest } = this;
     try {
-      // Otherwise a message that is finished by now could be recalled again.
+      // The checkpoint comes first. Otherwise the row of a finished message could be recalled
+      // again.
       await this.save();
       await this.takeRows(limit);
       await this.save();

@@ -154,7 +154,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   override createLane(options: LaneOptions): Lane {
-    // One response, and the next one while the lane reads again.
+    // The lane keeps enough for two responses, so that it can serve one while it reads again.
     const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);

@@ -16,7 +16,7 @@ const PAGE = { letters: 200, bytes: 1024 * 1024 };
 const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 60_000;
 
-/** What the mover of one queue needs. */
+/** The mover uses these to publish one queue's dead letters to its dead-letter topic. */
 export interface MoverPorts {
   readonly store: Pick<DeadLetterStore, 'listWithRecords' | 'removeMoved' | 'setMoveErrors'>;
   /** Stores the queue's state. @returns false if that failed, or this process is not its owner */

@@ -65,7 +65,7 @@ export class RemoteOwner implements QueueOwner {
       name: 'receive',
       demand: { ...demand, waitMs: 0 },
     });
-    // One message wakes few polls, and a backlog soon wakes all.
+    // Each full response wakes two more polls. So one message wakes few, and a backlog soon all.
     if (count === demand.maxEvents) this.wake(2);
     const list = new JsonWriter();
     list.text(text);

@@ -159,7 +159,7 @@ export class ConcurrencyLimit {
     }
   }
 
-  /** Takes back what the search has added. */
+  /** Lowers the limit to `to`, but not below its initial value, and ends the present trial. */
   restrict(to: number): void {
     this.limit = Math.min(this.limit, Math.max(this.range.from, to));
     this.search.interrupt();

@@ -1,4 +1,4 @@
-/** What the subscribers of webhooks need to send events and to report the results. */
+/** Webhook subscribers send events and report the results through these interfaces. */
 import type { AttemptFault, RejectedEvents } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type {
@@ -62,7 +62,7 @@ export interface DeliveryTargets extends DeliveryPolicies<PushPolicy> {
   prepare(subscription: SubscriptionState): DeliveryTarget;
 }
 
-/** What the engine reports. */
+/** The engine tells this listener about attempts, and about receivers that are gone. */
 export interface DeliveryListener {
   /** An attempt ended. */
   attempted(subscription: SubscriptionState, outcome: AttemptOutcome): void;

@@ -25,14 +25,14 @@ import type {
 import { entriesOfRequest } from './request-entries.js';
 import type { ShareQueues } from './share-queues.js';
 
-/** Services that all subscribers that send share. */
+/** The webhook subscribers of a process share these services. */
 export interface PushServices extends SubscriberServices {
   readonly targets: DeliveryTargets;
   readonly listener: DeliveryListener;
   readonly counts: DeliveryCounts;
   /** Running attempts of all subscribers. */
   readonly attempts: Quota;
-  /** Those beyond where their limits begin. */
+  /** Counts only the attempts above each subscriber's initial concurrency limit. */
   readonly extraAttempts: Quota;
   readonly shareQueues: ShareQueues;
 }
@@ -46,7 +46,7 @@ interface Taken {
 const LONGEST_HOLD_MS = 300_000;
 /** After a longer time of loading its record, an attempt needs a new start under the rate limit. */
 const LONGEST_LOAD_MS = 100;
-/** After a longer attempt, or a failed one, a sibling that waits for the share comes first. */
+/** A longer or failed attempt offers its place in the quota to its tenant's other subscribers. */
 const LONGEST_TURN_MS = 1_000;
 const LOAD_AGAIN_MS = 1_000;
 const WARN_EVERY_MS = 10_000;
@@ -55,7 +55,7 @@ const REPORT_AGAIN_MS = 1_000;
 /** A subscription whose events this process sends to its receiver. */
 export class PushSubscriber extends Subscriber {
   protected readonly breaker = new Breaker();
-  private readonly search = new ProbeSearch();
+  private readonly probeSearch = new ProbeSearch();
   private readonly limit: ConcurrencyLimit;
   protected readonly ended = new AbortController();
   protected target: DeliveryTarget;
@@ -63,7 +63,7 @@ export class PushSubscriber extends Subscriber {
   /** Whether the last check for room found the share of the process's attempts used up. */
   private waitsForShare = false;
   private inFlight = 0;
-  /** Running attempts beyond where the limit begins. */
+  /** The number of running attempts above the initial concurrency limit. */
   private extra = 0;
   /** The delivery that tests the receiver while the breaker is open. */
   private probe: Delivery | undefined;
@@ -98,7 +98,7 @@ export class PushSubscriber extends Subscriber {
     return this.inFlight;
   }
 
-  /** Also behind an open breaker: a probe needs a whole batch, or events that have not failed. */
+  /** Lanes read even while the breaker is open: a probe needs a whole batch, or untried events. */
   get readsOn(): boolean {
     return !this.halted && !this.gone;
   }
@@ -122,7 +122,7 @@ export class PushSubscriber extends Subscriber {
     this.holdUntil = 0;
     this.loadAgainAt = 0;
     this.breaker.probeNow();
-    this.search.passTurn();
+    this.probeSearch.passTurn();
     this.proceed();
   }
 
@@ -136,7 +136,7 @@ export class PushSubscriber extends Subscriber {
   pump(): boolean {
     if (this.ended.signal.aborted) return false;
     const now = this.services.clock.now().getTime();
-    // One moment for all: what becomes possible after it gets a timer.
+    // The loop and `planWake` use the same time, so nothing becomes due unnoticed between them.
     const mono = this.services.clock.monotonicMs();
     let sends = false;
     while (this.mayStart(mono)) {
@@ -168,7 +168,7 @@ export class PushSubscriber extends Subscriber {
     const isBeyond = this.inFlight >= this.policy.inFlight.from;
     this.waitsForShare = !attempts.allows(this.holder);
     if (!this.waitsForShare && (!isBeyond || extraAttempts.allows(this.holder))) return true;
-    // The search must know what limits the attempts, or it could not lower that.
+    // The quota is the real limit now. A trial of any higher limit would measure nothing.
     this.limit.restrict(this.inFlight);
     return false;
   }
@@ -192,7 +192,7 @@ export class PushSubscriber extends Subscriber {
   private takeNewest(random: number): Taken | undefined {
     if (this.target.batches !== undefined) return undefined;
     const lanes = [...this.lanes].filter(({ mayDeliver }) => mayDeliver);
-    const owned = this.search.choose(lanes, random);
+    const owned = this.probeSearch.choose(lanes, random);
     const delivery = owned?.lane.order.newest;
     if (owned === undefined || delivery === undefined) return undefined;
     owned.lane.order.takeAll([delivery]);
@@ -210,13 +210,13 @@ export class PushSubscriber extends Subscriber {
       const preparing = this.prepare(owned, delivery);
       if (preparing !== undefined) {
         await preparing;
-        if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
+        if (!this.maySendNow(owned, delivery)) return this.cancelAttempt(owned, delivery);
       }
       const startedAt = this.services.clock.monotonicMs();
       if (this.isBulk(owned)) {
         // The wait counts as time of the attempt, so the limit does not rise because of it.
         await this.services.bulk.turn();
-        if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
+        if (!this.maySendNow(owned, delivery)) return this.cancelAttempt(owned, delivery);
       }
       const outcome = await this.send(owned, delivery);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
@@ -225,7 +225,7 @@ export class PushSubscriber extends Subscriber {
       this.applyAndLog(owned, delivery, outcome, tookMs);
     } catch (error) {
       this.abandon(delivery);
-      this.giveBack(owned, delivery, error);
+      this.onAttemptError(owned, delivery, error);
     } finally {
       if (delivery === this.probe) this.probe = undefined;
       const wasFull = this.inFlight >= this.limit.value;
@@ -250,7 +250,7 @@ export class PushSubscriber extends Subscriber {
     return owned.lane.order.next(now, probe);
   }
 
-  /** Undefined: the delivery can be sent at once. */
+  /** Loads the delivery's record. Returns undefined if the delivery can be sent at once. */
   protected prepare(owned: SubscriberLane, delivery: Delivery): Promise<void> | undefined {
     owned.dropStaleRecord(delivery, delivery.startedAt);
     return this.decoding.isLoaded(delivery)
@@ -293,7 +293,7 @@ export class PushSubscriber extends Subscriber {
     if (delivery === this.probe) this.breaker.probeAbandoned();
   }
 
-  private takeBack(owned: SubscriberLane, delivery: Delivery): void {
+  private cancelAttempt(owned: SubscriberLane, delivery: Delivery): void {
     this.abandon(delivery);
     this.putBack(owned, delivery, delivery.due ?? this.services.clock.now().getTime());
   }
@@ -353,7 +353,7 @@ export class PushSubscriber extends Subscriber {
         this.onFailure(owned, delivery, outcome);
         return;
       case 'gone':
-        this.takeBack(owned, delivery);
+        this.cancelAttempt(owned, delivery);
         this.onGone();
         return;
       case 'refused':
@@ -366,7 +366,7 @@ export class PushSubscriber extends Subscriber {
   /** The receiver accepted a request. */
   protected succeeded(): void {
     this.breaker.succeeded();
-    this.search.succeeded();
+    this.probeSearch.succeeded();
     this.budget.reserved = 0;
   }
 
@@ -377,16 +377,16 @@ export class PushSubscriber extends Subscriber {
     // An attempt from before the breaker opened says nothing about the receiver's present state.
     const isLate = !wasClosed && delivery !== this.probe;
     const rejected = this.isRejection(failed);
-    const isBadEvent = this.search.failed(delivery) && rejected && wasClosed;
+    const isBadEvent = this.probeSearch.failed(delivery) && rejected && wasClosed;
     const isOpen = isLate || (!isBadEvent && this.breaker.failed(mono));
     if (isOpen) this.makeRoom(owned, delivery, rejected && delivery === this.probe);
-    const decides = delivery.isRequestedAttempt || delivery === this.probe;
+    const endsRequestedRetries = delivery.isRequestedAttempt || delivery === this.probe;
     this.waitAgain(owned, delivery, failed, wasClosed);
     if (!isOpen) return;
     // A receiver that has just recovered may not bear as much as before.
     this.limit.restrict(0);
     for (const each of this.lanes) each.goBehind('breaker');
-    if (decides) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
+    if (endsRequestedRetries) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
   }
 
   /** Whether the receiver answered a single event with a status that the event may have caused. */
@@ -395,7 +395,10 @@ export class PushSubscriber extends Subscriber {
     return this.target.causeOf(error) !== 'receiver';
   }
 
-  /** Behind an open breaker, waiting events get rows only if they may hide good ones. */
+  /**
+   * While the breaker is open, waiting events normally get no rows. But rejected events can fill a
+   * lane's memory, so that it never reads a good one. They may then use half of the row budget.
+   */
   private makeRoom(owned: SubscriberLane, delivery: Delivery, isRejectedProbe: boolean): void {
     const mayHide = isRejectedProbe && [...this.lanes].some(({ lane }) => lane.reading.overflows);
     this.budget.reserved = mayHide ? this.budget.maximum / 2 : Infinity;
@@ -450,7 +453,8 @@ export class PushSubscriber extends Subscriber {
     report();
   }
 
-  private giveBack(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
+  /** Handles an attempt that threw. A lost record becomes a gap; all else is tried again soon. */
+  private onAttemptError(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
     if (this.ended.signal.aborted) return;
     if (error instanceof RecordMissing)
       return owned.lane.outcomes.skipAsGap(delivery, error.reason, owned.owner.liveOffset);
