@@ -22,10 +22,11 @@ export class StoreHandlers {
   @HandlesRequest(storeEvents)
   async store(
     @Payload() { topic, entries }: RequestOf<typeof storeEvents>,
-    @Ctx() { attachment }: MessageContext,
+    @Ctx() { attachment, deadline }: MessageContext,
   ): Promise<ReplyOf<typeof storeEvents>> {
     const events = entries.map(({ event }) => event);
-    const outcomes = await this.entries.execute(topic, entries, payloadsIn(attachment, events));
+    const payloads = payloadsIn(attachment, events);
+    const outcomes = await this.entries.execute(topic, entries, payloads, deadline);
     return {
       outcomes: outcomes.map((each) =>
         each instanceof Error ? { error: toErrorOnWire(each) } : each,

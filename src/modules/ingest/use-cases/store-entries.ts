@@ -5,6 +5,7 @@ import { EventError } from '#common/events/event.errors.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
+import { DeadlinePassed } from '#kafka/transport/transport.errors.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { eventOf } from '#shared/publishing/attached-events.js';
 import { acceptEvent, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
@@ -60,16 +61,21 @@ export class StoreEntries {
   /**
    * Each tenant's events are stored together and in order, within that tenant's quota.
    * @param payloads the data of each entry's event
-   * @throws TopicNotFound, TransportUnavailable if no event was stored
+   * @param deadline when the sender stops waiting, in Unix milliseconds
+   * @throws TopicNotFound, TransportUnavailable, DeadlinePassed if no event was stored
    */
   async execute(
     name: string,
     entries: readonly StoreEntry[],
     payloads: readonly (Buffer | undefined)[],
+    deadline = Infinity,
   ): Promise<readonly EntryOutcome[]> {
     await this.rules.awaitTopics(new Set(entries.flatMap(({ topicUid }) => topicUid ?? [])));
     const types = entries.map(({ event }) => ({ type: String(event.attributes['type']) }));
     const topic = await this.rules.topicFor(name, types);
+    // The lookups can outlast the request. Its sender may have sent newer events since then.
+    if (Date.now() >= deadline)
+      throw new DeadlinePassed('The lookup of the topic ended after the deadline.', { deadline });
     const outcomes = Array.from<EntryOutcome>({ length: entries.length });
     const byTenant = new Map<string | undefined, AcceptedEntry[]>();
     entries.forEach((entry, index) => {
