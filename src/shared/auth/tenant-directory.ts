@@ -28,7 +28,7 @@ export class TenantDirectory {
 
   /**
    * For management writes: like `get`, but it knows every change that was answered before this
-   * call. If Kafka does not confirm that within a second, it returns what it has.
+   * call. If Kafka does not confirm that in time, it returns what it has.
    */
   async current(id: string | null): Promise<TenantState | undefined> {
     if (id !== null) await this.table.caughtUp();

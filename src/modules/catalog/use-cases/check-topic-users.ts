@@ -11,7 +11,7 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { TopicUsedWithoutTenant } from '../domain/catalog.errors.js';
 
-/** Each waits up to a second. Creating a topic takes longer than that on a busy Kafka. */
+/** After an outage, each try waits only a second, which is too short for a busy Kafka. */
 const CATCH_UP_TRIES = 5;
 
 type User = Audience & { readonly id: string; readonly topic: string };

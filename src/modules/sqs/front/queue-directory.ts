@@ -59,7 +59,7 @@ export class QueueDirectory {
   /** Waits until this process knows all changes from before the call. @throws TransportUnavailable */
   async catchUp(): Promise<void> {
     const tables = [this.subscriptions, this.topics, this.metadata];
-    // A table waits for a second, and SDKs would use up their attempts in less.
+    // In an outage, a table waits for a second, and SDKs would use up their attempts in less.
     for (let attempt = 0; attempt < 5; attempt += 1)
       if ((await Promise.all(tables.map((table) => table.caughtUp()))).every(Boolean)) return;
     throw new TransportUnavailable('Kafka cannot confirm now which queues exist.');

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
 
+import { waitAtMost } from '#common/async/wait.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { systemClock } from '#common/time/clock.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
@@ -16,6 +17,8 @@ import { lockFence, raiseFence, shareFences } from './persistence/fences.js';
 
 /** How many definitions one step of a deletion removes. */
 export const CLEARED_AT_ONCE = 100;
+/** The wait holds locks and a connection, and Postgres ends a transaction that idles for 10 s. */
+const CONFIRMED_WITHIN_MS = 5_000;
 
 /**
  * Orders the creation of a tenant's things and the tenant's deletion, by locks in the module's own
@@ -42,7 +45,7 @@ export class TenantFence {
     if (ids.length === 0) return;
     const findDeleted = () => ids.find((id) => this.tenants.isDeleted(id));
     if (!(await shareFences(manager, ids)) && findDeleted() === undefined) return;
-    const isCurrent = await this.table.caughtUp();
+    const isCurrent = await waitAtMost(CONFIRMED_WITHIN_MS, this.table.caughtUp());
     const deleted = findDeleted();
     if (deleted !== undefined) throw TenantDeleted.of(deleted);
     if (!isCurrent)
@@ -64,7 +67,8 @@ export class TenantFence {
     await unitOfWork.runWithoutWaiting(({ manager }) => raiseFence(manager, id));
     const deleted = await unitOfWork.run(async (tx) => {
       await lockFence(tx.manager, id, systemClock.now());
-      const state = (await this.table.caughtUp()) ? this.table.get(uid) : undefined;
+      const isCurrent = await waitAtMost(CONFIRMED_WITHIN_MS, this.table.caughtUp());
+      const state = isCurrent ? this.table.get(uid) : undefined;
       if (state?.id !== id || state.status !== 'deleting')
         throw new TransportUnavailable('Kafka does not confirm that this tenant is being deleted.');
       return remove(tx);

@@ -24,7 +24,7 @@ export class QueueAccess {
   ) {}
 
   /**
-   * A queue that the caller may use. Waits up to a second for one that was just created.
+   * A queue that the caller may use. Waits for one that was just created.
    * @throws SubscriptionNotFound, SubscriptionBroken, SubscriptionForbidden
    */
   async require(principal: Principal, id: string): Promise<SubscriptionState> {
