@@ -1,6 +1,7 @@
 /** Runs a test file in the worker's own realm instead of a sandbox. See docs/design/tests.md. */
 import { TestEnvironment as Sandbox } from 'jest-environment-node';
 import { ModuleMocker } from 'jest-mock';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
 import { formatStack } from './loader.mjs';
 
@@ -9,6 +10,17 @@ const NEEDS_SANDBOX = /\bjest\.(useFakeTimers|unstable_mockModule)\(/;
 
 /** Jest's test framework keeps the state of one file under these keys of `globalThis`. */
 const FRAMEWORK_STATE = [Symbol.for('EVENT_HANDLERS'), Symbol.for('TEST_TIMEOUT_SYMBOL')];
+
+/**
+ * Jest's framework creates an AsyncLocalStorage for each file, and never disables it. Before Node 24,
+ * each new promise visits all enabled storages, so a worker would get slower with every file.
+ */
+const usedStorages = new Set();
+const { run } = AsyncLocalStorage.prototype;
+AsyncLocalStorage.prototype.run = function runAndRemember(...args) {
+  usedStorages.add(this);
+  return run.apply(this, args);
+};
 
 /** Gives each file fresh mocks and project globals, and restores what a file may change. */
 class SharedEnvironment {
@@ -47,6 +59,9 @@ class SharedEnvironment {
 
 /** Jest calls this with `new`, and gets the environment that the file needs. */
 export default function Environment(config, context) {
+  // A storage enables itself again at its next use.
+  for (const storage of usedStorages) storage.disable();
+  usedStorages.clear();
   const needsSandbox = NEEDS_SANDBOX.test(readFileSync(context.testPath, 'utf8'));
   return needsSandbox ? new Sandbox(config, context) : new SharedEnvironment(config);
 }
