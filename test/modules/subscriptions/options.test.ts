@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+
 import * as s from '#common/json/schema.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
 import { optionFields } from '#kafka/contracts/subscription-options.js';
@@ -5,8 +7,10 @@ import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
 import { StoreOptionsAsJson1798243610001 } from '#modules/subscriptions/persistence/migrations/1798243610001-store-options-as-json.js';
+import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { uniqueName } from '../../support/client.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
+import { produce } from '../../support/produce.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
 
 let app: SubscriptionsApp;
@@ -74,6 +78,21 @@ describe('concurrent patches', () => {
     await Promise.all(patches.map((patch) => call('PATCH', id, patch)));
     const result = await call('GET', id);
     for (const patch of patches) expect(result).toMatchObject(patch);
+  });
+});
+
+describe('a filter that another request replaces just before the lock', () => {
+  it('applies again from the end of the log, and not to earlier events', async () => {
+    const { name: topic } = await app.createTopic();
+    const filter = { exact: { type: 'paid' } };
+    const { id } = await call('PUT', uniqueName('raced'), { ...queue, topic, filter });
+    const store = app.app.get(SubscriptionStore, { strict: false });
+    const outdated = await store.findById(id);
+    await call('PATCH', id, { filter: null });
+    await produce([app.bed.broker], topic, [{ value: Buffer.from('{}') }]);
+    jest.spyOn(store, 'findById').mockResolvedValueOnce(outdated);
+    await call('PATCH', id, { filter });
+    expect((await store.findById(id))?.filters.at(-1)).toMatchObject({ filter, from: { 0: 1 } });
   });
 });
 

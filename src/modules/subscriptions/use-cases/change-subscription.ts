@@ -149,7 +149,10 @@ export class ChangeSubscription {
       principal,
       id,
       async (tx, present, at) => {
-        const changed = this.changed(principal, present, inputFor(present), from);
+        const input = inputFor(present);
+        // Another request may have changed the filter meanwhile, so that this one changes it back.
+        const start = from ?? (await this.startOfNewFilter(present, input));
+        const changed = this.changed(principal, present, input, start ?? { from: {} });
         const fields = changedFields(present, changed);
         if (fields.length === 0) return present;
         const subject = subjectOf('subscription', present);
@@ -192,17 +195,23 @@ export class ChangeSubscription {
     principal: Principal,
     seen: Subscription,
     input: SubscriptionInput,
-  ): Promise<FilterStart> {
-    const { filter = null } = input;
-    compileFilter(filter);
+  ): Promise<FilterStart | undefined> {
+    compileFilter(input.filter ?? null);
     const wanted = this.settings.design(seen, input, principal);
     await this.settings.requirePermitted(seen, wanted);
     const target = requireRightToMove(principal, wanted, seen);
     if (target !== undefined) await requireDeadLetterTopic(this.topicsByName, target, seen.topic);
     // The topic of a broken subscription was deleted, so Kafka has no offsets for it.
-    const keepsFilter = seen.status === 'broken' || !changesFilter(seen, filter);
-    if (keepsFilter) return { from: {} };
-    const { offsets, leaderEpochs } = await this.positions.fixStart(seen.topic, 'latest');
+    return this.startOfNewFilter(seen, input);
+  }
+
+  /** The present end of each partition; undefined if the filter stays, or the topic is gone. */
+  private async startOfNewFilter(
+    present: Subscription,
+    { filter = null }: SubscriptionInput,
+  ): Promise<FilterStart | undefined> {
+    if (present.status === 'broken' || !changesFilter(present, filter)) return undefined;
+    const { offsets, leaderEpochs } = await this.positions.fixStart(present.topic, 'latest');
     return { from: offsets, leaderEpochs };
   }
 }
