@@ -1,4 +1,4 @@
-import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
 import { CachedReading } from '#common/async/cached-reading.js';
@@ -6,6 +6,7 @@ import { kafkaConfig } from '#common/config/kafka.config.js';
 import type { DiskInfo, Layout, Observed, TopicInfo } from '#kafka/client/inspect/cluster-info.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
 import { ownPermissions, type Permission } from '#kafka/client/inspect/read-permissions.js';
+import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { isOfferedName } from '#kafka/contracts/topic-name-rules.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -30,14 +31,25 @@ const permissionOf = ({ name, managed }: TopicState): Permission => ({
     : ['Read', 'Write', 'DescribeConfigs'],
 });
 
+const logger = new Logger('ClusterReadings');
+
+/** Probes and metrics show a failed reading only as unknown. `/readyz` reports an outage itself. */
+const cached = <Value>(read: () => Promise<Value>): CachedReading<Value> =>
+  new CachedReading(read, {
+    onError: (error) => {
+      if (!(error instanceof LogUnavailable))
+        logger.warn(`The cluster cannot be inspected: ${String(error)}`);
+    },
+  });
+
 /** The readings that routes, metrics and the health check share. */
 @Injectable()
 export class ClusterReadings implements OnModuleDestroy {
-  readonly layout = new CachedReading(() => this.inspector.layout());
-  readonly quorum = new CachedReading(async () => this.inspector.quorum(await this.layout.get()));
-  readonly disks = new CachedReading(async () => this.inspector.disks(await this.layout.get()));
-  readonly groups = new CachedReading(() => this.readGroups());
-  readonly permissions = new CachedReading(() => this.readPermissions());
+  readonly layout = cached(() => this.inspector.layout());
+  readonly quorum = cached(async () => this.inspector.quorum(await this.layout.get()));
+  readonly disks = cached(async () => this.inspector.disks(await this.layout.get()));
+  readonly groups = cached(() => this.readGroups());
+  readonly permissions = cached(() => this.readPermissions());
   private readonly inspector: ClusterInspector;
   private readonly prefix: string;
   private readonly catalog: StateIndex<TopicState>;
