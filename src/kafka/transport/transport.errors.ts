@@ -38,6 +38,17 @@ export class ContractUnknown extends errorClass('TRANSPORT.CONTRACT_UNKNOWN', 'u
 /** The request arrived after its deadline and was not executed. */
 export class DeadlinePassed extends errorClass('TRANSPORT.DEADLINE_PASSED', 'timeout') {}
 
+/**
+ * Call it after a wait that can outlast a request, and before the request has any effect. Its
+ * sender may have given up, and sent newer requests since then.
+ * @param deadline in Unix milliseconds; undefined if there is none
+ * @throws DeadlinePassed
+ */
+export function requireInTime(deadline: number | undefined): void {
+  if (deadline !== undefined && Date.now() >= deadline)
+    throw new DeadlinePassed('A lookup ended after the deadline of the request.', { deadline });
+}
+
 /** A message does not fit its contract's schema, or is no JSON. */
 export class ContractViolated extends errorClass('TRANSPORT.CONTRACT_VIOLATED', 'invalid') {}
 

@@ -2,6 +2,7 @@ import { Reflector } from '@nestjs/core';
 import { ExecutionContextHost } from '@nestjs/core/helpers/execution-context-host.js';
 
 import { DeclareScope as RequireAnyKey } from '#common/http/route-access.js';
+import { DeadlinePassed } from '#kafka/transport/transport.errors.js';
 import { KeyMissing, ScopeMissing } from './auth.errors.js';
 import { AuthGuard } from './auth.guard.js';
 import { principalOfCall } from './current-principal.decorator.js';
@@ -85,6 +86,12 @@ describe('the guard', () => {
     expect(principalOfCall(call)).toBe(reader);
     await expect(ask('http', 'read', 'publisher', query).answer).rejects.toThrow(ScopeMissing);
     await expect(ask('http', 'anyKey', undefined, query).answer).rejects.toThrow(KeyMissing);
+  });
+
+  it('refuses a command whose deadline passes during the lookup of its key', async () => {
+    const { call, answer } = ask('rpc', 'manage', 'manager');
+    Object.assign(call, { deadline: Date.now() });
+    await expect(answer).rejects.toThrow(DeadlinePassed);
   });
 
   it('allows internal messages, whose signature the transport has checked', async () => {

@@ -5,6 +5,7 @@ import type { FastifyReply } from 'fastify';
 import { ROUTE_ACCESS, type RouteAccess } from '#common/http/route-access.js';
 import { CallTracer } from '#common/tracing/call-tracer.js';
 import type { Scope } from '#kafka/contracts/access.contracts.js';
+import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { principalOfCall, rememberPrincipal } from './current-principal.decorator.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
@@ -31,6 +32,7 @@ interface HttpRequest extends BrowserRequest {
 interface KafkaCall {
   readonly authorization?: string;
   readonly onBehalfOf?: string | undefined;
+  readonly deadline?: number;
 }
 
 /**
@@ -67,7 +69,10 @@ export class AuthGuard implements CanActivate {
       call.onBehalfOf === undefined
         ? this.verifier.verify(call.authorization)
         : this.verifier.verifyUid(call.onBehalfOf);
-    return access === undefined || this.admit(access, call, verify);
+    if (access === undefined) return true;
+    await this.admit(access, call, verify);
+    requireInTime(call.deadline);
+    return true;
   }
 
   /** Only this path reads portal tokens, so every other route rejects them. */

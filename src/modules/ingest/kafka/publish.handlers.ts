@@ -24,10 +24,10 @@ export class PublishHandlers {
     @Payload('topic') topic: string,
     @Payload('events') batch: Buffer,
     @CurrentPrincipal() principal: Principal,
-    @Ctx() { headers }: MessageContext,
+    @Ctx() { headers, deadline }: MessageContext,
   ): Promise<JsonReply> {
     const events = parseJsonBatchBytes(batch).map((event) => withTrace(event, headers));
-    const stored = await this.publish.execute({ topic, events, batch: true, principal });
+    const stored = await this.publish.execute({ topic, events, batch: true, principal, deadline });
     return new JsonReply(writeResponse(stored, true));
   }
 }

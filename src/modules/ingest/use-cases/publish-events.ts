@@ -8,6 +8,7 @@ import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOverloaded } from '#kafka/client/log.errors.js';
 import { isCompacted } from '#kafka/client/read/topic-info.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -42,6 +43,8 @@ export interface Publication {
   readonly principal: Principal;
   /** For each event, by index. The topic's `deduplicationSeconds` applies as well. */
   readonly deduplication?: readonly (Deduplication | undefined)[];
+  /** When the sender of a Kafka command stops waiting, in Unix milliseconds. */
+  readonly deadline?: number;
 }
 
 /** The publisher, and the deduplication keys that it gave its events. */
@@ -81,7 +84,7 @@ export class PublishEvents {
 
   /**
    * Resolves when Kafka has acknowledged every event.
-   * @throws TopicForbidden, TopicNotFound
+   * @throws TopicForbidden, TopicNotFound, DeadlinePassed
    * @throws TransportUnavailable if Kafka is not available to look up the topic or a schema
    * @throws BatchTooLarge, EventError, TenantRateExceeded, LogOverloaded if no event was stored
    * @throws IdempotencyKeyReused, RepeatUndecided, TooManyReservations, DatabaseUnavailable with
@@ -93,6 +96,7 @@ export class PublishEvents {
     const { topic: name, events, batch, principal } = publication;
     requirePublishing(principal, name);
     const topic = await this.rules.topicFor(name, events);
+    requireInTime(publication.deadline);
     const admission = this.rules.admission(topic, principal.tenant);
     let accepted: readonly AcceptedEvent[];
     try {

@@ -1,6 +1,8 @@
 import { jest } from '@jest/globals';
 
 import { DeadlinePassed } from '#kafka/transport/transport.errors.js';
+import { ADMIN } from '#shared/auth/principal.js';
+import { PublishEvents } from './publish-events.js';
 import { StoreEntries } from './store-entries.js';
 
 describe('storing entries after a slow lookup of their topic', () => {
@@ -22,5 +24,12 @@ describe('storing entries after a slow lookup of their topic', () => {
 
   it('does not begin after the sender has given up', async () => {
     await expect(storeAfter(12_000)).rejects.toThrow(DeadlinePassed);
+  });
+
+  it('does not begin for the public command either', async () => {
+    const rules = { topicFor: async () => jest.setSystemTime(12_000) };
+    const command = { topic: 'a', events: [], batch: true, principal: ADMIN, deadline: 12_000 };
+    const published = PublishEvents.prototype.execute.call({ rules }, command);
+    await expect(published).rejects.toThrow(DeadlinePassed);
   });
 });

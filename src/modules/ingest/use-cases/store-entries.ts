@@ -5,7 +5,7 @@ import { EventError } from '#common/events/event.errors.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
-import { DeadlinePassed } from '#kafka/transport/transport.errors.js';
+import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { eventOf } from '#shared/publishing/attached-events.js';
 import { acceptEvent, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
@@ -68,14 +68,12 @@ export class StoreEntries {
     name: string,
     entries: readonly StoreEntry[],
     payloads: readonly (Buffer | undefined)[],
-    deadline = Infinity,
+    deadline?: number,
   ): Promise<readonly EntryOutcome[]> {
     await this.rules.awaitTopics(new Set(entries.flatMap(({ topicUid }) => topicUid ?? [])));
     const types = entries.map(({ event }) => ({ type: String(event.attributes['type']) }));
     const topic = await this.rules.topicFor(name, types);
-    // The lookups can outlast the request. Its sender may have sent newer events since then.
-    if (Date.now() >= deadline)
-      throw new DeadlinePassed('The lookup of the topic ended after the deadline.', { deadline });
+    requireInTime(deadline);
     const outcomes = Array.from<EntryOutcome>({ length: entries.length });
     const byTenant = new Map<string | undefined, AcceptedEntry[]>();
     entries.forEach((entry, index) => {
