@@ -61,7 +61,6 @@ const BETWEEN_MODULES = ['kafka-commands', 'read-your-writes.long'];
 const SLOW = [
   // Repeats in a further layout.
   'e2e/read-your-writes',
-  'console/split',
   'split/gateway',
   // Other projects' programs.
   'e2e/openapi-tools',
@@ -89,8 +88,11 @@ const e2e = (...names) => names.map((name) => `test/e2e/**/${name}.test.ts`);
 export const suites = {
   quick: ['unit', 'architecture', 'e2e', 'e2e-features', 'e2e-http', 'kill'],
   // `unit` runs again, because only this suite tries all cases of a property.
-  all: ['unit', 'broker', 'conformance', 'modules', 'split', 'split-rest', 'crash', 'long'],
+  all: ['unit', 'broker', 'split', 'split-rest', 'crash', 'long'],
+  // The second run of `npm run test:all`. A file of these keeps about a third of a core busy.
+  waiting: ['modules', 'conformance'],
   slow: ['slow', 'packaging', 'planted-bugs'],
+  console: ['console'],
   // The passes of `npm run test:kafka`.
   guardedKafka: ['e2e'],
   plainKafka: ['conformance'],
@@ -138,7 +140,11 @@ export default {
       ...without(...BETWEEN_MODULES, ...ABOUT_HTTP, 'client-and-retries', ...IN_A_GROUP, '*.long'),
     }),
     project('crash', ['test/crash/**/*.test.ts'], without('kill', '*.long')),
-    project('long', named('*.long'), { ...withServers, ...without(...SLOW, 'planted-*') }),
+    project('long', named('*.long'), {
+      ...withServers,
+      ...without(...SLOW, 'planted-*', 'test/console/*'),
+    }),
+    project('console', ['test/console/*.long.test.ts'], withServers),
     project('slow', named(...SLOW), withServers),
     project('planted-bugs', ['test/crash/planted-*.test.ts'], withServers),
     project('clients', ['test/clients/**/*.test.ts'], {

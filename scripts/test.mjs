@@ -43,13 +43,23 @@ const quick = process.env.TEST_ALL_FOLLOWS
   ? suites.quick.filter((project) => !suites.all.includes(project))
   : suites.quick;
 
+const select = (workers, projects) => [`--maxWorkers=${workers}`, '--selectProjects', ...projects];
+
+/**
+ * Jest's arguments for each run of a suite. Tests that mostly wait need five workers to fill two
+ * cores. Tests under load get three, because they starve each other with more.
+ */
+const RUNS = {
+  quick: [select(5, quick)],
+  all: [select(3, suites.all), select(5, suites.waiting)],
+  slow: [select(3, suites.slow)],
+};
+
 /** A file that the user names runs once, in one process. */
-function jestArguments() {
-  // Most tests wait for servers and receivers, so it takes more workers than cores to fill them.
-  if (isWholeSuite)
-    return ['--maxWorkers=5', '--selectProjects', ...(isQuick ? quick : suites[suite])];
-  if (given.includes('--selectProjects')) return given;
-  return [...given, '--ignoreProjects', 'split', 'split-rest'];
+function jestRuns() {
+  if (isWholeSuite) return RUNS[suite];
+  if (given.includes('--selectProjects')) return [given];
+  return [[...given, '--ignoreProjects', 'split', 'split-rest']];
 }
 
 /** Runs a Node program. @returns whether it succeeded, and its output if `stdio` is `pipe` */
@@ -120,7 +130,12 @@ if (isWholeSuite || !given.every((path) => path.endsWith('.spec.ts')))
   for (const result of await runAll(programs)) count(result);
 // The linter follows imports into what the build writes.
 const checking = isWholeSuite && isQuick ? runAll(checks) : [];
-const tests = await runJest(jestArguments());
+const tests = { passed: 0, failed: 0 };
+for (const args of jestRuns()) {
+  const counts = await runJest(args);
+  tests.passed += counts.passed;
+  tests.failed += counts.failed;
+}
 // Printed at the end, so that a failure does not get lost among the tests' output.
 for (const result of await checking) count(result);
 const passed = total.passed + tests.passed;

@@ -59,7 +59,7 @@ describe('a Millrace that is interrupted while it delivers webhooks', () => {
     const { faults, repeats } = await audience.check(acknowledged, disturbances);
     expect(faults).toEqual([]);
     expect(repeats).toBeLessThan(acknowledged.length / 100);
-  }, 120_000);
+  });
 
   it('recovers if it was frozen for longer than its sessions last', async () => {
     await createLoadTopic(millrace, 'frozen', ['live-frozen', 'afterwards-frozen']);
@@ -81,5 +81,5 @@ describe('a Millrace that is interrupted while it delivers webhooks', () => {
       await readAll(millrace, 'afterwards-frozen'),
     ];
     expect(arrived.flatMap((events) => checkDelivery(acknowledged, events).faults)).toEqual([]);
-  }, 120_000);
+  });
 });

@@ -2,7 +2,7 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Test files by how long they take, the longest first. */
 const ORDER = [
-  /\/((slow-)?pages\.long\.test|groups\/[\w-]+\.test|three-brokers\.test|sqs\/clients\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
+  /\/((slow-)?pages\.long\.test|groups\/[\w-]+\.test|(three-brokers|batches\.long|kill-parts|crash\/backup)\.test|sqs\/clients\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
   /\/(test\/(docs|crash)\/.*\.long|bad-peers\.long)\.test\.ts$/,
   /\.long\.test\.ts$/,
   /\/test\/crash\/[^/]+$|(-package|\/boundaries|e2e\/(kafka-commands|access-limits))\.test\.ts$/,
