@@ -75,8 +75,8 @@ const SLOW = [
 ].map((name) => `${name}.long`);
 const GROUPS = new URL('test/e2e/groups/', import.meta.url);
 /** The e2e files that a group imports, and runs on one installation. */
-const IN_A_GROUP = readdirSync(GROUPS).flatMap((name) =>
-  readFileSync(new URL(name, GROUPS), 'utf8').match(/(?<=^import '\.\.\/)[\w-]+/gm),
+const IN_A_GROUP = readdirSync(GROUPS).flatMap(
+  (name) => readFileSync(new URL(name, GROUPS), 'utf8').match(/(?<=^import '\.\.\/)[\w-]+/gm) ?? [],
 );
 
 /** The test files with these names, wherever they are. */

@@ -1,8 +1,7 @@
 /**
  * Runs tests, and prints the number of passed and failed checks and tests. See CONTRIBUTING.md.
  * - Without arguments (`npm test`): types, lint, format and the quick suite.
- * - With `--all` first (`npm run test:all`): the other tests, and all cases of each property.
- * - With `--slow` first (`npm run test:slow`): long runs, packages and planted bugs.
+ * - With `--suite NAME` first: another suite of RUNS, with all cases of each property.
  * - Other arguments go to Jest, and no check runs: `npm test -- test/e2e/queues.test.ts`.
  */
 import { spawn } from 'node:child_process';
@@ -28,9 +27,9 @@ const checks = [
   ['format', [bin('oxfmt/bin/oxfmt'), '--check']],
 ];
 
-const suite = { '--all': 'all', '--slow': 'slow' }[process.argv[2]] ?? 'quick';
+const [suite, ...given] =
+  process.argv[2] === '--suite' ? process.argv.slice(3) : ['quick', ...process.argv.slice(2)];
 const isQuick = suite === 'quick';
-const given = process.argv.slice(isQuick ? 2 : 3);
 const isWholeSuite = given.length === 0;
 const environment = {
   ...process.env,
@@ -53,13 +52,18 @@ const RUNS = {
   quick: [select(5, quick)],
   all: [select(3, suites.all), select(5, suites.waiting)],
   slow: [select(3, suites.slow)],
+  console: [select(3, suites.console)],
 };
+if (!Object.hasOwn(RUNS, suite))
+  throw new Error(`Choose a suite: ${Object.keys(RUNS).join(', ')}.`);
 
 /** A file that the user names runs once, in one process. */
 function jestRuns() {
   if (isWholeSuite) return RUNS[suite];
   if (given.includes('--selectProjects')) return [given];
-  return [[...given, '--ignoreProjects', 'split', 'split-rest']];
+  // The whole folder includes the groups, which run the files of `e2e-alone`.
+  const repeats = given.some((path) => /(^|\/)e2e\/?$/.test(path)) ? ['e2e-alone'] : [];
+  return [[...given, '--ignoreProjects', 'split', 'split-rest', ...repeats]];
 }
 
 /** Runs a Node program. @returns whether it succeeded, and its output if `stdio` is `pipe` */

@@ -1,6 +1,7 @@
 import { murmur2 as driversMurmur2 } from '@platformatic/kafka';
 import * as fc from 'fast-check';
 
+import { cases } from '../../../../test/support/property-cases.js';
 import { FakeKafka, type Fate } from '../../../../test/modules/kafka-client/support/fake-kafka.js';
 import type { OutgoingRecord, StoredAt } from '../event-log.js';
 import { LogError, LogOverloaded, LogRecordTooLarge, LogUnavailable } from '../log.errors.js';
@@ -160,7 +161,7 @@ describe('the batcher', () => {
           expect(values).toEqual([...new Set(values)].sort());
         }
       }),
-      { numRuns: 25 },
+      { numRuns: cases(25) },
     );
   });
 });

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 
+import { cases } from '../../../../test/support/property-cases.js';
 import { Delivery } from './delivery.js';
 import { DeliveryList, OffsetTable } from './lane-deliveries.js';
 
@@ -33,7 +34,7 @@ describe('waiting deliveries', () => {
         }
         expect(new Set(table.values())).toEqual(new Set(model.values()));
       }),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 
@@ -64,7 +65,7 @@ describe('waiting deliveries', () => {
           [...model].map(({ offset }) => offset),
         );
       }),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 

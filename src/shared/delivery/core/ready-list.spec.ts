@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 
+import { cases } from '../../../../test/support/property-cases.js';
 import { Delivery } from './delivery.js';
 import { ReadyList } from './ready-list.js';
 
@@ -69,7 +70,7 @@ describe('the ready queue', () => {
         while (queue.size > 0) expect(queue.take()?.offset).toBe(taken++);
         expect([taken, queue.bytes]).toEqual([put, 0]);
       }),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 });

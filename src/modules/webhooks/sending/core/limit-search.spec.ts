@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 
+import { cases } from '../../../../../test/support/property-cases.js';
 import { SimulatedSending, type SimulatedReceiver } from './testing/simulated-receiver.js';
 
 /** It works on any number of requests at once. */
@@ -29,7 +30,7 @@ describe('an automatic limit', () => {
         expect(sending.most).toBeLessThanOrEqual(32);
         expect(sending.timeouts).toBe(0);
       }),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 
@@ -97,7 +98,7 @@ describe('an automatic limit', () => {
         sending.deliver(1_000);
         expect(sending.most).toBe(maximum);
       }),
-      { numRuns: 10 },
+      { numRuns: cases(10) },
     );
   });
 });
