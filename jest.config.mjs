@@ -54,7 +54,7 @@ const PACKAGING = [
 /** E2e files and groups whose result depends on the broker. */
 const ON_THE_BROKER = ['publishing-and-reading', 'deliveries', 'kafka-commands'];
 /** E2e files and groups about HTTP alone. They run in one process on the embedded broker. */
-const ABOUT_HTTP = ['access-limits', 'openapi', 'http'];
+const ABOUT_HTTP = ['openapi', 'http'];
 /** Together they make modules exchange states, events and requests, and wait for each other. */
 const BETWEEN_MODULES = ['kafka-commands', 'read-your-writes.long'];
 /** Long tests that only `.ci/run --full` runs. */

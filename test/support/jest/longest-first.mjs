@@ -5,7 +5,7 @@ const ORDER = [
   /\/((slow-)?pages\.long\.test|groups\/[\w-]+\.test|(three-brokers|batches\.long|kill-parts|crash\/backup)\.test|sqs\/clients\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
   /\/(test\/(docs|crash)\/.*\.long|bad-peers\.long)\.test\.ts$/,
   /\.long\.test\.ts$/,
-  /\/test\/crash\/[^/]+$|(-package|\/boundaries|e2e\/(kafka-commands|access-limits))\.test\.ts$/,
+  /\/test\/crash\/[^/]+$|(-package|\/boundaries|e2e\/kafka-commands)\.test\.ts$/,
   /\/test\/e2e\//,
   /\/(full-disk|jobs|outbox|generated-clients)\.test\.ts$|\/test\/modules\/(queues|webhooks)\//,
   /\.test\.ts$/,
