@@ -51,7 +51,8 @@ embedded('batches that grow when they are opened', () => {
   });
 
   it('are looked into for a time, whatever is in their records', async () => {
-    const topic = await createTopic(client);
+    // The record is from 1970, so the default retention would delete it at any moment.
+    const topic = await createTopic(client, { configs: { 'retention.ms': '-1' } });
     expect((await produce(client, topic, manyHeaders())).errorCode).toBe(0);
     const found = await offsetAt(client, topic, { timestamp: 5 });
     expect(found).toMatchObject({ errorCode: 0, offset: 0, timestamp: 7 });
