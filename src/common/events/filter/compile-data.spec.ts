@@ -2,7 +2,6 @@ import { jest } from '@jest/globals';
 import * as fc from 'fast-check';
 
 import { parseExactly } from '#common/json/exact-numbers.js';
-import { cases } from '../../../../test/support/property-cases.js';
 import type { CloudEvent } from '../cloud-event.js';
 import { EventData } from '../event-data.js';
 import { compileFilter } from './compile-filter.js';
@@ -120,9 +119,10 @@ describe('tests on the payload', () => {
         expect(passes(tests, data)).toBe(reference(tests, data));
         passed += Number(reference(tests, data));
       }),
-      { numRuns: cases(3_000) },
+      // Always all cases: in a smaller sample, too few may pass by chance.
+      { numRuns: 3_000 },
     );
-    expect(passed).toBeGreaterThan(cases(100));
+    expect(passed).toBeGreaterThan(100);
   });
 
   it('order a number whose exponent no filter can have', () => {
