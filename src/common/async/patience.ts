@@ -6,7 +6,7 @@ export const SLOW_WITHIN_MS = 15_000;
 
 /**
  * Chooses how long to wait for a service, so that a slow one does not count as down. Callers wait
- * long until one of them has waited in vain. Later callers wait briefly, until the service responds
+ * long until one of them has timed out. Later callers wait briefly, until the service responds
  * again. See ADR 213.
  */
 export class Patience {
@@ -25,7 +25,7 @@ export class Patience {
     this.isDown = false;
   }
 
-  /** A caller has waited in vain, which begins an outage. */
+  /** A caller has timed out, which begins an outage. */
   noteSilence(): void {
     this.isDown = true;
   }
