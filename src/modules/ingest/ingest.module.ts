@@ -16,10 +16,10 @@ import { CreateIngest1798228800012 } from './persistence/migrations/179822880001
 import { AddClaims1798243380000 } from './persistence/migrations/1798243380000-add-claims.js';
 import { NameReservations1798243620002 } from './persistence/migrations/1798243620002-name-reservations.js';
 import { SchemaFaultStore } from './persistence/schema-fault.store.js';
-import { CompiledSchemas } from './publishing/compiled-schemas.js';
+import { CompiledSchemas } from '#shared/publishing/compiled-schemas.js';
 import { TopicLogs } from './publishing/deduplication/topic-logs.js';
 import { PublishMetrics } from './publishing/publish-metrics.js';
-import { TopicRules } from './publishing/topic-rules.js';
+import { TopicRules } from '#shared/publishing/topic-rules.js';
 import { CheckEvents } from './use-cases/check-events.js';
 import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
 import { CountTenantEvents } from './use-cases/count-tenant-events.js';

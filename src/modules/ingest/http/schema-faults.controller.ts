@@ -8,7 +8,7 @@ import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { faultReasons } from '../domain/check-schema.js';
+import { faultReasons } from '#shared/publishing/domain/check-schema.js';
 import { ListSchemaFaults, type SchemaFaultReport } from '../use-cases/list-schema-faults.js';
 
 const ofLastEvent = s.integer('Of the last event.');

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { acceptAll } from '../domain/accept-event.js';
-import { TopicRules } from '../publishing/topic-rules.js';
+import { acceptAll } from '#shared/publishing/domain/accept-event.js';
+import { TopicRules } from '#shared/publishing/topic-rules.js';
 import type { Publication } from './publish-events.js';
 
 /** Checks events that another module will publish later. It stores nothing. */

@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { AcceptedEvent } from '../domain/accept-event.js';
+import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { FaultTally } from '../domain/fault-tally.js';
 import { isNew, type PublishOutcome } from '../domain/stored-events.js';
 import { SchemaFaultStore } from '../persistence/schema-fault.store.js';

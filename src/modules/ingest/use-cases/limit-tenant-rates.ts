@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Allowance } from '#common/quota/allowance.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
-import type { AcceptedEvent } from '../domain/accept-event.js';
+import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { TenantRateExceeded } from '../domain/ingest.errors.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
 

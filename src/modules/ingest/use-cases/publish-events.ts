@@ -13,7 +13,11 @@ import { holderOf } from '#shared/auth/holder.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
-import { acceptAll, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
+import {
+  acceptAll,
+  withoutTopicRules,
+  type AcceptedEvent,
+} from '#shared/publishing/domain/accept-event.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { TooManyReservations } from '../domain/ingest.errors.js';
 import {
@@ -27,7 +31,7 @@ import {
 } from '../domain/stored-events.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
 import { PublishSpans } from '../publishing/publish-spans.js';
-import { TopicRules } from '../publishing/topic-rules.js';
+import { TopicRules } from '#shared/publishing/topic-rules.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { CountTenantEvents } from './count-tenant-events.js';
 import { LimitReservations } from './limit-reservations.js';

@@ -8,9 +8,13 @@ import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
 import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { eventOf } from '#shared/publishing/attached-events.js';
-import { acceptEvent, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
+import {
+  acceptEvent,
+  withoutTopicRules,
+  type AcceptedEvent,
+} from '#shared/publishing/domain/accept-event.js';
 import { asEventError, type Position } from '../domain/stored-events.js';
-import { TopicRules } from '../publishing/topic-rules.js';
+import { TopicRules } from '#shared/publishing/topic-rules.js';
 import { LimitReservations } from './limit-reservations.js';
 import { LimitTenantRates } from './limit-tenant-rates.js';
 import { PublishEvents } from './publish-events.js';

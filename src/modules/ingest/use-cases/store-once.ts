@@ -13,7 +13,7 @@ import {
   type Send,
 } from '../publishing/deduplication/deduplicator.js';
 import { TopicLogs } from '../publishing/deduplication/topic-logs.js';
-import type { AcceptedEvent } from '../domain/accept-event.js';
+import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { identitiesOf, type Deduplication } from '../domain/deduplication.js';
 import type { Position, PublishOutcome } from '../domain/stored-events.js';
 import { PostgresReservationStore } from '../persistence/reservation.store.js';

@@ -5,7 +5,7 @@ import { LogDiskFull, LogOverloaded } from '#kafka/client/log.errors.js';
 import { IdempotencyKeyReused } from '#shared/publishing/idempotency-key.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { randomNumbers } from '../../../../../test/support/random-numbers.js';
-import type { AcceptedEvent } from '../../domain/accept-event.js';
+import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { identitiesOf, type Deduplication } from '../../domain/deduplication.js';
 import { RepeatUndecided } from '../../domain/ingest.errors.js';
 import type { Position, PublishOutcome } from '../../domain/stored-events.js';

@@ -1,6 +1,6 @@
 import { backOffMs } from '#common/async/back-off.js';
 import type { Clock } from '#common/time/clock.js';
-import type { AcceptedEvent } from '../../domain/accept-event.js';
+import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { planOf, type Identity } from '../../domain/deduplication.js';
 import { RepeatUndecided } from '../../domain/ingest.errors.js';
 import type { Position, PublishOutcome } from '../../domain/stored-events.js';

@@ -1,7 +1,7 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { SchemaFault, SchemaValidator } from '#common/events/schema/compile-schema.js';
 import type { SchemaChecking } from '#kafka/contracts/catalog.contracts.js';
-import { SchemaMismatch, SchemaMissing, SchemaUnusable } from './ingest.errors.js';
+import { SchemaMismatch, SchemaMissing, SchemaUnusable } from './admission.errors.js';
 
 /** A topic's schemas, and how it uses them. */
 export interface SchemaRules {

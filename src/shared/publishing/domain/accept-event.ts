@@ -7,7 +7,7 @@ import { needsOpaque, OPAQUE } from '#common/events/registry/opaque.js';
 import { TenantRequired } from '#common/events/tenant-rule.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
-import { BatchTooLarge, DelayInvalid, EventTooLarge, TenantMismatch } from './ingest.errors.js';
+import { BatchTooLarge, DelayInvalid, EventTooLarge, TenantMismatch } from './admission.errors.js';
 
 /** The rules for events that are published to a topic. */
 export interface Admission {

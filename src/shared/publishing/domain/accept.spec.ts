@@ -18,7 +18,7 @@ import {
   SchemaMismatch,
   SchemaUnusable,
   TenantMismatch,
-} from './ingest.errors.js';
+} from './admission.errors.js';
 
 const eventOf = (more: Partial<CloudEvent> = {}): CloudEvent => ({
   specversion: '1.0',

@@ -5,7 +5,7 @@ import { schemasState, type SchemaState } from '#kafka/contracts/catalog.contrac
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { SchemaUnusable } from '../domain/ingest.errors.js';
+import { SchemaUnusable } from './domain/admission.errors.js';
 
 /** Size of the cache, which drops the least recently used schema. */
 const MAX_COMPILED = 1_000;

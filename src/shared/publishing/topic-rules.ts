@@ -12,7 +12,7 @@ import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
-import type { Admission } from '../domain/accept-event.js';
+import type { Admission } from './domain/accept-event.js';
 import { CompiledSchemas } from './compiled-schemas.js';
 
 /** Finds a topic and the rules for its events, in the state tables. */
