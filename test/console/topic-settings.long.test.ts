@@ -37,6 +37,7 @@ describe("a topic's settings", () => {
     const { millrace } = harness;
     const page = await harness.open(`/topics/${topic}/settings`, { allowErrors: /status of 412/ });
     await page.getByLabel('Require a tenant').check();
+    await page.getByLabel('Open to tenants').uncheck();
     await page.getByLabel('Show in the portal').check();
     await choose(page, 'Schemas', 'Refuse events that do not match');
     await millrace.must('PUT', path, { json: { maxEventBytes: 5000 } });
@@ -54,6 +55,7 @@ describe("a topic's settings", () => {
     await expectText(page, 'Saved.');
     expect(await millrace.must('GET', path)).toMatchObject({
       requireTenant: true,
+      openToTenants: false,
       portal: true,
       enforceSchemas: true,
       requireSchemas: false,

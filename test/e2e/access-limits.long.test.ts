@@ -83,7 +83,8 @@ describe('the access table', () => {
 
   beforeAll(async () => {
     program = await ForeignProgram.start(millrace().installation);
-    const [near, far] = [await millrace().createTopic(), await millrace().createTopic()];
+    const near = await millrace().createTopic({ openToTenants: true });
+    const far = await millrace().createTopic({ openToTenants: false });
     const own = await makeTarget(near, 'acme');
     targets = {
       own,
@@ -235,6 +236,8 @@ describe('the access table', () => {
       .filter(({ to }) => to === 'subscriptions' || to === 'subscriptions and a topic')
       .map(({ limits }) => millrace().createKey({ scopes: ['manage'], ...limits(targets) }));
     const { own, away } = targets;
+    const tenant = await millrace().createKey({ scopes: ['manage'], tenant: 'acme' });
+    expect(await list(tenant, '/v1/topics')).toEqual([own.topic]);
     expect(await list(await alone!, '/v1/topics')).toEqual([]);
     expect(await list(await alone!, '/v1/subscriptions')).toEqual(
       [own.queue, own.stream, own.webhook, away.queue, away.stream, away.webhook].sort(),

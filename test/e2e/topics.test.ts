@@ -94,7 +94,7 @@ describe('topics', () => {
     });
 
     it.each([
-      { scopes: ['manage', 'publish'], tenant: 'acme' },
+      { scopes: ['manage', 'publish'], tenant: 'acme', topics: [name] },
       { scopes: ['manage', 'publish'], topics: [name] },
       { scopes: ['publish', 'consume'] },
     ])('are hidden from a key that may not adopt every topic (%#)', async (rights) => {

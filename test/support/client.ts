@@ -91,9 +91,9 @@ export class MillraceClient {
     return answer.body;
   }
 
-  /** Makes a topic and tells its name. */
+  /** Makes a topic and tells its name. Unlike a user's topic, it is open to tenants by default. */
   async createTopic(topic: Record<string, unknown> = {}, name = uniqueName('topic')) {
-    await this.must('PUT', `/v1/topics/${name}`, { json: topic });
+    await this.must('PUT', `/v1/topics/${name}`, { json: { openToTenants: true, ...topic } });
     return name;
   }
 

@@ -55,7 +55,7 @@ export const settingsOf = (
   ...more,
 });
 
-/** A state of a topic as it is in Kafka, as the module catalog publishes it. */
+/** The state of a topic that is open to tenants, as the module catalog publishes it. */
 export const topicState = (
   name: string,
   kafkaTopicId: string,
@@ -69,6 +69,7 @@ export const topicState = (
   checkSchemas: false,
   enforceSchemas: false,
   requireSchemas: false,
+  openToTenants: true,
   maxEventBytes: 1_000_000,
   createdAt: new Date().toISOString(),
   ...more,

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: f3eae17476e683f4f1dda47f3cc1e9c66371597a76d614be1ba58e7b03c18d91
+ * Source: 49b2d9c2dd9f5acfa4bf3e626d5ecb37d6e9e09a112b1aa3620d1d6918a6e0a7
  */
 export interface paths {
     "/livez": {
@@ -2535,6 +2535,8 @@ export interface components {
             requireSchemas?: boolean;
             /** @description Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic. */
             requireTenant?: boolean;
+            /** @description Let tenants' keys without `topics` use this topic, within their scopes. Off in a new topic. */
+            openToTenants?: boolean;
             /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
             portal?: boolean;
             /**
@@ -3680,6 +3682,7 @@ export interface components {
             enforceSchemas: boolean;
             requireSchemas: boolean;
             requireTenant: boolean;
+            openToTenants: boolean;
             portal: boolean;
             /** @enum {string} */
             decode: "none" | "registry" | "registry-values";
@@ -4795,6 +4798,7 @@ export interface components {
             /** @description Includes `enforceSchemas`. */
             requireSchemas: boolean;
             requireTenant?: boolean;
+            openToTenants?: boolean;
             portal?: boolean;
             /** @enum {string} */
             decode?: "none" | "registry" | "registry-values";
@@ -5286,7 +5290,9 @@ export interface operations {
                      *         "manage"
                      *       ],
                      *       "tenant": "acme",
-                     *       "topics": null,
+                     *       "topics": [
+                     *         "orders"
+                     *       ],
                      *       "subscriptions": null,
                      *       "expiresAt": "2026-03-02T09:30:00.000Z"
                      *     }
@@ -5343,7 +5349,9 @@ export interface operations {
                      *         "manage"
                      *       ],
                      *       "tenant": "acme",
-                     *       "topics": null,
+                     *       "topics": [
+                     *         "orders"
+                     *       ],
                      *       "subscriptions": null,
                      *       "expiresAt": "2026-03-02T09:30:00.000Z"
                      *     }
@@ -6227,6 +6235,7 @@ export interface operations {
                      *           "enforceSchemas": false,
                      *           "requireSchemas": false,
                      *           "requireTenant": false,
+                     *           "openToTenants": false,
                      *           "portal": false,
                      *           "decode": "none",
                      *           "replicationFactor": 1,
@@ -6283,6 +6292,7 @@ export interface operations {
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
+                     *       "openToTenants": false,
                      *       "portal": false,
                      *       "decode": "none",
                      *       "replicationFactor": 1,
@@ -6352,6 +6362,7 @@ export interface operations {
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
+                     *       "openToTenants": false,
                      *       "portal": false,
                      *       "decode": "none",
                      *       "replicationFactor": 1,
@@ -6383,6 +6394,7 @@ export interface operations {
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
+                     *       "openToTenants": false,
                      *       "portal": false,
                      *       "decode": "none",
                      *       "replicationFactor": 1,

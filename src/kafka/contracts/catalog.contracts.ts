@@ -28,6 +28,7 @@ export const topicStateSchema = s.object({
   enforceSchemas: s.boolean('Includes `checkSchemas`.'),
   requireSchemas: s.boolean('Includes `enforceSchemas`.'),
   requireTenant: s.optional(s.boolean()),
+  openToTenants: s.optional(s.boolean()),
   portal: s.optional(s.boolean()),
   decode: s.optional(s.choice(decodeModes)),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
@@ -130,6 +131,9 @@ export const topicInputSchema = s.closed({
   requireTenant: flag(
     'Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic.',
   ),
+  openToTenants: flag(
+    "Let tenants' keys without `topics` use this topic, within their scopes. Off in a new topic.",
+  ),
   portal: flag(
     "Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic.",
   ),
@@ -172,6 +176,7 @@ export const topicSchema = s.named('TopicView', {
   enforceSchemas: s.boolean(),
   requireSchemas: s.boolean(),
   requireTenant: s.boolean(),
+  openToTenants: s.boolean(),
   portal: s.boolean(),
   decode: s.choice(decodeModes),
   maxEventBytes: s.integer(),
@@ -194,6 +199,7 @@ export const topicExample: TopicView = {
   enforceSchemas: false,
   requireSchemas: false,
   requireTenant: false,
+  openToTenants: false,
   portal: false,
   decode: 'none',
   replicationFactor: 1,

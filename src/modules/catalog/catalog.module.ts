@@ -24,6 +24,7 @@ import { AddRequireTenant1798243450000 } from './persistence/migrations/17982434
 import { DocumentEventTypes1798243490000 } from './persistence/migrations/1798243490000-document-event-types.js';
 import { AddPortal1798243500001 } from './persistence/migrations/1798243500001-add-portal.js';
 import { AddDecode1798243530000 } from './persistence/migrations/1798243530000-add-decode.js';
+import { AddOpenToTenants1798243710000 } from './persistence/migrations/1798243710000-add-open-to-tenants.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -58,6 +59,7 @@ import { SendExample } from './use-cases/send-example.js';
         DocumentEventTypes1798243490000,
         AddPortal1798243500001,
         AddDecode1798243530000,
+        AddOpenToTenants1798243710000,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),

@@ -102,10 +102,14 @@ export class KeyLimited extends errorClass('AUTH.KEY_LIMITED', 'forbidden') {
   }
 }
 
-/** The key is limited to other topics. */
+/** The key is limited to other topics, or to those that are open to tenants. */
 export class TopicForbidden extends errorClass('AUTH.TOPIC_FORBIDDEN', 'forbidden') {
-  constructor(topic: string) {
-    super(`This key may not use the topic "${topic}".`, { topic });
+  /** @param needsOpening whether `openToTenants` would give the key this topic */
+  constructor(topic: string, needsOpening = false) {
+    const advice = needsOpening
+      ? ' The key belongs to a tenant. The operator must set "openToTenants" on the topic, or create a key that names it in "topics".'
+      : '';
+    super(`This key may not use the topic "${topic}".${advice}`, { topic });
   }
 }
 

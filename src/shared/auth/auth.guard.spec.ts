@@ -8,6 +8,7 @@ import { AuthGuard } from './auth.guard.js';
 import { principalOfCall } from './current-principal.decorator.js';
 import type { KeyUses } from './key-uses.js';
 import type { KeyVerifier } from './key-verifier.js';
+import type { OpenTopics } from './open-topics.js';
 import type { PortalTokens } from './portal-tokens.js';
 import { ADMIN, type Principal } from './principal.js';
 import type { ReadTokens } from './read-tokens.js';
@@ -46,6 +47,7 @@ describe('the guard', () => {
     requests,
     uses,
     {} as PortalTokens,
+    {} as OpenTopics,
   );
 
   const ask = (type: 'http' | 'rpc', name: keyof Handlers, authorization?: string, query = {}) => {

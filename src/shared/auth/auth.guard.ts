@@ -9,6 +9,7 @@ import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { principalOfCall, rememberPrincipal } from './current-principal.decorator.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
+import { OpenTopics } from './open-topics.js';
 import { hasScope, requireScope, requireUnlimited } from './permissions.js';
 import { PORTAL_SCOPE, PortalTokens } from './portal-tokens.js';
 import type { Principal } from './principal.js';
@@ -26,6 +27,7 @@ export const TAKES_READ_TOKEN = 'millrace:takes-read-token';
 export const PORTAL_WRITES = 'millrace:portal-writes';
 
 interface HttpRequest extends BrowserRequest {
+  readonly params?: { readonly topic?: string };
   readonly query: { readonly access_token?: unknown };
 }
 
@@ -49,6 +51,7 @@ export class AuthGuard implements CanActivate {
     private readonly requests: RequestVerifier,
     private readonly uses: KeyUses,
     private readonly portal: PortalTokens,
+    private readonly openTopics: OpenTopics,
     @Optional() private readonly calls?: CallTracer,
   ) {}
 
@@ -62,7 +65,8 @@ export class AuthGuard implements CanActivate {
       const request = context.switchToHttp().getRequest<HttpRequest>();
       if (access?.open === false && access.scope === PORTAL_SCOPE)
         return this.admitCustomer(context, request);
-      return this.admit(access ?? DEFAULT_ACCESS, request, () => this.callerOf(context, request));
+      const verify = () => this.callerOf(context, request);
+      return this.admit(access ?? DEFAULT_ACCESS, request, verify, request.params?.topic);
     }
     const call = context.switchToRpc().getContext<KafkaCall>();
     const verify = () =>
@@ -70,7 +74,8 @@ export class AuthGuard implements CanActivate {
         ? this.verifier.verify(call.authorization)
         : this.verifier.verifyUid(call.onBehalfOf);
     if (access === undefined) return true;
-    await this.admit(access, call, verify);
+    const command = context.switchToRpc().getData<{ readonly topic?: unknown } | undefined>();
+    await this.admit(access, call, verify, command?.topic);
     requireInTime(call.deadline);
     return true;
   }
@@ -106,9 +111,15 @@ export class AuthGuard implements CanActivate {
     access: RouteAccess,
     call: object,
     verify: () => Promise<Principal>,
+    topic: unknown,
   ): Promise<boolean> {
     if (access.open) return true;
-    const principal = principalOfCall(call) ?? (await verify());
+    let principal = principalOfCall(call) ?? (await verify());
+    // A definition can name topics anywhere in its body.
+    if (principal.usesOpenTopics)
+      principal = await (access.scope === 'manage'
+        ? this.openTopics.grantLatest(principal)
+        : this.openTopics.grantFor(principal, topic));
     rememberPrincipal(call, principal);
     this.uses.note(principal.keyUid);
     this.calls?.admit(principal.tenant);

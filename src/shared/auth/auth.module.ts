@@ -6,6 +6,7 @@ import { AuthGuard } from './auth.guard.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
 import { LargeBodyGate } from './large-body.gate.js';
+import { OpenTopics } from './open-topics.js';
 import { PortalTokens } from './portal-tokens.js';
 import { ReadTokens } from './read-tokens.js';
 import { RequestVerifier } from './request-verifier.js';
@@ -22,6 +23,7 @@ import { TenantDirectory } from './tenant-directory.js';
     KeyVerifier,
     KeyUses,
     AuthGuard,
+    OpenTopics,
     PortalTokens,
     ReadTokens,
     Sessions,
@@ -36,6 +38,7 @@ import { TenantDirectory } from './tenant-directory.js';
     KeyVerifier,
     KeyUses,
     AuthGuard,
+    OpenTopics,
     PortalTokens,
     ReadTokens,
     RequestVerifier,

@@ -1,10 +1,11 @@
 import type { KeySettings } from '#common/config/keys.config.js';
 import type { Clock } from '#common/time/clock.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { StateTable } from '#kafka/transport/state/state-table.js';
 import { hashOf, newApiKey } from './api-key.js';
 import { KeyExpired, KeyInvalid, KeyMissing, TooManyUnknownKeys } from './auth.errors.js';
 import { KeyVerifier, PendingLookups } from './key-verifier.js';
+import { OpenTopics } from './open-topics.js';
 import { ADMIN } from './principal.js';
 
 const adminKey = newApiKey();
@@ -28,6 +29,7 @@ class Keys {
       }),
     } as unknown as StateTable<KeyState>,
     { now: () => new Date(this.nowMs) } as Clock,
+    new OpenTopics(new StateTable(async () => true)),
   );
 
   add(to: Map<string, KeyState> = this.known, expiresAt?: string): string {

@@ -13,6 +13,7 @@ import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { bearerToken, hashOf } from './api-key.js';
 import { KeyInvalid, KeyMissing, TooManyUnknownKeys } from './auth.errors.js';
 import { hasExpired, requireUnexpired } from './expiry.js';
+import { OpenTopics } from './open-topics.js';
 import { ADMIN, principalOf, type Principal } from './principal.js';
 
 /** Maximum number of different unknown keys that are looked up at the same time. */
@@ -60,6 +61,7 @@ export class KeyVerifier {
     @Inject(keysConfig.KEY) { adminKey }: ConfigType<typeof keysConfig>,
     @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly openTopics: OpenTopics,
   ) {
     this.index = keys.indexBy(({ hash }) => hash);
     this.adminHash = Buffer.from(hashOf(adminKey), 'hex');
@@ -128,7 +130,7 @@ export class KeyVerifier {
       principal = principalOf(key);
       this.principals.set(key, principal);
     }
-    return principal;
+    return this.openTopics.grantTo(principal);
   }
 
   private cache(header: string, hash: string): void {

@@ -35,15 +35,21 @@ export function requireUnlimited(principal: Principal): void {
 const allows = (names: readonly string[] | null, name: string): boolean =>
   names === null || names.includes(name);
 
+/** Whether a key's limits allow it to publish to a topic. */
+export const mayPublishTo = (
+  { publishTopics }: Pick<Principal, 'publishTopics'>,
+  topic: string,
+): boolean => allows(publishTopics, topic);
+
 /**
  * Call this before events are published to a topic.
  * @throws TopicForbidden
  */
 export function requirePublishing(
-  { publishTopics }: Pick<Principal, 'publishTopics'>,
+  principal: Pick<Principal, 'publishTopics' | 'usesOpenTopics'>,
   topic: string,
 ): void {
-  if (!allows(publishTopics, topic)) throw new TopicForbidden(topic);
+  if (!mayPublishTo(principal, topic)) throw new TopicForbidden(topic, principal.usesOpenTopics);
 }
 
 /** Whether a key's limit on topics allows this one. */
@@ -55,7 +61,8 @@ export const seesTopic = ({ topics }: Principal, topic: string): boolean => allo
  * @throws TopicForbidden
  */
 export function requireTopic(principal: Principal, topic: string): void {
-  if (!seesTopic(principal, topic)) throw new TopicForbidden(topic);
+  if (!seesTopic(principal, topic))
+    throw new TopicForbidden(topic, principal.usesOpenTopics && principal.subscriptions === null);
 }
 
 /**

@@ -31,6 +31,8 @@ export interface Principal {
   readonly subscriptions: readonly string[] | null;
   /** If set, the key can access and create only this tenant's events and subscriptions. */
   readonly tenant: string | null;
+  /** Set for a tenant's key that names no topics. `OpenTopics` fills its lists of topics. */
+  readonly usesOpenTopics?: boolean;
   /** Set if the key expires. */
   readonly keyExpiresAt?: Date;
   /** Set if the request has a read token instead of a key. */
@@ -55,10 +57,13 @@ export const ADMIN: Principal = {
 
 /**
  * The rights of a stored key. A key that is limited to subscriptions has no access to other topics,
- * because there it could read events that its subscriptions filter out.
+ * because there it could read events that its subscriptions filter out. A tenant's key never has all
+ * topics.
  */
 export function principalOf(key: KeyState): Principal {
-  const { topics, subscriptions } = key;
+  const { subscriptions } = key;
+  const usesOpenTopics = key.tenant !== null && key.topics === null;
+  const topics = usesOpenTopics ? [] : key.topics;
   const namesTopics = topics !== null && topics.length > 0;
   const subscriptionsAlone = subscriptions !== null && !namesTopics;
   return {
@@ -70,6 +75,7 @@ export function principalOf(key: KeyState): Principal {
     subscriptionTopics: subscriptionsAlone ? null : topics,
     subscriptions,
     tenant: key.tenant,
+    usesOpenTopics,
     keyExpiresAt: key.expiresAt === undefined ? undefined : new Date(key.expiresAt),
   };
 }

@@ -16,7 +16,8 @@ import { AdoptionOffers } from './adoption/adoption-offers.js';
 import { principalOfCall, rememberPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { KeyUses } from '#shared/auth/key-uses.js';
 import { KeyVerifier } from '#shared/auth/key-verifier.js';
-import { requirePublishing, requireScope } from '#shared/auth/permissions.js';
+import { OpenTopics } from '#shared/auth/open-topics.js';
+import { mayPublishTo, requirePublishing, requireScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequestVerifier } from '#shared/auth/request-verifier.js';
 import { idempotencyOf, type Idempotency } from './idempotency-key.js';
@@ -88,6 +89,7 @@ export class EventRoutes {
     private readonly keys: KeyVerifier,
     private readonly requests: RequestVerifier,
     private readonly uses: KeyUses,
+    private readonly openTopics: OpenTopics,
     private readonly openApi: OpenApiRegistry,
     private readonly offers: AdoptionOffers,
   ) {}
@@ -120,15 +122,19 @@ export class EventRoutes {
   private admit(request: EventsRequest, done: (error?: Error) => void): void {
     const { authorization } = request.headers;
     const principal = this.keys.verifyNow(authorization);
-    if (principal === undefined) void this.admitLater(request, done);
+    if (principal === undefined || !mayPublishTo(principal, request.params.topic))
+      void this.admitLater(request, done);
     else done(this.authorise(request, principal));
   }
 
   private async admitLater(request: EventsRequest, done: (error?: Error) => void): Promise<void> {
-    const error = await this.requests.verify(request).then(
-      (principal) => this.authorise(request, principal),
-      (failure: Error) => failure,
-    );
+    const error = await this.requests
+      .verify(request)
+      .then((caller) => this.openTopics.grantFor(caller, request.params.topic))
+      .then(
+        (principal) => this.authorise(request, principal),
+        (failure: Error) => failure,
+      );
     done(error);
   }
 

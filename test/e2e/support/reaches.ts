@@ -1,6 +1,6 @@
 import type { Limit, Target } from '../../support/access-table.js';
 
-/** `own` and `beside` are in one topic, `away` in another. Only `own` belongs to the tenant. */
+/** `own` and `beside` are in an open topic, `away` in a closed one. Only `own` has the tenant. */
 export const places = ['own', 'beside', 'away'] as const;
 type Place = (typeof places)[number];
 /** `nowhere`: its entities do not exist. */
@@ -72,10 +72,10 @@ export const reaches: readonly Reach[] = [
     to: 'a tenant',
     limits: () => ({ tenant: 'acme' }),
     opens: {
-      publish: places,
-      topic: places,
+      publish: ['own', 'beside'],
+      topic: ['own', 'beside'],
       catalog: [],
-      create: places,
+      create: ['own', 'beside'],
       job: ['own'],
       subscription: ['own'],
     },

@@ -38,7 +38,11 @@ export function describeSessions(millrace: () => MillraceClient): void {
       });
       const { view, cookie, call, open } = await signIn(key);
       expect(cookie).not.toContain(key.slice(3));
-      expect(view).toMatchObject({ keyId: id, tenant: 'acme', topics: null });
+      expect(view).toMatchObject({
+        keyId: id,
+        tenant: 'acme',
+        topics: expect.arrayContaining([topic]),
+      });
       expect((await call('GET', '/v1/session')).body).toEqual(view);
 
       const events = `/v1/topics/${topic}/events`;

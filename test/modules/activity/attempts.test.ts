@@ -90,7 +90,7 @@ describe('the list of attempts', () => {
   it('is hidden from other tenants', async () => {
     const ask = (tenant: string) =>
       harness.client
-        .as(harness.createKey({ tenant }).key)
+        .as(harness.createKey({ tenant, topics: [own.topic] }).key)
         .call('GET', `/v1/subscriptions/${own.id}/attempts`);
     expect(await ask('blue')).toMatchObject({ status: 200, body: { data: [] } });
     expect(await ask('red')).toMatchObject({ status: 404 });

@@ -100,16 +100,18 @@ export function auditLogTests(app: () => ModuleApp): void {
       );
       expect(await ids()).toEqual(['blue', 'far', 'for-blue', 'key', 'red', 'topic']);
       expect(await ids('', {})).toEqual(['blue', 'far', 'for-blue', 'red', 'topic']);
-      expect(await ids('', { tenant: 'blue' })).toEqual(['blue', 'for-blue']);
-      expect(await ids('&tenant=red', { tenant: 'blue' })).toEqual([]);
+      expect(await ids('', { tenant: 'blue', topics: ['orders'] })).toEqual(['blue', 'for-blue']);
+      expect(await ids('&tenant=red', { tenant: 'blue', topics: ['orders'] })).toEqual([]);
       expect(await ids('', { topics: ['far'] })).toEqual(['far']);
       expect(await ids('', { subscriptions: ['red', 'topic'] })).toEqual(['red']);
     });
 
     it("hides the operator's keys from a tenant", async () => {
       await store(entry('for-blue', { tenant: 'blue' }));
-      expect(await read('', { tenant: 'blue' })).toMatchObject([{ actor: null }]);
-      expect(await ids('&keyId=ops', { tenant: 'blue' })).toEqual([]);
+      expect(await read('', { tenant: 'blue', topics: ['orders'] })).toMatchObject([
+        { actor: null },
+      ]);
+      expect(await ids('&keyId=ops', { tenant: 'blue', topics: ['orders'] })).toEqual([]);
       expect(await ids('&keyId=ops')).toEqual(['for-blue']);
     });
 

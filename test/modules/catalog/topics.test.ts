@@ -46,6 +46,7 @@ describe('topics', () => {
       enforceSchemas: false,
       requireSchemas: false,
       requireTenant: false,
+      openToTenants: false,
       portal: false,
       decode: 'none',
       maxEventBytes: 1_000_000,

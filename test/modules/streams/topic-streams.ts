@@ -1,3 +1,4 @@
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 
 import { Readers } from '#modules/streams/reading/readers.js';
@@ -115,6 +116,15 @@ export function topicStreamTests(app: () => StreamsApp): void {
       expect(await rest(reader)).toMatchObject({ offsets: [], end: 'revoked' });
       const other = app().createKey({ topics: ['other'] });
       await expect(open(topic, '', other)).rejects.toThrow(': 403');
+    });
+
+    it("ends for a tenant's key when the topic is closed to tenants", async () => {
+      const topic = await app().createTopic();
+      const key = app().createKey({ tenant: 'blue' });
+      const reader = await open(topic.name, '', key);
+      app().apply(topicsState, topic.uid, { ...topic, openToTenants: false });
+      expect(await rest(reader)).toMatchObject({ end: 'revoked' });
+      await expect(open(topic.name, '', key)).rejects.toThrow(': 403');
     });
 
     // One test, because all three wait for the same periodic check.

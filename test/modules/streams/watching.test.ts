@@ -143,7 +143,7 @@ describe('a watcher', () => {
   it('leaves room for other tokens, and a tenant leaves room for other tenants', async () => {
     const app = await StreamsApp.start(bed);
     const quota = Object.assign(app.app.get(Quotas).of('readers'), { capacity: 32 });
-    const { stream } = await streamOf(1, { tenant: 'acme' });
+    const { topic, stream } = await streamOf(1, { tenant: 'acme' });
     const { stream: ofOther } = await streamOf(1, { tenant: 'globex' });
     const open: SseConnection[] = [];
     const exhaust = async (connect: () => Promise<SseConnection>): Promise<void> => {
@@ -168,7 +168,7 @@ describe('a watcher', () => {
     await exhaust(async () => watch(stream, await tokenFor(stream), '', app));
     open.push(await watch(ofOther, await tokenFor(ofOther), '', app));
     await closeAll();
-    await exhaust(() => readAs(app.createKey({ tenant: 'acme' }).key));
+    await exhaust(() => readAs(app.createKey({ tenant: 'acme', topics: [topic] }).key));
     expect(open).toHaveLength(24);
     open.push(await readAs());
     await closeAll();

@@ -84,6 +84,9 @@ export const fileSchema: object = {
           "requireTenant": {
             "type": "boolean"
           },
+          "openToTenants": {
+            "type": "boolean"
+          },
           "portal": {
             "type": "boolean"
           },

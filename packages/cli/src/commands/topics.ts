@@ -47,6 +47,8 @@ export function addTopics(program: Command, session: () => Session): void {
     )
     .option('--require-tenant', 'refuse events and subscriptions that name no tenant')
     .option('--no-require-tenant', 'accept them again')
+    .option('--open-to-tenants', "let tenants' keys use it without naming it")
+    .option('--no-open-to-tenants', 'close it to them again')
     .option('--portal', 'let customers manage their webhooks on it in the portal')
     .option('--no-portal', 'hide it from the portal again')
     .addOption(decodeOption())
@@ -122,6 +124,7 @@ async function create(
     retention?: number;
     deduplication?: number;
     requireTenant?: boolean;
+    openToTenants?: boolean;
     portal?: boolean;
     decode?: DecodeMode;
     settings?: object;
@@ -132,6 +135,7 @@ async function create(
     retentionSeconds: options.retention,
     deduplicationSeconds: options.deduplication,
     requireTenant: options.requireTenant,
+    openToTenants: options.openToTenants,
     portal: options.portal,
     decode: options.decode,
     ...options.settings,

@@ -109,6 +109,7 @@ export interface components {
                     readonly enforceSchemas: boolean;
                     readonly requireSchemas: boolean;
                     readonly requireTenant: boolean;
+                    readonly openToTenants: boolean;
                     readonly portal: boolean;
                     /** @enum {string} */
                     readonly decode: "none" | "registry" | "registry-values";
@@ -161,6 +162,7 @@ export interface components {
                         readonly enforceSchemas: boolean;
                         readonly requireSchemas: boolean;
                         readonly requireTenant: boolean;
+                        readonly openToTenants: boolean;
                         readonly portal: boolean;
                         /** @enum {string} */
                         readonly decode: "none" | "registry" | "registry-values";
@@ -198,6 +200,8 @@ export interface components {
                         readonly requireSchemas?: boolean;
                         /** @description Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic. */
                         readonly requireTenant?: boolean;
+                        /** @description Let tenants' keys without `topics` use this topic, within their scopes. Off in a new topic. */
+                        readonly openToTenants?: boolean;
                         /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
                         readonly portal?: boolean;
                         /**

@@ -72,6 +72,7 @@ export const newTopicSettings = (
   | 'enforceSchemas'
   | 'requireSchemas'
   | 'requireTenant'
+  | 'openToTenants'
   | 'portal'
   | 'decode'
   | 'maxEventBytes'
@@ -83,6 +84,7 @@ export const newTopicSettings = (
   retentionBytes: input.retentionBytes ?? null,
   ...schemaSettings(input),
   requireTenant: input.requireTenant ?? false,
+  openToTenants: input.openToTenants ?? false,
   portal: input.portal ?? false,
   decode: input.decode ?? 'none',
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,

@@ -46,6 +46,7 @@ export interface Topic {
   readonly enforceSchemas: boolean;
   readonly requireSchemas: boolean;
   readonly requireTenant: boolean;
+  readonly openToTenants: boolean;
   readonly portal: boolean;
   readonly decode: DecodeMode;
   readonly maxEventBytes: number;

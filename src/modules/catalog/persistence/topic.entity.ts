@@ -51,6 +51,9 @@ export class TopicEntity implements Topic {
   @Column('boolean', { name: 'require_tenant' })
   requireTenant!: boolean;
 
+  @Column('boolean', { name: 'open_to_tenants' })
+  openToTenants!: boolean;
+
   @Column('boolean')
   portal!: boolean;
 

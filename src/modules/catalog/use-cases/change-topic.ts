@@ -152,6 +152,7 @@ const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
   ...topic,
   ...schemaSettings(input, topic),
   requireTenant: input.requireTenant ?? topic.requireTenant,
+  openToTenants: input.openToTenants ?? topic.openToTenants,
   portal: input.portal ?? topic.portal,
   decode: input.decode ?? topic.decode,
   maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,

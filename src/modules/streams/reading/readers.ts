@@ -14,7 +14,9 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { KeyUses } from '#shared/auth/key-uses.js';
-import { ADMIN } from '#shared/auth/principal.js';
+import { OpenTopics } from '#shared/auth/open-topics.js';
+import { seesSubscription, seesTopic } from '#shared/auth/permissions.js';
+import { ADMIN, principalOf } from '#shared/auth/principal.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
@@ -91,6 +93,7 @@ export class Readers implements OnModuleDestroy {
     private readonly metrics: DeliveryMetrics,
     private readonly skips: SkipCommitter,
     private readonly uses: KeyUses,
+    private readonly openTopics: OpenTopics,
     private readonly decoder: RecordDecoder,
     private readonly decoding: DecodingReports,
     @Inject(CLOCK) private readonly clock: Clock,
@@ -238,15 +241,25 @@ export class Readers implements OnModuleDestroy {
     if (this.draining) reader.end('shutdown');
   }
 
-  /** Ends the readers of expired keys. The other keys are in use, even without a new request. */
+  /**
+   * Ends the readers whose key has expired or has lost their topic. The other keys are in use, even
+   * without a new request.
+   */
   private checkKeys(): void {
     const now = this.clock.now().getTime();
     for (const reader of this.holders.keys()) {
       const key = this.keys.get(reader.keyUid);
       if (key === undefined) continue;
       if (key.expiresAt !== undefined && Date.parse(key.expiresAt) <= now) reader.end('expired');
+      else if (key.tenant !== null && !this.mayStillRead(key, reader)) reader.end('revoked');
       else this.uses.note(key.uid);
     }
+  }
+
+  private mayStillRead(key: KeyState, reader: Reader | TopicReader): boolean {
+    const principal = this.openTopics.grantTo(principalOf(key));
+    if (reader instanceof TopicReader) return seesTopic(principal, reader.topicName);
+    return seesSubscription(principal, reader.subscription);
   }
 
   private isRevoked(keyUid: string): boolean {

@@ -65,6 +65,10 @@ export class TopicReader implements ItemReader, SourceOwner, EventsOwner {
     this.add(reading.ranges);
   }
 
+  get topicName(): string {
+    return this.reading.topic.name;
+  }
+
   get keyUid(): string {
     return this.reading.keyUid;
   }

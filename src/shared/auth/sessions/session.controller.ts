@@ -12,6 +12,7 @@ import { DeclareScope, PublicRoute } from '#common/http/route-access.js';
 import { Explain } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '../current-principal.decorator.js';
+import { OpenTopics } from '../open-topics.js';
 import type { Principal } from '../principal.js';
 import {
   MAX_SECONDS,
@@ -26,7 +27,7 @@ const sessionExample = {
   keyId: 'support',
   scopes: ['consume', 'manage'],
   tenant: 'acme',
-  topics: null,
+  topics: ['orders'],
   subscriptions: null,
   expiresAt: sample.at,
 };
@@ -35,7 +36,10 @@ const sessionExample = {
 @ApiTags('access')
 @Controller('session')
 export class SessionController {
-  constructor(private readonly sessions: Sessions) {}
+  constructor(
+    private readonly sessions: Sessions,
+    private readonly openTopics: OpenTopics,
+  ) {}
 
   @Post()
   @DeclareScope()
@@ -73,7 +77,9 @@ export class SessionController {
   @ApiNoContentResponse({ description: 'The request has no valid session.' })
   async read(@Res() reply: FastifyReply): Promise<void> {
     const session = await this.sessions.find(reply.request);
-    await (session ? reply.send(sessionView(session)) : reply.code(204).send());
+    await (session
+      ? reply.send(sessionView(this.openTopics.grantTo(session)))
+      : reply.code(204).send());
   }
 
   @Delete()

@@ -7,6 +7,8 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { KeyInvalid } from '#shared/auth/auth.errors.js';
 import { requireUnexpired } from '#shared/auth/expiry.js';
+import { OpenTopics } from '#shared/auth/open-topics.js';
+import { seesSubscription } from '#shared/auth/permissions.js';
 import { ADMIN, type Principal } from '#shared/auth/principal.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import {
@@ -21,6 +23,7 @@ export class QueueAccess {
     private readonly directory: SubscriptionDirectory,
     @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly openTopics: OpenTopics,
   ) {}
 
   /**
@@ -40,7 +43,8 @@ export class QueueAccess {
     if (keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined) throw new KeyInvalid();
     requireUnexpired(principal, this.clock);
     const state = this.directory.find(uid);
-    if (state === undefined) throw new SubscriptionNotFound(id, 'queue');
+    if (state === undefined || !seesSubscription(this.openTopics.grantTo(principal), state))
+      throw new SubscriptionNotFound(id, 'queue');
     if (state.status === 'broken') throw new SubscriptionBroken(id, state.reason);
     return state;
   }

@@ -31,7 +31,7 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
     disabled: readOnly,
   });
   const amount = (name: AmountName) => ({ ...field(name), units: UNITS[name] });
-  const flag = (name: 'requireTenant' | 'portal' | 'decodes' | 'keepsKeys') => {
+  const flag = (name: 'requireTenant' | 'openToTenants' | 'portal' | 'decodes' | 'keepsKeys') => {
     const { value, ...control } = field(name);
     return { ...control, checked: value };
   };
@@ -42,6 +42,11 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
           label="Require a tenant"
           hint="Refuses events without a tenant, and subscriptions that name neither one nor all tenants."
           {...flag('requireTenant')}
+        />
+        <Checkbox
+          label="Open to tenants"
+          hint="Tenants' keys that name no topics can publish here and read their own events, within their scopes."
+          {...flag('openToTenants')}
         />
         <Checkbox
           label="Show in the portal"

@@ -11,6 +11,7 @@ const topic: Settings = {
   enforceSchemas: true,
   requireSchemas: false,
   requireTenant: false,
+  openToTenants: false,
   portal: false,
   decode: 'none',
 };

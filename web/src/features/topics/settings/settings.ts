@@ -31,7 +31,7 @@ const CHECKINGS = ['off', 'check', 'enforce', 'require'];
 
 /** The settings that can change. */
 export type Settings = Record<AmountName | 'partitions', number> &
-  Record<(typeof STEPS)[number] | 'requireTenant' | 'portal', boolean> & {
+  Record<(typeof STEPS)[number] | 'requireTenant' | 'openToTenants' | 'portal', boolean> & {
     decode: 'none' | 'registry' | 'registry-values';
   };
 
@@ -40,6 +40,7 @@ export interface Draft extends Record<AmountName, Amount> {
   partitions: string;
   checking: string;
   requireTenant: boolean;
+  openToTenants: boolean;
   portal: boolean;
   decodes: boolean;
   keepsKeys: boolean;
@@ -71,6 +72,7 @@ export const draftOf = (topic: Settings): Draft => ({
   partitions: String(topic.partitions),
   checking: CHECKINGS[STEPS.findLastIndex((step) => topic[step]) + 1]!,
   requireTenant: topic.requireTenant,
+  openToTenants: topic.openToTenants,
   portal: topic.portal,
   decodes: topic.decode !== 'none',
   keepsKeys: topic.decode === 'registry-values',
@@ -85,6 +87,7 @@ export function changesOf(topic: Settings, draft: Draft): Partial<Settings> {
     ...Object.fromEntries(STEPS.map((step, index) => [step, index < level])),
     partitions: Number(draft.partitions),
     requireTenant: draft.requireTenant,
+    openToTenants: draft.openToTenants,
     portal: draft.portal,
     decode: draft.decodes ? registry : 'none',
   };
