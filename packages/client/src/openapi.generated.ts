@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 49b2d9c2dd9f5acfa4bf3e626d5ecb37d6e9e09a112b1aa3620d1d6918a6e0a7
+ * Source: 4b26473c2914a713151e801a57360cf01662a79a728f602f9fcc347b327e72b6
  */
 export interface paths {
     "/livez": {
@@ -636,7 +636,7 @@ export interface paths {
         };
         /**
          * List a topic's scheduled events
-         * @description Lists the events that are not published yet: the failed ones first, then by time. A deleted topic has a list as long as it has such events.
+         * @description Lists the events that are not published yet: the failed ones first, then by time.
          */
         get: operations["ScheduledEventsController_list"];
         put?: never;
@@ -3873,6 +3873,8 @@ export interface components {
             missed: "skip" | "latest" | "all";
             /** @enum {string} */
             status: "active" | "paused";
+            /** @description Set if an earlier version has accepted an ambiguous `cron`. */
+            warning?: string;
             /** @description The next five runs. Empty while the schedule is paused. */
             nextRuns: string[];
             lastRun: {

@@ -186,6 +186,20 @@ describe('schedules, in two processes', () => {
     await afterLastRun(mended.id, 'published');
   });
 
+  it('refuses an ambiguous expression, but keeps a stored one with a warning', async () => {
+    const { id, json: plain } = await create();
+    const json = { ...plain, cron: `0 ${next.getUTCHours()} */1 * MON` };
+    for (const name of [id, 'ambiguous'])
+      expect((await call('PUT', name, { json })).body.code).toBe('SCHEDULER.SCHEDULE_INVALID');
+    await main.sql(`UPDATE schedules SET cron = $2 WHERE id = $1`, id, json.cron);
+    await call('POST', `${id}/pause`);
+    await call('POST', `${id}/resume`);
+    expect((await call('PUT', id, { json })).body).toMatchObject({
+      nextRuns: [0, -1, -2, -3, -4].map(daysAgo),
+      warning: expect.stringContaining('Did you mean'),
+    });
+  });
+
   it('checks rights, size and schema at once', async () => {
     const topic = await main.createTopic({
       maxEventBytes: 1_024,

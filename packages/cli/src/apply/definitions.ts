@@ -55,7 +55,7 @@ const OBSERVED = new Set(
   [
     'etag id uid status createdAt updatedAt health',
     'startOffsets reason since',
-    'nextRuns lastRun lastSkipped',
+    'nextRuns lastRun lastSkipped warning',
     'url secretCount lastAcceptedAt lastRefusedAt refused',
   ].flatMap((names) => names.split(' ')),
 );

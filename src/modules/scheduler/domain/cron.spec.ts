@@ -1,4 +1,4 @@
-import { CronTimes, repeatsWithinMinute, requireRecurrence } from './cron.js';
+import { CronTimes, repeatsWithinMinute, requireRecurrence, requireUnambiguous } from './cron.js';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -104,5 +104,58 @@ describe('a cron expression', () => {
     const often = ['* * * * * *', ' 0,30 * * * * *', '*/20 0 0 * * *', '? * * * * *'];
     const seldom = ['* * * * *', '30 * * * * *', '@hourly'];
     expect([...often, ...seldom].filter(repeatsWithinMinute)).toEqual(often);
+  });
+});
+
+describe('the dialects of cron', () => {
+  const now = new Date('2026-01-01T00:00:00Z');
+  const check = (cron: string) => () => {
+    requireRecurrence({ cron, timezone: 'UTC' }, now);
+    requireUnambiguous(cron);
+  };
+
+  it.each([
+    ['0 12 * * ? *', ['0 12 * * *']],
+    ['cron(0/15 8 ? * 2-6 *)', ['0-59/15 8 * * MON-FRI']],
+    ['15 10 ? * 6L 2030', ['15 10 * * FRI#L']],
+    ['0 9 ? * 2 *', ['0 9 * * MON']],
+    ['0 0 9 ? * 2 *', ['0 0 9 * * MON']],
+    ['? 9 * * *', ['* 9 * * *']],
+    ['0 30 17 ? * 2#3', ['0 30 17 * * MON#3', '0 30 17 * * TUE#3']],
+    ['0 9 ? * 6-7', ['0 9 * * FRI-SAT', '0 9 * * SAT-SUN']],
+    ['0 0 9 ? * */3', ['0 0 9 * * SUN,WED,SAT', '0 0 9 * * MON,THU,SUN']],
+    ['0 9 */1 * MON', ['0 9 * * MON']],
+    ['0 9 13 * */1', ['0 9 13 * *']],
+    ['0 9 */2 * MON', ['0 9 * * MON', '0 9 */2 * *']],
+    ['0 0 8 1-7 * SAT', ['0 0 8 * * SAT#1']],
+    ['0 0 0 13 * FRI', ['0 0 0 * * FRI', '0 0 0 13 * *']],
+  ])('disagree about "%s", which may mean %j', (cron, meant) => {
+    expect(check(cron)).toThrow(`Did you mean "${meant.join('" or "')}"?`);
+    for (const each of meant) expect(check(each)).not.toThrow();
+  });
+
+  it.each([
+    '0 0 9 ? * L',
+    '0 9 * * FRI-MON',
+    '0 22-2 * * *',
+    '5/15 * * * *',
+    '0 9 L-2 * *',
+    '0 9 * 0 *',
+  ])('do not all know "%s", which is refused', (cron) => expect(check(cron)).toThrow(/is invalid/));
+
+  it.each([
+    ['0 0 9 ? * MON', '05'],
+    ['0 0 9 ? * MON#2', '12'],
+    ['0 0 9 ? * 0', '04'],
+    ['0 0 9 * * 1', '05'],
+    ['0 0 9 3W * ?', '02'],
+    ['0 9 * * 6-7', '03'],
+    ['0 9 * * */3', '03'],
+    ['0 9 13 * FRI', '02'],
+  ])('agree about "%s"', (cron, day) => {
+    expect(check(cron)).not.toThrow();
+    expect(new CronTimes({ cron, timezone: 'UTC' }).after(now)).toEqual(
+      new Date(`2026-01-${day}T09:00Z`),
+    );
   });
 });

@@ -1,6 +1,7 @@
 import { Cron, CronDate, CronPattern } from 'croner';
 
 import { messageOf } from '#common/errors/message-of.js';
+import { dialectWarning } from './cron-dialects.js';
 import { ScheduleInvalid } from './scheduler.errors.js';
 
 /** When a schedule runs. */
@@ -87,6 +88,15 @@ export function isTimezoneName(timeZone: string): boolean {
 }
 
 /**
+ * Checks a new expression. A stored one keeps its meaning, and its schedule shows a warning.
+ * @throws ScheduleInvalid if the dialects of cron disagree about it
+ */
+export function requireUnambiguous(cron: string): void {
+  const warning = dialectWarning(cron);
+  if (warning !== null) throw new ScheduleInvalid('cron', warning);
+}
+
+/**
  * Checks the cron expression and the time zone of a request.
  * @throws ScheduleInvalid
  */
@@ -103,6 +113,7 @@ export function requireRecurrence(recurrence: Recurrence, now: Date): void {
   if (recurrence.cron.length > MAX_LENGTH)
     throw new ScheduleInvalid('cron', `A cron expression has at most ${MAX_LENGTH} characters.`);
   if (!EXPRESSION.test(recurrence.cron)) {
+    requireUnambiguous(recurrence.cron);
     throw new ScheduleInvalid(
       'cron',
       'A cron expression has five fields, such as "0 9 * * MON-FRI", or six with seconds first.',
@@ -112,6 +123,7 @@ export function requireRecurrence(recurrence: Recurrence, now: Date): void {
   try {
     times = new CronTimes(recurrence);
   } catch (cause) {
+    requireUnambiguous(recurrence.cron);
     const reason = messageOf(cause).replace(/^CronPattern: /, '');
     throw new ScheduleInvalid('cron', `The cron expression is invalid: ${reason}`, { cause });
   }

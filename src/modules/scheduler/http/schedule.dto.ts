@@ -1,6 +1,7 @@
 import { bodyOf, OptionalText, QueryFlag } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
+import { dialectWarning } from '../domain/cron-dialects.js';
 import { runId } from '../domain/run-event.js';
 import { missedPolicies, SCHEDULE_DEFAULTS } from '../domain/schedule.js';
 import type { ShownSchedule } from '../use-cases/manage-schedules.js';
@@ -75,6 +76,7 @@ export const scheduleSchema = s.named('ScheduleView', {
   ...definition,
   ...settings,
   status: s.choice(['active', 'paused']),
+  warning: s.optional(s.string('Set if an earlier version has accepted an ambiguous `cron`.')),
   nextRuns: s.array(s.time(), 'The next five runs. Empty while the schedule is paused.'),
   lastRun: s.nullable(lastRun),
   lastSkipped: s.nullable(skipped, 'The latest period whose runs were not published.'),
@@ -90,6 +92,7 @@ export function scheduleText(schedule: ShownSchedule): string {
     ...schedule,
     event: {},
     status: schedule.nextRunAt === null ? 'paused' : 'active',
+    warning: dialectWarning(schedule.cron) ?? undefined,
     nextRuns: schedule.nextRuns.map((run) => run.toISOString()),
     lastRun: at && { id: runId(id, at), at: at.toISOString(), status, error },
     createdAt: schedule.createdAt.toISOString(),

@@ -13,7 +13,7 @@ import { requireScope, requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
-import { repeatsWithinMinute, requireRecurrence } from '../domain/cron.js';
+import { repeatsWithinMinute, requireRecurrence, requireUnambiguous } from '../domain/cron.js';
 import { eventOfRun, requireTemplate } from '../domain/run-event.js';
 import { ScheduleInvalid, TooManySchedules } from '../domain/scheduler.errors.js';
 import {
@@ -78,6 +78,7 @@ export class PutSchedule {
       await this.fence.pass(manager, [name.tenant]);
       const present = await this.store.lock(manager, name);
       requireIfMatch(ifMatch, present && visible(principal, name.id, present));
+      if (definition.cron !== present?.cron) requireUnambiguous(definition.cron);
       const steps = await (present === undefined
         ? this.create(transaction, principal, name, definition)
         : this.change(transaction, principal, present, definition));

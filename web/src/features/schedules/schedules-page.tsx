@@ -105,7 +105,7 @@ function NextRuns({ status, nextRuns, timezone, most }: Schedule & { most?: numb
   return <Runs times={nextRuns.slice(0, most)} timezone={timezone} />;
 }
 
-function LastRun({ lastRun, lastSkipped }: Schedule) {
+function LastRun({ lastRun, lastSkipped, warning }: Schedule) {
   return (
     <>
       {lastRun ? (
@@ -118,7 +118,8 @@ function LastRun({ lastRun, lastSkipped }: Schedule) {
       ) : (
         <span className="muted">None yet</span>
       )}{' '}
-      {lastSkipped && <Chip tone="warn">skipped runs</Chip>}
+      {lastSkipped && <Chip tone="warn">skipped runs</Chip>}{' '}
+      {warning && <Chip tone="warn">ambiguous cron</Chip>}
     </>
   );
 }
@@ -137,6 +138,7 @@ function SchedulePanel({ schedule, onClose }: Closable & { schedule: Schedule })
           Topic: <TopicLink topic={topic} />,
           Tenant: tenant,
           When: <Name title={<code>{cron}</code>} detail={timezone} />,
+          Warning: schedule.warning,
           'Last run': <LastRun {...schedule} />,
           Failure: lastRun?.error && (
             <p>
