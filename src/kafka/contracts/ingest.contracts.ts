@@ -91,6 +91,7 @@ const entrySchema = s.object({
     key: s.string({ minLength: 1 }),
     // Longer than a request's time limit, so that a replayed request stores nothing.
     windowSeconds: s.integer({ minimum: 60, maximum: MAX_DEDUPLICATION_SECONDS }),
+    exclusive: s.optional(s.confirmed('The key names only an event that was stored with it.')),
   }),
 });
 export type StoreEntry = s.Infer<typeof entrySchema>;
@@ -100,6 +101,9 @@ const storedEntrySchema = s.object({
   offset: s.integer(),
   duplicate: s.optional(s.confirmed('An earlier event with this key is at the position.')),
   id: s.optional(s.string('The id of that event, if it has another one.')),
+  foreign: s.optional(
+    s.confirmed('That event has the same source and id, but not the exclusive key.'),
+  ),
 });
 export type StoredEntry = s.Infer<typeof storedEntrySchema>;
 

@@ -362,6 +362,23 @@ describe('the dispatcher', () => {
     expect(await app.drained(topic)).toEqual(idsUpTo(3));
   });
 
+  it("fails an event that deduplication drops for another publisher's, but not its own repeat", async () => {
+    const state = await app.createTopic({ deduplicationSeconds: 3_600 });
+    const { name: topic } = state;
+    await app.publish(topic, '{}', { query: '?id=taken&source=/shop' });
+    const publish = app.ingest.publish.bind(app.ingest);
+    // The first answer is lost, as in a crash.
+    jest
+      .spyOn(app.ingest, 'publish')
+      .mockImplementation((call) => publish(call).then(() => publish(call)));
+    await app.scheduleBatch(topic, NOW, [eventOf('taken'), eventOf('own')]);
+    expect((await app.until(topic, 'taken', 'failed')).error?.code).toBe('SCHEDULER.DUPLICATE');
+    await app.until(topic, 'own', 'published');
+    app.apply(topicsState, state.uid, { ...state, deduplicationSeconds: 0 });
+    await app.call('PATCH', topic, '/taken', now);
+    expect(await app.drained(topic)).toEqual(['taken', 'own', 'taken']);
+  });
+
   it("keeps a key's order across batches and competing dispatchers, and lets tenants take turns", async () => {
     const topic = await newTopic();
     const ids = idsUpTo(2_500);

@@ -3,6 +3,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Page } from '#common/collections/paging.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { stopApp } from '#platform/application.js';
+import { runId } from '#modules/scheduler/domain/run-event.js';
 import type { ScheduleView } from '#modules/scheduler/http/schedule.dto.js';
 import { DispatchEvents } from '#modules/scheduler/use-cases/dispatch-events.js';
 import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
@@ -198,6 +199,19 @@ describe('schedules, in two processes', () => {
       nextRuns: [0, -1, -2, -3, -4].map(daysAgo),
       warning: expect.stringContaining('Did you mean'),
     });
+  });
+
+  it.each([
+    ['events?', 'SCHEDULER.DUPLICATE'],
+    [`scheduled-events?${FAR}&`, 'SCHEDULER.ID_TAKEN'],
+  ])('fails a run whose id was used at %s', async (route, code) => {
+    const { name: topic } = await main.createTopic({ deduplicationSeconds: 3_600 });
+    const { id } = await create({ topic, event: { source: '/shop' } });
+    const names = `source=/shop&id=${runId(id, new Date(daysAgo(1)))}`;
+    await main.client.must('POST', `/v1/topics/${topic}/${route}${names}`, { json: 1 });
+    await setBack(id, 1);
+    wake();
+    expect((await afterLastRun(id, 'failed')).lastRun?.error?.code).toBe(code);
   });
 
   it('checks rights, size and schema at once', async () => {

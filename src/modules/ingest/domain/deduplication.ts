@@ -9,6 +9,11 @@ export interface Deduplication {
   readonly windowSeconds: number;
   /** 16 bytes in hex. If set, a repeat with another fingerprint is refused. */
   readonly fingerprint?: string;
+  /**
+   * The key names only an event that was stored with it. So the caller can tell its own repeat from
+   * another publisher's event with the same source and id, also after a crash.
+   */
+  readonly exclusive?: true;
 }
 
 /** One name of an event: its source and id, or a caller's key. */
@@ -42,6 +47,8 @@ export interface Plan {
   readonly representatives: readonly Representative[];
   /** The identities that no earlier event has, each with the index of the event that it names. */
   readonly reservations: readonly { readonly identity: Identity; readonly index: number }[];
+  /** The indexes of the events with an exclusive key that repeat only a source and id. */
+  readonly foreign: ReadonlySet<number>;
 }
 
 const DIGEST_CHARACTERS = 32;
@@ -89,17 +96,22 @@ export function planOf(
 ): Plan {
   const known = new Map<string, Representative>(originals);
   const reservations: Plan['reservations'][number][] = [];
+  const foreign = new Set<number>();
   const representatives = identities.map((names, own) => {
     const match = names.find(({ key }) => known.has(key));
     const representative = match === undefined ? own : known.get(match.key)!;
     const index = typeof representative === 'number' ? representative : own;
     for (const identity of names) {
       if (identity === match) break;
+      if (identity.exclusive && match !== undefined) {
+        foreign.add(own);
+        break;
+      }
       const { key, eventId } = identity;
       known.set(key, typeof representative === 'number' ? index : { ...representative, eventId });
       reservations.push({ identity, index });
     }
     return representative;
   });
-  return { representatives, reservations };
+  return { representatives, reservations, foreign };
 }

@@ -14,6 +14,8 @@ export interface Position {
   readonly duplicate?: true;
   /** The id of the event at this position, if the duplicate has another one. */
   readonly id?: string;
+  /** The event at this position was not stored with the duplicate's exclusive key. */
+  readonly foreign?: true;
 }
 
 /** The position of a stored event, or the error. */

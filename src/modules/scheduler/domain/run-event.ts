@@ -28,6 +28,12 @@ export function requireTemplate(event: Buffer): void {
   }
 }
 
+/** The error of a run that could not become a scheduled event. */
+export const RUN_ID_TAKEN = {
+  code: 'SCHEDULER.ID_TAKEN',
+  message: 'Another scheduled event has the source and the id of this run.',
+} as const;
+
 /** The id of a run's event, such as `daily-report-20260303T080000Z`. */
 export const runId = (scheduleId: string, at: Date): string =>
   `${scheduleId}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`;

@@ -16,6 +16,15 @@ export class ScheduledEventNotFound extends errorClass('SCHEDULER.EVENT_NOT_FOUN
 /** The event is published, or is being published. */
 export class TooLate extends errorClass('SCHEDULER.TOO_LATE', 'conflict') {}
 
+/** The topic's deduplication has dropped a due event in favour of another publisher's. */
+export class DroppedAsDuplicate extends errorClass('SCHEDULER.DUPLICATE', 'invalid') {
+  constructor(partition: number, offset: number) {
+    super(
+      `The topic has dropped the event, because the one at offset ${offset} of partition ${partition} has the same source and id.`,
+    );
+  }
+}
+
 /** The tenant has too many events, or too many bytes, in the scheduler. */
 export class TenantFull extends errorClass('SCHEDULER.TENANT_FULL', 'conflict') {}
 

@@ -4,6 +4,7 @@ import { DataSource, type EntityManager } from 'typeorm';
 
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import type { DueListChange } from '../domain/round.js';
+import { RUN_ID_TAKEN } from '../domain/run-event.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import type { Refusal } from '../domain/scheduled-event.js';
 import { lockDueLists, updateDueLists } from './due-lists.js';
@@ -23,7 +24,7 @@ export interface ScheduleFilter {
 /** A schedule after some of its runs have started or were skipped. */
 export interface Progress {
   readonly schedule: Schedule;
-  /** The message id of the last run that has started; undefined: none has. */
+  /** The message id of the last run that has started, or the code of `RUN_ID_TAKEN`. */
   readonly messageId: string | undefined;
 }
 
@@ -31,11 +32,14 @@ const FIELDS = `c.uid, c.id, nullif(c.tenant, '') AS tenant, c.version, c.key_id
   c.cron, c.timezone, c.missed, c.event, c.next_run_at AS "nextRunAt", c.last_run_at AS "lastRunAt",
   c.last_skipped AS "lastSkipped", c.created_at AS "createdAt", c.updated_at AS "updatedAt"`;
 
+const IS_TAKEN = `c.last_message_id = '${RUN_ID_TAKEN.code}'`;
+
 /** The sweep spares the row of a last run, so only a cancellation removes it. */
 const INSPECT = `
-  SELECT ${FIELDS}, e.error AS "runError",
-    CASE WHEN s.seq IS NULL THEN 'cancelled' WHEN e.seq IS NULL THEN 'published'
-      WHEN e.waiting THEN 'waiting' ELSE 'failed' END AS "runStatus"
+  SELECT ${FIELDS},
+    CASE WHEN ${IS_TAKEN} THEN '${JSON.stringify(RUN_ID_TAKEN)}' ELSE e.error END AS "runError",
+    CASE WHEN ${IS_TAKEN} THEN 'failed' WHEN s.seq IS NULL THEN 'cancelled'
+      WHEN e.seq IS NULL THEN 'published' WHEN e.waiting THEN 'waiting' ELSE 'failed' END AS "runStatus"
   FROM schedules c LEFT JOIN scheduled_events s ON s.message_id = c.last_message_id
     LEFT JOIN unpublished_events e ON e.seq = s.seq`;
 

@@ -9,6 +9,7 @@ import { IngestClient, isFinal, isRateLimited } from '#shared/publishing/ingest-
 import { SchedulerMetrics } from '../dispatching/scheduler-metrics.js';
 import { incidentsOf, refusalOf, type DueEvent } from '../domain/round.js';
 import { fromKept } from '../domain/scheduled-event.js';
+import { DroppedAsDuplicate } from '../domain/scheduler.errors.js';
 import { DueEventStore } from '../persistence/due-event.store.js';
 
 /** The longest that `ingest` allows: the scheduler may be down for long after a crash. */
@@ -70,10 +71,10 @@ export class PublishDueEvents {
         topicUid: due.topicUid ?? undefined,
         principal: { keyUid: 'scheduler', tenant: event.tenant ?? null, publishTopics: null },
         event,
-        deduplication: { key: due.uid, windowSeconds: DEDUPLICATION_SECONDS },
+        deduplication: { key: due.uid, windowSeconds: DEDUPLICATION_SECONDS, exclusive: true },
       })
       .then(
-        () => undefined,
+        ({ foreign, partition, offset }) => foreign && new DroppedAsDuplicate(partition, offset),
         (error: Error) => error,
       );
   }

@@ -1,15 +1,25 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { Counter } from 'prom-client';
 
-import { messageId } from '#common/events/message-id.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
-import { eventOfRun } from '../domain/run-event.js';
-import type { Step } from '../domain/schedule.js';
+import { eventOfRun, RUN_ID_TAKEN } from '../domain/run-event.js';
+import type { Schedule, Step } from '../domain/schedule.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
 import { DispatchEvents } from './dispatch-events.js';
+
+/** Raises a notification about a schedule. @param at in RFC 3339 */
+export function reportSchedule(
+  transaction: UnitOfWorkTransaction,
+  type: 'schedule.failed' | 'schedule.skipped',
+  { uid, id, topic, tenant }: Schedule,
+  reason: string,
+  at: string,
+): void {
+  transaction.publishEvent(incidentReported, uid, { type, at, uid, id, topic, tenant, reason });
+}
 
 /** Turns runs into scheduled events, in the transaction that moves their schedules past them. */
 @Injectable()
@@ -52,19 +62,29 @@ export class StoreSteps {
         scheduleId: schedule.id,
       })),
     );
-    const progress = steps.map(({ schedule }, index) => {
-      const last = runs[index]!.at(-1);
-      return { schedule, messageId: last && messageId(last.topic, last.event) };
+    const added = runs.some(({ length }) => length > 0)
+      ? await this.events.add(manager, runs.flat())
+      : [];
+    const progress = steps.map(({ schedule, skipped, runs: times }) => {
+      const own = added.splice(0, times.length);
+      if (skipped)
+        reportSchedule(transaction, 'schedule.skipped', schedule, skipped.reason, skipped.until);
+      const lost = times.find((_, at) => own[at]!.outcome === 'taken');
+      if (lost)
+        reportSchedule(
+          transaction,
+          'schedule.failed',
+          schedule,
+          RUN_ID_TAKEN.code,
+          lost.toISOString(),
+        );
+      const last = own.at(-1);
+      return {
+        schedule,
+        messageId: last?.outcome === 'taken' ? RUN_ID_TAKEN.code : last?.scheduled.messageId,
+      };
     });
     await this.schedules.saveProgress(manager, progress);
-    if (runs.some(({ length }) => length > 0)) await this.events.add(manager, runs.flat());
-    for (const { schedule, skipped } of steps) {
-      if (skipped === undefined) continue;
-      const { uid, id, topic, tenant } = schedule;
-      const { until: at, reason } = skipped;
-      const incident = { type: 'schedule.skipped', at, uid, id, topic, tenant, reason } as const;
-      transaction.publishEvent(incidentReported, uid, incident);
-    }
   }
 
   /** Wakes the dispatcher, and counts and logs the steps. */

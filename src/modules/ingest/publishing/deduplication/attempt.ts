@@ -101,7 +101,8 @@ export class Attempt {
           ? [sent[representative]!, this.accepted[representative]!.event.id]
           : [representative, representative.eventId];
       if (outcome instanceof Error) return outcome;
-      return duplicateOf(outcome, originalId, this.accepted[index]!);
+      const duplicate = duplicateOf(outcome, originalId, this.accepted[index]!);
+      return this.plan.foreign.has(index) ? { ...duplicate, foreign: true } : duplicate;
     });
   }
 }

@@ -82,7 +82,8 @@ export class Deduplicator {
     const originals = new Originals(store, log, onTakeover);
     await this.decide(originals, identities.flat(), clock.monotonicMs());
     return identities.map((names, index) => {
-      const [original] = names.flatMap(({ key }) => originals.found.get(key) ?? []);
+      const own = names[0]?.exclusive ? [names[0]] : names;
+      const [original] = own.flatMap(({ key }) => originals.found.get(key) ?? []);
       return original && duplicateOf(original, original.eventId, accepted[index]!);
     });
   }
