@@ -366,7 +366,7 @@ describe('the ways into a topic', () => {
     await expectText(page, 'Millrace has dropped this duplicate.');
   });
 
-  it('moves and cancels scheduled events, also of a deleted topic', async () => {
+  it('moves and cancels scheduled events', async () => {
     const { millrace } = harness;
     const path = `/v1/topics/${topic}/scheduled-events`;
     const json = 'large'.repeat(1000);
@@ -392,10 +392,7 @@ describe('the ways into a topic', () => {
       () => millrace.must('GET', `${path}/reminder?tenant=acme`),
       ({ status }) => status === 'failed',
     );
-    await millrace.must('DELETE', `/v1/topics/${topic}?data=delete`);
-    await untilMatches(() => millrace.call('GET', `/v1/topics/${topic}`), { status: 404 });
-    const page = await harness.open(`/topics/${topic}/scheduled`, { allowErrors: /status of 404/ });
-    await expectText(page, 'This topic does not exist.');
+    const page = await harness.open(`/topics/${topic}/scheduled`);
     const rows = rowsOf(page, 'Scheduled events');
     await expectText(rows.first(), 'failed');
     await expectHostileAsText(page);

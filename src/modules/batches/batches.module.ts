@@ -12,6 +12,7 @@ import { JobsModule } from './jobs.module.js';
 import { BatchesHandlers } from './kafka/batches.handlers.js';
 import { FileStore } from './persistence/file.store.js';
 import { CreateBatches1798228800015 } from './persistence/migrations/1798228800015-create-batches.js';
+import { BindJobsToTopics1798243750002 } from './persistence/migrations/1798243750002-bind-jobs-to-topics.js';
 import { FileMetrics, PostgresProgressStore } from './persistence/progress.store.js';
 import { RequestStore } from './persistence/request.store.js';
 import { PipelineModule } from './pipeline/pipeline.module.js';
@@ -29,7 +30,11 @@ import { MarkFolders } from './use-cases/mark-folders.js';
       healthReported: batchHealthReported,
       adapter: BatchAdapter,
       tables: batchTables,
-      migrations: [CreateBatches1798228800015, CreateTenantFence1798243440000],
+      migrations: [
+        CreateBatches1798228800015,
+        CreateTenantFence1798243440000,
+        BindJobsToTopics1798243750002,
+      ],
       imports: [PipelineModule, JobsModule, SchemaRegistryModule],
       controllers: [BatchesHandlers],
       providers: [

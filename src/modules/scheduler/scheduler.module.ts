@@ -13,12 +13,15 @@ import { ScheduleEventsRoute } from './http/schedule-events.controller.js';
 import { ScheduledEventsController } from './http/scheduled-events.controller.js';
 import { SchedulesController } from './http/schedules.controller.js';
 import { DueEventStore } from './persistence/due-event.store.js';
+import { KnownTopics } from './persistence/known-topics.js';
 import { CreateScheduler1798243400000 } from './persistence/migrations/1798243400000-create-scheduler.js';
 import { IndexTenants1798243440003 } from './persistence/migrations/1798243440003-index-tenants.js';
 import { NameDueLists1798243620001 } from './persistence/migrations/1798243620001-name-due-lists.js';
+import { BindToTopics1798243750000 } from './persistence/migrations/1798243750000-bind-to-topics.js';
 import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
 import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
+import { ClearDeletedTopics } from './use-cases/clear-deleted-topics.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
 import { DispatchEvents } from './use-cases/dispatch-events.js';
 import { FindScheduledEvents } from './use-cases/find-scheduled-events.js';
@@ -43,6 +46,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
         CreateTenantFence1798243440000,
         IndexTenants1798243440003,
         NameDueLists1798243620001,
+        BindToTopics1798243750000,
       ],
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),
@@ -72,6 +76,8 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     WarnOfMissingTenants,
     ScheduleStore,
     ClearTenant,
+    ClearDeletedTopics,
+    KnownTopics,
   ],
 })
 export class SchedulerModule {}

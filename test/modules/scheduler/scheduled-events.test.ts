@@ -472,21 +472,34 @@ describe('the dispatcher', () => {
     ]);
   });
 
-  it("gives a new topic none of a deleted one's events, unless somebody asks for it", async () => {
+  it("hides a deleted topic's events at once, frees their ids, and deletes them", async () => {
     const state = await app.createTopic();
     const { name: topic } = state;
+    const announced = jest.spyOn(OutgoingMessages.prototype, 'event');
     await app.schedule(topic, `${NOW}&id=gone`);
     await app.drained(topic);
-    await app.schedule(topic, `${FAR}&id=a`);
+    for (const id of ['old', 'reused']) await app.schedule(topic, `${FAR}&id=${id}`);
     app.apply(topicsState, state.uid, null);
-    expect(await app.list(topic)).toHaveLength(1);
+    expect((await app.call('GET', topic, '')).status).toBe(404);
     const uid = newUid();
     app.apply(topicsState, uid, { ...state, uid });
+    expect(await app.list(topic)).toEqual([]);
+    for (const id of ['/old', '/gone']) {
+      expect((await app.call('GET', topic, id)).status).toBe(404);
+      expect((await app.call('PATCH', topic, id, now)).status).toBe(404);
+    }
+    for (const id of ['gone', 'reused']) await app.schedule(topic, `${FAR}&id=${id}`);
+
+    await get(ForgetOldEvents).execute();
+    await eventually(
+      () => app.sql(`SELECT FROM unpublished_events WHERE topic_uid = $1`, state.uid),
+      ({ length }) => length === 0,
+    );
+    expect(announced.mock.calls.map(([, , incident]) => incident)).toContainEqual(
+      expect.objectContaining({ uid: state.uid, reason: 'CATALOG.TOPIC_NOT_FOUND' }),
+    );
     await makeDue(topic);
-    expect((await app.until(topic, 'a', 'failed')).error?.code).toBe('CATALOG.TOPIC_NOT_FOUND');
-    await app.call('PATCH', topic, '/a', now);
-    await app.schedule(topic, `${NOW}&id=gone`);
-    expect(await app.drained(topic)).toEqual(['gone', 'a', 'gone']);
+    expect(await app.drained(topic)).toEqual(['gone', 'gone', 'reused']);
   });
 });
 

@@ -1,6 +1,7 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import type { Page } from '#common/collections/paging.js';
+import { newUid } from '#common/entities/ids.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { stopApp } from '#platform/application.js';
 import { runId } from '#modules/scheduler/domain/run-event.js';
@@ -136,7 +137,7 @@ describe('schedules, in two processes', () => {
     expect((await call('POST', `${id}/resume`)).body.nextRuns).toEqual(before.body.nextRuns);
   });
 
-  it('keeps the newest failed runs, and runs again when its topic is back', async () => {
+  it('keeps the newest failed runs, and runs again when its topic accepts them', async () => {
     const { id, topic } = await create({ missed: 'all' });
     const forget = () => main.app.get(ForgetOldEvents, { strict: false }).execute();
     const failed = () =>
@@ -144,11 +145,11 @@ describe('schedules, in two processes', () => {
         `SELECT failed::int FROM due_lists WHERE topic = $1`,
         topic.name,
       );
-    main.apply(topicsState, topic.uid, null);
+    main.apply(topicsState, topic.uid, { ...topic, requireTenant: true });
     await setBack(id, 105);
     wake();
     const { lastRun } = await afterLastRun(id, 'failed');
-    expect(lastRun?.error?.code).toBe('CATALOG.TOPIC_NOT_FOUND');
+    expect(lastRun?.error?.code).toBe('CATALOG.TENANT_REQUIRED');
     await forget();
     await eventually(failed, ([list]) => list?.failed === 100);
     expect(await unpublished(topic.name)).toBe(100);
@@ -212,6 +213,33 @@ describe('schedules, in two processes', () => {
     await setBack(id, 1);
     wake();
     expect((await afterLastRun(id, 'failed')).lastRun?.error?.code).toBe(code);
+  });
+
+  it('is deleted with its topic, but not by a process that does not know the topic', async () => {
+    const { id, topic } = await create();
+    const reused = await create({ topic: topic.name });
+    const sweep = (app = main.app) => app.get(ForgetOldEvents, { strict: false }).execute();
+    // An earlier version has stored it.
+    await main.sql(`UPDATE schedules SET topic_uid = NULL WHERE id = $1`, id);
+    await sweep();
+    await sweep(other);
+    expect((await call('GET', id)).status).toBe(200);
+
+    const uid = newUid();
+    main.apply(topicsState, topic.uid, null);
+    main.apply(topicsState, uid, { ...topic, uid });
+    expect((await call('GET', id)).status).toBe(404);
+    expect((await call('POST', `${id}/pause`)).status).toBe(404);
+    expect(await main.client.must('GET', `/v1/schedules?topic=${topic.name}`)).toMatchObject({
+      data: [],
+    });
+    expect((await call('PUT', reused.id, { json: reused.json })).status).toBe(201);
+    await sweep();
+    await eventually(
+      () => main.sql(`SELECT FROM schedules WHERE id = $1`, id),
+      ({ length }) => length === 0,
+    );
+    expect((await call('GET', reused.id)).status).toBe(200);
   });
 
   it('checks rights, size and schema at once', async () => {

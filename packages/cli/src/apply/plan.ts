@@ -387,7 +387,7 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
     ),
     ...(may.abandonScheduled ? [] : state.awaitedTopics).map(
       (name) =>
-        `--prune would delete the topic ${name}, so its scheduled events would fail. Cancel them, or confirm with --abandon-scheduled.`,
+        `--prune would delete the topic ${name}, so its scheduled events would be deleted. Cancel them, or confirm with --abandon-scheduled.`,
     ),
   ];
   return {

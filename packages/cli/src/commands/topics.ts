@@ -69,7 +69,7 @@ export function addTopics(program: Command, session: () => Session): void {
     .command('delete <topic>')
     .description('delete a topic that has no subscriptions')
     .option('--with-events', 'confirm that its events are deleted too')
-    .option('--abandon-scheduled', 'confirm that its scheduled events will fail')
+    .option('--abandon-scheduled', 'confirm that its scheduled events will be deleted')
     .action((topic, confirmed) => remove(session(), topic, confirmed));
   topics
     .command('types <topic> [type]')
@@ -183,7 +183,7 @@ async function remove(
   if (!abandonScheduled && (await hasWaitingEvents(session, topic)))
     throw new Failure(
       'usage',
-      `Scheduled events wait for ${topic}, and would fail. Cancel them, or confirm with --abandon-scheduled.`,
+      `Scheduled events wait for ${topic}, and would be deleted. Cancel them, or confirm with --abandon-scheduled.`,
     );
   await session.request('DELETE', PATH, { params, query: withEvents ? { data: 'delete' } : {} });
   await session.show({ deleted: topic }, `The topic ${topic} is deleted.`);

@@ -13,6 +13,7 @@ const hourly = (more: Partial<Schedule> = {}): Schedule => ({
   version: 1,
   keyId: 'admin',
   topic: 'orders',
+  topicUid: 'topic',
   cron: '0 * * * *',
   timezone: 'UTC',
   missed: 'latest',

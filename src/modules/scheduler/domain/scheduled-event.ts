@@ -23,6 +23,7 @@ export interface ScheduledEvent {
   readonly key: string | null;
   readonly tenant: string | null;
   readonly topic: string;
+  readonly topicUid: string | null;
   readonly messageId: string;
   readonly uid: string;
   readonly version: number;

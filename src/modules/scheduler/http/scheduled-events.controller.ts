@@ -58,7 +58,7 @@ export class ScheduledEventsController {
   @Explain({
     summary: "List a topic's scheduled events",
     description:
-      'Lists the events that are not published yet: the failed ones first, then by time. A deleted topic has a list as long as it has such events.',
+      'Lists the events that are not published yet: the failed ones first, then by time.',
     response: sample.page(scheduledEventExample),
   })
   @ApiOkResponse({ schema: s.page(scheduledEventSchema) })

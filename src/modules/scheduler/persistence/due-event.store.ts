@@ -11,7 +11,13 @@ import {
   type DueListCounts,
   type Outcomes,
 } from '../domain/round.js';
-import { lockDueLists, preferIndexes, updateDueLists } from './due-lists.js';
+import {
+  lockDueLists,
+  preferIndexes,
+  REMOVE,
+  removeUnpublished,
+  updateDueLists,
+} from './due-lists.js';
 
 /** The limits of a round. Its first event may be larger. */
 const ROUND = { lists: 200, events: 4_000, bytes: 3 * 1024 * 1024 } as const;
@@ -60,13 +66,6 @@ const MARK = `
     schedule_id AS "scheduleId", attributes, data, marked AS "isRepeat",
     date_part('epoch', now() - publish_at) AS "lateSeconds"
   FROM chosen ORDER BY before`;
-
-const REMOVE = `
-  WITH removed AS (
-    DELETE FROM unpublished_events WHERE seq = ANY($1::bigint[]) RETURNING list, waiting, bytes)
-  SELECT list, count(*) FILTER (WHERE waiting)::integer AS waiting,
-    count(*) FILTER (WHERE NOT waiting)::integer AS failed, sum(bytes)::float8 AS bytes
-  FROM removed GROUP BY list`;
 
 /** Published events count too: they would keep their ids from the next owner of the tenant's id. */
 const FORGET_OF_TENANT = `
@@ -175,24 +174,7 @@ export class DueEventStore {
       await manager.query(FORGET_REQUESTS_OF_TENANT, [tenant]);
       return 0;
     }
-    const lists = await manager.query<{ list: string }[]>(
-      `SELECT list FROM due_lists WHERE tenant = $1`,
-      [tenant],
-    );
-    await lockDueLists(
-      manager,
-      lists.map(({ list }) => list),
-    );
-    const removed = await manager.query<DueListCounts[]>(REMOVE, [events.map(({ seq }) => seq)]);
-    await updateDueLists(
-      manager,
-      removed.map(({ list, waiting, failed, bytes }) => ({
-        list,
-        waiting: -waiting,
-        failed: -failed,
-        bytes: -bytes,
-      })),
-    );
+    await removeUnpublished(manager, events);
     return events.length;
   }
 

@@ -6,9 +6,17 @@
 import type { EntityManager } from 'typeorm';
 
 import { prepared } from '#common/database/session.js';
-import type { DueListChange } from '../domain/round.js';
+import type { DueListChange, DueListCounts } from '../domain/round.js';
 
 const LOCK = `SELECT FROM due_lists WHERE list = ANY($1::uuid[]) ORDER BY list FOR UPDATE`;
+
+/** Deletes the content of the events $1, and returns their `DueListCounts`. */
+export const REMOVE = `
+  WITH removed AS (
+    DELETE FROM unpublished_events WHERE seq = ANY($1::bigint[]) RETURNING list, waiting, bytes)
+  SELECT list, count(*) FILTER (WHERE waiting)::integer AS waiting,
+    count(*) FILTER (WHERE NOT waiting)::integer AS failed, sum(bytes)::float8 AS bytes
+  FROM removed GROUP BY list`;
 
 const UPDATE = `
   UPDATE due_lists l SET waiting = l.waiting + c.waiting, failed = l.failed + c.failed,
@@ -50,4 +58,27 @@ export async function updateDueLists(
   changes: readonly DueListChange[],
 ): Promise<void> {
   await manager.query(UPDATE, [JSON.stringify(changes), changes.map(({ list }) => list)]);
+}
+
+/** Takes locked events out of their due lists, also those of a round that is on its way. */
+export async function removeUnpublished(
+  manager: EntityManager,
+  events: readonly { readonly seq: number }[],
+): Promise<void> {
+  const seqs = events.map(({ seq }) => seq);
+  const [{ lists }] = await manager.query<[{ lists: string[] }]>(
+    `SELECT ARRAY(SELECT DISTINCT list FROM unpublished_events WHERE seq = ANY($1)) AS lists`,
+    [seqs],
+  );
+  await lockDueLists(manager, lists);
+  const removed = await manager.query<DueListCounts[]>(REMOVE, [seqs]);
+  await updateDueLists(
+    manager,
+    removed.map(({ list, waiting, failed, bytes }) => ({
+      list,
+      waiting: -waiting,
+      failed: -failed,
+      bytes: -bytes,
+    })),
+  );
 }

@@ -8,6 +8,7 @@ import { RUN_ID_TAKEN } from '../domain/run-event.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import type { Refusal } from '../domain/scheduled-event.js';
 import { lockDueLists, updateDueLists } from './due-lists.js';
+import { KnownTopics } from './known-topics.js';
 
 /** A schedule, and what has become of its last run. Without a run, the status means nothing. */
 export interface InspectedSchedule extends Schedule {
@@ -30,7 +31,8 @@ export interface Progress {
 
 const FIELDS = `c.uid, c.id, nullif(c.tenant, '') AS tenant, c.version, c.key_id AS "keyId", c.topic,
   c.cron, c.timezone, c.missed, c.event, c.next_run_at AS "nextRunAt", c.last_run_at AS "lastRunAt",
-  c.last_skipped AS "lastSkipped", c.created_at AS "createdAt", c.updated_at AS "updatedAt"`;
+  c.last_skipped AS "lastSkipped", c.created_at AS "createdAt", c.updated_at AS "updatedAt",
+  c.topic_uid AS "topicUid"`;
 
 const IS_TAKEN = `c.last_message_id = '${RUN_ID_TAKEN.code}'`;
 
@@ -53,11 +55,11 @@ const LOCK_DUE = `
 
 const SAVE = `
   INSERT INTO schedules (uid, id, tenant, version, key_id, topic, cron, timezone, missed, event,
-    next_run_at, created_at, updated_at)
-  VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)
+    next_run_at, created_at, updated_at, topic_uid)
+  VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
   ON CONFLICT (uid) DO UPDATE
-  SET (version, key_id, topic, cron, timezone, missed, event, next_run_at, updated_at) =
-    ($4, $5, $6, $7, $8, $9, $10, $11, $13)`;
+  SET (version, key_id, topic, cron, timezone, missed, event, next_run_at, updated_at, topic_uid) =
+    ($4, $5, $6, $7, $8, $9, $10, $11, $13, $14)`;
 
 const SAVE_PROGRESS = `
   UPDATE schedules c SET next_run_at = p."nextRunAt", last_run_at = p."lastRunAt",
@@ -90,7 +92,10 @@ const FORGET_FAILED_RUNS = `
 /** Keeps schedules. A schedule's row is locked before any scheduled event or due list. */
 @Injectable()
 export class ScheduleStore {
-  constructor(@InjectDataSource('scheduler') private readonly dataSource: DataSource) {}
+  constructor(
+    @InjectDataSource('scheduler') private readonly dataSource: DataSource,
+    private readonly topics: KnownTopics,
+  ) {}
 
   /** The time of Postgres, which all processes share. Read it after taking a schedule's lock. */
   async now(manager: EntityManager): Promise<Date> {
@@ -129,7 +134,10 @@ export class ScheduleStore {
       `SELECT ${FIELDS} FROM schedules c WHERE id = $1 AND tenant = $2 FOR UPDATE`,
       [id, tenant ?? ''],
     );
-    return schedule;
+    if (schedule === undefined || !this.topics.isDeleted(schedule)) return schedule;
+    // The next sweep would remove it, but its id is free at once.
+    await this.remove(manager, schedule);
+    return undefined;
   }
 
   /** Locks some schedules of a tenant. It waits for a run that is just starting. */
@@ -189,7 +197,16 @@ export class ScheduleStore {
     const { uid, id, tenant, version, keyId, topic, cron, timezone, missed, event } = schedule;
     const definition = [topic, cron, timezone, missed, event];
     const times = [schedule.nextRunAt, schedule.createdAt, schedule.updatedAt];
-    await manager.query(SAVE, [uid, id, tenant ?? '', version, keyId, ...definition, ...times]);
+    await manager.query(SAVE, [
+      uid,
+      id,
+      tenant ?? '',
+      version,
+      keyId,
+      ...definition,
+      ...times,
+      schedule.topicUid,
+    ]);
   }
 
   /** Stores the next run and the past runs of locked schedules. */
@@ -204,6 +221,16 @@ export class ScheduleStore {
   /** Removes a locked schedule. Its waiting runs stay. */
   async remove(manager: EntityManager, { uid }: Schedule): Promise<void> {
     await manager.query(`DELETE FROM schedules WHERE uid = $1`, [uid]);
+  }
+
+  /** Removes and returns some schedules of a topic. */
+  async removeOfTopic(manager: EntityManager, topicUid: string): Promise<Schedule[]> {
+    const [removed] = await manager.query<[Schedule[]]>(
+      `DELETE FROM schedules c WHERE uid = ANY(ARRAY(SELECT uid FROM schedules
+         WHERE topic_uid = $1 LIMIT ${FORGET_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING ${FIELDS}`,
+      [topicUid],
+    );
+    return removed;
   }
 
   /**

@@ -16,7 +16,8 @@ import {
   type ScheduledEventName,
 } from '../domain/scheduled-event.js';
 import type { Timing } from '../domain/timing.js';
-import { lockDueLists, preferIndexes, updateDueLists } from './due-lists.js';
+import { lockDueLists, preferIndexes, removeUnpublished, updateDueLists } from './due-lists.js';
+import { KnownTopics, type OfTopic } from './known-topics.js';
 
 /** An event to publish later. */
 export interface NewScheduledEvent {
@@ -68,13 +69,25 @@ const timeOf = (publishAt: string, delaySeconds: string): string =>
 
 /** `s` is the scheduled event, `e` its unpublished row, and `l` its due list. */
 const FIELDS = `s.id, s.source, s.type, s.key, nullif(s.tenant, '') AS tenant, s.topic,
-  s.message_id AS "messageId", s.uid, s.version, s.seq::float8, e.error,
+  s.topic_uid AS "topicUid", s.message_id AS "messageId", s.uid, s.version, s.seq::float8, e.error,
   CASE WHEN e.seq IS NULL THEN 'published' WHEN NOT e.waiting THEN 'failed'
     WHEN l.sending @> e.seq THEN 'publishing' ELSE 'waiting' END AS status,
   s.publish_at AS "publishAt", s.created_at AS "createdAt", s.key_id AS "keyId"`;
 const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.seq
   LEFT JOIN due_lists l ON l.list = e.list`;
-const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)`;
+const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)
+  AND (s.topic_uid = $5) IS NOT FALSE`;
+
+/** It jumps through the index from one topic to the next, so it reads one event of each. */
+const USED_TOPICS = `
+  WITH RECURSIVE used AS (
+    (SELECT topic, topic_uid FROM scheduled_events ORDER BY topic_uid LIMIT 1)
+    UNION ALL SELECT later.* FROM used, LATERAL (
+      SELECT topic, topic_uid FROM scheduled_events WHERE topic_uid > used.topic_uid
+      ORDER BY topic_uid LIMIT 1) AS later)
+  SELECT topic, topic_uid AS "topicUid" FROM used
+  UNION SELECT topic, topic_uid FROM scheduled_events WHERE topic_uid IS NULL
+  UNION SELECT topic, topic_uid FROM schedules`;
 
 /** A new topic may reuse the ids that a deleted topic with its name has published. */
 const ADD = `
@@ -164,17 +177,20 @@ function rowsOf(events: readonly NewScheduledEvent[]) {
   return { rows, data: Buffer.concat(payloads) };
 }
 
-const parametersOf = ({ topic, id, tenant, source }: ScheduledEventName): unknown[] => [
-  topic,
-  id,
-  tenant ?? '',
-  source ?? null,
-];
+/** Deletes locked events in any status. */
+async function removeAll(manager: EntityManager, events: readonly ScheduledEvent[]): Promise<void> {
+  const ids = events.map((event) => event.messageId);
+  await manager.query(`DELETE FROM scheduled_events WHERE message_id = ANY($1)`, [ids]);
+  await removeUnpublished(manager, events);
+}
 
-/** Keeps scheduled events. The clock of Postgres decides all times. */
+/** Keeps scheduled events, and hides those of deleted topics. The clock of Postgres decides all times. */
 @Injectable()
 export class ScheduledEventStore {
-  constructor(@InjectDataSource('scheduler') private readonly dataSource: DataSource) {}
+  constructor(
+    @InjectDataSource('scheduler') private readonly dataSource: DataSource,
+    private readonly topics: KnownTopics,
+  ) {}
 
   /**
    * Adds the events whose ids are free, in their order. It locks their due lists, so call it once
@@ -183,11 +199,20 @@ export class ScheduledEventStore {
   async add(manager: EntityManager, events: readonly NewScheduledEvent[]): Promise<Addition[]> {
     const { rows, data } = rowsOf(events);
     await preferIndexes(manager);
-    await manager.query(ADD, [JSON.stringify(rows), data]);
-    const found = await manager.query<(ScheduledEvent & { fingerprint: string })[]>(
-      `SELECT ${FIELDS}, s.fingerprint FROM ${EVENTS} WHERE s.message_id = ANY($1)`,
-      [rows.map((row) => row.messageId)],
-    );
+    const insert = async () => {
+      await manager.query(ADD, [JSON.stringify(rows), data]);
+      return manager.query<(ScheduledEvent & { fingerprint: string })[]>(
+        `SELECT ${FIELDS}, s.fingerprint FROM ${EVENTS} WHERE s.message_id = ANY($1)`,
+        [rows.map((row) => row.messageId)],
+      );
+    };
+    let found = await insert();
+    // The events of a deleted topic wait for the next sweep, but their ids are free at once.
+    const obsolete = found.filter((event) => this.topics.sawDeletion(event));
+    if (obsolete.length > 0) {
+      await removeAll(manager, obsolete);
+      found = await insert();
+    }
     const byId = new Map(found.map((row) => [row.messageId, row]));
     return rows.map((row) => {
       const { fingerprint, ...scheduled } = byId.get(row.messageId)!;
@@ -223,9 +248,10 @@ export class ScheduledEventStore {
 
   /** The events with a name. Two show that the name is ambiguous. */
   find(name: ScheduledEventName, manager = this.dataSource.manager): Promise<ScheduledEvent[]> {
-    return manager.query(
+    return this.read(
+      manager,
       `SELECT ${FIELDS} FROM ${EVENTS} WHERE ${NAMED} LIMIT 2`,
-      parametersOf(name),
+      this.parametersOf(name),
     );
   }
 
@@ -233,7 +259,7 @@ export class ScheduledEventStore {
   async lock(manager: EntityManager, name: ScheduledEventName): Promise<ScheduledEvent[]> {
     const locked = await manager.query<{ uid: string }[]>(
       `SELECT uid FROM scheduled_events s WHERE ${NAMED} ORDER BY message_id LIMIT 2 FOR UPDATE`,
-      parametersOf(name),
+      this.parametersOf(name),
     );
     if (locked.length === 0) return [];
     await lockDueLists(manager, [dueListOf(name.topic, name.tenant)]);
@@ -253,11 +279,12 @@ export class ScheduledEventStore {
   list(filter: ListFilter, after: ListPosition | null, limit: number): Promise<ScheduledEvent[]> {
     const { topic, tenant, status } = filter;
     const [waiting, publishAtMs, seq] = after ?? [0, 0, 0];
-    return this.dataSource.query(
+    return this.read(
+      this.dataSource.manager,
       `SELECT ${FIELDS} FROM unpublished_events e
          JOIN scheduled_events s ON s.message_id = e.message_id JOIN due_lists l ON l.list = e.list
        WHERE ${tenant === null ? 'e.topic' : 'e.list'} = $1
-         AND ($2::boolean IS NULL OR e.waiting = $2)
+         AND ($2::boolean IS NULL OR e.waiting = $2) AND (s.topic_uid = $7) IS NOT FALSE
          AND (e.waiting, e.publish_at, e.seq) > ($3, $4, $5)
        ORDER BY e.waiting, e.publish_at, e.seq LIMIT $6`,
       [
@@ -267,6 +294,7 @@ export class ScheduledEventStore {
         new Date(publishAtMs),
         seq,
         limit,
+        this.topics.uidOf(topic),
       ],
     );
   }
@@ -351,5 +379,42 @@ export class ScheduledEventStore {
   async sweep(): Promise<boolean> {
     const [{ more }] = await this.dataSource.query<[{ more: boolean }]>(SWEEP);
     return more;
+  }
+
+  /** The topics that have events or schedules. */
+  usedTopics(): Promise<OfTopic[]> {
+    return this.dataSource.query(USED_TOPICS);
+  }
+
+  /** Gives schedules and runs without a topic's uid the one of the present topic. */
+  async bindToTopic(topic: string): Promise<void> {
+    const uid = this.topics.uidOf(topic);
+    if (uid === null) return;
+    for (const table of ['schedules', 'scheduled_events'])
+      await this.dataSource.query(
+        `UPDATE ${table} SET topic_uid = $2 WHERE ctid = ANY(ARRAY(
+           SELECT ctid FROM ${table} WHERE topic = $1 AND topic_uid IS NULL FOR UPDATE SKIP LOCKED))`,
+        [topic, uid],
+      );
+  }
+
+  /** Removes and returns some events of a topic. */
+  async removeOfTopic(manager: EntityManager, topicUid: string): Promise<ScheduledEvent[]> {
+    const events = await manager.query<ScheduledEvent[]>(
+      `SELECT ${FIELDS} FROM ${EVENTS} WHERE s.topic_uid = $1
+       LIMIT ${SWEEP_ROWS} FOR UPDATE OF s SKIP LOCKED`,
+      [topicUid],
+    );
+    await removeAll(manager, events);
+    return events;
+  }
+
+  private async read(manager: EntityManager, sql: string, values: unknown[]) {
+    const events = await manager.query<ScheduledEvent[]>(sql, values);
+    return events.filter((event) => !this.topics.isDeleted(event));
+  }
+
+  private parametersOf({ topic, id, tenant, source }: ScheduledEventName): unknown[] {
+    return [topic, id, tenant ?? '', source ?? null, this.topics.uidOf(topic)];
   }
 }

@@ -47,7 +47,7 @@ export class ChangeScheduledEvent {
   }
 
   /**
-   * Gives an event another time. A failed event waits again, for the topic that has the name now.
+   * Gives an event another time. A failed event waits again.
    * @throws TimeInvalid, TopicNotFound, and the errors of `cancel`
    */
   async move(change: Change, time: RequestedTime): Promise<ScheduledEvent> {

@@ -70,8 +70,8 @@ export class FindScheduledEvents {
   }
 
   /**
-   * Lists what is not published: the failed events first, then by time. A deleted topic has a list
-   * as long as it has such events.
+   * Lists what is not published: the failed events first, then by time. A topic whose deletion
+   * the scheduler has missed keeps its list, so that somebody can cancel the events.
    * @throws TopicForbidden, TenantForbidden, TopicNotFound, CursorInvalid
    */
   async list(

@@ -3,10 +3,15 @@ import { Injectable, Logger } from '@nestjs/common';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
+import { ClearDeletedTopics } from './clear-deleted-topics.js';
 
+/** The first pause also lets the catalog publish the topics that a restore has brought back. */
 const EVERY_MS = 60_000;
 
-/** Deletes published events and idempotency keys after a day, and the older failed runs. */
+/**
+ * Deletes published events and idempotency keys after a day, the older failed runs, and the rows of
+ * deleted topics.
+ */
 @Injectable()
 export class ForgetOldEvents {
   private readonly logger = new Logger('Scheduler');
@@ -14,6 +19,7 @@ export class ForgetOldEvents {
   constructor(
     private readonly store: ScheduledEventStore,
     private readonly schedules: ScheduleStore,
+    private readonly deletedTopics: ClearDeletedTopics,
     tasks: TaskRunner,
   ) {
     tasks.add({
@@ -25,6 +31,7 @@ export class ForgetOldEvents {
 
   /** @throws DatabaseUnavailable */
   async execute(stopped?: AbortSignal): Promise<void> {
+    await this.deletedTopics.execute(stopped);
     while (await this.store.sweep()) if (stopped?.aborted) return;
     while (await this.forgetFailedRuns()) if (stopped?.aborted) return;
   }

@@ -26,6 +26,7 @@ import {
   started,
 } from '../domain/schedule.js';
 import { ScheduleNotFound } from '../domain/scheduler.errors.js';
+import { KnownTopics } from '../persistence/known-topics.js';
 import { ScheduleStore, type InspectedSchedule } from '../persistence/schedule.store.js';
 import { RunSchedules } from './run-schedules.js';
 import { StoreSteps } from './store-steps.js';
@@ -94,12 +95,14 @@ export class ManageSchedules {
     private readonly store: ScheduleStore,
     private readonly storeSteps: StoreSteps,
     private readonly runner: RunSchedules,
+    private readonly topics: KnownTopics,
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /** @throws TenantForbidden, ScheduleNotFound */
   async get(principal: Principal, requested: RequestedSchedule): Promise<ShownSchedule> {
     const found = await this.store.find(nameFor(principal, requested));
+    if (found && this.topics.isDeleted(found)) throw new ScheduleNotFound(requested.id);
     return shown(visible(principal, requested.id, found));
   }
 
@@ -113,6 +116,7 @@ export class ManageSchedules {
     );
     const data: ShownSchedule[] = [];
     for (const row of page.data) {
+      if (this.topics.isDeleted(row)) continue;
       // Five runs take a millisecond or more, and a whole page must not stop the process.
       await setImmediate();
       data.push(shown(row));

@@ -38,6 +38,8 @@ import {
 import { RunSchedules } from './run-schedules.js';
 import { StoreSteps } from './store-steps.js';
 
+type CheckedDefinition = ScheduleDefinition & Pick<Schedule, 'topicUid'>;
+
 /** The conditions of a PUT. */
 export interface PutOptions {
   readonly ifMatch: string | undefined;
@@ -72,7 +74,7 @@ export class PutSchedule {
     { ifMatch, dryRun }: PutOptions,
   ): Promise<{ readonly schedule: ShownSchedule; readonly created: boolean }> {
     const name = nameFor(principal, requested);
-    await this.check(principal, name, definition);
+    const { topicUid } = await this.check(principal, name, definition);
     const put = async (transaction: UnitOfWorkTransaction) => {
       const { manager } = transaction;
       await this.fence.pass(manager, [name.tenant]);
@@ -80,8 +82,8 @@ export class PutSchedule {
       requireIfMatch(ifMatch, present && visible(principal, name.id, present));
       if (definition.cron !== present?.cron) requireUnambiguous(definition.cron);
       const steps = await (present === undefined
-        ? this.create(transaction, principal, name, definition)
-        : this.change(transaction, principal, present, definition));
+        ? this.create(transaction, principal, name, { ...definition, topicUid })
+        : this.change(transaction, principal, present, { ...definition, topicUid }));
       const stored = await this.store.find(name, manager);
       return { steps, stored: stored!, created: present === undefined };
     };
@@ -108,14 +110,14 @@ export class PutSchedule {
     requireTemplate(definition.event);
     const event = eventOfRun({ ...name, ...definition }, now);
     requireUsableNames(event);
-    await this.ingest.check({ topic, principal, events: [event], batch: false });
+    return this.ingest.check({ topic, principal, events: [event], batch: false });
   }
 
   private async create(
     transaction: UnitOfWorkTransaction,
     principal: Principal,
     name: ScheduleName,
-    definition: ScheduleDefinition,
+    definition: CheckedDefinition,
   ): Promise<readonly Step[]> {
     const { manager } = transaction;
     const { tenant, keyId } = principal;
@@ -135,7 +137,7 @@ export class PutSchedule {
     transaction: UnitOfWorkTransaction,
     principal: Principal,
     present: Schedule,
-    definition: ScheduleDefinition,
+    definition: CheckedDefinition,
   ): Promise<readonly Step[]> {
     const fields = changedFields(present, definition);
     if (fields.length === 0) return [];

@@ -54,7 +54,7 @@ export class StoreSteps {
     const runs = steps.map(({ schedule, runs: times }) =>
       times.map((publishAt) => ({
         topic: schedule.topic,
-        topicUid: null,
+        topicUid: schedule.topicUid,
         event: eventOfRun(schedule, publishAt),
         timing: { publishAt },
         keyId: schedule.keyId,

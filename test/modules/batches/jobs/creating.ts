@@ -1,4 +1,6 @@
 import type { Page } from '#common/collections/paging.js';
+import { newUid } from '#common/entities/ids.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { JobView } from '#modules/batches/http/job.dto.js';
 import { ExpireJobs } from '#modules/batches/use-cases/jobs/expire-jobs.js';
 import { BatchJob } from '../../../support/batch-job.js';
@@ -20,6 +22,18 @@ export function creatingCases(app: () => JobsApp): void {
         },
       });
       topic = await app().topicWith(8, more, 2);
+    });
+
+    it('is hidden from a key for a later topic with the same name', async () => {
+      const state = await app().createTopic();
+      const job = await app().createJob({ topic: state.name });
+      const limited = app().client.as(app().createKey({ topics: [state.name] }).key);
+      await new BatchJob(limited, job.id).get();
+      const uid = newUid();
+      app().apply(topicsState, state.uid, null);
+      app().apply(topicsState, uid, { ...state, uid });
+      await expect(new BatchJob(limited, job.id).get()).rejects.toThrow('JOBS.NOT_FOUND');
+      await job.get();
     });
 
     it.each([

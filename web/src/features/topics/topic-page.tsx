@@ -72,13 +72,7 @@ function Missing({ topic, isAdoptable }: { topic: string; isAdoptable: boolean }
       </Empty>
     );
   return (
-    <Empty title="This topic does not exist.">
-      Check the name. Someone may have deleted it. Events that were{' '}
-      <Link to={SCHEDULED} params={{ topic }}>
-        scheduled for it
-      </Link>{' '}
-      are kept.
-    </Empty>
+    <Empty title="This topic does not exist.">Check the name. Someone may have deleted it.</Empty>
   );
 }
 

@@ -3,6 +3,10 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportRegistry } from '#kafka/transport/transport-registry.js';
 import { recording } from '#shared/telemetry/audit/record-action.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
@@ -18,7 +22,9 @@ export interface Viewer {
   readonly topics: readonly string[] | null;
 }
 
-const VISIBLE = `($1::text IS NULL OR tenant = $1) AND ($2::text[] IS NULL OR topic = ANY ($2))`;
+/** A key for a topic does not reach the jobs of an earlier topic with that name. */
+const VISIBLE = `($1::text IS NULL OR tenant = $1)
+  AND ($2::jsonb IS NULL OR ($2 ? topic AND ($2 ->> topic = topic_uid::text) IS NOT FALSE))`;
 
 const PROGRESS_COLUMNS = `${JOB_COLUMNS},
   extract(epoch FROM now() - worked_since)::float8 AS "workedSeconds",
@@ -52,15 +58,20 @@ async function deleteJobs(manager: EntityManager, condition: string, value: unkn
 /** Stores jobs. A change and its entry of the audit log share a transaction. */
 @Injectable()
 export class JobStore {
+  private readonly topics: StateIndex<TopicState>;
+
   constructor(
     @InjectDataSource('batches') private readonly dataSource: DataSource,
     private readonly transports: TransportRegistry,
     private readonly fence: TenantFence,
-  ) {}
+    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+  ) {
+    this.topics = topics.indexBy(({ name }) => name);
+  }
 
   /** Stores a job with all its slices. @returns false if the id is taken @throws TenantDeleted */
   insert(
-    job: Pick<Job, 'uid' | 'id' | 'topicId' | 'definition'>,
+    job: Pick<Job, 'uid' | 'id' | 'topicId' | 'definition'> & { readonly topicUid: string },
     slices: readonly PartitionRange[],
     audit: AuditEntry,
   ): Promise<boolean> {
@@ -69,9 +80,9 @@ export class JobStore {
     return this.dataSource.transaction(async (manager) => {
       await this.fence.pass(manager, [tenant]);
       const inserted = await manager.query<unknown[]>(
-        `INSERT INTO jobs (uid, id, topic, topic_id, tenant, is_export, definition)
-         VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (id) DO NOTHING RETURNING uid`,
-        [uid, id, topic, topicId, tenant, files !== null, JSON.stringify(definition)],
+        `INSERT INTO jobs (uid, id, topic, topic_id, tenant, is_export, definition, topic_uid)
+         VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (id) DO NOTHING RETURNING uid`,
+        [uid, id, topic, topicId, tenant, files !== null, JSON.stringify(definition), job.topicUid],
       );
       if (inserted.length === 0) return false;
       await manager.query(
@@ -91,7 +102,7 @@ export class JobStore {
   async find({ tenant, topics }: Viewer, id: string): Promise<Job | undefined> {
     const [job] = await this.dataSource.query<Job[]>(
       `SELECT ${JOB_COLUMNS} FROM jobs WHERE ${VISIBLE} AND id = $3`,
-      [tenant, topics, id],
+      [tenant, this.uidsOf(topics), id],
     );
     return job;
   }
@@ -123,7 +134,7 @@ export class JobStore {
     return this.dataSource.query(
       `SELECT ${PROGRESS_COLUMNS} FROM jobs
        WHERE ${VISIBLE} AND id > $3 AND ($5::text IS NULL OR status = $5) ORDER BY id LIMIT $4`,
-      [tenant, topics, after, limit, status],
+      [tenant, this.uidsOf(topics), after, limit, status],
     );
   }
 
@@ -180,6 +191,13 @@ export class JobStore {
       manager,
       `uid IN (SELECT uid FROM jobs WHERE tenant = $1 LIMIT 10 FOR UPDATE)`,
       tenant,
+    );
+  }
+
+  /** The present uid of each topic, by its name. */
+  private uidsOf(names: Viewer['topics']): Record<string, string | null> | null {
+    return (
+      names && Object.fromEntries(names.map((name) => [name, this.topics.get(name)?.uid ?? null]))
     );
   }
 

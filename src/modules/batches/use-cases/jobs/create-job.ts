@@ -110,7 +110,7 @@ export class CreateJob {
     });
     const decodes = usesRegistry(topic) && definition.raw !== true;
     return this.jobs.insert(
-      { uid, id, topicId, definition: { ...definition, decodes } },
+      { uid, id, topicId, topicUid: topic.uid, definition: { ...definition, decodes } },
       slices,
       audit,
     );

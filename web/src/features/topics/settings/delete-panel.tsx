@@ -42,6 +42,7 @@ function DeleteDialog({ topic, etag, onClose }: Props & Closable) {
       onClose={onClose}
     >
       <p>{effectOf(topic)}</p>
+      <p>Its scheduled events and schedules are deleted.</p>
     </Confirm>
   );
 }
