@@ -18,6 +18,7 @@ import { CreateScheduler1798243400000 } from './persistence/migrations/179824340
 import { IndexTenants1798243440003 } from './persistence/migrations/1798243440003-index-tenants.js';
 import { NameDueLists1798243620001 } from './persistence/migrations/1798243620001-name-due-lists.js';
 import { BindToTopics1798243750000 } from './persistence/migrations/1798243750000-bind-to-topics.js';
+import { NotePlanningTime1798243750001 } from './persistence/migrations/1798243750001-note-planning-time.js';
 import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
 import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
@@ -25,6 +26,7 @@ import { ClearDeletedTopics } from './use-cases/clear-deleted-topics.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
 import { DispatchEvents } from './use-cases/dispatch-events.js';
 import { FindScheduledEvents } from './use-cases/find-scheduled-events.js';
+import { FollowClock } from './use-cases/follow-clock.js';
 import { ForgetOldEvents } from './use-cases/forget-old-events.js';
 import { ManageSchedules } from './use-cases/manage-schedules.js';
 import { PublishDueEvents } from './use-cases/publish-due-events.js';
@@ -47,6 +49,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
         IndexTenants1798243440003,
         NameDueLists1798243620001,
         BindToTopics1798243750000,
+        NotePlanningTime1798243750001,
       ],
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),
@@ -65,6 +68,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     ChangeScheduledEvent,
     DispatchEvents,
     PublishDueEvents,
+    FollowClock,
     ForgetOldEvents,
     SchedulerMetrics,
     ScheduledEventStore,

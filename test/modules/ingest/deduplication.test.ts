@@ -154,6 +154,17 @@ describe('a topic with deduplicationSeconds', () => {
     expect(await app.metrics()).toMatch(/^millrace_ingest_claims_taken_over_total [1-9]/m);
   });
 
+  it('decides a repeat of an event that was reserved while the clock was ahead', async () => {
+    const { name } = await createTopic(3_600);
+    await publish(app, name, '{}', { query: '?id=a' });
+    await offsetsSaved();
+    await sql('DELETE FROM stored_offsets');
+    await age(-86_400);
+    expect((await publish(app, name, '{}', { query: '?id=a' })).body).toMatchObject({
+      duplicate: true,
+    });
+  });
+
   it('does not trust a stored offset that the log has lost', async () => {
     const { name } = await createTopic(3_600);
     await publish(app, name, '{}', { query: '?id=a' });

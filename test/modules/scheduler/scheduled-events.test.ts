@@ -1,6 +1,5 @@
 import { jest } from '@jest/globals';
 
-import { newUid } from '#common/entities/ids.js';
 import { parseJsonEvent } from '#common/events/codec/json-format.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
@@ -10,11 +9,13 @@ import { MAX_DAILY_BYTES, tenantLimits } from '#modules/scheduler/domain/schedul
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { DispatchEvents } from '#modules/scheduler/use-cases/dispatch-events.js';
+import { FollowClock } from '#modules/scheduler/use-cases/follow-clock.js';
 import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
 import { PublishDueEvents } from '#modules/scheduler/use-cases/publish-due-events.js';
 import { ScheduleEvents } from '#modules/scheduler/use-cases/schedule-events.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { eventually } from '../../support/eventually.js';
+import { describeDeletedTopics } from './deleted-topics.js';
 import { eventOf, FAR, NOW, SchedulerApp } from './scheduler-app.js';
 import { describeTenantRates } from './tenant-rates.js';
 
@@ -235,8 +236,11 @@ describe('scheduling', () => {
     // Tomorrow, so that midnight changes nothing.
     await fill(1);
     expect((await app.schedule(topic, FAR, { key })).body.code).toBe('SCHEDULER.TENANT_FULL');
-    await fill(-2);
-    expect((await app.schedule(topic, FAR, { key })).status).toBe(202);
+    // Yesterday, and the day of a clock that was ahead.
+    for (const days of [-2, 365]) {
+      await fill(days);
+      expect((await app.schedule(topic, FAR, { key })).status).toBe(202);
+    }
   });
 });
 
@@ -420,6 +424,19 @@ describe('the dispatcher', () => {
     expect(await app.drained(topic)).toEqual([...idsUpTo(3), 'next']);
   });
 
+  it('continues after a round at which the clock was ahead', async () => {
+    const topic = await newTopic();
+    await app.schedule(topic, FAR);
+    await app.sql(
+      `UPDATE due_lists SET held_until = now() + interval '1 year' WHERE topic = $1`,
+      topic,
+    );
+    await app.schedule(topic, `${NOW}&id=a`);
+    await get(FollowClock).execute();
+    await app.until(topic, 'a', 'published');
+    expect(await app.stored(topic)).toHaveLength(1);
+  });
+
   it('serves other topics while one hangs, and shows what is overdue', async () => {
     const [stuck, topic] = [await newTopic(), await newTopic()];
     const release = hold(stuck);
@@ -471,36 +488,7 @@ describe('the dispatcher', () => {
       { action: 'scheduled-event.retried' },
     ]);
   });
-
-  it("hides a deleted topic's events at once, frees their ids, and deletes them", async () => {
-    const state = await app.createTopic();
-    const { name: topic } = state;
-    const announced = jest.spyOn(OutgoingMessages.prototype, 'event');
-    await app.schedule(topic, `${NOW}&id=gone`);
-    await app.drained(topic);
-    for (const id of ['old', 'reused']) await app.schedule(topic, `${FAR}&id=${id}`);
-    app.apply(topicsState, state.uid, null);
-    expect((await app.call('GET', topic, '')).status).toBe(404);
-    const uid = newUid();
-    app.apply(topicsState, uid, { ...state, uid });
-    expect(await app.list(topic)).toEqual([]);
-    for (const id of ['/old', '/gone']) {
-      expect((await app.call('GET', topic, id)).status).toBe(404);
-      expect((await app.call('PATCH', topic, id, now)).status).toBe(404);
-    }
-    for (const id of ['gone', 'reused']) await app.schedule(topic, `${FAR}&id=${id}`);
-
-    await get(ForgetOldEvents).execute();
-    await eventually(
-      () => app.sql(`SELECT FROM unpublished_events WHERE topic_uid = $1`, state.uid),
-      ({ length }) => length === 0,
-    );
-    expect(announced.mock.calls.map(([, , incident]) => incident)).toContainEqual(
-      expect.objectContaining({ uid: state.uid, reason: 'CATALOG.TOPIC_NOT_FOUND' }),
-    );
-    await makeDue(topic);
-    expect(await app.drained(topic)).toEqual(['gone', 'gone', 'reused']);
-  });
 });
 
 describeTenantRates(() => app);
+describeDeletedTopics(() => app);

@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import type { Page } from '#common/collections/paging.js';
@@ -6,7 +7,9 @@ import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { stopApp } from '#platform/application.js';
 import { runId } from '#modules/scheduler/domain/run-event.js';
 import type { ScheduleView } from '#modules/scheduler/http/schedule.dto.js';
+import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { DispatchEvents } from '#modules/scheduler/use-cases/dispatch-events.js';
+import { FollowClock } from '#modules/scheduler/use-cases/follow-clock.js';
 import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
 import { RunSchedules } from '#modules/scheduler/use-cases/run-schedules.js';
 import { uniqueName, type CallOptions } from '../../support/client.js';
@@ -27,10 +30,13 @@ describe('schedules, in two processes', () => {
   const lastDays = (days: number) => Array.from({ length: days }, (_, at) => daysAgo(days - at));
 
   beforeAll(async () => {
+    // One test holds a due list for a day, which would count as a wrong clock.
+    jest.spyOn(DueEventStore.prototype, 'releaseAhead').mockResolvedValue(0);
     main = await SchedulerApp.start();
     other = await startModules(main.bed, ['scheduler']);
   });
   afterAll(async () => {
+    jest.restoreAllMocks();
     await stopApp(other);
     await main.stop();
   });
@@ -240,6 +246,22 @@ describe('schedules, in two processes', () => {
       ({ length }) => length === 0,
     );
     expect((await call('GET', reused.id)).status).toBe(200);
+  });
+
+  it('returns to the present after the clock was ahead', async () => {
+    const { id } = await create();
+    await main.sql(
+      `UPDATE schedules SET last_run_at = $2, planned_at = $2, next_run_at = $3 WHERE id = $1`,
+      id,
+      daysAgo(-365),
+      daysAgo(-366),
+    );
+    await main.app.get(FollowClock, { strict: false }).execute();
+    const { nextRuns } = await eventually(
+      () => read(id),
+      (view) => view.nextRuns[0] !== daysAgo(-366),
+    );
+    expect(nextRuns[0]).toBe(daysAgo(0));
   });
 
   it('checks rights, size and schema at once', async () => {

@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
+import { isAhead } from '#common/database/deadlines.js';
 import { GroupCommit } from '#common/async/group-commit.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { columnsOf } from '#common/database/columns-of.js';
@@ -56,7 +57,13 @@ const FIND = `
       FROM stored_offsets WHERE stored_offsets.attempt = reservations.attempt) AS place
   FROM reservations WHERE key = ANY($1::uuid[])`;
 
-/** Only deletions lock a reservation, so a locked one is about to go anyway. */
+/** The age of these is unknown. Their lease and their window start again, which is always safe. */
+const RESTART_AHEAD = `
+  UPDATE reservations SET expires_at = now() + window_seconds * interval '1 second'
+  WHERE ctid = ANY(ARRAY(SELECT ctid FROM reservations
+    WHERE key = ANY($1::uuid[]) AND ${isAhead('expires_at', 'window_seconds')} FOR UPDATE SKIP LOCKED))`;
+
+/** A locked reservation is about to go anyway, or to start its lease again. */
 const RELEASE = `
   DELETE FROM reservations WHERE ctid = ANY(ARRAY(
     SELECT reservations.ctid FROM reservations
@@ -167,6 +174,8 @@ export class PostgresReservationStore implements ReservationStore {
   });
   private readonly finding = new GroupCommit(async (keys: readonly (readonly string[])[]) => {
     const rows: ReservationRow[] = await this.dataSource.query(FIND, [arrayOf(keys.flat())]);
+    const ahead = rows.filter(({ ageMs }) => ageMs < 0).map(({ key }) => key);
+    if (ahead.length > 0) await this.dataSource.query(RESTART_AHEAD, [arrayOf(ahead)]);
     return new Map(rows.map((row) => [row.key, heldReservationOf(row)]));
   });
   private readonly releasing = new GroupCommit((calls: readonly (readonly ReservationId[])[]) => {

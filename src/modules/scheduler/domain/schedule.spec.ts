@@ -2,7 +2,15 @@ import * as fc from 'fast-check';
 
 import { cases } from '../../../../test/support/property-cases.js';
 import { eventOfRun, requireTemplate } from './run-event.js';
-import { advance, halt, redefine, RUNS_AT_ONCE, started, type Schedule } from './schedule.js';
+import {
+  advance,
+  halt,
+  redefine,
+  rewound,
+  RUNS_AT_ONCE,
+  started,
+  type Schedule,
+} from './schedule.js';
 
 const at = (time: string): Date => new Date(`2026-03-02T${time}Z`);
 
@@ -79,6 +87,16 @@ describe('a schedule whose next run is at 09:00', () => {
 
   it('repeats no run after the clock has been set back', () => {
     expect(started(hourly({ lastRunAt: at('09:00') }), at('08:59')).nextRunAt).toEqual(at('10:00'));
+  });
+
+  it('follows a clock that was set back far, and repeats nothing if that was a mistake', () => {
+    const schedule = rewound(hourly({ missed: 'all', lastRunAt: at('08:00') }), at('01:30'));
+    expect(advance(schedule, at('03:30')).runs).toEqual([at('02:00'), at('03:00')]);
+    expect(advance(schedule, at('08:40'))).toMatchObject({
+      runs: [],
+      skipped: { reason: 'missed' },
+    });
+    expect(advance(schedule, at('09:30')).runs).toEqual([at('09:00')]);
   });
 
   it('starts each run of its present expression once, whenever it is changed or created again', () => {

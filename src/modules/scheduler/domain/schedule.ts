@@ -52,6 +52,8 @@ export interface Schedule extends ScheduleName, ScheduleDefinition {
   readonly keyId: string;
   /** The first run that has not started; null: the schedule is paused. */
   readonly nextRunAt: Date | null;
+  /** What `nextRunAt` was before the clock was last set back. */
+  readonly rewoundFrom?: Date | null;
   readonly lastRunAt: Date | null;
   readonly lastSkipped: SkippedRuns | null;
   readonly createdAt: Date;
@@ -81,12 +83,21 @@ function continuation(times: CronTimes, missed: MissedPolicy, due: Date, now: Da
   return missed === 'skip' && isMissed(latest, now) ? times.after(now) : latest;
 }
 
+/**
+ * If the clock jumps forward to where it was, setting it back was the mistake. The runs in between
+ * have had their turn, and there may be years of them.
+ */
+function firstOpenRun(times: CronTimes, { rewoundFrom }: Schedule, due: Date, now: Date): Date {
+  if (!rewoundFrom || due >= rewoundFrom || !isMissed(due, now)) return due;
+  return times.after(now) < rewoundFrom ? due : times.after(new Date(+rewoundFrom - 1));
+}
+
 /** Starts the runs that are due at `now`, and skips those that `missed` does not want. */
 export function advance(schedule: Schedule, now: Date): Step {
   const due = schedule.nextRunAt;
   if (due === null || due > now) return { schedule, runs: [] };
   const times = new CronTimes(schedule);
-  const first = continuation(times, schedule.missed, due, now);
+  const first = continuation(times, schedule.missed, firstOpenRun(times, schedule, due, now), now);
   const runs: Date[] = [];
   let nextRunAt = first;
   for (; nextRunAt <= now && runs.length < RUNS_AT_ONCE; nextRunAt = times.after(nextRunAt))
@@ -104,11 +115,22 @@ export function halt(schedule: Schedule, now: Date): Step {
   return left !== null && left <= now ? skipping(halted, left, now, 'changed') : halted;
 }
 
-/** A schedule that runs from now on. It repeats no run, even if the clock has been set back. */
+/** A schedule that runs from now on. It waits out a clock that was set back by up to a minute. */
 export function started(schedule: Schedule, now: Date): Schedule {
   const { lastRunAt } = schedule;
-  const from = lastRunAt !== null && lastRunAt > now ? lastRunAt : now;
-  return { ...schedule, nextRunAt: new CronTimes(schedule).after(from) };
+  const isJustAhead = lastRunAt !== null && lastRunAt > now && +lastRunAt - +now <= MISSED_AFTER_MS;
+  return { ...schedule, nextRunAt: new CronTimes(schedule).after(isJustAhead ? lastRunAt : now) };
+}
+
+/**
+ * A schedule after the clock was set back. A run that has started early keeps its id until after
+ * its time, so it is not published again.
+ */
+export function rewound(schedule: Schedule, now: Date): Schedule {
+  const { nextRunAt, timezone } = schedule;
+  if (nextRunAt === null || !isTimezoneName(timezone)) return schedule;
+  const restarted = started(schedule, now);
+  return restarted.nextRunAt! < nextRunAt ? { ...restarted, rewoundFrom: nextRunAt } : schedule;
 }
 
 /** The names of the fields that differ. */

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { isAhead } from '#common/database/deadlines.js';
 import { prepared } from '#common/database/session.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import {
@@ -176,6 +177,15 @@ export class DueEventStore {
     }
     await removeUnpublished(manager, events);
     return events.length;
+  }
+
+  /** Ends the leases and pauses that a clock has set while it was ahead. @returns how many */
+  async releaseAhead(): Promise<number> {
+    const [, released] = await this.dataSource.query<[unknown, number]>(
+      `UPDATE due_lists SET held_until = NULL WHERE list = ANY(ARRAY(
+         SELECT list FROM due_lists WHERE ${isAhead('held_until', LEASE_SECONDS)} FOR UPDATE SKIP LOCKED))`,
+    );
+    return released;
   }
 
   /** Adds up the due lists, and counts the schedules. It reads no event. */

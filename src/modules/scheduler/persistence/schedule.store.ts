@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { isAhead } from '#common/database/deadlines.js';
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import type { DueListChange } from '../domain/round.js';
 import { RUN_ID_TAKEN } from '../domain/run-event.js';
@@ -32,7 +33,7 @@ export interface Progress {
 const FIELDS = `c.uid, c.id, nullif(c.tenant, '') AS tenant, c.version, c.key_id AS "keyId", c.topic,
   c.cron, c.timezone, c.missed, c.event, c.next_run_at AS "nextRunAt", c.last_run_at AS "lastRunAt",
   c.last_skipped AS "lastSkipped", c.created_at AS "createdAt", c.updated_at AS "updatedAt",
-  c.topic_uid AS "topicUid"`;
+  c.topic_uid AS "topicUid", c.rewound_from AS "rewoundFrom"`;
 
 const IS_TAKEN = `c.last_message_id = '${RUN_ID_TAKEN.code}'`;
 
@@ -63,11 +64,13 @@ const SAVE = `
 
 const SAVE_PROGRESS = `
   UPDATE schedules c SET next_run_at = p."nextRunAt", last_run_at = p."lastRunAt",
-    last_skipped = p."lastSkipped", last_message_id = coalesce(p."messageId", c.last_message_id)
+    last_skipped = p."lastSkipped", last_message_id = coalesce(p."messageId", c.last_message_id),
+    planned_at = greatest(planned_at, clock_timestamp())
   FROM json_to_recordset($1) AS p(uid uuid, "nextRunAt" timestamptz, "lastRunAt" timestamptz,
     "lastSkipped" jsonb, "messageId" text)
   WHERE c.uid = p.uid`;
 
+const REPLAN_ROWS = 500;
 const FORGET_ROWS = 5_000;
 
 /** A run that somebody is just sending again is locked, or waits already. */
@@ -159,6 +162,28 @@ export class ScheduleStore {
     limit: number,
   ): Promise<Schedule[]> {
     return manager.query(LOCK_DUE, [now, except, limit]);
+  }
+
+  /**
+   * Lets `replan` give some schedules another next run: those that were planned by a clock that was ahead.
+   * @returns how many
+   */
+  replanAhead(replan: (schedule: Schedule, now: Date) => Schedule): Promise<number> {
+    return this.dataSource.transaction(async (manager) => {
+      const schedules = await manager.query<Schedule[]>(
+        `SELECT ${FIELDS} FROM schedules c WHERE ${isAhead('planned_at')}
+         ORDER BY planned_at DESC LIMIT ${REPLAN_ROWS} FOR UPDATE SKIP LOCKED`,
+      );
+      for (const schedule of schedules) {
+        const now = await this.now(manager);
+        const { uid, nextRunAt, rewoundFrom } = replan(schedule, now);
+        await manager.query(
+          `UPDATE schedules SET next_run_at = $2, rewound_from = $3, planned_at = $4 WHERE uid = $1`,
+          [uid, nextRunAt, rewoundFrom, now],
+        );
+      }
+      return schedules.length;
+    });
   }
 
   /** The milliseconds until the first run after `time`, and whether any is due at `time`. */

@@ -236,10 +236,12 @@ export class ScheduledEventStore {
 
   /** Adds to what a tenant's requests have made the scheduler remember today. @returns the sum */
   async countToday(manager: EntityManager, tenant: string, bytes: number): Promise<number> {
+    // Around midnight, a later transaction may have stored tomorrow. A wrong clock stores any day.
+    const isCurrent = 'd.day - excluded.day IN (0, 1)';
     const [today] = await manager.query<[{ bytes: number }]>(
       `INSERT INTO daily_bytes AS d VALUES ($1, (now() AT TIME ZONE 'UTC')::date, $2)
-       ON CONFLICT (tenant) DO UPDATE SET day = greatest(d.day, excluded.day),
-         bytes = excluded.bytes + CASE WHEN d.day < excluded.day THEN 0 ELSE d.bytes END
+       ON CONFLICT (tenant) DO UPDATE SET day = CASE WHEN ${isCurrent} THEN d.day ELSE excluded.day END,
+         bytes = excluded.bytes + CASE WHEN ${isCurrent} THEN d.bytes ELSE 0 END
        RETURNING bytes::float8`,
       [tenant, bytes],
     );

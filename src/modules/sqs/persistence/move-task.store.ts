@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { hasEnded } from '#common/database/deadlines.js';
 import { KEPT_TASKS, type MoveStep, type MoveTask } from '../domain/move-task.js';
 
 const COLUMNS = `uid, key_uid AS "keyUid", source_uid AS "sourceUid",
@@ -52,7 +53,7 @@ export class MoveTaskStore {
   async takeDue(limit: number, seconds: number): Promise<readonly MoveTask[]> {
     const [tasks] = await this.database.query<[MoveTask[], number]>(
       `UPDATE move_tasks SET due_at = now() + make_interval(secs => $2) WHERE uid = ANY(ARRAY(
-         SELECT uid FROM move_tasks WHERE status = 'RUNNING' AND due_at <= now()
+         SELECT uid FROM move_tasks WHERE status = 'RUNNING' AND ${hasEnded('due_at', '$2::float8')}
          ORDER BY due_at LIMIT $1 FOR UPDATE SKIP LOCKED))
        RETURNING ${COLUMNS}`,
       [limit, seconds],
@@ -60,11 +61,13 @@ export class MoveTaskStore {
     return tasks;
   }
 
-  /** Milliseconds until a task is due; Infinity: none runs. */
-  async untilDue(): Promise<number> {
+  /** Milliseconds until a task is due; Infinity: none runs. @param seconds as in `takeDue` */
+  async untilDue(seconds: number): Promise<number> {
     const [row] = await this.database.query<{ ms: number | null }[]>(
-      `SELECT extract(epoch FROM min(due_at) - now())::float8 * 1000 AS ms
+      `SELECT extract(epoch FROM min(CASE WHEN ${hasEnded('due_at', '$1::float8')} THEN now()
+         ELSE due_at END) - now())::float8 * 1000 AS ms
        FROM move_tasks WHERE status = 'RUNNING'`,
+      [seconds],
     );
     return row?.ms ?? Infinity;
   }

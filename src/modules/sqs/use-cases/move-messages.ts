@@ -58,7 +58,7 @@ export class MoveMessages {
 
   private async runDueSteps(): Promise<void> {
     this.pauseMs = LOOK_EVERY_MS;
-    const untilDue = await this.store.untilDue();
+    const untilDue = await this.store.untilDue(STEP_SECONDS);
     const tasks = untilDue > 0 ? [] : await this.store.takeDue(TASKS_AT_ONCE, STEP_SECONDS);
     await Promise.all(
       tasks.map(async (task) => {

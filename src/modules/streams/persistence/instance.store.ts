@@ -1,11 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
+import { hasEnded } from '#common/database/deadlines.js';
 import { lockKey, tryLock } from '#common/database/advisory-lock.js';
 
 /** How long readers of a process that disappeared keep their leases. */
 export const INSTANCE_TTL_SECONDS = 4;
 
+const IS_EXPIRED = hasEnded('expires_at', INSTANCE_TTL_SECONDS);
 const EVICTION_LOCK = lockKey.name('streams.evict');
 
 /**
@@ -32,7 +34,7 @@ export class InstanceStore {
     await this.dataSource.transaction(async (manager) => {
       if (!(await tryLock(manager, EVICTION_LOCK))) return;
       const expired = await manager.query<{ id: string }[]>(
-        `SELECT id FROM instances WHERE expires_at < clock_timestamp()`,
+        `SELECT id FROM instances WHERE ${IS_EXPIRED}`,
       );
       const ids = expired.map(({ id }) => id);
       if (ids.length > 0) await this.evict(manager, ids);
@@ -54,10 +56,10 @@ export class InstanceStore {
          SELECT subscription_uid FROM readers WHERE instance_id = ANY($1))`,
       [ids],
     );
-    await manager.query(
-      `DELETE FROM instances WHERE id = ANY($1) AND ($2 OR expires_at < clock_timestamp())`,
-      [ids, evenIfAlive],
-    );
+    await manager.query(`DELETE FROM instances WHERE id = ANY($1) AND ($2 OR ${IS_EXPIRED})`, [
+      ids,
+      evenIfAlive,
+    ]);
   }
 }
 

@@ -1,5 +1,6 @@
 import type { EntityManager } from 'typeorm';
 
+import { isRecent } from '#common/database/deadlines.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { removeDelayed } from './delayed.store.js';
@@ -62,7 +63,7 @@ const FIRST_DELAYED = `
     ORDER BY due LIMIT 1) AS first`;
 
 /** A stall that its owner does not renew has ended. */
-export const STALL_GOES_ON = `stalls.seen_at > now() - interval '2 minutes'`;
+export const STALL_GOES_ON = isRecent('stalls.seen_at', 120);
 
 /** Rows (uid, stall) of the subscriptions `$1`. */
 const PRESENT_STALLS = `

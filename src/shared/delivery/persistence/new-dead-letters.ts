@@ -1,9 +1,10 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { isRecent } from '#common/database/deadlines.js';
 import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 
-const IS_OLD = `a.at <= now() - interval '1 minute'`;
+const IS_OLD = `NOT ${isRecent('a.at', 60)}`;
 
 const DUE = `SELECT DISTINCT subscription_uid
   FROM new_dead_letters LEFT JOIN dead_letter_announcements a USING (subscription_uid)

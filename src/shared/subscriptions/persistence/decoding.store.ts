@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { DataSource } from 'typeorm';
 
+import { isRecent } from '#common/database/deadlines.js';
 import type { Undecodable } from '#kafka/contracts/delivery-requests.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 
 /** A wait that its process does not renew has ended. A restarted process takes over in this time. */
-const GOES_ON = `seen_at > now() - interval '30 seconds'`;
+const GOES_ON = isRecent('seen_at', 30);
 
 /** Stores what decoding does to subscriptions, so that every process can report it. */
 export class DecodingStore {

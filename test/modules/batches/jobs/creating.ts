@@ -24,6 +24,17 @@ export function creatingCases(app: () => JobsApp): void {
       topic = await app().topicWith(8, more, 2);
     });
 
+    it('frees a slice that was leased while the clock was ahead', async () => {
+      const job = await app().createJob({ topic });
+      await app().sql(
+        `UPDATE batches.job_slices SET status = 'leased', lease_expires_at = now() + interval '1 hour'
+         FROM batches.jobs WHERE job_uid = uid AND id = $1`,
+        [job.id],
+      );
+      await job.work();
+      expect(await job.workedIds()).toHaveLength(8);
+    });
+
     it('is hidden from a key for a later topic with the same name', async () => {
       const state = await app().createTopic();
       const job = await app().createJob({ topic: state.name });

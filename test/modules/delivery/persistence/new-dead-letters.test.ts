@@ -54,6 +54,12 @@ describe('new dead letters', () => {
       `UPDATE dead_letter_announcements SET at = at - interval '1 minute'`,
     );
     expect([await letters.areDue(), await take()]).toEqual([true, [2]]);
+    // The clock was ahead at the last announcement.
+    await schema.dataSource.query(
+      `UPDATE dead_letter_announcements SET at = at + interval '1 day'`,
+    );
+    await write(dead(uid, 4));
+    expect(await take()).toEqual([1]);
   });
 
   it('outlast a crash during their announcement', async () => {

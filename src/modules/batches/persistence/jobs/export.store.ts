@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { hasEnded } from '#common/database/deadlines.js';
 import { markSoleKey } from '#common/database/key-mark.js';
 import type { Job, JobDefinition, JobError } from '../../domain/jobs/job.js';
 import type { ExportFile } from '../../domain/jobs/slice.js';
@@ -11,6 +12,9 @@ const ROWS_PER_QUERY = 500;
 
 /** Postgres's JSON operators reject a document with a NUL, which a filter may contain. */
 const ENDPOINT = `substring(definition::text FROM '"s3":."endpoint":([^,]*)')`;
+
+const LONGEST_PAUSE_SECONDS = 30;
+const IS_DUE = hasEnded('due_at', LONGEST_PAUSE_SECONDS);
 
 /** Stores the files of exports, and the errors of all jobs. */
 @Injectable()
@@ -22,8 +26,8 @@ export class ExportStore {
   running(limit: number): Promise<(Job & { readonly isDue: boolean })[]> {
     return this.dataSource.query(
       `SELECT ${JOB_COLUMNS}, is_due AS "isDue" FROM (
-         SELECT *, due_at <= now() AS is_due, row_number() OVER (
-             PARTITION BY due_at <= now(), tenant, ${ENDPOINT} ORDER BY random()) AS turn
+         SELECT *, ${IS_DUE} AS is_due, row_number() OVER (
+             PARTITION BY ${IS_DUE}, tenant, ${ENDPOINT} ORDER BY random()) AS turn
          FROM jobs WHERE is_export AND status = 'running') AS running
        ORDER BY is_due DESC,
          row_number() OVER (PARTITION BY is_due, tenant ORDER BY turn, random()), random()
@@ -70,7 +74,7 @@ export class ExportStore {
   async postpone({ uid }: Job, error: JobError): Promise<void> {
     await this.dataSource.query(
       `UPDATE jobs SET error = $2, error_since = coalesce(error_since, now()),
-         due_at = now() + least(greatest(now() - error_since, '1 second'), '30 seconds')
+         due_at = now() + least(greatest(now() - error_since, '1 second'), '${LONGEST_PAUSE_SECONDS} s')
        WHERE uid = $1 AND status = 'running'`,
       [uid, JSON.stringify(error)],
     );

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { hasEnded } from '#common/database/deadlines.js';
 import { JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobStatus } from '../../domain/jobs/job.js';
 import {
@@ -112,13 +113,16 @@ async function sliceOf(manager: EntityManager, job: Job, lease: Lease): Promise<
   return slice;
 }
 
-async function firstFree(manager: EntityManager, { uid }: Job): Promise<Slice | undefined> {
+async function firstFree(
+  manager: EntityManager,
+  { uid, definition }: Job,
+): Promise<Slice | undefined> {
   const [slice] = await manager.query<Slice[]>(
     `SELECT ${COLUMNS} FROM job_slices
      WHERE job_uid = $1 AND status IN ('pending', 'leased')
-       AND (status = 'pending' OR lease_expires_at <= now())
+       AND (status = 'pending' OR ${hasEnded('lease_expires_at', '$2::float8')})
      ORDER BY number LIMIT 1`,
-    [uid],
+    [uid, definition.leaseSeconds],
   );
   return slice;
 }
