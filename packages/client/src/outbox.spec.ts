@@ -1,13 +1,13 @@
 import type { Millrace } from './millrace.js';
 import { outbox } from './outbox.js';
-import { ADD, TAKE } from './outbox/sql.js';
+import { statementsFor } from './outbox/sql.js';
 
 describe('the outbox', () => {
   it('holds an event that names its tenant behind one of its key that does not', async () => {
     const rows: object[] = [];
     const query = (sql: string, [topic, key, event]: unknown[] = []): Promise<unknown> => {
-      if (sql === ADD) rows.push({ position: `${rows.length}`, topic, key, event });
-      return Promise.resolve(sql === TAKE ? rows : []);
+      if (sql === statementsFor().add) rows.push({ position: `${rows.length}`, topic, key, event });
+      return Promise.resolve(sql === statementsFor().take ? rows : []);
     };
     const sent: unknown[] = [];
     const publish = (_: string, { id }: { id?: string }): Promise<never> => {

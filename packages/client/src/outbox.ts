@@ -4,10 +4,16 @@ import { encodeEvent, type NewEvent } from './events.js';
 import type { Millrace } from './millrace.js';
 import { checkEvent } from './outbox/check-event.js';
 import { relay, type RelayOptions } from './outbox/relay.js';
-import { ADD, SETUP, type Queryable } from './outbox/sql.js';
+import { statementsFor, type Queryable } from './outbox/sql.js';
 import { withCallersTrace } from './trace.js';
 
 export type { Queryable, RelayOptions };
+
+/** Where an outbox keeps its tables. */
+export interface TableOptions {
+  /** Required if TypeORM's data source has one. Default: the first one of the search path. */
+  readonly schema?: string;
+}
 
 /** An outbox in the application's Postgres. */
 export interface Outbox {
@@ -37,18 +43,28 @@ export function encodeCheckedEvent(topic: string, event: NewEvent): { id: string
 }
 
 /** Returns the outbox of a `Pool` of pg or a `DataSource` of TypeORM. */
-export function outbox(database: Queryable, millrace: Pick<Millrace, 'publish'>): Outbox {
+export function outbox(
+  database: Queryable,
+  millrace: Pick<Millrace, 'publish'>,
+  { schema }: TableOptions = {},
+): Outbox {
+  // Earlier versions ignored TypeORM's schema. To follow it unasked would leave their rows behind.
+  requireThat(
+    schema ? !/["'$\\]/.test(schema) : !(database as { options?: TableOptions }).options?.schema,
+    'Pass a valid { schema }.',
+  );
+  const sql = statementsFor(schema);
   return {
-    setup: async () => void (await database.query(SETUP)),
+    setup: async () => void (await database.query(sql.setup)),
     async add(transaction, topic, event) {
       requireThat(
         transaction !== database && transaction !== (database as { manager?: unknown }).manager,
         'Pass the pool to outbox(), and the client or manager of your transaction to add().',
       );
       const { id, json } = encodeCheckedEvent(topic, event);
-      await transaction.query(ADD, [topic, event.key ?? event.keyBase64 ?? null, json]);
+      await transaction.query(sql.add, [topic, event.key ?? event.keyBase64 ?? null, json]);
       return id;
     },
-    relay: (options = {}) => relay(database, millrace, options),
+    relay: (options = {}) => relay(database, sql, millrace, options),
   };
 }

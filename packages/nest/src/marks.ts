@@ -1,4 +1,4 @@
-import type { ModulesContainer } from '@nestjs/core';
+import { INQUIRER, REQUEST, type DiscoveryService, type ModulesContainer } from '@nestjs/core';
 
 /** A decorated method of a provider or controller. */
 export interface Marked<Mark> {
@@ -12,13 +12,36 @@ export interface Marked<Mark> {
 }
 
 type ByMethod<Mark> = ReadonlyMap<string | symbol, readonly Mark[]>;
+type Wrapper = ReturnType<DiscoveryService['getProviders']>[number];
+
+const wrappersIn = (modules: ModulesContainer): Wrapper[] =>
+  [...modules.values()].flatMap(({ providers, controllers }) => [
+    ...providers.values(),
+    ...controllers.values(),
+  ]);
+
+const isSingleton = (wrapper: Wrapper): boolean =>
+  wrapper.isDependencyTreeStatic() && !wrapper.isTransient;
+
+/** Every application has Nest's own two. */
+const isScopedFactory = (wrapper: Wrapper): boolean =>
+  wrapper.isFactory &&
+  !isSingleton(wrapper) &&
+  wrapper.token !== REQUEST &&
+  wrapper.token !== INQUIRER;
+
+/** A scoped factory has made no instance yet, but its token may name the class. */
+const instanceOf = (wrapper: Wrapper): object =>
+  isScopedFactory(wrapper) && typeof wrapper.token === 'function'
+    ? Object.create(wrapper.token.prototype ?? null)
+    : wrapper.instance;
 
 /**
  * Remembers the methods that have one decorator. It marks the class, because another decorator may
  * replace the function. A subclass inherits a method's marks unless it gives that method its own.
  */
 export class Marks<Mark> {
-  private readonly byPrototype = new WeakMap<object, ByMethod<Mark>>();
+  private readonly byPrototype = new Map<object, ByMethod<Mark>>();
 
   add(prototype: object, method: string | symbol, mark: Mark): void {
     const own = new Map(this.byPrototype.get(prototype));
@@ -27,18 +50,33 @@ export class Marks<Mark> {
 
   /** The marked methods in an application. An instance with several tokens counts once. */
   findIn(modules: ModulesContainer): Marked<Mark>[] {
-    const wrappers = [...modules.values()].flatMap(({ providers, controllers }) => [
-      ...providers.values(),
-      ...controllers.values(),
-    ]);
-    const byInstance = new Map(wrappers.map((wrapper) => [wrapper.instance as object, wrapper]));
+    const byInstance = new Map(
+      wrappersIn(modules).map((wrapper) => [instanceOf(wrapper), wrapper]),
+    );
     return [...byInstance].flatMap(([instance, wrapper]) =>
       [...this.of(instance)].flatMap(([method, marks]) => {
         const name = `${instance.constructor.name}.${String(method)}`;
-        const isSingleton = wrapper.isDependencyTreeStatic() && !wrapper.isTransient;
-        return marks.map((mark) => ({ instance, method, name, isSingleton, mark }));
+        return marks.map((mark) => ({
+          instance,
+          method,
+          name,
+          isSingleton: isSingleton(wrapper),
+          mark,
+        }));
       }),
     );
+  }
+
+  /**
+   * The names of the marked classes that `findIn` misses, if the application has a factory with
+   * another scope than the default. Nobody knows at the start what such a factory returns.
+   */
+  perhapsHiddenIn(modules: ModulesContainer): string[] {
+    if (!wrappersIn(modules).some(isScopedFactory)) return [];
+    const found = this.findIn(modules);
+    return [...this.byPrototype.keys()]
+      .filter(({ constructor }) => !found.some(({ instance }) => instance instanceof constructor))
+      .map(({ constructor }) => constructor.name);
   }
 
   private of(value: unknown): ByMethod<Mark> {

@@ -3,7 +3,7 @@ import type { NewEvent } from '../events.js';
 import type { Millrace } from '../millrace.js';
 import { onAbort, sleep, within } from '../signals.js';
 import { outsideTrace } from '../trace.js';
-import { LEAVE, POSTPONE, REMOVE, rowsOf, TAKE, type Queryable, type Row } from './sql.js';
+import { rowsOf, type Queryable, type Row, type Statements } from './sql.js';
 
 /** Options of an outbox's relay. */
 export interface RelayOptions {
@@ -77,10 +77,14 @@ async function publishAll(
   return { ...round, failed: round.failed.filter(({ error }) => !isBufferFull(error)) };
 }
 
-async function save(database: Queryable, { published, failed }: Round): Promise<void> {
-  if (published.length > 0) await database.query(REMOVE, [published]);
+async function save(
+  database: Queryable,
+  sql: Statements,
+  { published, failed }: Round,
+): Promise<void> {
+  if (published.length > 0) await database.query(sql.remove, [published]);
   if (failed.length === 0) return;
-  await database.query(POSTPONE, [
+  await database.query(sql.postpone, [
     failed.map(({ row }) => row.position),
     // An error may quote the event, and Postgres rejects this character.
     failed.map(({ error }) => messageOf(error).replaceAll('\0', '')),
@@ -91,6 +95,7 @@ async function save(database: Queryable, { published, failed }: Round): Promise<
 /** See `Outbox.relay`. */
 export async function relay(
   database: Queryable,
+  sql: Statements,
   millrace: Target,
   options: RelayOptions,
 ): Promise<void> {
@@ -100,9 +105,9 @@ export async function relay(
   for (let failures = 0; ;) {
     if (signal?.aborted) break;
     try {
-      const rows = rowsOf(await database.query(TAKE, [name, leaseSeconds]));
+      const rows = rowsOf(await database.query(sql.take, [name, leaseSeconds]));
       const round = await publishAll(millrace, rows, leaseSeconds * 1000, signal);
-      await save(database, round);
+      await save(database, sql, round);
       for (const { error, row } of round.failed) onError(error, row);
       failures = 0;
       if (rows.length === 0) await sleep(pollSeconds * 1000, signal);
@@ -111,5 +116,5 @@ export async function relay(
       await sleep(Math.min(5_000, 100 * 2 ** failures++), signal);
     }
   }
-  await database.query(LEAVE, [name]).catch(onError);
+  await database.query(sql.leave, [name]).catch(onError);
 }

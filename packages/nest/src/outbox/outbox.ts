@@ -1,5 +1,11 @@
 import type { Millrace, NewEvent } from '@millrace/client';
-import { outbox, type Outbox, type Queryable, type RelayOptions } from '@millrace/client/outbox';
+import {
+  outbox,
+  type Outbox,
+  type Queryable,
+  type RelayOptions,
+  type TableOptions,
+} from '@millrace/client/outbox';
 import {
   Logger,
   type InjectionToken,
@@ -8,9 +14,15 @@ import {
 } from '@nestjs/common';
 
 import { explain, misconfigured, stackOf } from '../errors.js';
+import { OldTable } from './old-table.js';
+
+/** During a deployment, a process of an earlier version may still add events. */
+const CHECK_EVERY_MS = 60_000;
 
 /** Options of `MillraceOutboxModule`. Nest's logger is the default of `onError`. */
 export interface OutboxOptions extends Omit<RelayOptions, 'signal'> {
+  /** Where the tables lie. Default: the data source's `schema`. */
+  readonly schema?: string;
   /** The token of a TypeORM data source on Postgres: `DataSource`, or `getDataSourceToken(name)`. */
   readonly dataSource: InjectionToken;
 }
@@ -25,10 +37,12 @@ export class MillraceOutbox implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly logger = new Logger('Millrace');
   private readonly stopping = new AbortController();
   private relaying: Promise<void> | undefined;
+  private checking: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly box: Outbox,
     private readonly options: RelayOptions,
+    private readonly oldTable?: OldTable,
   ) {}
 
   /**
@@ -36,16 +50,20 @@ export class MillraceOutbox implements OnApplicationBootstrap, OnModuleDestroy {
    * @throws MillraceError CLIENT.ARGUMENT_INVALID, or the driver's error
    */
   static async open(
-    dataSource: Queryable,
+    dataSource: Queryable & { readonly options?: TableOptions },
     millrace: Millrace,
-    options: RelayOptions,
+    { schema = dataSource.options?.schema, ...options }: RelayOptions & TableOptions,
   ): Promise<MillraceOutbox> {
     // Without its `manager`, which libraries for `@Transactional` turn into the transaction's own.
-    const box = outbox({ query: (sql, values) => dataSource.query(sql, values) }, millrace);
+    const box = outbox({ query: (sql, values) => dataSource.query(sql, values) }, millrace, {
+      schema,
+    });
+    const oldTable = schema ? new OldTable(dataSource, schema) : undefined;
+    await oldTable?.check();
     await box.setup();
     // A relay that is stopped from the start only checks its options.
     await box.relay({ ...options, signal: AbortSignal.abort() });
-    return new MillraceOutbox(box, options);
+    return new MillraceOutbox(box, options, oldTable);
   }
 
   /**
@@ -60,6 +78,8 @@ export class MillraceOutbox implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   onApplicationBootstrap(): void {
+    void this.reportOldEvents();
+    this.checking ??= setInterval(() => void this.reportOldEvents(), CHECK_EVERY_MS);
     this.relaying ??= this.box.relay({
       onError: (error, row) => {
         const failed = row ? `publish its row ${row.position} to "${row.topic}"` : 'use its table';
@@ -71,7 +91,13 @@ export class MillraceOutbox implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   async onModuleDestroy(): Promise<void> {
+    clearInterval(this.checking);
     this.stopping.abort();
     await this.relaying;
+  }
+
+  private async reportOldEvents(): Promise<void> {
+    const error = await this.oldTable?.check().catch((cause: unknown) => cause);
+    if (error) this.logger.error(explain(error));
   }
 }

@@ -1,5 +1,6 @@
 import { Millrace, type QueueMessage } from '@millrace/client';
 import { Injectable, Module, Scope, type ModuleMetadata, type Provider } from '@nestjs/common';
+import { REQUEST } from '@nestjs/core';
 import { Test, type TestingModule } from '@nestjs/testing';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
@@ -150,10 +151,20 @@ describe('@QueueWorker', () => {
     pay(): void {}
   }
   const perRequest = { provide: Payments, useClass: Payments, scope: Scope.REQUEST };
+  const factory = { provide: Payments, useFactory: () => new Payments() };
+
+  it('warns of a worker that a scoped factory hides behind another token', async () => {
+    await start([{ ...factory, provide: 'payments', scope: Scope.REQUEST }]);
+    expect(log.lines.join()).toContain('The workers of Payments do not run');
+  });
 
   it.each<[string, Parameters<typeof start>]>([
     ['Set concurrency to 1', [[Idle]]],
     ['must have the default scope', [[perRequest]]],
+    ['must have the default scope', [[{ ...perRequest, scope: Scope.TRANSIENT }]]],
+    ['must have the default scope', [[{ ...factory, scope: Scope.REQUEST }]]],
+    ['must have the default scope', [[{ ...factory, scope: Scope.TRANSIENT }]]],
+    ['must have the default scope', [[{ ...factory, inject: [REQUEST] }]]],
     ['"apikey" is unknown', [[], { apikey: 'a' } as never]],
     ['Set workers to true or false', [[], { workers: 'false' as never }]],
     ['Import MillraceModule once', [[], {}, [MillraceModule.forRoot()]]],
@@ -185,6 +196,19 @@ describe('@QueueWorker', () => {
 });
 
 describe('MillraceOutbox', () => {
+  it("uses its data source's schema", async () => {
+    const query = async (sql: string) => {
+      steps.push(sql);
+      return [];
+    };
+    await MillraceOutbox.open(
+      { query, options: { schema: 'shop' } },
+      new Millrace({ fetch: server.fetch }),
+      {},
+    );
+    expect(steps.join()).toContain('CREATE TABLE "shop".millrace_outbox');
+  });
+
   it.each([undefined, { isTransactionActive: false }])(
     'refuses a manager with the query runner %j',
     async (queryRunner) => {

@@ -64,6 +64,10 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     if (typeof enabled !== 'boolean') throw misconfigured('Set workers to true or false.');
     if (!(startCheckSeconds > 0)) throw misconfigured('Set startCheckSeconds above 0.');
     const workers = enabled ? workerMarks.findIn(this.modules) : [];
+    for (const name of enabled ? workerMarks.perhapsHiddenIn(this.modules) : [])
+      this.logger.warn(
+        `The workers of ${name} do not run. They need a provider with the default scope.`,
+      );
     await Promise.all(workers.map((worker) => this.check(worker, startCheckSeconds)));
     this.running.push(...workers.map((worker) => this.keepWorking(worker)));
   }
