@@ -77,6 +77,7 @@ describe('the command line', () => {
     await untilMatches(() => start(`tail ${topic}`).ended, {
       stderr: expect.stringContaining(`millrace topics adopt ${topic}`),
     });
+    expect((await start(`topics create ${topic}`).ended).stderr).toContain('has not created');
     expect(await must('topics adopt')).toContain(topic);
     expect(await json(`topics adopt ${topic}`)).toMatchObject([{ managed: false, partitions: 2 }]);
   });

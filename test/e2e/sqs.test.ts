@@ -5,7 +5,9 @@ import { randomUUID } from 'node:crypto';
 import { MAX_EVENT_BYTES } from '#modules/sqs/domain/queue.js';
 import { sqsActions } from '../support/access-table.js';
 import { uniqueName } from '../support/client.js';
+import { createKafkaTopic } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
+import { foreignKafka } from '../support/kafka-groups.js';
 import { Receiver } from '../support/receiver.js';
 import { untilMatches, untilPasses } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
@@ -162,6 +164,17 @@ describe('the SQS front', () => {
         name: 'QueueNameExists',
         Code: 'QueueAlreadyExists',
       });
+    });
+
+    it("does not take another program's topic, although its settings fit", async () => {
+      const topic = uniqueName('adopted');
+      const admin = foreignKafka(millrace().installation.kafka.brokers).admin();
+      const configEntries = [{ name: 'retention.ms', value: '345600000' }];
+      await admin.connect();
+      await createKafkaTopic(admin, { topic, numPartitions: 1, configEntries });
+      await admin.disconnect();
+      expect(await codeOf(sqs().createQueue({ QueueName: topic }))).toBe('QueueAlreadyExists');
+      expect(await statusOf(`/v1/topics/${topic}`)).toBe(404);
     });
 
     it('gets a short retention and a shorter delay at once, also if its topic kept events for ever', async () => {

@@ -215,6 +215,10 @@ export const deleteData = s.choice(
   "Confirms that a managed topic's events are deleted.",
 );
 
+/** The meaning of the parameter `adopt` of a PUT. */
+export const ADOPT_DESCRIPTION =
+  'True: fail instead of creating a topic that Kafka lacks. False: fail instead of adopting a topic that Kafka has. Omitted: create or adopt it.';
+
 /** The parameter `q` of the list. */
 export const topicSearch = {
   maxLength: 255,
@@ -233,7 +237,13 @@ export const putTopic = defineChange({
   name: 'catalog.topic.put.v1',
   owner: 'catalog',
   description: 'Creates, adopts or changes a topic. Omitted fields keep their values.',
-  schema: s.closed({ name, topic: topicInputSchema, dryRun, ifMatch }),
+  schema: s.closed({
+    name,
+    topic: topicInputSchema,
+    adopt: flag(ADOPT_DESCRIPTION),
+    dryRun,
+    ifMatch,
+  }),
   replySchema: topicSchema,
   twin: ['PUT /v1/topics/{topic}'],
   scopes: ['manage'],
@@ -247,8 +257,10 @@ export const putTopic = defineChange({
     'CATALOG.TOPIC_BUSY',
     'CATALOG.TOPIC_MISSING_IN_KAFKA',
     'CATALOG.TOPIC_NAME_INVALID',
+    'CATALOG.TOPIC_NOT_FOUND',
     'CATALOG.TOPIC_USED_WITHOUT_TENANT',
     'LOG.REQUEST_INVALID',
+    'LOG.TOPIC_EXISTS',
     'REGISTRY.NOT_CONFIGURED',
   ],
   example: { request: { name: 'orders', topic: topicInputExample }, reply: topicExample },

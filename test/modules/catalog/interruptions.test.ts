@@ -26,11 +26,20 @@ describe('after an interruption,', () => {
       catalog.breakNext('make', when, outage);
       expect((await call('PUT', name, { partitions: 2 })).status).toBe(503);
       expect((await call('GET', name)).status).toBe(404);
-      const answer = await call('PUT', name, { partitions: 2 });
+      const answer = await call('PUT', `${name}?adopt=false`, { partitions: 2 });
       expect(answer.status).toBe(201);
       expect(answer.body).toMatchObject({ managed: true, partitions: 2 });
     },
   );
+
+  it('a topic that PUT has created again stays managed', async () => {
+    const name = uniqueName('topic');
+    await call('PUT', name);
+    await catalog.log.admin.deleteTopic(name);
+    catalog.breakNext('make', 'after', outage);
+    expect((await call('PUT', name)).status).toBe(503);
+    expect((await call('PUT', name)).body).toMatchObject({ status: 'active', managed: true });
+  });
 
   it('the next start finishes the creation of a topic', async () => {
     const name = uniqueName('topic');

@@ -165,6 +165,7 @@ describe('topics', () => {
     expect((await call('PUT', name, { partitions: 4 })).body).toMatchObject({
       code: 'CATALOG.TOPIC_NOT_MANAGED',
     });
+    expect((await call('PUT', `${name}?adopt=false`)).body['code']).toBe('LOG.TOPIC_EXISTS');
     const adopted = await call('PUT', name, { maxEventBytes: 5_000_000 });
     expect(adopted.status).toBe(201);
     expect(adopted.body).toMatchObject({ managed: false, partitions: 3 });
@@ -243,14 +244,25 @@ describe('topics', () => {
     expect((await call('GET', name)).body).toMatchObject({ status: 'active', kafkaTopicId: id });
   });
 
+  it("are no longer changed or deleted in Kafka once another program's topic has their name", async () => {
+    const { name } = await make({ partitions: 2 });
+    await catalog.log.admin.deleteTopic(name);
+    const { id } = await inKafka({ name, partitions: 2 });
+    const refusal = { code: 'CATALOG.TOPIC_NOT_MANAGED' };
+    expect((await call('PUT', name, { retentionSeconds: 60 })).body).toMatchObject(refusal);
+    await catalog.reconcile();
+    expect((await call('DELETE', `${name}?data=delete`)).body).toMatchObject(refusal);
+    expect((await catalog.log.admin.describeTopic(name))?.id).toBe(id);
+  });
+
   it('are created again by PUT if they were deleted in Kafka', async () => {
-    const { name, uid, kafkaTopicId } = await make({ partitions: 2 });
+    const { name, uid, kafkaTopicId } = await make({ partitions: 2, retentionSeconds: -1 });
     await catalog.log.admin.deleteTopic(name);
     // Kafka gets the new factor, and refuses it. The former one would create the topic.
     expect((await call('PUT', name, { replicationFactor: 5 })).status).toBe(400);
     expect((await call('GET', name)).body['status']).toBe('missing');
     const again = await call('PUT', name);
-    expect(again.body).toMatchObject({ uid, status: 'active', partitions: 2 });
+    expect(again.body).toMatchObject({ uid, status: 'active', managed: true, partitions: 2 });
     expect(again.body.kafkaTopicId).not.toBe(kafkaTopicId);
   });
 

@@ -140,7 +140,8 @@ async function create(
     decode: options.decode,
     ...options.settings,
   };
-  const saved = await session.request('PUT', PATH, { params: { topic }, body });
+  const request = { params: { topic }, query: { adopt: false }, body };
+  const saved = await session.request('PUT', PATH, request);
   await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);
 }
 

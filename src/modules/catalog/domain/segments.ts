@@ -1,5 +1,4 @@
 /** Kafka deletes only whole segments, so they must be small compared with the retention. */
-import type { KafkaFacts } from './topic.js';
 
 const SEGMENTS_PER_RETENTION = 10;
 /** Apache Kafka deletes every five minutes, and holds files and memory maps for each segment. */
@@ -26,13 +25,16 @@ export const segmentMsFor = (retentionSeconds: number): number =>
 export const segmentBytesFor = (retentionBytes: number, maxMessageBytes: number): number =>
   shareOf(retentionBytes, Math.max(MIN_SEGMENT_BYTES, maxMessageBytes), MAX_SEGMENT_BYTES);
 
+/** The settings from which a topic's segments follow. */
+type Limits = Readonly<Record<'retentionSeconds' | 'retentionBytes' | 'maxMessageBytes', number>>;
+
 /**
  * The configs that fit a topic's segments to its wanted settings. A segment that is smaller than
  * necessary stays, unless its retention changes or a batch would not fit.
  */
 export function segmentConfigs(
-  now: KafkaFacts,
-  wanted: Pick<KafkaFacts, 'retentionSeconds' | 'retentionBytes' | 'maxMessageBytes'>,
+  now: Limits & { readonly segmentMs: number; readonly segmentBytes: number },
+  wanted: Limits,
 ): Record<string, string> {
   const { retentionSeconds, retentionBytes, maxMessageBytes } = wanted;
   const ms = segmentMsFor(retentionSeconds);

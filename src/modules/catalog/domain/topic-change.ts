@@ -183,6 +183,7 @@ export const planKafkaChange = (
  */
 export const isAsIntended = (intent: Topic, facts: KafkaFacts): boolean =>
   facts.partitions === intent.partitions &&
+  facts.maxMessageBytes === messageBytesFor(intent.maxEventBytes, MIN_MESSAGE_BYTES) &&
   (intent.replicationFactor ?? facts.replicationFactor) === facts.replicationFactor &&
   (intent.retentionSeconds ?? facts.retentionSeconds) === facts.retentionSeconds &&
   (intent.retentionBytes ?? facts.retentionBytes) === facts.retentionBytes;

@@ -81,6 +81,7 @@ describe('a new topic', () => {
     expect(isAsIntended(intent(), facts)).toBe(true);
     expect(isAsIntended(intent({ partitions: 5 }), facts)).toBe(false);
     expect(isAsIntended(intent({ retentionSeconds: 1 }), facts)).toBe(false);
+    expect(isAsIntended(intent({ maxEventBytes: 2_000_000 }), facts)).toBe(false);
   });
 });
 

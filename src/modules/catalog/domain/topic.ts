@@ -4,6 +4,7 @@ import {
   type DecodeMode,
   type TopicState,
 } from '#kafka/contracts/catalog.contracts.js';
+import { segmentMsFor } from './segments.js';
 
 /** Default limit for the bytes of an event's key, headers and data. */
 export const DEFAULT_MAX_EVENT_BYTES = 1_000_000;
@@ -68,12 +69,26 @@ export const topicStateOf = (topic: Topic): TopicState =>
     createdAt: topic.createdAt.toISOString(),
   });
 
-/** Updates a topic with its current facts; undefined if Kafka does not have the topic. */
+/**
+ * Whether Millrace has created a topic again, and crashed before it stored the new id. Its segments
+ * show that, unless they are Kafka's default.
+ */
+const isOwnReplacement = (topic: Topic, facts: KafkaFacts): boolean =>
+  facts.partitions === topic.partitions &&
+  facts.segmentMs === segmentMsFor(facts.retentionSeconds) &&
+  facts.segmentMs !== segmentMsFor(-1);
+
+/**
+ * Updates a topic with its current facts; undefined if Kafka does not have the topic. If another
+ * program's topic has taken its name, it is no longer managed.
+ */
 export const withFacts = (topic: Topic, facts: KafkaFacts | undefined): Topic => {
   if (facts === undefined) return { ...topic, missing: true };
   const { kafkaTopicId, partitions, replicationFactor, retentionSeconds, retentionBytes } = facts;
   const kept = { kafkaTopicId, partitions, replicationFactor, retentionSeconds, retentionBytes };
-  return { ...topic, ...kept, missing: false };
+  const isSame = (topic.kafkaTopicId ?? kafkaTopicId) === kafkaTopicId;
+  const managed = topic.managed && (isSame || isOwnReplacement(topic, facts));
+  return { ...topic, ...kept, managed, missing: false };
 };
 
 /** Whether two states of a topic differ, ignoring the version. */

@@ -3,6 +3,7 @@ import { bodyOf, OptionalField, OptionalText, QueryFlag } from '#common/http/fie
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import {
+  ADOPT_DESCRIPTION,
   deleteData,
   topicInputSchema,
   topicSchema,
@@ -16,7 +17,7 @@ export class TopicBody extends bodyOf(topicInputSchema.properties) {}
 
 /** Query of PUT /v1/topics/{topic}. */
 export class PutTopicQuery extends DryRunQuery {
-  @QueryFlag('Returns 404 instead of creating a topic that Kafka does not have.')
+  @QueryFlag(ADOPT_DESCRIPTION)
   readonly adopt?: boolean;
 }
 

@@ -32,9 +32,9 @@ export class TopicsHandlers {
   @RequireScope('manage')
   async put(
     @CurrentPrincipal() principal: Principal,
-    @Payload() { name, topic, ifMatch, dryRun }: RequestOf<typeof putTopic>,
+    @Payload() { name, topic, ifMatch, dryRun, adopt }: RequestOf<typeof putTopic>,
   ): Promise<TopicView> {
-    const result = await this.putting.execute(principal, name, topic, { ifMatch, dryRun });
+    const result = await this.putting.execute(principal, name, topic, { ifMatch, dryRun, adopt });
     return topicView(result.topic);
   }
 

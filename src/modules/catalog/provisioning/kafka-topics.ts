@@ -75,15 +75,18 @@ export class KafkaTopics {
     return facts;
   }
 
-  /** Creates a topic, unless it already exists. */
-  async make(topic: Topic): Promise<void> {
+  /** Creates a topic. @returns false if it already exists */
+  async make(topic: Topic): Promise<boolean> {
+    let isNew = false;
     await this.withSegmentsIfAllowed(topic.name, configsOfNew(topic), async (configs) => {
       try {
         await this.admin.createTopic(creationOf(topic, configs));
+        isNew = true;
       } catch (error) {
         if (!(error instanceof LogTopicExists)) throw error;
       }
     });
+    return isNew;
   }
 
   /** Lets Kafka check `make`. @returns the facts that the topic would have, with an empty id */

@@ -79,9 +79,9 @@ export class TopicIntents {
   }
 
   private async finishCreating(tx: UnitOfWorkTransaction, topic: Topic): Promise<Topic> {
-    await this.kafka.make(topic);
+    const isNew = await this.kafka.make(topic);
     const facts = await this.kafka.factsOfExisting(topic.name);
-    const managed = isAsIntended(topic, facts);
+    const managed = isNew || isAsIntended(topic, facts);
     if (managed) await this.kafka.fitSegments(topic.name, facts);
     const active: Topic = { ...withFacts(topic, facts), status: 'active', managed };
     await this.topics.update(tx.manager, active);

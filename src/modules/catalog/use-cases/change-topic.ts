@@ -109,23 +109,25 @@ export class ChangeTopic {
     const wanted = withOwnSettings(topic, input);
     const found = await this.kafka.facts(topic.name);
     const facts = found ?? (await this.kafka.tryToMake(toRecreate(wanted, input)));
-    const change = kafkaChangeOf(wanted, input, facts);
+    const current = withFacts(found ? wanted : withoutKafkaId(wanted), facts);
+    const change = kafkaChangeOf(current, input, facts);
     if (found && change) await this.kafka.tryToChange(topic.name, change);
     // Last, so that a dry run checks the rest also for a caller who will change the queues first.
     this.requireTimeForDelays(topic, input);
-    return [withFacts(topic, found), withFacts(wanted, factsAfter(facts, input))];
+    return [withFacts(topic, found), withFacts(current, factsAfter(facts, input))];
   }
 
   private async change(topic: Topic, input: TopicInput): Promise<Transition> {
     const { name } = topic;
     const wanted = withOwnSettings(topic, input);
     const found = await this.kafka.facts(name);
-    if (found === undefined) await this.kafka.make(toRecreate(wanted, input));
+    const isNew = found === undefined && (await this.kafka.make(toRecreate(wanted, input)));
     const facts = found ?? (await this.kafka.factsOfExisting(name));
-    const change = kafkaChangeOf(wanted, input, facts);
+    const current = withFacts(isNew ? withoutKafkaId(wanted) : wanted, facts);
+    const change = kafkaChangeOf(current, input, facts);
     if (change) await this.kafka.change(name, change);
     const result = change ? await this.kafka.factsOfExisting(name) : facts;
-    return [withFacts(topic, found), withFacts(wanted, result)];
+    return [withFacts(topic, found), withFacts(current, result)];
   }
 
   private requireTimeForDelays(topic: Topic, { retentionSeconds }: TopicInput): void {
@@ -146,6 +148,9 @@ export class ChangeTopic {
     );
   }
 }
+
+/** A topic that this request creates again stays managed under its new id. */
+const withoutKafkaId = (topic: Topic): Topic => ({ ...topic, kafkaTopicId: null });
 
 /** Applies the settings that Kafka does not have. */
 const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({

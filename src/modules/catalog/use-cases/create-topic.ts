@@ -2,13 +2,14 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { LogRequestInvalid } from '#kafka/client/log.errors.js';
+import { LogRequestInvalid, LogTopicExists } from '#kafka/client/log.errors.js';
 import { topicsState, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { TopicBusy } from '../domain/catalog.errors.js';
 import { newTopicSettings, requireSameInKafka } from '../domain/topic-change.js';
 import { requireNewTopicName } from '../domain/topic-name.js';
 import { topicStateOf, withFacts, type KafkaFacts, type Topic } from '../domain/topic.js';
@@ -31,21 +32,38 @@ export class CreateTopic {
    * @throws TopicNameInvalid if a new topic cannot have this name
    * @throws TopicBusy if another request is creating the topic
    * @throws TopicNotManaged if the settings differ from those of the existing topic
+   * @throws LogTopicExists if Kafka has the topic, and the caller has ruled out its adoption
    */
-  async execute(principal: Principal, name: string, input: TopicInput): Promise<Topic> {
-    const facts = await this.kafka.facts(name);
+  async execute(
+    principal: Principal,
+    name: string,
+    input: TopicInput,
+    mayAdopt = true,
+  ): Promise<Topic> {
+    const facts = await this.factsToAdopt(name, mayAdopt);
     return facts === undefined
       ? this.make(principal, name, input)
       : this.adopt(principal, name, input, facts);
   }
 
   /** The result that `execute` would have. @throws its errors */
-  async dryRun(name: string, input: TopicInput): Promise<Topic> {
-    const facts = await this.kafka.facts(name);
+  async dryRun(name: string, input: TopicInput, mayAdopt = true): Promise<Topic> {
+    const facts = await this.factsToAdopt(name, mayAdopt);
     if (facts !== undefined) return this.adopted(name, input, facts);
     requireNewTopicName(name);
     const intent = this.newTopic(name, input);
     return withFacts(intent, await this.kafka.tryToMake(intent));
+  }
+
+  private async factsToAdopt(name: string, mayAdopt: boolean): Promise<KafkaFacts | undefined> {
+    const facts = await this.kafka.facts(name);
+    if (facts === undefined || mayAdopt) return facts;
+    // Another request may have created it since the caller looked into the catalog.
+    if (await this.topics.find(name)) throw new TopicBusy(name);
+    throw new LogTopicExists(
+      `Kafka has a topic "${name}" that Millrace has not created. Choose another name, or adopt it: millrace topics adopt ${name}`,
+      { topic: name },
+    );
   }
 
   /** The audit log gets the intent, because a later request or the reconciler may finish it. */

@@ -24,7 +24,7 @@ export interface PutTopicOptions {
   readonly ifMatch?: string;
   /** Whether to check the request, also in Kafka, and to change nothing. */
   readonly dryRun?: boolean;
-  /** Whether Kafka must have the topic already. */
+  /** True: never create the topic. False: never adopt it. */
   readonly adopt?: boolean;
 }
 
@@ -56,7 +56,7 @@ export class PutTopic {
     principal: Principal,
     name: string,
     input: TopicInput,
-    { ifMatch, dryRun = false, adopt = false }: PutTopicOptions = {},
+    { ifMatch, dryRun = false, adopt }: PutTopicOptions = {},
   ): Promise<PutTopicResult> {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
@@ -70,13 +70,16 @@ export class PutTopic {
     const rehearsed =
       dryRun &&
       (await (active === undefined
-        ? this.createTopic.dryRun(name, input)
+        ? this.createTopic.dryRun(name, input, adopt)
         : this.changeTopic.dryRun(active.uid, input, ifMatch)));
     // After the dry run, which so checks the rest also for a caller who will change the users first.
     if (input.requireTenant) await this.checkUsers.execute(name);
     if (rehearsed) return { topic: rehearsed, created: false };
     if (active === undefined)
-      return { topic: await this.createTopic.execute(principal, name, input), created: true };
+      return {
+        topic: await this.createTopic.execute(principal, name, input, adopt),
+        created: true,
+      };
     const topic = await this.changeTopic.execute(principal, active.uid, input, ifMatch);
     return { topic, created: found?.status === 'creating' };
   }

@@ -33,9 +33,10 @@ describe('the metadata under an id', () => {
     ['a former queue and topic', 'former', 'former', MAX_EVENT_BYTES, false, false],
   ])('of %s', (_, subscriptionUid, topicUid, maxEventBytes, applies, owns) => {
     const metadata = { id: 'a', name: 'A', subscriptionUid, topicUid } as QueueMetadata;
-    const topic = { uid: 'topic', name: 'a', maxEventBytes } as TopicState;
+    const topic = { uid: 'topic', name: 'a', managed: true, maxEventBytes } as TopicState;
     const { name } = queueOf({ uid: 'queue', id: 'a' } as Queue['subscription'], topic, metadata);
     expect([name === 'A', ownsTopic(metadata, topic)]).toEqual([applies, owns]);
+    expect(ownsTopic(metadata, { ...topic, managed: false })).toBe(false);
   });
 });
 

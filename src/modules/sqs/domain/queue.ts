@@ -31,7 +31,7 @@ export function ownsTopic(
   metadata: QueueMetadata | undefined,
   topic: TopicState | undefined,
 ): boolean {
-  if (metadata === undefined || topic?.name !== metadata.id) return false;
+  if (metadata === undefined || topic?.name !== metadata.id || !topic.managed) return false;
   if (metadata.topicUid !== null) return metadata.topicUid === topic.uid;
   return metadata.subscriptionUid === null && topic.maxEventBytes === MAX_EVENT_BYTES;
 }

@@ -23,8 +23,8 @@ import { QueueDirectory } from '../front/queue-directory.js';
 import { QueuesClient } from '../front/queues-client.js';
 import { MetadataStore } from '../persistence/metadata.store.js';
 
-const mayDelete = (principal: Principal, { name, managed }: TopicState): boolean =>
-  managed && principal.tenant === null && seesTopic(principal, name);
+const mayDelete = (principal: Principal, { name }: TopicState): boolean =>
+  principal.tenant === null && seesTopic(principal, name);
 
 /** Changes, purges and deletes a queue. Every method throws SqsError for wrong input. */
 @Injectable()
@@ -59,7 +59,11 @@ export class ChangeQueue {
       requireTopic(principal, topic);
     }
     const setRetention = () =>
-      this.commands.send(principal, putTopic, { name: topic, topic: { retentionSeconds } });
+      this.commands.send(principal, putTopic, {
+        name: topic,
+        topic: { retentionSeconds },
+        adopt: false,
+      });
     // The delay must fit into the retention at each moment.
     if (retentionSeconds > present) await setRetention();
     if (Object.keys(patch.queue).length > 0)

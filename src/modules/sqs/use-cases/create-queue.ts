@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
+import { errorCode } from '#common/errors/error-code.js';
 import { putTopic } from '#kafka/contracts/catalog.contracts.js';
 import { createSubscription } from '#kafka/contracts/subscription-commands.contracts.js';
 import { requireSubscription, requireTopic } from '#shared/auth/permissions.js';
@@ -25,6 +26,12 @@ import { MetadataStore } from '../persistence/metadata.store.js';
 
 const ATTEMPTS = 20;
 const TRY_AGAIN_MS = 100;
+
+const foreignTopic = (id: string): SqsError =>
+  new SqsError(
+    'QueueNameExists',
+    `Kafka has a topic "${id}" that Millrace has not created. Choose another name, or adopt that topic and create a queue on it: millrace topics adopt ${id}`,
+  );
 
 /** A queue that a checked request describes. */
 interface Design {
@@ -106,9 +113,14 @@ export class CreateQueue {
         ? { partitions: 1, maxEventBytes: MAX_EVENT_BYTES, retentionSeconds }
         : { ...(retention !== undefined && { retentionSeconds }) };
     const topic = await this.commands
-      .send(principal, putTopic, { name: id, topic: settings })
+      .send(principal, putTopic, { name: id, topic: settings, adopt: false })
+      .catch((error: unknown) => {
+        throw errorCode(error) === 'LOG.TOPIC_EXISTS' ? foreignTopic(id) : error;
+      })
       .catch(expecting('CATALOG.TOPIC_BUSY'));
     if (topic === undefined) return false;
+    // Another program has created it after the catalog's check.
+    if (!topic.managed) throw foreignTopic(id);
     // Dead letters may have reached a new topic already. An old one has deleted messages.
     const start = formerTopicUid === null ? 'earliest' : 'latest';
     const subscription = await this.commands
