@@ -9,6 +9,7 @@ import { createKafkaTopic } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { foreignKafka } from '../support/kafka-groups.js';
 import { Receiver } from '../support/receiver.js';
+import { postToQueue } from '../support/sqs.js';
 import { untilMatches, untilPasses } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { arnOf, nameOf, redriveTo, sqsFrontOf } from './support/sqs-front.js';
@@ -52,6 +53,13 @@ describe('the SQS front', () => {
       await sqs().deleteMessage({ QueueUrl, ReceiptHandle: message.ReceiptHandle });
       await untilCounts(QueueUrl, 0, 0, 0);
       expect(await sqs().receiveMessage({ QueueUrl })).not.toHaveProperty('Messages');
+    });
+
+    it("can be posted to its queue's URL", async () => {
+      const [QueueUrl, key] = await Promise.all([createQueue(), createKey()]);
+      for (const end of ['', '/']) expect(await postToQueue(QueueUrl + end, key)).toBe(200);
+      expect(await postToQueue(`${url()}v1/nothing`, key)).toBe(404);
+      await untilCounts(QueueUrl, 2, 0, 0);
     });
 
     it('may have 1 MiB in its body or its attributes, also as a dead letter', async () => {

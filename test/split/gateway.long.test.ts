@@ -9,7 +9,7 @@ import { describeSessions } from '../e2e/support/sessions.js';
 import { MillraceClient } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { startInstallation, type StartedInstallation } from '../support/installation.js';
-import { sqsClient } from '../support/sqs.js';
+import { postToQueue, sqsClient, type SqsCredentials } from '../support/sqs.js';
 import { SseConnection } from '../support/sse.js';
 import { hasNginx, moduleInConfig, startNginx } from './support/nginx.js';
 
@@ -57,7 +57,11 @@ describe('A process per module', () => {
     const misrouted = ['a.b', 'events', 'attempts', 'fate', 'console', 'a%2Fevents']
       .flatMap((name) =>
         routes.map(
-          ({ method, path }) => [method, `${path.replaceAll(/:\w+|\*/g, name)}?q=/events`] as const,
+          ({ method, path }) =>
+            [
+              method,
+              `${path.replace(/:account[^/]+/, '0').replaceAll(/:\w+|\*/g, name)}?q=/events`,
+            ] as const,
         ),
       )
       .filter(
@@ -86,12 +90,14 @@ describe('A process per module', () => {
 
     it("passes an SQS client's signed request unchanged", async () => {
       const { url } = gateways.get(name)!;
-      const json = { scopes: ['manage'], sqs: true };
-      const sqs = sqsClient(url, await behind(name).must('POST', '/v1/keys', { json }));
+      const json = { scopes: ['manage', 'publish'], sqs: true };
+      const key = await behind(name).must<SqsCredentials>('POST', '/v1/keys', { json });
+      const sqs = sqsClient(url, key);
       const { QueueUrl } = await sqs
         .createQueue({ QueueName: 'jobs' })
         .finally(() => sqs.destroy());
       expect(QueueUrl).toBe(`${url}/000000000000/jobs`);
+      expect(await postToQueue(QueueUrl!, key)).toBe(200);
     });
 
     it.each([

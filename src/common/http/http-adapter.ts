@@ -18,7 +18,7 @@ import {
   ShuttingDown,
   UnsupportedContentEncoding,
 } from './request-errors.js';
-import { RouteTable } from './route-table.js';
+import { RouteTable, SQS_ROUTES } from './route-table.js';
 
 const waiting = new WeakMap<Socket, Set<ServerResponse>>();
 
@@ -123,9 +123,9 @@ class CrossOrigin {
   }
 }
 
-/** The SQS front at `POST /` has its own answers: an error would end some of its workers. */
-const answersWhileDraining = ({ method, url }: FastifyRequest): boolean =>
-  url === '/livez' || (url === '/' && method === 'POST');
+/** The SQS front has its own answers: an error would end some of its workers. */
+const answersWhileDraining = ({ method, url, routeOptions }: FastifyRequest): boolean =>
+  url === '/livez' || (method === 'POST' && SQS_ROUTES.includes(routeOptions.url ?? ''));
 
 /** TCP probes start after this time without traffic, and end a dead connection 10 s later. */
 const PROBE_AFTER_MS = 10_000;

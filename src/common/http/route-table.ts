@@ -1,12 +1,17 @@
 import { MethodNotAllowed } from './request-errors.js';
 
-/** Converts a route's URL (`:name`, `*`) to a pattern for request paths. */
+const QUEUE_URL = '/:account([0-9]+)/:queue';
+
+/** The routes of the SQS front, all for POST. AWS's SDK for Ruby posts to a queue's URL. */
+export const SQS_ROUTES: readonly string[] = ['/', QUEUE_URL, `${QUEUE_URL}/`];
+
+/** Converts a route's URL (`:name`, `:name(pattern)`, `*`) to a pattern for request paths. */
 export function patternOf(url: string): RegExp {
   const source = url
     .split('/')
     .map((part) => {
       if (part === '*') return '.*';
-      if (part.startsWith(':')) return '[^/]+';
+      if (part.startsWith(':')) return /\(.+\)$/.exec(part)?.[0] ?? '[^/]+';
       return part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
     })
     .join('/');

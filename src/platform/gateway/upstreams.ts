@@ -1,4 +1,4 @@
-import { patternOf } from '#common/http/route-table.js';
+import { patternOf, SQS_ROUTES } from '#common/http/route-table.js';
 
 /** The process of one module. */
 export interface Upstream {
@@ -21,7 +21,7 @@ const PAGES = ['/console', '/console/*', '/portal', '/portal/*'].map((path) => (
 /** The routes of each module that are no part of the REST interface. */
 const BESIDE_REST: Readonly<Record<string, readonly ModuleRoute[]>> = {
   activity: PAGES,
-  sqs: [{ method: 'POST', path: '/' }],
+  sqs: SQS_ROUTES.map((path) => ({ method: 'POST', path })),
 };
 
 /** The routes of a running process: those of its OpenAPI document, and the others. */

@@ -8,18 +8,26 @@ const TARGET = { 'x-amz-target': 'AmazonSQS.ListQueues' };
 
 interface Case {
   readonly signer?: {
+    url?: string;
     service?: string;
     secretAccessKey?: string;
     headers?: Record<string, string>;
   };
   /** Changes after the signing. */
   readonly headers?: Record<string, string>;
+  readonly path?: string;
   readonly body?: string;
   readonly ageMs?: number;
 }
 
 /** Verifies a request that another library has signed. @returns the code of the error */
-async function verify({ signer, headers, body = '{}', ageMs = 0 }: Case): Promise<string> {
+async function verify({
+  signer,
+  headers,
+  path = '/',
+  body = '{}',
+  ageMs = 0,
+}: Case): Promise<string> {
   const signed = await new AwsV4Signer({
     url: 'http://localhost:8080/',
     body: '{}',
@@ -34,7 +42,7 @@ async function verify({ signer, headers, body = '{}', ageMs = 0 }: Case): Promis
   const sent = { host: 'localhost:8080', ...Object.fromEntries(signed.headers), ...headers };
   const lists = Object.fromEntries(Object.entries(sent).map(([name, value]) => [name, [value]]));
   return orRefusal(() => {
-    const signature = readSignature(lists, SIGNED_AT + ageMs);
+    const signature = readSignature(path, lists, SIGNED_AT + ageMs);
     verifySignature(signature, signingKeyOf('secret', signature.scope), Buffer.from(body));
     return { code: 'ok' };
   }).code;
@@ -47,6 +55,8 @@ describe('a signature', () => {
     ['from the future', { ageMs: -900_001 }, 'SignatureDoesNotMatch'],
     ['with another secret', { signer: { secretAccessKey: 'other' } }, 'SignatureDoesNotMatch'],
     ['for another service', { signer: { service: 'sns' } }, 'SignatureDoesNotMatch'],
+    ["for a queue's URL", { signer: { url: 'http://localhost:8080/0/a' }, path: '/0/a' }, 'ok'],
+    ['for another path', { path: '/0/a' }, 'SignatureDoesNotMatch'],
     ['for another body', { body: '{ }' }, 'SignatureDoesNotMatch'],
     ['for another host', { headers: { host: 'other' } }, 'SignatureDoesNotMatch'],
     [

@@ -1,5 +1,5 @@
 /**
- * Verifies AWS Signature Version 4 for `POST /`:
+ * Verifies AWS Signature Version 4 for a POST without a query:
  * https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-create-signed-request.html
  */
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
@@ -34,10 +34,11 @@ const mismatch = (message: string) => new SqsError('InvalidSignatureException', 
 
 /**
  * Reads the signature in a request's headers.
+ * @param path as it was sent; a queue's URL has no characters that need escapes
  * @param now Unix milliseconds
  * @throws SqsError if it is missing, malformed, or more than 15 minutes from now
  */
-export function readSignature(headers: RequestHeaders, now: number): Signature {
+export function readSignature(path: string, headers: RequestHeaders, now: number): Signature {
   const authorization = headers['authorization']?.[0];
   if (authorization === undefined)
     throw new SqsError(
@@ -66,7 +67,7 @@ export function readSignature(headers: RequestHeaders, now: number): Signature {
     const values = Object.hasOwn(headers, name) ? headers[name]! : [];
     return `${name}:${values.join(',').replaceAll(/[ \t]+/g, ' ')}\n`;
   });
-  const head = `POST\n/\n\n${lines.join('')}\n${list}\n`;
+  const head = `POST\n${path}\n\n${lines.join('')}\n${list}\n`;
   return { accessKeyId, region, scope, time, head, value: Buffer.from(value, 'hex') };
 }
 

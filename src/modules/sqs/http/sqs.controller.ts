@@ -5,6 +5,7 @@ import type { IncomingMessage } from 'node:http';
 
 import { READS_OWN_BODY } from '#common/http/body-parsers.js';
 import type { BodyFault } from '#common/http/read-body.js';
+import { SQS_ROUTES } from '#common/http/route-table.js';
 import type { Quota } from '#common/quota/quota.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -28,8 +29,8 @@ const BODY_ERRORS: Readonly<Record<BodyFault, () => Error>> = {
 };
 
 /**
- * `POST /`, the one route of SQS. It answers in Fastify's first hook, because the signature covers
- * the exact bytes of the body, and every error needs SQS's form.
+ * Serves SQS at `/` and at each queue's URL; only the body selects the queue. It answers in Fastify's
+ * first hook, because the signature covers the exact bytes of the body, and errors need SQS's form.
  */
 @Injectable()
 export class SqsHttpRoute implements OnModuleInit {
@@ -51,9 +52,9 @@ export class SqsHttpRoute implements OnModuleInit {
   onModuleInit(): void {
     const handler = (request: FastifyRequest, reply: FastifyReply): void =>
       void this.respond(request, reply);
-    this.host.httpAdapter
-      .getInstance<FastifyInstance>()
-      .route({ method: 'POST', url: '/', config: READS_OWN_BODY, onRequest: handler, handler });
+    const server = this.host.httpAdapter.getInstance<FastifyInstance>();
+    for (const url of SQS_ROUTES)
+      server.route({ method: 'POST', url, config: READS_OWN_BODY, onRequest: handler, handler });
   }
 
   private async respond({ id, raw, headers }: FastifyRequest, reply: FastifyReply): Promise<void> {
@@ -85,7 +86,8 @@ export class SqsHttpRoute implements OnModuleInit {
         'UnsupportedOperation',
         "X-Amz-Target is missing. Millrace speaks SQS's JSON protocol, which SDKs use since November 2023.",
       );
-    const signature = readSignature(request.headersDistinct, this.clock.now().getTime());
+    const path = request.url!.split('?', 1)[0]!;
+    const signature = readSignature(path, request.headersDistinct, this.clock.now().getTime());
     const key = await this.keys.find(signature);
     const body = await this.bodies.read(request, key.holder);
     if (typeof body === 'string') throw BODY_ERRORS[body]();
