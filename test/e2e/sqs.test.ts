@@ -114,7 +114,7 @@ describe('the SQS front', () => {
         Successful: [{ Id: 'e0' }],
         Failed: [{ Id: 'e1', Code: 'InvalidMessageContents', SenderFault: true }],
       });
-      const [{ ReceiptHandle }] = await receive(QueueUrl);
+      const [{ ReceiptHandle, MessageId }] = await receive(QueueUrl);
       const handles = [
         { Id: 'bad', ReceiptHandle: 'x' },
         { Id: 'good', ReceiptHandle, VisibilityTimeout: 60 },
@@ -128,6 +128,13 @@ describe('the SQS front', () => {
       ).toMatchObject(expected);
       expect(await sqs().deleteMessageBatch({ QueueUrl, Entries: handles })).toMatchObject(
         expected,
+      );
+      const deleted = { Id: MessageId, ReceiptHandle, VisibilityTimeout: 0 };
+      expect(
+        await sqs().changeMessageVisibilityBatch({ QueueUrl, Entries: [deleted] }),
+      ).toMatchObject({ Failed: [{ Code: 'ReceiptHandleIsInvalid' }] });
+      expect(await codeOf(sqs().changeMessageVisibility({ QueueUrl, ...deleted }))).toBe(
+        'InvalidParameterValue',
       );
     });
 
@@ -406,17 +413,18 @@ describe('the SQS front', () => {
       }
     });
 
-    it('of a tenant sends as that tenant, whatever its message says', async () => {
+    it('of a tenant sends as that tenant, and only the operator can name another', async () => {
       const topic = await millrace().createTopic({ partitions: 1 });
       const own = await millrace().createQueue(topic, { tenant: 'acme' });
       const other = await millrace().createQueue(topic, { tenant: 'globex' });
       const MessageAttributes = { 'ce-tenant': text('globex') };
-      await connect(await createKey({ tenant: 'acme' })).sendMessage({
-        QueueUrl: own,
-        MessageBody: 'a',
-        MessageAttributes,
-      });
-      await sqs().sendMessage({ QueueUrl: other, MessageBody: 'g' });
+      const acme = connect(await createKey({ tenant: 'acme', topics: [topic] }));
+      await expect(
+        acme.sendMessage({ QueueUrl: own, MessageBody: 'x', MessageAttributes }),
+      ).rejects.toThrow(/another tenant/);
+      await acme.sendMessage({ QueueUrl: own, MessageBody: 'a' });
+      const QueueUrl = await millrace().createQueue(topic);
+      await sqs().sendMessage({ QueueUrl, MessageBody: 'g', MessageAttributes });
       expect(await receive(own)).toMatchObject([
         { Body: 'a', MessageAttributes: { 'ce-tenant': text('acme') } },
       ]);

@@ -222,6 +222,8 @@ export interface components {
                         /** @description Allows more partitions, which breaks the order by key between old and new events. */
                         readonly allowReorder?: boolean;
                     };
+                    /** @description True: fail instead of creating a topic that Kafka lacks. False: fail instead of adopting a topic that Kafka has. Omitted: create or adopt it. */
+                    readonly adopt?: boolean;
                     /** @description Checks the command and returns its result, but stores nothing. */
                     readonly dryRun?: boolean;
                     /** @description An ETag from REST. It must be the current one. */

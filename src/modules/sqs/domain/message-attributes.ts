@@ -11,6 +11,20 @@ import { invalid, orRefusal, SqsError } from './sqs.errors.js';
 /** Attributes by their names. */
 export type MessageAttributes = Readonly<Record<string, AttributeValue>>;
 
+/** The attribute that marks a body as the base64 of the event's payload. */
+export const TRANSFER_ENCODING = 'content-transfer-encoding';
+
+/** The attributes of an event that a message shows with the prefix `ce-`, apart from its tenant. */
+export const SHOWN_OF_EVENT = ['id', 'source', 'type', 'subject', 'datacontenttype'];
+
+/** Millrace adds these to a received message. They do not count, so a worker can send it on. */
+const ADDED: ReadonlySet<string> = new Set([
+  TRANSFER_ENCODING,
+  'ce-tenant',
+  ...SHOWN_OF_EVENT.map((name) => `ce-${name}`),
+]);
+/** For each added attribute. Its further bytes count, so a message stays bounded. */
+const UNCOUNTED_BYTES = 1_024;
 const MAX_ATTRIBUTES = 10;
 /** SQS documents only ASCII, but accepts other letters. */
 const NAME = /^(?!aws\.|amazon\.)[\p{L}\d_-]+(\.[\p{L}\d_-]+)*$/iu;
@@ -50,11 +64,23 @@ export function checkMessageAttributes(
 ): MessageAttributes | undefined {
   const entries = Object.entries(given);
   if (entries.length === 0) return undefined;
-  if (entries.length > MAX_ATTRIBUTES)
+  const count = entries.filter(([name]) => !ADDED.has(name)).length;
+  if (count > MAX_ATTRIBUTES)
     throw invalid(
-      `Number of message attributes [${entries.length}] exceeds the allowed maximum [${MAX_ATTRIBUTES}].`,
+      `Number of message attributes [${count}] exceeds the allowed maximum [${MAX_ATTRIBUTES}].`,
     );
   return Object.fromEntries(entries.map(([name, value]) => [name, checkAttribute(name, value)]));
+}
+
+/** The text of an attribute that Millrace reads. @throws SqsError if it is binary */
+export function textIn(
+  attributes: MessageAttributes | undefined,
+  name: string,
+): string | undefined {
+  const value = attributes?.[name];
+  if (value?.BinaryValue !== undefined)
+    throw invalid(`The message attribute ${name} must be a String.`);
+  return value?.StringValue;
 }
 
 /** The bytes that attributes add to a message's size. */
@@ -62,9 +88,11 @@ export function sizeOfAttributes(attributes: MessageAttributes = {}): number {
   let bytes = 0;
   for (const [name, { DataType = '', StringValue = '', BinaryValue = '' }] of Object.entries(
     attributes,
-  ))
-    bytes +=
+  )) {
+    const own =
       Buffer.byteLength(name + DataType + StringValue) + Buffer.byteLength(BinaryValue, 'base64');
+    bytes += ADDED.has(name) ? Math.max(0, own - UNCOUNTED_BYTES) : own;
+  }
   return bytes;
 }
 

@@ -5,6 +5,7 @@ import type { CloudEvent, ExtensionValue, PlainEvent } from '#common/events/clou
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
 import { EventData } from '#common/events/event-data.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { isReservedSource } from '#common/events/reserved-sources.js';
 import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
 import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
 import { eventOf } from '#shared/publishing/attached-events.js';
@@ -15,12 +16,15 @@ import {
   hasValidCharacters,
   md5OfAttributes,
   selectMessageAttributes,
+  SHOWN_OF_EVENT,
   sizeOfAttributes,
+  textIn,
+  TRANSFER_ENCODING,
   type MessageAttributes,
 } from './message-attributes.js';
 import { MAX_MESSAGE_BYTES, maxMessageSizeOf, selectAttributes } from './queue-attributes.js';
-import { ACCOUNT, type Queue } from './queue.js';
-import type { MessageInput } from './requests.js';
+import { ACCOUNT, idOf, type Queue } from './queue.js';
+import { MESSAGE_ID, type MessageInput } from './requests.js';
 import { invalid, invalidValue, missing, SqsError } from './sqs.errors.js';
 
 const SOURCE_PREFIX = '/sqs/';
@@ -31,7 +35,8 @@ const TRACE_HEADER = 'awstraceheader';
 const FIFO_WINDOW_SECONDS = 300;
 /** Kafka may hand a request to `ingest` again after a crash. That must not bring a message back. */
 const REPLAY_WINDOW_SECONDS = 60;
-const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+/** A valid MessageGroupId or MessageDeduplicationId. */
+const TOKEN = /^[!-~]{1,128}$/;
 
 /** A checked message, ready to publish. */
 export interface OutgoingMessage {
@@ -45,7 +50,7 @@ const sizeOf = ({ MessageBody, MessageAttributes: attributes }: MessageInput): n
   Buffer.byteLength(MessageBody) + sizeOfAttributes(attributes);
 
 function requireToken(name: string, value: string | undefined): void {
-  if (value !== undefined && !/^[!-~]{1,128}$/.test(value))
+  if (value !== undefined && !TOKEN.test(value))
     throw invalidValue(
       name,
       value,
@@ -123,6 +128,20 @@ function requireArrival({ name, subscription }: Queue, event: CloudEvent): void 
     );
 }
 
+/** A message's payload and its type. @throws SqsError if a receive would return another body */
+function contentOf(body: Buffer, attributes: MessageAttributes | undefined) {
+  const type = textIn(attributes, 'ce-datacontenttype');
+  if (type === undefined)
+    return { type: CONTENT_TYPE, data: EventData.received(body, CONTENT_TYPE) };
+  const base64 = textIn(attributes, TRANSFER_ENCODING) === 'base64' && body.toString();
+  const data = EventData.received(base64 ? Buffer.from(base64, 'base64') : body, type);
+  const fits = data.kind === 'bytes' ? data.bytes.toString('base64') === base64 : !base64;
+  if (fits) return { type, data };
+  throw invalid(
+    `The body does not fit its ce-datacontenttype. Send valid JSON or text as it is, and other data in base64 with the message attribute ${TRANSFER_ENCODING}: base64.`,
+  );
+}
+
 /**
  * Checks a message, and makes its event.
  * @param id a new UUID, which becomes the MessageId
@@ -148,16 +167,18 @@ export function outgoingMessage(queue: Queue, input: MessageInput, id: string): 
       windowSeconds: FIFO_WINDOW_SECONDS,
     };
   } else if (input.DelaySeconds !== undefined) extensions['delayseconds'] = input.DelaySeconds;
+  const content = contentOf(body, attributes);
   const event: PlainEvent = {
     specversion: '1.0',
     id,
     source: SOURCE_PREFIX + queue.name,
-    type: attributes?.['ce-type']?.StringValue ?? 'sqs.message',
-    datacontenttype: CONTENT_TYPE,
+    type: textIn(attributes, 'ce-type') ?? 'sqs.message',
+    datacontenttype: content.type,
     partitionkey: input.MessageGroupId,
-    tenant: subscription.tenant ?? undefined,
+    // A tenant's key sees only its tenant's queues, and those refuse another tenant below.
+    tenant: textIn(attributes, 'ce-tenant') ?? subscription.tenant ?? undefined,
     extensions,
-    data: EventData.received(body, CONTENT_TYPE),
+    data: content.data,
   };
   requireArrival(queue, event);
   const sums = {
@@ -179,44 +200,73 @@ export const deadLetterSourceOf = (message: LeasedMessage): string | undefined =
   textOf(message, DEAD_LETTER_SOURCE);
 
 const isFromSqs = (message: LeasedMessage): boolean =>
-  textOf(message, 'source')!.startsWith(SOURCE_PREFIX) && UUID.test(textOf(message, 'id')!);
+  textOf(message, 'source')!.startsWith(SOURCE_PREFIX) && MESSAGE_ID.test(textOf(message, 'id')!);
 
-/** Another event gets a UUID of version 8 (RFC 9562). It is the same in a dead-letter queue. */
-function messageIdOf(message: LeasedMessage): string {
+/** Whether a client has sent a message to this queue or topic, or to the queue in which it failed. */
+function isAsSent(message: LeasedMessage, { name, subscription }: Queue): boolean {
+  if (!isFromSqs(message)) return false;
+  const sentTo = textOf(message, 'source')!.slice(SOURCE_PREFIX.length);
+  const failedIn = deadLetterSourceOf(message);
+  return sentTo === (failedIn ?? name) || idOf(sentTo) === (failedIn ?? subscription.topic);
+}
+
+/**
+ * A message keeps the id that SendMessage has returned. Any other event can be stored twice, so it
+ * gets a UUID of version 8 (RFC 9562) that also follows from its position.
+ */
+function messageIdOf(message: LeasedMessage, queue: Queue): string {
   const { tenant, source, id } = message.attributes;
-  if (isFromSqs(message)) return id as string;
-  return hash('sha256', JSON.stringify([tenant, source, id])).replace(
-    /^(.{8})(.{4})(.{3})(.{3})(.{12}).*/,
-    '$1-$2-8$3-8$4-$5',
-  );
+  if (isAsSent(message, queue)) return id as string;
+  return hash(
+    'sha256',
+    JSON.stringify([tenant, source, id, message.partition, message.offset]),
+  ).replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');
 }
 
 /** The body is only the payload, so another event brings its main attributes along. */
-function messageAttributesOf(message: LeasedMessage): MessageAttributes {
+function messageAttributesOf(message: LeasedMessage, id: string): MessageAttributes {
   const own = { ...decodeAttributes(textOf(message, ATTRIBUTES)) };
-  const add = (name: string, StringValue: string | undefined): void => {
+  const set = (name: string, StringValue: string | undefined): void => {
     if (StringValue === undefined) delete own[name];
     else own[name] = { DataType: 'String', StringValue };
   };
-  // Workers rely on the tenant, so no sender can choose it.
-  add('ce-tenant', textOf(message, 'tenant'));
-  if (message.encoding === 'base64') add('content-transfer-encoding', 'base64');
-  if (!isFromSqs(message))
-    for (const name of ['id', 'source', 'type', 'subject'])
-      add(`ce-${name}`, textOf(message, name));
+  const show = (name: string): void => set(`ce-${name}`, textOf(message, name));
+  // Workers rely on the tenant and on Millrace's own sources, so a sender's claim does not count.
+  show('tenant');
+  const claim = own['ce-source'];
+  if (claim && (claim.StringValue === undefined || isReservedSource(claim.StringValue)))
+    show('source');
+  if (message.encoding === 'base64') set(TRANSFER_ENCODING, 'base64');
+  if (isFromSqs(message)) {
+    if (id !== message.attributes['id'] && !own['ce-id']) show('id');
+    return own;
+  }
+  SHOWN_OF_EVENT.forEach(show);
+  if (message.data && !own['ce-datacontenttype'])
+    set(
+      'ce-datacontenttype',
+      EventData.received(Buffer.from(message.data, message.encoding)).impliedType,
+    );
   return own;
 }
 
 /** The parts of messages that a receive asks for. */
 export interface MessageView {
-  readonly isFifo: boolean;
+  readonly queue: Queue;
   readonly systemNames: readonly string[];
   readonly attributeNames: readonly string[];
   /** The ARN of the queue with an id; undefined: the caller cannot see one. */
   readonly arnOfId: (id: string) => string | undefined;
 }
 
-function systemAttributesOf(message: LeasedMessage, { isFifo, arnOfId }: MessageView) {
+/** An event's text as an id that a worker can send on. */
+const tokenOf = (text: string | undefined): string | undefined =>
+  text === undefined || TOKEN.test(text) ? text : hash('sha256', text);
+
+function systemAttributesOf(message: LeasedMessage, id: string, { queue, arnOfId }: MessageView) {
+  const { name, isFifo } = queue;
+  // Clients expect a group by the queue's name. An event without a key waits for no other.
+  const ownGroup = name.endsWith('.fifo') ? id : undefined;
   const source = deadLetterSourceOf(message);
   const earlier = /^\d{1,9}$/.exec(textOf(message, DEAD_LETTER_DELIVERIES) ?? '')?.[0] ?? 0;
   // A dead letter keeps the time at which it was first sent.
@@ -226,8 +276,8 @@ function systemAttributesOf(message: LeasedMessage, { isFifo, arnOfId }: Message
     SentTimestamp: String(sentAt || message.timestamp),
     ApproximateReceiveCount: String(message.deliveryCount + Number(earlier)),
     ApproximateFirstReceiveTimestamp: String(message.firstDeliveredAt),
-    MessageGroupId: textOf(message, 'partitionkey'),
-    MessageDeduplicationId: textOf(message, DEDUPLICATION_ID),
+    MessageGroupId: tokenOf(textOf(message, 'partitionkey')) ?? ownGroup,
+    MessageDeduplicationId: isFifo ? (tokenOf(textOf(message, DEDUPLICATION_ID)) ?? id) : undefined,
     SequenceNumber: isFifo ? sequenceNumberOf(message.offset) : undefined,
     AWSTraceHeader: textOf(message, TRACE_HEADER),
     DeadLetterQueueSourceArn: source && arnOfId(source),
@@ -237,19 +287,20 @@ function systemAttributesOf(message: LeasedMessage, { isFifo, arnOfId }: Message
 /** A message in the response of ReceiveMessage. */
 export function receivedMessage(message: LeasedMessage, view: MessageView): object {
   const { systemNames, attributeNames } = view;
+  const MessageId = messageIdOf(message, view.queue);
   const Body = message.data ?? '';
   const attributes =
     attributeNames.length > 0
-      ? selectMessageAttributes(messageAttributesOf(message), attributeNames)
+      ? selectMessageAttributes(messageAttributesOf(message, MessageId), attributeNames)
       : undefined;
   return {
-    MessageId: messageIdOf(message),
+    MessageId,
     ReceiptHandle: message.receipt,
     Body,
     MD5OfBody: hash('md5', Body),
     Attributes:
       systemNames.length > 0
-        ? selectAttributes(systemAttributesOf(message, view), systemNames)
+        ? selectAttributes(systemAttributesOf(message, MessageId, view), systemNames)
         : undefined,
     MessageAttributes: attributes,
     MD5OfMessageAttributes: attributes && md5OfAttributes(attributes),

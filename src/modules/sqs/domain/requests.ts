@@ -83,8 +83,18 @@ export function requireRange(name: string, value: number, least: number, most: n
   throw invalidValue(name, value, `Must be ${range}, if provided.`);
 }
 
-/** @throws SqsError unless a batch has 1 to 10 entries with valid and distinct ids */
-export function requireBatch(action: Action, entries: readonly { readonly Id: string }[]): void {
+/** The form of a MessageId: a UUID. */
+export const MESSAGE_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
+/**
+ * Clients use a MessageId as an entry's id, and may hold two deliveries with one MessageId. Unlike
+ * SQS, Millrace accepts both, because all other messages of the batch would run again.
+ * @throws SqsError unless a batch has 1 to 10 entries with valid and otherwise distinct ids
+ */
+export function requireBatch(
+  action: Action,
+  entries: readonly { readonly Id: string; readonly ReceiptHandle?: string }[],
+): void {
   const { length } = entries;
   if (length === 0)
     throw new SqsError(
@@ -97,14 +107,15 @@ export function requireBatch(action: Action, entries: readonly { readonly Id: st
       `Maximum number of entries per request are 10. You have sent ${length}.`,
     );
   const seen = new Set<string>();
-  for (const { Id } of entries) {
+  for (const { Id, ReceiptHandle: handle } of entries) {
     if (!/^[\w-]{1,80}$/.test(Id))
       throw new SqsError(
         'InvalidBatchEntryId',
         'A batch entry id can only contain alphanumeric characters, hyphens and underscores. It can be at most 80 letters long.',
       );
-    if (seen.has(Id)) throw new SqsError('BatchEntryIdsNotDistinct', `Id ${Id} repeated.`);
-    seen.add(Id);
+    const key = action !== 'SendMessageBatch' && MESSAGE_ID.test(Id) ? `${Id} ${handle}` : Id;
+    if (seen.has(key)) throw new SqsError('BatchEntryIdsNotDistinct', `Id ${Id} repeated.`);
+    seen.add(key);
   }
 }
 

@@ -64,6 +64,19 @@ export const invalidValue = (name: string, value: string | number, reason: strin
     `Value ${String(value).slice(0, 1_024)} for parameter ${name} is invalid. Reason: ${reason}`,
   );
 
+/** A handle whose message is gone, or with another worker. SQS reports it differently in a batch. */
+export class HandleOutdated extends SqsError {
+  /** gocloud.dev compares its code, and AWS's messaging library for .NET also its text. */
+  readonly inBatch: SqsError;
+
+  /** @param reason a sentence without its full stop */
+  constructor(handle: string, reason: string) {
+    const { type, message } = invalidValue('ReceiptHandle', handle, `${reason}.`);
+    super(type, message);
+    this.inBatch = new SqsError('ReceiptHandleIsInvalid', reason);
+  }
+}
+
 /** The error for a missing parameter. */
 export const missing = (name: string): SqsError =>
   new SqsError(

@@ -6,7 +6,7 @@ import { visibleError } from '#common/http/problem.js';
 import { validatorOf } from '#common/json/schema-validator.js';
 import { objectIn } from '../domain/json-object.js';
 import { inputSchemas, requireBatch, type Action, type Input } from '../domain/requests.js';
-import { invalid, missing, SqsError, translate } from '../domain/sqs.errors.js';
+import { HandleOutdated, invalid, missing, SqsError, translate } from '../domain/sqs.errors.js';
 
 const ACTIONS = new Map(
   Object.keys(inputSchemas).map((name) => [`AmazonSQS.${name}`, name as Action]),
@@ -59,7 +59,7 @@ export async function batch<Entry extends { readonly Id: string }>(
 ): Promise<object> {
   requireBatch(action, Entries);
   const outcomes = (await run(Entries)).map((each) =>
-    each instanceof Error ? sqsErrorOf(each) : each,
+    each instanceof Error ? sqsErrorOf(each instanceof HandleOutdated ? each.inBatch : each) : each,
   );
   if (outcomes.every((each) => each instanceof SqsError && !each.isSenderFault)) throw outcomes[0];
   const [Successful, Failed]: [object[], object[]] = [[], []];

@@ -83,7 +83,7 @@ export class ReceiveMessages {
       },
     });
     const view: MessageView = {
-      isFifo: queue.isFifo,
+      queue,
       systemNames: [...(input.AttributeNames ?? []), ...(input.MessageSystemAttributeNames ?? [])],
       attributeNames: input.MessageAttributeNames ?? [],
       arnOfId: (id) => {

@@ -4,7 +4,7 @@ import { queueLimits } from '#kafka/contracts/queue-settings.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Queue } from '../domain/queue.js';
 import { requireRange, type VisibilityInput } from '../domain/requests.js';
-import { invalidValue, SqsError } from '../domain/sqs.errors.js';
+import { HandleOutdated, SqsError } from '../domain/sqs.errors.js';
 import { QueueDirectory } from '../front/queue-directory.js';
 import { QueuesClient, type Verdict } from '../front/queues-client.js';
 
@@ -56,7 +56,7 @@ export class SettleMessages {
   /** As in SQS, only a FIFO queue reports that a handle is outdated. */
   private async deleteOne(queue: Queue, handle: string): Promise<void> {
     if (!(await this.settle(queue, handle, { verb: 'ack' })) && queue.isFifo)
-      throw invalidValue('ReceiptHandle', handle, 'The receipt handle has expired.');
+      throw new HandleOutdated(handle, 'The receipt handle has expired');
   }
 
   private async changeOne(
@@ -72,10 +72,9 @@ export class SettleMessages {
     const verdict: Verdict =
       leaseSeconds === 0 ? { verb: 'nack', delaySeconds: 0 } : { verb: 'extend', leaseSeconds };
     if (!(await this.settle(queue, ReceiptHandle, verdict)))
-      throw invalidValue(
-        'ReceiptHandle',
+      throw new HandleOutdated(
         ReceiptHandle,
-        'Message does not exist or is not available for visibility timeout change.',
+        'Message does not exist or is not available for visibility timeout change',
       );
   }
 
