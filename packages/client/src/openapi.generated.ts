@@ -6323,7 +6323,7 @@ export interface operations {
             query?: {
                 /** @description Checks the request and returns its result with 200, but stores nothing. */
                 dryRun?: boolean;
-                /** @description Returns 404 instead of creating a topic that Kafka does not have. */
+                /** @description True: fail instead of creating a topic that Kafka lacks. False: fail instead of adopting a topic that Kafka has. Omitted: create or adopt it. */
                 adopt?: boolean;
             };
             header?: never;
