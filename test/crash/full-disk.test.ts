@@ -14,6 +14,8 @@ it('refuses events when only the reserve is left, but starts, warns, delivers an
     await millrace.start();
 
     await untilPasses(() => expect(publish()).rejects.toThrow(/503.*LOG\.DISK_FULL/));
+    const later = call(millrace, 'POST', '/v1/topics/orders/scheduled-events?delaySeconds=60', {});
+    await expect(later).rejects.toThrow(/503.*LOG\.DISK_FULL/);
     const warning = { name: 'disk', ok: true, detail: expect.stringContaining('The disk is full') };
     await untilMatches(() => call(millrace, 'GET', '/readyz'), {
       checks: expect.arrayContaining([warning]),

@@ -107,6 +107,29 @@ describe('the SQS front', () => {
       await untilCounts(QueueUrl, 0, 0, 0);
     });
 
+    it("passes or fails a tenant's rate with its whole batch", async () => {
+      const [tenant, topic] = [uniqueName('slow'), await millrace().createTopic({ partitions: 3 })];
+      await millrace().must('PUT', `/v1/tenants/${tenant}`, {
+        json: { limits: { eventsPerSecond: 1 } },
+      });
+      await millrace().must('PUT', `/v1/subscriptions/${tenant}`, {
+        json: { topic, tenant, kind: 'queue' },
+      });
+      const { QueueUrl } = await sqs().getQueueUrl({ QueueName: tenant });
+      const client = connect(await createKey(), { maxAttempts: 1 });
+      const Entries = [...'abcdefghij'].map((Id) => ({ Id, MessageBody: Id }));
+      const stored = new Set<number>();
+      const send = async () => {
+        const { Successful } = await client.sendMessageBatch({ QueueUrl, Entries });
+        stored.add(Successful!.length);
+      };
+      await eventually(
+        () => codeOf(send()),
+        (code) => code === 'RequestThrottled',
+      );
+      expect([...stored]).toEqual([10]);
+    });
+
     it('has its own result in a batch', async () => {
       const QueueUrl = await createQueue();
       const Entries = ['good', '\0'].map((MessageBody, at) => ({ Id: `e${at}`, MessageBody }));

@@ -107,14 +107,18 @@ const storedEntrySchema = s.object({
 });
 export type StoredEntry = s.Infer<typeof storedEntrySchema>;
 
-const failedEntrySchema = s.object({
-  error: s.object({
-    code: s.string(),
-    kind: s.string(),
-    message: s.string(),
-    details: s.anyObject(),
-  }),
+const errorSchema = s.object({
+  code: s.string(),
+  kind: s.string(),
+  message: s.string(),
+  details: s.anyObject(),
 });
+
+const outcomeSchema = s.oneOf([
+  storedEntrySchema,
+  s.object({ error: errorSchema }),
+  s.object({ notStored: s.confirmed('The entry was only looked up, and is no repeat.') }),
+]);
 
 /** The most entries in one `storeEvents`. */
 export const MAX_STORE_ENTRIES = 1_000;
@@ -128,8 +132,11 @@ export const storeEvents = defineRequest({
   schema: s.closed({
     topic: s.string(),
     entries: s.array(entrySchema, { minItems: 1, maxItems: MAX_STORE_ENTRIES }),
+    lookUpOnly: s.optional(
+      s.array(s.integer(), 'The indexes of refused entries, which may still be repeats.'),
+    ),
   }),
-  replySchema: s.object({ outcomes: s.array(s.oneOf([storedEntrySchema, failedEntrySchema])) }),
+  replySchema: s.object({ outcomes: s.array(outcomeSchema) }),
   carriesEvents: true,
   // Longer than the 7 s in which the log gives up, so that its error reaches the caller.
   timeoutMs: 12_000,
@@ -137,19 +144,24 @@ export const storeEvents = defineRequest({
   concurrency: 512,
 });
 
-/** How other modules learn whether `ingest` would accept events. */
-export const checkEvents = defineRequest({
-  name: 'ingest.events.check.v1',
+/** How other modules charge a tenant's `eventsPerSecond`, before they send any payload. */
+export const takeRate = defineRequest({
+  name: 'ingest.rate.take.v1',
   owner: 'ingest',
   access: 'internal',
-  description: "Checks events as publishing does, by their topic's rules, and stores nothing.",
+  description: "Counts events against their tenants' rates, and says how many may be stored.",
   schema: s.closed({
-    topic: s.string(),
-    principal,
-    events: s.array(attachedEventSchema),
-    batch: s.boolean("Whether errors contain the event's index."),
+    demands: s.array(
+      s.object({
+        tenant: s.string(),
+        events: s.integer({ minimum: 1, maximum: MAX_STORE_ENTRIES }),
+      }),
+    ),
+    whole: s.boolean('Whether the request fails unless all events are admitted.'),
   }),
-  replySchema: s.object({ topicUid: s.string() }),
+  replySchema: s.object({
+    grants: s.array(s.object({ admitted: s.integer(), error: s.optional(errorSchema) })),
+  }),
   carriesEvents: true,
   timeoutMs: 12_000,
   concurrency: 128,

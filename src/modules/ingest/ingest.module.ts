@@ -20,7 +20,6 @@ import { CompiledSchemas } from '#shared/publishing/compiled-schemas.js';
 import { TopicLogs } from './publishing/deduplication/topic-logs.js';
 import { PublishMetrics } from './publishing/publish-metrics.js';
 import { TopicRules } from '#shared/publishing/topic-rules.js';
-import { CheckEvents } from './use-cases/check-events.js';
 import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
 import { CountTenantEvents } from './use-cases/count-tenant-events.js';
 import { ExpireReservations } from './use-cases/expire-reservations.js';
@@ -56,7 +55,6 @@ import { StoreOnce } from './use-cases/store-once.js';
   providers: [
     CompiledSchemas,
     TopicRules,
-    CheckEvents,
     StoreEntries,
     PublishMetrics,
     PublishEvents,

@@ -69,7 +69,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
           useFactory: (keys: ConfigType<typeof keysConfig>) => new Receipts(...keyRingOf(keys)),
           inject: [keysConfig.KEY],
         },
-        ingestClientFor('queues'),
+        ...ingestClientFor('queues'),
         storeOf(StallStore, 'queues'),
         LeaseForModule,
         MoveDeadLetters,

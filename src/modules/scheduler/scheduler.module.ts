@@ -60,7 +60,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     tenantDeletionHandlers(clearScheduler, ClearTenant),
   ],
   providers: [
-    ingestClientFor('scheduler'),
+    ...ingestClientFor('scheduler'),
     EventRoutes,
     ScheduleEventsRoute,
     ScheduleEvents,

@@ -59,7 +59,7 @@ import { ReencryptSources } from './use-cases/reencrypt-sources.js';
     OpenSources,
     SourceMetrics,
     SourceStore,
-    ingestClientFor('sources'),
+    ...ingestClientFor('sources'),
     tableSource(sourcesState, SourceEntity, sourceStateOf),
     {
       provide: Cipher,

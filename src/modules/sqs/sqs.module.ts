@@ -56,7 +56,7 @@ import { SettleMessages } from './use-cases/settle-messages.js';
     QueuesClient,
     SqsHttpRoute,
     SqsMetrics,
-    ingestClientFor('sqs'),
+    ...ingestClientFor('sqs'),
     tableSource(sqsQueuesState, MetadataEntity, metadataOf),
   ],
 })

@@ -2,24 +2,24 @@ import type { Provider } from '@nestjs/common';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { partitionByOf } from '#common/events/codec/to-record.js';
+import { mapBatch } from '#common/events/event.errors.js';
 import { partitionFor } from '#kafka/client/publish/batcher.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import {
-  checkEvents,
-  storeEvents,
-  type StoredEntry,
-  type StoreEntry,
-} from '#kafka/contracts/ingest.contracts.js';
+import type { StoredEntry, StoreEntry } from '#kafka/contracts/ingest.contracts.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
-import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable, requestClientOf, stateTableOf } from '#kafka/transport/tokens.js';
-import { RemoteError, type ErrorOnWire } from '#kafka/transport/transport.errors.js';
+import { requestClientOf, stateTableOf } from '#kafka/transport/tokens.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { attachedEventOf, attachmentOf } from './attached-events.js';
-import { StoreQueue, type StoreCall } from './store-queue.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import { attachedEventOf, eventOf } from './attached-events.js';
+import { CompiledSchemas } from './compiled-schemas.js';
+import { DiskGuard } from './disk-guard.js';
+import { acceptAll } from './domain/accept-event.js';
+import { StoreQueue } from './store-queue.js';
+import { StoreSender } from './store-sender.js';
+import { TopicRules } from './topic-rules.js';
 
 export { isFinal, isRateLimited } from './is-final.js';
 
@@ -35,6 +35,8 @@ export interface EventToPublish {
   readonly event: CloudEvent;
   /** The key is scoped by topic and tenant. The window is 60 s to seven days. */
   readonly deduplication: StoreEntry['deduplication'];
+  /** Set after `takeRate` has succeeded for this event. */
+  readonly isRateTaken?: boolean;
 }
 
 /** Events to check. */
@@ -55,8 +57,15 @@ interface TopicQueues {
   readonly queues: Map<number, StoreQueue>;
 }
 
+/** @throws TopicForbidden */
+function entryOf({ topic, topicUid, principal, event, deduplication }: EventToPublish): StoreEntry {
+  requirePublishing(principal, topic);
+  const { keyUid, tenant } = principal;
+  return { topicUid, principal: { keyUid, tenant }, event: attachedEventOf(event), deduplication };
+}
+
 /**
- * How a module publishes: through `ingest`, which checks each event and stores it once
+ * How a module publishes: it checks each event, and `ingest` stores it once
  * (docs/design/publishing.md). Concurrent calls for one partition share a request, so a slow
  * partition holds up no other.
  */
@@ -65,9 +74,9 @@ export class IngestClient {
   private readonly busy = new Map<string, TopicQueues>();
 
   constructor(
-    private readonly requests: Pick<RequestClient, 'request'>,
-    // The decorator makes the process read the table.
-    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+    private readonly sender: StoreSender,
+    private readonly rules: TopicRules,
+    topics: StateTable<TopicState>,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
   }
@@ -80,31 +89,36 @@ export class IngestClient {
    * @throws the errors of the publish route, and of a request; see `isFinal`
    */
   publish(call: EventToPublish): Promise<StoredEntry> {
-    const { topic, topicUid, principal, event, deduplication } = call;
+    const { topic, event, isRateTaken } = call;
     return new Promise((resolve, reject) => {
-      requirePublishing(principal, topic);
-      const entry = {
-        topicUid,
-        principal: { keyUid: principal.keyUid, tenant: principal.tenant },
-        event: attachedEventOf(event),
-        deduplication,
-      };
-      this.queueOf(topic, event).add({ entry, event, madeAt: performance.now(), resolve, reject });
+      const entry = entryOf(call);
+      const madeAt = performance.now();
+      this.queueOf(topic, event).add({ entry, event, isRateTaken, madeAt, resolve, reject });
     });
   }
 
   /**
-   * Resolves if `publish` would accept all events now. It stores nothing.
-   * @throws the errors of the publish route, and of a request
+   * Charges the tenants' rates for a batch to one topic, so that a rate admits or refuses it whole.
+   * Publish its events with `isRateTaken` afterwards. Only a tenant with a limit costs a request.
+   * @throws the errors of `publish`; nothing was stored
+   */
+  async takeRate(topic: string, batch: readonly EventToPublish[]): Promise<void> {
+    const calls = batch.map((call) => ({ entry: entryOf(call), event: call.event }));
+    await this.sender.takeRate(topic, calls);
+  }
+
+  /**
+   * Resolves if the topic would accept all events now. It reads only the state tables.
+   * @throws TopicForbidden, TopicNotFound, TransportUnavailable, BatchTooLarge, EventError
    */
   async check({ topic, principal, events, batch }: EventsToCheck): Promise<{ topicUid: string }> {
     requirePublishing(principal, topic);
-    const { keyUid, tenant } = principal;
-    return this.requests.request(
-      checkEvents,
-      { topic, principal: { keyUid, tenant }, events: events.map(attachedEventOf), batch },
-      { attachment: attachmentOf(events) },
-    );
+    // A module may have built the events itself, so their attributes need a check too.
+    const asSent = (event: CloudEvent) => eventOf(attachedEventOf(event), event.data?.bytes);
+    const sent = batch ? mapBatch(events, asSent) : events.map(asSent);
+    const state = await this.rules.topicFor(topic, sent);
+    acceptAll(sent, batch, this.rules.admission(state, principal.tenant));
+    return { topicUid: state.uid };
   }
 
   private queueOf(topic: string, event: CloudEvent): StoreQueue {
@@ -121,29 +135,27 @@ export class IngestClient {
         queues.delete(index);
         if (queues.size === 0) this.busy.delete(topic);
       };
-      queue = new StoreQueue((calls) => this.send(topic, calls), forget);
+      queue = new StoreQueue((calls) => this.sender.send(topic, calls), forget);
       queues.set(index, queue);
     }
     return queue;
   }
-
-  private async send(topic: string, calls: readonly StoreCall[]) {
-    const { outcomes } = await this.requests.request(
-      storeEvents,
-      { topic, entries: calls.map(({ entry }) => entry) },
-      { attachment: attachmentOf(calls.map(({ event }) => event)) },
-    );
-    if (outcomes.length !== calls.length) throw new Error('The reply does not fit its request.');
-    return outcomes.map((outcome) =>
-      'error' in outcome ? new RemoteError(outcome.error as ErrorOnWire) : outcome,
-    );
-  }
 }
 
-/** Provides the IngestClient of a module whose transport has `sendsRequests`. */
-export const ingestClientFor = (module: ModuleName): Provider => ({
-  provide: IngestClient,
-  useFactory: (requests: RequestClient, topics: StateTable<TopicState>) =>
-    new IngestClient(requests, topics),
-  inject: [requestClientOf(module), stateTableOf(topicsState)],
-});
+/** Provides the IngestClient of a module whose transport has `sendsRequests`, with its parts. */
+export const ingestClientFor = (module: ModuleName): Provider[] => [
+  CompiledSchemas,
+  TopicRules,
+  DiskGuard,
+  {
+    provide: StoreSender,
+    useFactory: (...parts: ConstructorParameters<typeof StoreSender>) => new StoreSender(...parts),
+    inject: [requestClientOf(module), TopicRules, TenantDirectory, DiskGuard],
+  },
+  {
+    provide: IngestClient,
+    useFactory: (...parts: ConstructorParameters<typeof IngestClient>) =>
+      new IngestClient(...parts),
+    inject: [StoreSender, TopicRules, stateTableOf(topicsState)],
+  },
+];

@@ -20,6 +20,8 @@ const MAX_WAIT_MS = storeEvents.timeoutMs!;
 export interface StoreCall {
   readonly entry: StoreEntry;
   readonly event: CloudEvent;
+  /** Whether the tenant's rate was already charged for the event. */
+  readonly isRateTaken?: boolean | undefined;
   /** From `performance.now()`. */
   readonly madeAt: number;
   readonly resolve: (stored: StoredEntry) => void;

@@ -1,15 +1,21 @@
 import { jest } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
+import { tmpdir } from 'node:os';
 
 import { newUid } from '#common/entities/ids.js';
 import type { PlainEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { ADMIN } from '#shared/auth/principal.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import { DiskGuard } from '#shared/publishing/disk-guard.js';
 import { IngestClient, isFinal, type EventToPublish } from '#shared/publishing/ingest-client.js';
+import { StoreSender } from '#shared/publishing/store-sender.js';
+import { TopicRules } from '#shared/publishing/topic-rules.js';
 import { eventually } from '../../support/eventually.js';
 import type { IngestApp } from './ingest-app.js';
 
@@ -40,6 +46,7 @@ const outcomesOf = (calls: readonly Promise<{ offset: number }>[]) =>
 export function storeRequests(app: () => IngestApp, topic: () => TopicState): void {
   let requests: RequestClient;
   let client: IngestClient;
+  const storage = { dataDir: tmpdir(), reserveBytes: 0 };
 
   const publish = (event: PlainEvent, more: Partial<EventToPublish> = {}) =>
     client.publish({
@@ -65,7 +72,10 @@ export function storeRequests(app: () => IngestApp, topic: () => TopicState): vo
     // No machine is too slow for this limit.
     const request: RequestClient['request'] = (contract, payload, options) =>
       requests.request(contract, payload, { ...options, timeoutMs: 240_000 });
-    client = new IngestClient({ request }, app().tableOf(topicsState));
+    const rules = app().app.get(TopicRules, { strict: false });
+    const tenants = app().app.get(TenantDirectory, { strict: false });
+    const sender = new StoreSender({ request }, rules, tenants, new DiskGuard(storage));
+    client = new IngestClient(sender, rules, app().tableOf(topicsState));
   });
 
   afterAll(() => requests.stop());
@@ -110,6 +120,78 @@ export function storeRequests(app: () => IngestApp, topic: () => TopicState): vo
     expect(await repeat).toEqual({ ...first, duplicate: true, id: 'a' });
     expect(await refused).toEqual([['INGEST.SCHEMA_MISMATCH', true]]);
     expect(await app().stored(topic().name)).toHaveLength(1);
+  });
+
+  describe('leave no payload in the broker', () => {
+    const large = withBytes('large', randomBytes(3e6));
+    const fitting = withBytes('fitting', randomBytes(1e5));
+
+    /** The bytes that the requests' topic gains while four calls are refused with a code. */
+    async function bytesOfRefused(code: string, call: () => Promise<unknown>): Promise<number> {
+      const { log } = app();
+      const name = app().app.get(TransportCore, { strict: false }).names.requests('ingest');
+      const ends = await log.admin.offsets(name, 'latest');
+      for (let count = 0; count < 4; count += 1)
+        await expect(call()).rejects.toMatchObject({ code });
+      let bytes = 0;
+      for (const [partition, offset] of ends) {
+        const reader = log.read({ topic: name, partition, offset });
+        for (let hasMore = true; hasMore;) {
+          const { records, nextOffset, endOffset } = await reader.next({ maxWaitMs: 0 });
+          for (const { value } of records) bytes += value!.length;
+          hasMore = nextOffset < endOffset;
+        }
+        await reader.close();
+      }
+      return bytes;
+    }
+
+    afterEach(() => void (storage.reserveBytes = 0));
+
+    it('of events of 3 MB that are too large', async () => {
+      const code = 'INGEST.EVENT_TOO_LARGE';
+      expect(await bytesOfRefused(code, () => check([large]))).toBe(0);
+      const text = 'x'.repeat(3e6);
+      for (const event of [large, eventOf('a', { extensions: { text } }), eventOf(text)])
+        expect(await bytesOfRefused(code, () => publish(event))).toBeLessThan(2_000);
+      expect(await app().stored(topic().name)).toEqual([]);
+    });
+
+    it('of events that a schema refuses', async () => {
+      app().putSchema(topic(), '*', { type: 'object' });
+      app().apply(topicsState, topic().uid, { ...topic(), enforceSchemas: true });
+      expect(await bytesOfRefused('INGEST.SCHEMA_MISMATCH', () => publish(fitting))).toBeLessThan(
+        2_000,
+      );
+    });
+
+    it('of events for a missing topic or another tenant', async () => {
+      const lost = () => publish(large, { topic: 'missing' });
+      expect(await bytesOfRefused('CATALOG.TOPIC_NOT_FOUND', lost)).toBe(0);
+      const principal = { ...ADMIN, tenant: 'acme', publishTopics: [topic().name] };
+      const foreign = () => publish({ ...large, tenant: 'other' }, { principal });
+      expect(await bytesOfRefused('AUTH.TENANT_FORBIDDEN', foreign)).toBe(0);
+    });
+
+    it('while the disk is full', async () => {
+      storage.reserveBytes = Number.MAX_SAFE_INTEGER;
+      expect(await bytesOfRefused('LOG.DISK_FULL', () => publish(fitting))).toBe(0);
+    });
+
+    it('of events over a rate, which a batch passes or fails whole', async () => {
+      const [uid, tenant] = [newUid(), newUid()];
+      const limits = { endpoints: null, eventsPerSecond: 1 };
+      app().apply(tenantsState, uid, { uid, id: tenant, status: 'active', limits });
+      const event = { ...fitting, tenant };
+      const deduplication = { key: 'k', windowSeconds: 60 };
+      const call = { topic: topic().name, principal: ADMIN, event, deduplication };
+      const batch = Array.from({ length: 1_000 }, () => call);
+      const takeRate = () => client.takeRate(call.topic, batch);
+      await takeRate();
+      expect(await publish(event, { isRateTaken: true })).toMatchObject({ offset: 0 });
+      for (const refused of [takeRate, () => publish(event)])
+        expect(await bytesOfRefused('INGEST.TENANT_RATE_EXCEEDED', refused)).toBeLessThan(2_000);
+    });
   });
 
   it('carry an event that is larger than a usual record, byte for byte', async () => {

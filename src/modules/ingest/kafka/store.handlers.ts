@@ -1,14 +1,13 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { mapBatch } from '#common/events/event.errors.js';
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
-import { checkEvents, storeEvents, type AttachedEvent } from '#kafka/contracts/ingest.contracts.js';
+import { storeEvents, takeRate } from '#kafka/contracts/ingest.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
-import { eventOf, payloadsIn } from '#shared/publishing/attached-events.js';
-import { CheckEvents } from '../use-cases/check-events.js';
+import { payloadsIn } from '#shared/publishing/attached-events.js';
+import { LimitTenantRates } from '../use-cases/limit-tenant-rates.js';
 import { StoreEntries } from '../use-cases/store-entries.js';
 
 /** The requests with which other modules publish. */
@@ -16,17 +15,17 @@ import { StoreEntries } from '../use-cases/store-entries.js';
 export class StoreHandlers {
   constructor(
     private readonly entries: StoreEntries,
-    private readonly checks: CheckEvents,
+    private readonly rates: LimitTenantRates,
   ) {}
 
   @HandlesRequest(storeEvents)
   async store(
-    @Payload() { topic, entries }: RequestOf<typeof storeEvents>,
+    @Payload() request: RequestOf<typeof storeEvents>,
     @Ctx() { attachment, deadline }: MessageContext,
   ): Promise<ReplyOf<typeof storeEvents>> {
-    const events = entries.map(({ event }) => event);
+    const events = request.entries.map(({ event }) => event);
     const payloads = payloadsIn(attachment, events);
-    const outcomes = await this.entries.execute(topic, entries, payloads, deadline);
+    const outcomes = await this.entries.execute(request, payloads, deadline);
     return {
       outcomes: outcomes.map((each) =>
         each instanceof Error ? { error: toErrorOnWire(each) } : each,
@@ -34,16 +33,21 @@ export class StoreHandlers {
     };
   }
 
-  @HandlesRequest(checkEvents)
-  async check(
-    @Payload() request: RequestOf<typeof checkEvents>,
-    @Ctx() { attachment }: MessageContext,
-  ): Promise<ReplyOf<typeof checkEvents>> {
-    const { topic, principal, batch } = request;
-    const payloads = payloadsIn(attachment, request.events);
-    const read = (event: AttachedEvent, index: number) => eventOf(event, payloads[index]);
-    const events = batch ? mapBatch(request.events, read) : request.events.map(read);
-    const { uid } = await this.checks.execute({ topic, events, batch }, principal.tenant);
-    return { topicUid: uid };
+  @HandlesRequest(takeRate)
+  async take(
+    @Payload() { demands, whole }: RequestOf<typeof takeRate>,
+  ): Promise<ReplyOf<typeof takeRate>> {
+    if (whole) {
+      const all = demands.flatMap(({ tenant, events }) =>
+        Array.from({ length: events }, () => ({ event: { tenant } })),
+      );
+      this.rates.admitAll(all, null);
+      return { grants: demands.map(({ events }) => ({ admitted: events })) };
+    }
+    const grants = demands.map(({ tenant, events }) => {
+      const { admitted, refusal } = this.rates.admitFirst(tenant, events);
+      return { admitted, error: refusal && toErrorOnWire(refusal) };
+    });
+    return { grants };
   }
 }

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import type { CloudEvent } from '#common/events/cloud-event.js';
 import { Allowance } from '#common/quota/allowance.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
-import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { TenantRateExceeded } from '../domain/ingest.errors.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
 
@@ -28,7 +28,10 @@ export class LimitTenantRates {
    * @param ownTenant the tenant of the publisher's key
    * @throws TenantRateExceeded
    */
-  admitAll(accepted: readonly AcceptedEvent[], ownTenant: string | null): void {
+  admitAll(
+    accepted: readonly { readonly event: Pick<CloudEvent, 'tenant'> }[],
+    ownTenant: string | null,
+  ): void {
     let costs: Map<Allowance, number> | undefined;
     for (const { event } of accepted) {
       const allowance = this.allowanceOf(event.tenant);
@@ -50,7 +53,7 @@ export class LimitTenantRates {
    * @returns how many, and the error for the others
    */
   admitFirst(
-    tenant: string | undefined,
+    tenant: string,
     events: number,
   ): { readonly admitted: number; readonly refusal?: TenantRateExceeded } {
     const allowance = this.allowanceOf(tenant);

@@ -15,7 +15,11 @@ describe('storing entries after a slow lookup of their topic', () => {
       topicFor: async () => jest.setSystemTime(lookupMs),
     };
     const unused = undefined as never;
-    return new StoreEntries(rules as never, unused, unused, unused).execute('a', [], [], 12_000);
+    return new StoreEntries(rules as never, unused, unused).execute(
+      { topic: 'a', entries: [] },
+      [],
+      12_000,
+    );
   }
 
   it('continues while the sender waits', async () => {

@@ -1,45 +1,29 @@
 import { Injectable } from '@nestjs/common';
 
 import { MillraceError } from '#common/errors/millrace-error.js';
-import { EventError } from '#common/events/event.errors.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
+import type { RequestOf } from '#kafka/contracts/contract.js';
+import type { StoreEntry, storeEvents } from '#kafka/contracts/ingest.contracts.js';
 import { requireInTime } from '#kafka/transport/transport.errors.js';
 import { ADMIN } from '#shared/auth/principal.js';
-import { eventOf } from '#shared/publishing/attached-events.js';
-import {
-  acceptEvent,
-  withoutTopicRules,
-  type AcceptedEvent,
-} from '#shared/publishing/domain/accept-event.js';
+import { checkEntry, topicOfEntries } from '#shared/publishing/check-entry.js';
+import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
 import { asEventError, type Position } from '../domain/stored-events.js';
 import { TopicRules } from '#shared/publishing/topic-rules.js';
 import { LimitReservations } from './limit-reservations.js';
-import { LimitTenantRates } from './limit-tenant-rates.js';
 import { PublishEvents } from './publish-events.js';
 
+const NOT_STORED = { notStored: true } as const;
+
 /** An entry's position, or why it has none. */
-export type EntryOutcome = Position | Error;
+export type EntryOutcome = Position | Error | typeof NOT_STORED;
 
 interface AcceptedEntry {
   readonly index: number;
   readonly entry: StoreEntry;
   readonly accepted: AcceptedEvent;
-  /**
-   * By a rule of the topic, or for too many reservations. It is the outcome, unless the event is a
-   * repeat.
-   */
-  readonly refusal?: MillraceError | undefined;
-}
-
-function orRefusal<T>(accept: () => T): T | EventError {
-  try {
-    return accept();
-  } catch (error) {
-    if (error instanceof EventError) return error;
-    throw error;
-  }
+  /** Set if the event must not be stored. It is the outcome, unless the event is a repeat. */
+  readonly refusal: MillraceError | typeof NOT_STORED | undefined;
 }
 
 /** The arguments with which to publish the entries of one tenant. */
@@ -59,67 +43,40 @@ export class StoreEntries {
     private readonly rules: TopicRules,
     private readonly publish: PublishEvents,
     private readonly reservations: LimitReservations,
-    private readonly rates: LimitTenantRates,
   ) {}
 
   /**
-   * Each tenant's events are stored together and in order, within that tenant's quota.
+   * Each tenant's events are stored together and in order, within that tenant's quota. The sender
+   * has charged the tenants' rates, with `takeRate`.
    * @param payloads the data of each entry's event
    * @param deadline when the sender stops waiting, in Unix milliseconds
    * @throws TopicNotFound, TransportUnavailable, DeadlinePassed if no event was stored
    */
   async execute(
-    name: string,
-    entries: readonly StoreEntry[],
+    { topic: name, entries, lookUpOnly }: RequestOf<typeof storeEvents>,
     payloads: readonly (Buffer | undefined)[],
     deadline?: number,
   ): Promise<readonly EntryOutcome[]> {
-    await this.rules.awaitTopics(new Set(entries.flatMap(({ topicUid }) => topicUid ?? [])));
-    const types = entries.map(({ event }) => ({ type: String(event.attributes['type']) }));
-    const topic = await this.rules.topicFor(name, types);
+    const topic = await topicOfEntries(this.rules, name, entries);
     requireInTime(deadline);
     const outcomes = Array.from<EntryOutcome>({ length: entries.length });
+    const lookups = new Set(lookUpOnly);
     const byTenant = new Map<string | undefined, AcceptedEntry[]>();
     entries.forEach((entry, index) => {
-      const checked = this.accept(topic, entry, payloads[index]);
+      const checked = checkEntry(this.rules, topic, entry, payloads[index]);
       if (checked instanceof Error) outcomes[index] = checked;
       else {
         const { tenant } = checked.accepted.event;
         const group = byTenant.get(tenant) ?? [];
-        group.push({ index, entry, ...checked });
+        const refusal = lookups.has(index)
+          ? NOT_STORED
+          : (checked.refusal ?? this.reservations.refusalOf(tenant ?? null));
+        group.push({ index, entry, accepted: checked.accepted, refusal });
         byTenant.set(tenant, group);
       }
     });
     await Promise.all([...byTenant.values()].map((group) => this.store(topic, group, outcomes)));
     return outcomes;
-  }
-
-  private accept(
-    topic: TopicState,
-    { topicUid = topic.uid, principal, event: attached }: StoreEntry,
-    payload: Buffer | undefined,
-  ): Pick<AcceptedEntry, 'accepted' | 'refusal'> | MillraceError {
-    if (topicUid !== topic.uid) return new TopicNotFound(topic.name);
-    const admission = this.rules.admission(topic, principal.tenant);
-    return orRefusal(() => {
-      const event = eventOf(attached, payload);
-      const accepted = orRefusal(() => acceptEvent(event, admission));
-      if (!(accepted instanceof Error))
-        return { accepted, refusal: this.reservations.refusalOf(accepted.event.tenant ?? null) };
-      return { accepted: acceptEvent(event, withoutTopicRules(admission)), refusal: accepted };
-    });
-  }
-
-  /** The first entries, which their tenant's rate allows. It sets the outcomes of the others. */
-  private withinRate(
-    entries: readonly AcceptedEntry[],
-    outcomes: EntryOutcome[],
-  ): readonly AcceptedEntry[] {
-    const tenant = entries[0]?.accepted.event.tenant;
-    const { admitted, refusal } = this.rates.admitFirst(tenant, entries.length);
-    if (refusal === undefined) return entries;
-    for (const { index } of entries.slice(admitted)) outcomes[index] = refusal;
-    return entries.slice(0, admitted);
   }
 
   /** Sets the outcomes of one tenant's entries. */
@@ -135,10 +92,9 @@ export class StoreEntries {
         const repeats = await this.publish.findRepeats(topic, ...publicationOf(refused));
         refused.forEach(({ index, refusal }, at) => (outcomes[index] = repeats[at] ?? refusal!));
       }
-      const allowed = this.withinRate(valid, outcomes);
-      if (allowed.length === 0) return;
-      const stored = await this.publish.storeAccepted(topic, ...publicationOf(allowed));
-      allowed.forEach(({ index }, at) => {
+      if (valid.length === 0) return;
+      const stored = await this.publish.storeAccepted(topic, ...publicationOf(valid));
+      valid.forEach(({ index }, at) => {
         const outcome = stored[at]!;
         outcomes[index] = outcome instanceof MillraceError ? asEventError(outcome) : outcome;
       });

@@ -11,6 +11,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idempotency-key.js';
+import { DiskGuard } from '#shared/publishing/disk-guard.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import {
@@ -91,6 +92,7 @@ export class ScheduleEvents {
   constructor(
     private readonly store: ScheduledEventStore,
     private readonly ingest: IngestClient,
+    private readonly disk: DiskGuard,
     private readonly fence: TenantFence,
     private readonly dispatcher: DispatchEvents,
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
@@ -100,7 +102,7 @@ export class ScheduleEvents {
   /**
    * Resolves when Postgres has every event. A repeat of a request adds nothing.
    * @throws TimeInvalid, IdTaken, TenantFull, IdempotencyKeyReused, DatabaseUnavailable
-   * @throws the errors of `IngestClient.check`
+   * @throws LogDiskFull, and the errors of `IngestClient.check`
    */
   async execute({ time, ...request }: Scheduling): Promise<readonly Accepted[]> {
     const { events, batch, idempotency } = request;
@@ -143,10 +145,11 @@ export class ScheduleEvents {
     }
   }
 
-  /** Has `ingest` check the events, and stores them in one transaction. */
+  /** Checks the events, and stores them in one transaction. */
   private async checkAndStore(timed: TimedRequest): Promise<Accepted[]> {
     const { topic, events, batch, principal, timings } = timed;
     const { topicUid } = await this.ingest.check({ topic, principal, events, batch });
+    await this.disk.requireSpace();
     const rows = events.map((event, index) => ({
       topic,
       topicUid,

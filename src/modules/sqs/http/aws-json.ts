@@ -51,7 +51,7 @@ export async function single(outcomes: Outcomes): Promise<object> {
   return outcome;
 }
 
-/** Checks and runs a batch. @throws SqsError, also if an outage has failed all: SDKs retry only then */
+/** Checks and runs a batch. @throws SqsError, also if an outage let none succeed: SDKs retry only then */
 export async function batch<Entry extends { readonly Id: string }>(
   action: Action,
   { Entries = [] }: { readonly Entries?: readonly Entry[] },
@@ -61,7 +61,9 @@ export async function batch<Entry extends { readonly Id: string }>(
   const outcomes = (await run(Entries)).map((each) =>
     each instanceof Error ? sqsErrorOf(each instanceof HandleOutdated ? each.inBatch : each) : each,
   );
-  if (outcomes.every((each) => each instanceof SqsError && !each.isSenderFault)) throw outcomes[0];
+  const errors = outcomes.filter((each) => each instanceof SqsError);
+  const outage = errors.find(({ isSenderFault }) => !isSenderFault);
+  if (outage !== undefined && errors.length === outcomes.length) throw outage;
   const [Successful, Failed]: [object[], object[]] = [[], []];
   for (const [index, outcome] of outcomes.entries()) {
     const { Id } = Entries[index]!;

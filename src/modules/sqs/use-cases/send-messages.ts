@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { errorCode } from '#common/errors/error-code.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { IngestClient } from '#shared/publishing/ingest-client.js';
+import { IngestClient, type EventToPublish } from '#shared/publishing/ingest-client.js';
 import {
   outgoingMessage,
   requireSendableBatch,
@@ -40,7 +40,7 @@ export class SendMessages {
   /**
    * Resolves when Kafka has the messages.
    * @returns for each message the members of its response, or its error
-   * @throws SqsError, TopicForbidden, SubscriptionBroken
+   * @throws SqsError, TopicForbidden, SubscriptionBroken, and the errors of `IngestClient.takeRate`
    */
   async execute(
     principal: Principal,
@@ -55,13 +55,27 @@ export class SendMessages {
       orRefusal(() => outgoingMessage(queue, input, randomUUID())),
     );
     const until = performance.now() + HOLD_MS;
+    const { topic, topicUid } = queue.subscription;
+    const callOf = ({ event, deduplication }: OutgoingMessage): EventToPublish => ({
+      topic,
+      topicUid,
+      principal,
+      event,
+      deduplication,
+      isRateTaken: isBatch,
+    });
+    if (isBatch) {
+      // SDKs retry a throttled request, but not the failed entries of a successful one.
+      const calls = messages.flatMap((each) => (each instanceof SqsError ? [] : callOf(each)));
+      await this.ingest.takeRate(topic, calls);
+    }
     let outcomes: (object | Error | undefined)[] = [];
     for (;;) {
       const results = await Promise.all(
         messages.map(
           (message, index) =>
             outcomes[index] ??
-            (message instanceof SqsError ? message : this.publish(principal, queue, message)),
+            (message instanceof SqsError ? message : this.publish(callOf(message), queue, message)),
         ),
       );
       outcomes = results.map((each) => (OF_HANDOVER.has(errorCode(each)) ? undefined : each));
@@ -72,11 +86,11 @@ export class SendMessages {
   }
 
   private publish(
-    principal: Principal,
-    { subscription: { topic, topicUid }, isFifo }: Queue,
-    { event, deduplication, sums }: OutgoingMessage,
+    call: EventToPublish,
+    { isFifo }: Queue,
+    { event, sums }: OutgoingMessage,
   ): Promise<object | Error> {
-    return this.ingest.publish({ topic, topicUid, principal, event, deduplication }).then(
+    return this.ingest.publish(call).then(
       ({ id = event.id, offset }) => ({
         MessageId: id,
         SequenceNumber: isFifo ? sequenceNumberOf(offset) : undefined,

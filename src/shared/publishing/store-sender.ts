@@ -1,0 +1,123 @@
+import { groupBy } from '#common/collections/group-by.js';
+import { newUid } from '#common/entities/ids.js';
+import {
+  storeEvents,
+  takeRate,
+  type StoredEntry,
+  type StoreEntry,
+} from '#kafka/contracts/ingest.contracts.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
+import { RemoteError, type ErrorOnWire } from '#kafka/transport/transport.errors.js';
+import type { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import { attachmentOf } from './attached-events.js';
+import { checkEntry, topicOfEntries } from './check-entry.js';
+import type { DiskGuard } from './disk-guard.js';
+import type { StoreCall } from './store-queue.js';
+import type { TopicRules } from './topic-rules.js';
+
+/** A refused event with a longer source and id is looked up by its deduplication key alone. */
+const MAX_NAME_LENGTH = 2_048;
+
+type Call = Pick<StoreCall, 'entry' | 'event' | 'isRateTaken'>;
+
+/** A call after its check. */
+interface Checked {
+  readonly call: Call;
+  /** See `CheckedEntry`. */
+  readonly refusal?: Error | undefined;
+  outcome?: StoredEntry | Error;
+}
+
+const tenantOf = ({ entry, event }: Call): string | undefined =>
+  entry.principal.tenant ?? event.tenant;
+
+/** Reduces a refused entry to what identifies a repeat. Attributes can be as large as data. */
+function lookupOf({ entry, event: { specversion, source, id, tenant } }: Call): StoreEntry {
+  const name =
+    source.length + id.length <= MAX_NAME_LENGTH ? { source, id } : { source: '/', id: newUid() };
+  return { ...entry, event: { attributes: { specversion, type: 'lookup', tenant, ...name } } };
+}
+
+/**
+ * Sends events to `ingest`. A payload enters Kafka only after the disk, the topic's rules and the
+ * tenant's rate have admitted it (ADR 214).
+ */
+export class StoreSender {
+  constructor(
+    private readonly requests: Pick<RequestClient, 'request'>,
+    private readonly rules: TopicRules,
+    private readonly tenants: TenantDirectory,
+    private readonly disk: DiskGuard,
+  ) {}
+
+  /**
+   * Stores the admitted events in one request, in order.
+   * @returns the outcome of each call
+   * @throws LogDiskFull, TopicNotFound, and the errors of a request
+   */
+  async send(topic: string, calls: readonly Call[]): Promise<readonly (StoredEntry | Error)[]> {
+    const checked = await this.check(topic, calls);
+    await this.charge(checked, { whole: false });
+    const open = checked.filter(({ outcome }) => outcome === undefined);
+    if (open.length > 0) await this.store(topic, open);
+    return checked.map(({ outcome }) => outcome!);
+  }
+
+  /** Charges the tenants' rates for all valid events, or for none. See `IngestClient.takeRate`. */
+  async takeRate(topic: string, calls: readonly Call[]): Promise<void> {
+    if (!calls.some((call) => this.owesRate(call))) return;
+    await this.charge(await this.check(topic, calls), { whole: true });
+  }
+
+  private async check(name: string, calls: readonly Call[]): Promise<readonly Checked[]> {
+    const entries = calls.map(({ entry }) => entry);
+    const topic = await topicOfEntries(this.rules, name, entries);
+    await this.disk.requireSpace();
+    return calls.map((call) => {
+      const result = checkEntry(this.rules, topic, call.entry, call.event.data?.bytes);
+      return result instanceof Error
+        ? { call, outcome: result }
+        : { call, refusal: result.refusal };
+    });
+  }
+
+  private owesRate(call: Call): boolean {
+    return (
+      !call.isRateTaken &&
+      typeof this.tenants.get(tenantOf(call))?.limits.eventsPerSecond === 'number'
+    );
+  }
+
+  /** Sets the outcomes of the events over a rate. They are the last ones of their tenant. */
+  private async charge(checked: readonly Checked[], { whole }: { whole: boolean }): Promise<void> {
+    const owing = checked.filter(
+      ({ call, refusal, outcome }) => !refusal && !outcome && this.owesRate(call),
+    );
+    if (owing.length === 0) return;
+    const groups = [...groupBy(owing, ({ call }) => tenantOf(call)!)];
+    const demands = groups.map(([tenant, { length }]) => ({ tenant, events: length }));
+    const { grants } = await this.requests.request(takeRate, { demands, whole });
+    groups.forEach(([, group], index) => {
+      const { admitted, error } = grants[index]!;
+      const refusal = error && new RemoteError(error as ErrorOnWire);
+      for (const each of group.slice(admitted)) each.outcome = refusal;
+    });
+  }
+
+  private async store(topic: string, open: readonly Checked[]): Promise<void> {
+    const entries = open.map(({ call, refusal }) => (refusal ? lookupOf(call) : call.entry));
+    const refused = open.flatMap(({ refusal }, index) => (refusal ? index : []));
+    const events = open.filter(({ refusal }) => !refusal).map(({ call }) => call.event);
+    const { outcomes } = await this.requests.request(
+      storeEvents,
+      { topic, entries, lookUpOnly: refused.length > 0 ? refused : undefined },
+      { attachment: attachmentOf(events) },
+    );
+    if (outcomes.length !== open.length) throw new Error('The reply does not fit its request.');
+    open.forEach((each, index) => {
+      const outcome = outcomes[index]!;
+      if ('error' in outcome) each.outcome = new RemoteError(outcome.error as ErrorOnWire);
+      else each.outcome = 'notStored' in outcome ? each.refusal : outcome;
+    });
+  }
+}
