@@ -4,6 +4,7 @@ import type { Overrides, RequestedSettings, Settings } from '#common/config/sett
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { defaultReserveOf, diskSpaceOf, inMegabytes } from '#common/health/disk-space.js';
+import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import { completeRestore } from './backup/after-restore.js';
 import { lockDataDir, type DataDirLock } from './data-dir-lock.js';
 import { dataDirFailure, makeDataDir } from './data-dir.js';
@@ -75,8 +76,7 @@ async function brokersOf(
     onSpawned();
     return kafka.brokers;
   }
-  // Modules need their own topics to deliver, and to delete what fills the disk.
-  const topicPrefixes = [kafka.prefix, notifications.topic];
+  const topicPrefixes = [...new TopicNames(kafka.prefix).neededOnFullDisk, notifications.topic];
   const reserve = { bytes: reserveBytes, topicPrefixes };
   const { embeddedPort: port, externalListener: external } = kafka;
   const options = { dataDir, port, external, reserve, onSpawned, draining };

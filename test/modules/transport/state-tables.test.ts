@@ -55,6 +55,16 @@ describe('state tables', () => {
   const compareNow = () => owner.app.get(Reconciliation, { strict: false }).compareAll();
   const ofReader = () => reader.tables.ofWidgets;
 
+  it('ignore the record with which their owner lets Kafka compact an idle topic', async () => {
+    const followed = reader.app.get(StateTables, { strict: false }).of(widgets);
+    await followed.caughtUp();
+    const { nextOffset } = followed;
+    await owner.app.get(Reconciliation, { strict: false }).rollSegments();
+    await followed.caughtUp();
+    expect(followed.nextOffset).toBe(nextOffset + 1);
+    expect([...ofReader().uids(), ...ofReader().displaced]).toEqual([]);
+  });
+
   it('contain a change as soon as its response was sent', async () => {
     const byName = ofReader().indexBy(({ name }) => name);
     for (let count = 0; count < 100; count += 1) {

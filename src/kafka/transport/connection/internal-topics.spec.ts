@@ -2,7 +2,8 @@ import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import type { LogAdmin } from '#kafka/client/event-log.js';
 import { LogRequestInvalid, LogUnavailable } from '#kafka/client/log.errors.js';
-import { InternalTopics, type TopicPurpose } from './internal-topics.js';
+import { allContracts } from '#kafka/contracts/index.js';
+import { InternalTopics, purposeOf, type TopicPurpose } from './internal-topics.js';
 
 type Configs = Readonly<Record<string, string>>;
 
@@ -65,6 +66,7 @@ describe('topics between modules', () => {
   it.each<TopicPurpose>([
     'requests',
     'requests-with-events',
+    'commands',
     'management-commands',
     'broadcasts',
     'replies',
@@ -73,6 +75,40 @@ describe('topics between modules', () => {
       'retention.ms': '3600000',
       'segment.ms': '600000',
     });
+  });
+
+  it('lose internal requests for size, but no command and no domain event', async () => {
+    for (const contract of allContracts) {
+      if (contract.kind !== 'event' && contract.kind !== 'request') continue;
+      const isInternal = contract.kind === 'request' && contract.access === 'internal';
+      const configs = await ensured(purposeOf(contract));
+      expect([contract.name, configs!['retention.bytes']]).toEqual([
+        contract.name,
+        isInternal ? '67108864' : '-1',
+      ]);
+    }
+  });
+
+  it.each<[TopicPurpose, string, string]>([
+    ['requests-with-events', '-1', '67108864'],
+    ['replies', '536870912', '67108864'],
+    ['replies', '1000000000', '1000000000'],
+    ['commands', '-1', '-1'],
+  ])('for %s that exist with a limit of %s bytes get %s', async (purpose, before, after) => {
+    expect(await ensured(purpose, { 'retention.bytes': before })).toMatchObject({
+      'retention.bytes': after,
+    });
+  });
+
+  it("for a caller's replies get a limit of bytes", async () => {
+    const admin = new FakeAdmin(new Map([['t', { 'retention.ms': '3600000' }]]));
+    await new InternalTopics(admin as unknown as LogAdmin).limitRetention('t');
+    expect(admin.topics.get('t')).toMatchObject({ 'retention.bytes': '67108864' });
+  });
+
+  it.each([undefined, {}])('let old state and domain events go in time (%j)', async (before) => {
+    expect(await ensured('state', before)).toMatchObject({ 'max.compaction.lag.ms': '900000' });
+    expect(await ensured('events', before)).toMatchObject({ 'segment.ms': '21600000' });
   });
 
   it('for commands keep the retention that an operator has set', async () => {

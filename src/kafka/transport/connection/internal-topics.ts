@@ -10,9 +10,11 @@ import pLimit from 'p-limit';
 /** The purpose of a topic between modules, which decides its partitions and retention. */
 export type TopicPurpose =
   | 'state'
+  | 'installation'
   | 'events'
   | 'requests'
   | 'requests-with-events'
+  | 'commands'
   | 'management-commands'
   | 'broadcasts'
   | 'replies'
@@ -26,14 +28,19 @@ export function purposeOf(
   if (contract.kind === 'event') return 'events';
   if (contract.broadcast) return 'broadcasts';
   if (contract.carriesEvents) return 'requests-with-events';
-  return sharesTopic(contract) || contract.partitions === 3 ? 'requests' : 'management-commands';
+  if (sharesTopic(contract)) return 'requests';
+  return contract.partitions === 3 ? 'commands' : 'management-commands';
 }
+
+type Configs = Readonly<Record<string, string>>;
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const MIB = 1024 * 1024;
 /** The default limit of Kafka's clients and brokers. */
 const USUAL_BYTES = 1_048_588;
+/** What a partition of requests or replies keeps. Its readers are seldom a second behind. */
+const PASSING_BYTES = 64 * MIB;
 
 /**
  * Millrace sets these on all its topics, because a broker's defaults may differ. The broker's clock
@@ -45,48 +52,59 @@ const always = {
   'segment.bytes': String(64 * MIB),
 };
 
-/** Configs for records that expire, with a limit on their size. */
-const keptFor = (retentionMs: number, maxBytes: number): Readonly<Record<string, string>> => ({
+/**
+ * Configs for records that expire, with a limit on each one's size. Kafka deletes only whole
+ * segments, and by default writes to one for seven days.
+ */
+const keptFor = (retentionMs: number, maxBytes: number): Configs => ({
   ...always,
   'cleanup.policy': 'delete',
   'retention.ms': String(retentionMs),
   'retention.bytes': '-1',
+  'segment.ms': String(Math.min(retentionMs / 6, 6 * HOUR_MS)),
   'max.message.bytes': String(maxBytes),
 });
 
-/**
- * Configs for requests and replies, which hold API keys and events, and are useless after their
- * deadline. Kafka deletes only whole segments, and by default writes to one for seven days.
- */
-const keptBriefly = (maxBytes: number): Readonly<Record<string, string>> => ({
+/** Configs for records whose loss is only a timeout for a waiting caller, so they may go for size. */
+const passing = (maxBytes: number): Configs => ({
   ...keptFor(HOUR_MS, maxBytes),
-  'segment.ms': String(HOUR_MS / 6),
+  'retention.bytes': String(PASSING_BYTES),
 });
 
-const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>> = {
-  state: {
-    ...always,
-    'cleanup.policy': 'compact',
-    // A slow reader must still find a deletion when it gets there.
-    'delete.retention.ms': String(DAY_MS),
-    'max.message.bytes': String(USUAL_BYTES),
-  },
+/** Earlier versions set these values of `retention.bytes`, so they are no choice of the operator. */
+const FORMER_BYTES: ReadonlySet<string | undefined> = new Set(['-1', String(512 * MIB)]);
+
+const compacted: Configs = {
+  ...always,
+  'cleanup.policy': 'compact',
+  // A slow reader must still find a deletion when it gets there.
+  'delete.retention.ms': String(DAY_MS),
+  'max.message.bytes': String(USUAL_BYTES),
+};
+
+/**
+ * Removes superseded state soon (KIP-354), together with `Reconciliation.rollSegments`. It is set
+ * apart from the other configs, because a hosted Kafka may refuse so short a time.
+ */
+const COMPACTION_LAG = { name: 'max.compaction.lag.ms', ms: HOUR_MS / 4 };
+
+const configsOf: Readonly<Record<TopicPurpose, Configs>> = {
+  state: compacted,
+  installation: compacted,
   events: keptFor(7 * DAY_MS, USUAL_BYTES),
-  requests: keptBriefly(USUAL_BYTES),
+  requests: passing(USUAL_BYTES),
   // The largest body of a publish request has 16 MiB.
-  'requests-with-events': keptBriefly(17 * MIB),
-  'management-commands': keptBriefly(USUAL_BYTES),
-  broadcasts: keptBriefly(USUAL_BYTES),
+  'requests-with-events': passing(17 * MIB),
+  // Commands never go for size: a sender that waits for no reply would not notice the loss.
+  commands: keptFor(HOUR_MS, USUAL_BYTES),
+  'management-commands': keptFor(HOUR_MS, USUAL_BYTES),
+  broadcasts: passing(USUAL_BYTES),
   // A reply may contain an event, even in base64. Workers can receive the same ones without end.
-  replies: { ...keptBriefly(2 * MIB), 'retention.bytes': String(512 * MIB) },
+  replies: passing(2 * MIB),
   // Larger than the original message, because it also contains the error.
   'dead-letters': keptFor(90 * DAY_MS, 2 * MIB),
   // Only a buffer for the time in which `activity` or Postgres is down.
-  reports: {
-    ...keptFor(DAY_MS, USUAL_BYTES),
-    'retention.bytes': String(256 * MIB),
-    'segment.ms': String(6 * HOUR_MS),
-  },
+  reports: { ...keptFor(DAY_MS, USUAL_BYTES), 'retention.bytes': String(256 * MIB) },
 };
 
 /**
@@ -97,6 +115,7 @@ const partitionsOf: Readonly<Partial<Record<TopicPurpose, number>>> = {
   events: 1,
   requests: 3,
   'requests-with-events': 3,
+  commands: 3,
   'management-commands': 1,
 };
 
@@ -149,17 +168,18 @@ export class InternalTopics {
   }
 
   /**
-   * Gives a caller's reply topic the retention of replies, unless it has its own. A broker that
+   * Gives a caller's reply topic the retention of replies, unless it has another. A broker that
    * creates topics by itself would keep the events in them for days. Never rejects.
    */
   async limitRetention(topic: string): Promise<void> {
     try {
       const own = await this.admin.ownTopicConfigs(topic);
-      if (own['retention.ms'] !== undefined) return;
-      const times = Object.entries(configsOf.replies).filter(
-        ([name]) => name.endsWith('.ms') && own[name] === undefined,
+      const { replies } = configsOf;
+      if ((own['retention.ms'] ?? replies['retention.ms']) !== replies['retention.ms']) return;
+      const limits = Object.entries(replies).filter(
+        ([name]) => /^(retention|segment)\./.test(name) && own[name] === undefined,
       );
-      await this.admin.setTopicConfigs(topic, Object.fromEntries(times));
+      if (limits.length > 0) await this.admin.setTopicConfigs(topic, Object.fromEntries(limits));
     } catch (error) {
       this.logger.warn(`${topic} may keep replies for long. Set its retention: ${String(error)}`);
     }
@@ -189,6 +209,7 @@ export class InternalTopics {
         partitions: partitionsOf[purpose] ?? 1,
         configs: configsOf[purpose],
       });
+      if (purpose === 'state') await this.limitCompactionLag(topic);
     } catch (error) {
       if (error instanceof LogRequestInvalid && purpose === 'requests-with-events') {
         // A hosted Kafka may not allow large records. Then no event topic has them either.
@@ -204,17 +225,29 @@ export class InternalTopics {
     if (partitionsOf[purpose] === undefined) await assertOnePartition(this.admin, topic);
     const wanted = configsOf[purpose];
     const own = await this.admin.ownTopicConfigs(topic);
-    if (purpose === 'state') assertCompacted(topic, own['cleanup.policy'] ?? 'compact');
-    const open = Object.entries(wanted).filter(([name]) => own[name] === undefined);
+    if (wanted === compacted) assertCompacted(topic, own['cleanup.policy'] ?? 'compact');
+    const isOutdated = (name: string) =>
+      name === 'retention.bytes' &&
+      wanted[name] === String(PASSING_BYTES) &&
+      FORMER_BYTES.has(own[name]);
+    const open = Object.entries(wanted).filter(
+      ([name]) => own[name] === undefined || isOutdated(name),
+    );
     if (open.length > 0) await this.set(topic, Object.fromEntries(open));
+    if (purpose === 'state' && own[COMPACTION_LAG.name] === undefined)
+      await this.limitCompactionLag(topic);
+  }
+
+  private limitCompactionLag(topic: string): Promise<void> {
+    return this.set(topic, { [COMPACTION_LAG.name]: String(COMPACTION_LAG.ms) });
   }
 
   /** Most brokers' defaults work too, so missing permissions are no error. */
-  private async set(topic: string, configs: Readonly<Record<string, string>>): Promise<void> {
+  private async set(topic: string, configs: Configs): Promise<void> {
     try {
       await this.admin.setTopicConfigs(topic, configs);
     } catch (error) {
-      this.logger.warn(`${topic} keeps its configs: ${String(error)}`);
+      this.logger.warn(`${topic} does not get ${JSON.stringify(configs)}: ${String(error)}`);
     }
   }
 }

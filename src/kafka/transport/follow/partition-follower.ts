@@ -3,7 +3,7 @@ import pDefer from 'p-defer';
 
 import { messageOf } from '#common/errors/message-of.js';
 import type { EventLog, LogAdmin, LogRecord, LogSlice } from '#kafka/client/event-log.js';
-import { LogTopicGone, LogUnreadable } from '#kafka/client/log.errors.js';
+import { LogOffsetOutOfRange, LogTopicGone, LogUnreadable } from '#kafka/client/log.errors.js';
 import {
   PartitionLoop,
   type LoopOwner,
@@ -147,6 +147,10 @@ export class PartitionFollower implements LoopOwner {
       this.options.onUnreadable?.(nextOffset);
       this.arrive(nextOffset);
       return true;
+    }
+    if (error instanceof LogOffsetOutOfRange && error.bounds.requested < error.bounds.startOffset) {
+      const { topic, partition } = this.options;
+      this.logger.warn(`Records of ${topic}/${partition} have expired unread. ${error.message}`);
     }
     this.position = undefined;
     this.from = 'earliest';

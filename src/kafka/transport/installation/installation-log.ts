@@ -115,7 +115,7 @@ export class InstallationLog {
 
   /** The facts as of the call. Creates a missing topic. Logs and skips records that do not fit. */
   async read(): Promise<InstallationFacts> {
-    await this.topics.ensure(new Map([[this.topic, 'state']]));
+    await this.topics.ensure(new Map([[this.topic, 'installation']]));
     this.stopping.signal.throwIfAborted();
     if (!this.isFollowing) this.follower.start();
     this.isFollowing = true;

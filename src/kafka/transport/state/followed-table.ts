@@ -81,6 +81,9 @@ export interface TableTopic {
   send(note: RefreshNote): Promise<void>;
 }
 
+/** The key of a record without meaning, which only makes Kafka begin a new segment. */
+export const ROLL_KEY = 'segment.roll';
+
 /** A StateTable that follows its topic. */
 export class FollowedTable<State> {
   private readonly logger: Logger;
@@ -220,6 +223,7 @@ export class FollowedTable<State> {
 
   /** Applies a record of the topic. Records that are not the owner's are logged and ignored. */
   private take({ offset, key, value, headers }: LogRecord): void {
+    if (key?.toString('utf8') === ROLL_KEY) return;
     const record = { key, value, headers: textHeaders(headers) };
     const isNote = isRefreshNote(key);
     try {

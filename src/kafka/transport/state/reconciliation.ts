@@ -5,11 +5,12 @@ import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { within } from '#common/async/wait.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
+import { keyedRecord } from '../connection/record-sender.js';
 import { statesWithSource, stateSourceOf } from '../tokens.js';
 import { TransportCore } from '../transport-core.js';
 import { TransportRegistry } from '../transport-registry.js';
 import { TransportUnavailable } from '../transport.errors.js';
-import type { FollowedTable } from './followed-table.js';
+import { ROLL_KEY, type FollowedTable } from './followed-table.js';
 import { StateReconciler } from './state-reconciler.js';
 import { StateTables } from './state-tables.js';
 import type { StateSource } from './table-source.js';
@@ -44,6 +45,7 @@ export class RefreshPace {
 
 const CHECK_EVERY_MS = 5_000;
 const COMPARE_EVERY_MS = 300_000;
+const ROLL_EVERY_MS = 600_000;
 const SETTLED_WITHIN_MS = 10_000;
 
 /** A state topic that is regularly compared with its owner's database. */
@@ -76,7 +78,13 @@ export class Reconciliation implements OnApplicationBootstrap {
     private readonly tables: StateTables,
     private readonly modules: ModuleRef,
     private readonly tasks: TaskRunner,
-  ) {}
+  ) {
+    tasks.add({
+      name: 'Letting Kafka compact the state topics',
+      everyMs: ROLL_EVERY_MS,
+      run: () => this.rollSegments(),
+    });
+  }
 
   onApplicationBootstrap(): void {
     this.compared = statesWithSource().flatMap((contract) => this.comparedState(contract));
@@ -84,6 +92,19 @@ export class Reconciliation implements OnApplicationBootstrap {
     void this.tables.complete().then(
       () => this.task.run(),
       () => undefined,
+    );
+  }
+
+  /**
+   * Appends a record to each state topic of this process's modules. Apache Kafka compacts only
+   * closed segments, and closes an old one only at an append. So an idle topic would keep its
+   * superseded state for ever. @throws LogError, TransportUnavailable
+   */
+  rollSegments(): Promise<void> {
+    const { names, sender } = this.core;
+    const records = [keyedRecord(ROLL_KEY, '{}')];
+    return sender.send(
+      this.compared.map(({ table }) => ({ topic: names.of(table.contract), records })),
     );
   }
 

@@ -1,5 +1,6 @@
 import type { Contract, ReportContract } from '#kafka/contracts/contract.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
+import { moduleNames, type ModuleName } from '#kafka/contracts/module-names.js';
 
 /** Whether a contract is a request in its module's shared topic. A broadcast has other readers. */
 export const sharesTopic = (contract: Contract): boolean =>
@@ -61,6 +62,23 @@ export class TopicNames {
   /** The start of the reply topics that callers name themselves. */
   get callerReplies(): string {
     return `${this.prefix}reply.`;
+  }
+
+  /**
+   * The beginnings of all the installation's topics but that of the publish command. Modules need
+   * them on a full disk, to deliver and to delete. That command only brings new events.
+   */
+  get neededOnFullDisk(): readonly string[] {
+    const modules = moduleNames.filter((module) => module !== 'ingest');
+    return [
+      ...[...modules, 'state', 'attempts'].map((name) => this.prefix + name),
+      this.installation(),
+      this.callerReplies,
+      this.requests('ingest'),
+      this.replies('ingest'),
+      this.deadLetters('ingest'),
+      `${this.of(publishEvents)}.reply`,
+    ];
   }
 
   /** Whether another program may get replies to a request there: its own topic, or Nest's. */
