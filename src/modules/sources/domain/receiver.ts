@@ -15,7 +15,7 @@ import {
 } from './reception.js';
 import type { SourceSettings } from './source-settings.js';
 import { headerText, readerOf } from './templates.js';
-import { hmacVerifier, type HmacScheme } from './verify-hmac.js';
+import { signatureVerifier, type SignatureScheme } from './verify-signature.js';
 
 /** How long a repeat is dropped. Stripe and Paddle, the most patient, retry for three days. */
 export const REPEAT_WINDOW_SECONDS = 4 * 24 * 3_600;
@@ -71,7 +71,7 @@ function eventReader(
   source: string,
   provider: Provider,
   settings: SourceSettings,
-  scheme: HmacScheme | undefined,
+  scheme: SignatureScheme | undefined,
 ): (request: InboundRequest, payload: Payload) => Verified {
   const ids = templatesOf(scheme?.idFrom ?? settings.idFrom, provider.id);
   const isIdProved =
@@ -121,14 +121,14 @@ export function receiverOf(sourceId: string, settings: SourceSettings): Receiver
   );
   const advice = `It needs ${provider.secret}. A proxy must not change the body.`;
   // A scheme has its own reader, so that the id is the one that this scheme has verified.
-  const wayOf = (verify: Verifier, scheme?: HmacScheme) => ({
+  const wayOf = (verify: Verifier, scheme?: SignatureScheme) => ({
     header: scheme?.header.toLowerCase() ?? '',
     verify,
     eventOf: eventReader(`/sources/${sourceId}`, provider, settings, scheme),
   });
   const ways = verifier
     ? [wayOf(verifier(keys, settings))]
-    : schemes.map((scheme) => wayOf(hmacVerifier(scheme, keys, settings, advice), scheme));
+    : schemes.map((scheme) => wayOf(signatureVerifier(scheme, keys, settings, advice), scheme));
 
   return (request, nowMs) => {
     if (!methods.includes(request.method))

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { parse, stringify } from 'node:querystring';
 import { bodyPayload, formPayload, type Payload } from './payload.js';
 import { headerOf, refused, type InboundRequest, type Verifier } from './reception.js';
-import { DIGEST_BYTES, isSignedBy, mismatch, secretMissing } from './verify-hmac.js';
+import { DIGEST_BYTES, isSignedBy, mismatch, secretMissing } from './verify-signature.js';
 
 /** An auth token signs with the first, a shared key with the second. */
 const ALGORITHMS = ['sha1', 'sha256'] as const;

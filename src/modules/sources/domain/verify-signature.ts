@@ -24,7 +24,7 @@ const MAX_HEADER_LENGTH = 2_048;
 const FIRST_MILLISECONDS = 1e11;
 
 /** How a provider signs. `idFrom` is the header of `{id}`. */
-export type HmacScheme = HmacSettings & Pick<ProviderOptions, 'idFrom'>;
+export type SignatureScheme = HmacSettings & Pick<ProviderOptions, 'idFrom'>;
 
 /** The refusal of a source without secrets. */
 export const secretMissing = refused('secret-missing', 'The source has no secret yet.');
@@ -85,8 +85,8 @@ const bytesOf = (header: string | undefined): Buffer | undefined =>
  * secret right.
  * @param advice what the owner should check if no secret fits
  */
-export function hmacVerifier(
-  scheme: HmacScheme,
+export function signatureVerifier(
+  scheme: SignatureScheme,
   keys: readonly Buffer[],
   { publicUrl = '', toleranceSeconds = DEFAULT_TOLERANCE_SECONDS }: ProviderOptions,
   advice: string,
