@@ -65,6 +65,7 @@ const SLOW = [
   // Other projects' programs.
   'e2e/openapi-tools',
   'crash/alerts',
+  'sources/provider-sdks',
   // Long runs: installs, builds, floods and demos.
   'e2e/tarballs',
   'split/steps',

@@ -14,6 +14,9 @@ export function schemathesis(): Promise<string>;
 /** The folder of `node_modules` with Redocly's linter. */
 export function redocly(): Promise<string>;
 
+/** The folder of `node_modules` with the SDKs of the senders of webhooks. */
+export function providerSdks(): Promise<string>;
+
 /** A virtual environment with these packages. */
 export function environmentWith(...requirements: string[]): Promise<string>;
 

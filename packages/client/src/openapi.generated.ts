@@ -2412,7 +2412,7 @@ export interface paths {
         };
         /**
          * Receive a provider's webhook in a query
-         * @description For Twilio, which can call with GET.
+         * @description For Twilio, which can call with GET, and for Meta's handshake. Every source answers HEAD with 200.
          */
         get: operations["receiveWebhookByGet"];
         put?: never;
@@ -2630,10 +2630,10 @@ export interface components {
         };
         CreateSourceBody: {
             /** @enum {string} */
-            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "standard" | "hmac" | "token";
+            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "meta" | "zoom" | "bitbucket" | "jira" | "trello" | "gitlab" | "linear" | "square" | "razorpay" | "hubspot" | "sendgrid" | "discord" | "line" | "standard" | "hmac" | "token";
             /** @description The URL that the provider calls. Required if the provider signs it, as Twilio does. */
             publicUrl?: string;
-            /** @description How far a signed time may be from now. Default: 300. */
+            /** @description How far a signed time may be from now. Default: 300 for most providers. */
             toleranceSeconds?: number;
             /** @description Headers to keep as extension attributes, beside the provider's usual ones. */
             keepHeaders?: string[];
@@ -2645,6 +2645,8 @@ export interface components {
             keyFrom?: string;
             /** @description For `token`, its header. Default: `Authorization`, or the parameter `token`. */
             tokenHeader?: string;
+            /** @description Required for `meta`: the word with which it tests the URL. It is no secret. */
+            verifyToken?: string;
             /**
              * @description The largest body. The topic's `maxEventBytes` holds too.
              * @default 960000
@@ -2675,10 +2677,10 @@ export interface components {
         };
         SourceBody: {
             /** @enum {string} */
-            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "standard" | "hmac" | "token";
+            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "meta" | "zoom" | "bitbucket" | "jira" | "trello" | "gitlab" | "linear" | "square" | "razorpay" | "hubspot" | "sendgrid" | "discord" | "line" | "standard" | "hmac" | "token";
             /** @description The URL that the provider calls. Required if the provider signs it, as Twilio does. */
             publicUrl?: string;
-            /** @description How far a signed time may be from now. Default: 300. */
+            /** @description How far a signed time may be from now. Default: 300 for most providers. */
             toleranceSeconds?: number;
             /** @description Headers to keep as extension attributes, beside the provider's usual ones. */
             keepHeaders?: string[];
@@ -2690,6 +2692,8 @@ export interface components {
             keyFrom?: string;
             /** @description For `token`, its header. Default: `Authorization`, or the parameter `token`. */
             tokenHeader?: string;
+            /** @description Required for `meta`: the word with which it tests the URL. It is no secret. */
+            verifyToken?: string;
             /**
              * @description The largest body. The topic's `maxEventBytes` holds too.
              * @default 960000
@@ -3932,12 +3936,12 @@ export interface components {
             /** @description The owner of the source and its events. Default: the key's. */
             tenant: string | null;
             /** @enum {string} */
-            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "standard" | "hmac" | "token";
+            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "meta" | "zoom" | "bitbucket" | "jira" | "trello" | "gitlab" | "linear" | "square" | "razorpay" | "hubspot" | "sendgrid" | "discord" | "line" | "standard" | "hmac" | "token";
             /** @description No response shows the secrets themselves. */
             secretCount: number;
             /** @description The URL that the provider calls. Required if the provider signs it, as Twilio does. */
             publicUrl?: string;
-            /** @description How far a signed time may be from now. Default: 300. */
+            /** @description How far a signed time may be from now. Default: 300 for most providers. */
             toleranceSeconds?: number;
             /** @description Headers to keep as extension attributes, beside the provider's usual ones. */
             keepHeaders?: string[];
@@ -3949,6 +3953,8 @@ export interface components {
             keyFrom?: string;
             /** @description For `token`, its header. Default: `Authorization`, or the parameter `token`. */
             tokenHeader?: string;
+            /** @description Required for `meta`: the word with which it tests the URL. It is no secret. */
+            verifyToken?: string;
             hmac?: {
                 /** @description The header with the signature. */
                 header: string;
@@ -3982,15 +3988,15 @@ export interface components {
             maxRequestsPerSecond: number;
             health: {
                 /**
-                 * @description `waiting`: it has not accepted a request yet.
+                 * @description `waiting`: it has not accepted a request yet. `warning`: it has only refused for five minutes, or a path finds no value.
                  * @enum {string}
                  */
-                state: "waiting" | "healthy" | "failing";
+                state: "waiting" | "healthy" | "warning" | "failing";
                 /**
-                 * @description Null unless it fails.
+                 * @description Null unless it fails or warns.
                  * @enum {string|null}
                  */
-                reason: "method-not-allowed" | "compressed" | "signature-missing" | "signature-malformed" | "signature-mismatch" | "time-out-of-range" | "secret-missing" | "incomplete" | "flooded" | "too-large" | "rate-limited" | "rejected" | "unavailable" | null;
+                reason: "method-not-allowed" | "compressed" | "signature-missing" | "signature-malformed" | "signature-mismatch" | "time-out-of-range" | "secret-missing" | "incomplete" | "flooded" | "too-large" | "rate-limited" | "rejected" | "unavailable" | "id-not-found" | "type-not-found" | "key-not-found" | null;
                 /** @description The reason in words. */
                 message: string | null;
                 /**
@@ -4005,6 +4011,10 @@ export interface components {
             lastRefusedAt: string | null;
             /** @description The number of refused requests by reason, since its creation. */
             refused: {
+                [key: string]: number;
+            };
+            /** @description The number of events in which `idFrom`, `typeFrom` or `keyFrom` found no value, since its creation. */
+            notFound: {
                 [key: string]: number;
             };
             /** Format: date-time */
@@ -8306,6 +8316,7 @@ export interface operations {
                      *           "refused": {
                      *             "signature-mismatch": 1
                      *           },
+                     *           "notFound": {},
                      *           "createdAt": "2026-03-02T09:30:00.000Z"
                      *         }
                      *       ],
@@ -8381,6 +8392,7 @@ export interface operations {
                      *       "refused": {
                      *         "signature-mismatch": 1
                      *       },
+                     *       "notFound": {},
                      *       "createdAt": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
@@ -8416,6 +8428,7 @@ export interface operations {
                      *       "refused": {
                      *         "signature-mismatch": 1
                      *       },
+                     *       "notFound": {},
                      *       "createdAt": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
@@ -8474,6 +8487,7 @@ export interface operations {
                      *       "refused": {
                      *         "signature-mismatch": 1
                      *       },
+                     *       "notFound": {},
                      *       "createdAt": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
@@ -8548,6 +8562,7 @@ export interface operations {
                      *       "refused": {
                      *         "signature-mismatch": 1
                      *       },
+                     *       "notFound": {},
                      *       "createdAt": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
@@ -8584,6 +8599,7 @@ export interface operations {
                      *       "refused": {
                      *         "signature-mismatch": 1
                      *       },
+                     *       "notFound": {},
                      *       "createdAt": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
@@ -15726,7 +15742,7 @@ export interface operations {
                     "text/xml": string;
                 };
             };
-            /** @description A handshake of Standard Webhooks. */
+            /** @description The same for Discord, or a handshake of Standard Webhooks. */
             204: {
                 headers: {
                     [name: string]: unknown;
@@ -15976,7 +15992,7 @@ export interface operations {
                     "text/xml": string;
                 };
             };
-            /** @description A handshake of Standard Webhooks. */
+            /** @description The same for Discord, or a handshake of Standard Webhooks. */
             204: {
                 headers: {
                     [name: string]: unknown;

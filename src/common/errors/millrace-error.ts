@@ -28,6 +28,8 @@ export type ErrorDetails = Readonly<Record<string, unknown>>;
 export abstract class MillraceError extends Error {
   abstract readonly code: string;
   abstract readonly kind: ErrorKind;
+  /** For `unauthenticated`: the scheme in `WWW-Authenticate`. Default: `Bearer`. */
+  declare readonly authScheme?: 'Basic' | 'Bearer';
 
   constructor(
     message: string,

@@ -51,7 +51,8 @@ function headersOf(error: MillraceError): Record<string, string> {
   const headers: Record<string, string> = { 'content-type': PROBLEM_JSON };
   const retryAfter = error.retryAfterSeconds;
   if (retryAfter !== undefined) headers['retry-after'] = String(Math.ceil(retryAfter));
-  if (error.kind === 'unauthenticated') headers['www-authenticate'] = 'Bearer realm="millrace"';
+  if (error.kind === 'unauthenticated')
+    headers['www-authenticate'] = `${error.authScheme ?? 'Bearer'} realm="millrace"`;
   if (error instanceof MethodNotAllowed) headers['allow'] = error.allow.join(', ');
   return headers;
 }

@@ -280,6 +280,27 @@ describe('a request to a source', () => {
     expect((await answerOf(begin(`${id}/`, head, '{}'))).status).toBe(200);
   });
 
+  it("may be a HEAD, or Meta's challenge", async () => {
+    const { id } = await createSource({ provider: 'meta', verifyToken: 'a-word' });
+    const url = `${urlOf(app.app)}/in/${id}`;
+    expect((await fetch(url, { method: 'HEAD' })).status).toBe(200);
+    const answer = await fetch(`${url}?hub.mode=subscribe&hub.challenge=7&hub.verify_token=a-word`);
+    expect([answer.status, await answer.text()]).toEqual([200, '7']);
+  });
+
+  it('is asked for its password, and a path that finds nothing shows', async () => {
+    const { id, path } = await createSource({ provider: 'token', idFrom: 'body:di' });
+    storeAtOnce();
+    expect((await send(id, '{}', {})).headers.get('www-authenticate')).toBe(
+      'Basic realm="millrace"',
+    );
+    await send(id, '{"id":1}', { authorization: `Basic ${btoa(`user:${SECRET}`)}` });
+    expect(await viewWhen(path, ({ health }) => health.state !== 'waiting')).toMatchObject({
+      health: { state: 'warning', reason: 'id-not-found' },
+      notFound: { idFrom: 1 },
+    });
+  });
+
   it('gets 503 if storing is slow, and its event is still stored', async () => {
     const { id, path } = await createSource();
     let finish = (): void => undefined;

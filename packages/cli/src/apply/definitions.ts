@@ -56,7 +56,7 @@ const OBSERVED = new Set(
     'etag id uid status createdAt updatedAt health',
     'startOffsets reason since',
     'nextRuns lastRun lastSkipped warning',
-    'url secretCount lastAcceptedAt lastRefusedAt refused',
+    'url secretCount lastAcceptedAt lastRefusedAt refused notFound',
   ].flatMap((names) => names.split(' ')),
 );
 

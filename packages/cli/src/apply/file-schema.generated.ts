@@ -815,6 +815,19 @@ export const fileSchema: object = {
               "slack",
               "twilio",
               "paddle",
+              "meta",
+              "zoom",
+              "bitbucket",
+              "jira",
+              "trello",
+              "gitlab",
+              "linear",
+              "square",
+              "razorpay",
+              "hubspot",
+              "sendgrid",
+              "discord",
+              "line",
               "standard",
               "hmac",
               "token"
@@ -842,6 +855,9 @@ export const fileSchema: object = {
             "type": "string"
           },
           "tokenHeader": {
+            "type": "string"
+          },
+          "verifyToken": {
             "type": "string"
           },
           "hmac": {

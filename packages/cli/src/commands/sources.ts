@@ -56,9 +56,9 @@ export function addSources(program: Command, session: () => Session): void {
     .requiredOption('--topic <topic>', 'the topic that gets the events')
     .requiredOption(
       '--provider <provider>',
-      'stripe, github, shopify, slack, twilio, paddle, standard, hmac or token',
+      'such as stripe, github, standard, hmac or token; a wrong name lists all',
     )
-    .option('--public-url <url>', 'the URL that the provider calls; twilio needs it', httpUrl)
+    .option('--public-url <url>', 'the URL that the provider calls, if it signs it', httpUrl)
     .option(
       '--name <name>',
       "for people; with a tenant's key the default is <id>, and Millrace generates the id",

@@ -1,5 +1,6 @@
 import { settingsFault } from './check-settings.js';
-import type { HmacSettings, SourceSettings } from './source-settings.js';
+import type { SourceSettings } from './providers.js';
+import type { HmacSettings } from './source-settings.js';
 
 const SECRET = 'a-secret-of-some-length';
 
@@ -15,6 +16,7 @@ describe('the settings of a source', () => {
   it.each<Partial<SourceSettings>>([
     { secrets: [] },
     { keepHeaders: ['User-Agent', 'Idempotency-Key', 'X-Author', 'X-Monkey'] },
+    { keepHeaders: ['X-Event-Key', 'X-Partition-Key', 'X-Keycloak-Realm'] },
     { provider: 'token', idFrom: 'header:Idempotency-Key', typeFrom: 'body:meta.name' },
     { ...hmac({ signedText: '{id}\n{body}' }), idFrom: 'header:X-Delivery' },
   ])('may be %j', (settings) => {
@@ -40,6 +42,16 @@ describe('the settings of a source', () => {
     ['idFrom has no effect', { idFrom: 'body:id' }],
     ['tokenHeader has no effect', { tokenHeader: 'X-Token' }],
     ['hmac has no effect', { hmac: { header: 'X-Proof' } }],
+    ['set publicUrl', { provider: 'square' }],
+    ['needs verifyToken', { provider: 'meta' }],
+    ['must differ from the secrets', { provider: 'meta', verifyToken: SECRET }],
+    ['verifyToken has no effect', { verifyToken: 'a-word' }],
+    ['verification key', { provider: 'sendgrid' }],
+    ['public key', { provider: 'discord' }],
+    [
+      'may hold a credential',
+      { provider: 'trello', publicUrl: 'https://a.example/', keepHeaders: ['X-Trello-Webhook'] },
+    ],
     ['needs "hmac"', { provider: 'hmac' }],
     ['must name a header', hmac({ header: 'X Proof' })],
     ['text with {body}', hmac({ signedText: 'nothing' })],
@@ -59,6 +71,9 @@ describe('the settings of a source', () => {
       'Cookie',
       'X-Api-Key',
       'apikey',
+      'X-Key',
+      'X-Webhook-Key',
+      'X-Secret-Event-Key',
       'AccessKey',
       'X-Pass',
       'X-Hub-Signature',

@@ -1,8 +1,13 @@
 /** Finds settings that a source could not obey. No message repeats a secret. */
 import { isPlainText } from '#common/events/attribute-values.js';
-import { providerOf } from './providers.js';
+import { providerOf, type SourceSettings } from './providers.js';
 import { attributeNameOf } from './receiver.js';
-import type { HmacSettings, ProviderOptions, SourceSettings } from './source-settings.js';
+import {
+  pathOptions,
+  type HmacSettings,
+  type PathOption,
+  type ProviderOptions,
+} from './source-settings.js';
 import { piecesOf, placeOf } from './templates.js';
 
 /** Each secret costs a forged request's hash once more. */
@@ -14,18 +19,28 @@ const MIN_SECRET_LENGTH = 8;
 const MAX_TEXT_LENGTH = 512;
 
 const HEADER_NAME = /^[A-Za-z\d][\w-]{0,63}$/;
-const BODY_PATH = /^[^\s\p{C}.{}]{1,64}(?:\.[^\s\p{C}.{}]{1,64}){0,7}$/u;
+const BODY_PATH = /^[^\s\p{C}.{}]{1,64}(?:\.[^\s\p{C}.{}]{1,64}){0,15}$/u;
 const PREFIX = /^[\x21-\x7e][\x20-\x7e]{0,31}$/;
 const URL_WITHOUT_QUERY = /^https?:\/\/[^/?#@]+\/[^?#]*$/;
 const CREDENTIALS =
-  /auth(?!or\b)|cookie|token|secret|signature|\bsig\b|hmac|pass(?:w|ph|code|\b)|pwd|credential|session|jwt|assertion|(?:\b|_|api|app|access|private)key/i;
+  /auth(?!or\b)|cookie|token|secret|signature|\bsig\b|hmac|pass(?:w|ph|code|\b)|pwd|credential|session|jwt|assertion|(?:api|app|access|private)key|(?:\b|_)keys?(?![a-z])/i;
+/** Such a key or token names a thing, and grants nothing. */
+const IDENTIFIERS =
+  /idempoten(?:cy|ce)[-_]token$|(?:idempoten(?:cy|ce)|dedup[a-z]*|event|message|topic|partition|ordering|routing|correlation|object|entity|issue)[-_]key$/;
+
+/** What to say if a provider requires an option that is not set. */
+const NEEDED: Partial<Record<keyof ProviderOptions, string>> = {
+  hmac: 'needs "hmac", with at least the header of the signature',
+  publicUrl: 'signs the URL that it calls: set publicUrl to it',
+  verifyToken: 'needs verifyToken: choose a word, and enter it at the provider too',
+};
 
 type Fault = string | undefined;
 
 const firstOf = (faults: readonly Fault[]): Fault => faults.find((fault) => fault !== undefined);
 
-const signs = ({ hmac }: SourceSettings, name: string): boolean =>
-  hmac?.signedText?.includes(`{${name}}`) ?? false;
+const signs = (settings: SourceSettings, name: string): boolean =>
+  providerOf(settings).schemes?.[0]?.signedText?.includes(`{${name}}`) ?? false;
 
 function secretsFault(settings: SourceSettings): Fault {
   const { secret: wanted, secretForm } = providerOf(settings);
@@ -46,19 +61,18 @@ function secretsFault(settings: SourceSettings): Fault {
 /** An option that is set and would have no effect, or one that is needed and missing. */
 function optionsFault(settings: SourceSettings): Fault {
   const { provider } = settings;
-  const signsUrl = provider === 'twilio' || signs(settings, 'url');
-  if (provider === 'hmac' && settings.hmac === undefined)
-    return 'The provider hmac needs "hmac", with at least the header of the signature.';
-  if (signsUrl && settings.publicUrl === undefined)
-    return 'This provider signs the URL that it calls: set publicUrl to it.';
-  const applies: Partial<Record<keyof ProviderOptions, boolean>> = {
-    hmac: provider === 'hmac',
-    tokenHeader: provider === 'token',
-    idFrom: provider === 'hmac' || provider === 'token',
-    toleranceSeconds: providerOf(settings).schemes?.[0]?.timeFrom !== undefined,
+  const { schemes, options } = providerOf(settings);
+  const taken: NonNullable<typeof options> = {
+    publicUrl: signs(settings, 'url') ? 'required' : 'optional',
+    toleranceSeconds: schemes?.[0]?.timeFrom === undefined ? undefined : 'optional',
+    ...options,
   };
-  const idle = (Object.keys(applies) as (keyof ProviderOptions)[]).find(
-    (name) => settings[name] !== undefined && !applies[name],
+  const missing = (Object.keys(taken) as (keyof ProviderOptions)[]).find(
+    (name) => taken[name] === 'required' && settings[name] === undefined,
+  );
+  if (missing) return `The provider ${provider} ${NEEDED[missing] ?? `needs ${missing}`}.`;
+  const idle = (['hmac', 'tokenHeader', 'idFrom', 'toleranceSeconds', 'verifyToken'] as const).find(
+    (name) => settings[name] !== undefined && taken[name] === undefined,
   );
   return idle && `${idle} has no effect with the provider ${provider} as it is set; leave it out.`;
 }
@@ -68,6 +82,15 @@ function urlFault(url: string | undefined): Fault {
   const isPlain = url.length <= MAX_TEXT_LENGTH && /^[\x21-\x7e]+$/.test(url);
   if (isPlain && URL_WITHOUT_QUERY.test(url) && URL.canParse(url)) return undefined;
   return 'publicUrl must be a whole http or https URL, without user, query and fragment.';
+}
+
+function verifyTokenFault({ verifyToken, secrets }: SourceSettings): Fault {
+  if (verifyToken === undefined) return undefined;
+  if (!/^[\x21-\x7e]{1,256}$/.test(verifyToken))
+    return 'verifyToken must have 1 to 256 visible ASCII characters.';
+  return secrets.includes(verifyToken)
+    ? 'verifyToken must differ from the secrets, because URLs and responses show it.'
+    : undefined;
 }
 
 const toleranceFault = (seconds: number | undefined): Fault =>
@@ -82,9 +105,11 @@ const headerFault = (option: string, header: string | undefined): Fault =>
 
 /** For a header whose value goes into events. */
 function keptHeaderFault(option: string, header: string, settings: SourceSettings): Fault {
-  const own = [settings.tokenHeader, settings.hmac?.header].map((name) => name?.toLowerCase());
+  const own = [settings.tokenHeader, providerOf(settings).schemes?.[0]?.header].map((name) =>
+    name?.toLowerCase(),
+  );
   const name = header.toLowerCase();
-  const isSecret = CREDENTIALS.test(name.replace(/idempotency-(?:key|token)$/, ''));
+  const isSecret = CREDENTIALS.test(name.replace(IDENTIFIERS, ''));
   const fault = headerFault(option, header);
   if (fault !== undefined || !(isSecret || own.includes(name))) return fault;
   return `${option} names ${header}, which may hold a credential or a signature.`;
@@ -99,13 +124,13 @@ function keepHeadersFault(settings: SourceSettings): Fault {
   return firstOf(keepHeaders.map((header) => keptHeaderFault('keepHeaders', header, settings)));
 }
 
-function placeFault(option: 'idFrom' | 'typeFrom' | 'keyFrom', settings: SourceSettings): Fault {
+function placeFault(option: PathOption, settings: SourceSettings): Fault {
   const place = settings[option];
   if (place === undefined) return undefined;
   const { kind, name } = placeOf(place);
   if (kind === 'header') return keptHeaderFault(option, name, settings);
   if (kind === 'body' && BODY_PATH.test(name)) return undefined;
-  return `${option} must be header:NAME or body:PATH, such as body:data.id.`;
+  return `${option} must be header:NAME or body:PATH, such as body:data.id or body:items.0.id.`;
 }
 
 function signedTextFault({ signedText = '{body}' }: HmacSettings): Fault {
@@ -160,6 +185,5 @@ export const settingsFault = (settings: SourceSettings): Fault =>
   headerFault('tokenHeader', settings.tokenHeader) ??
   hmacFault(settings) ??
   keepHeadersFault(settings) ??
-  placeFault('idFrom', settings) ??
-  placeFault('typeFrom', settings) ??
-  placeFault('keyFrom', settings);
+  verifyTokenFault(settings) ??
+  firstOf(pathOptions.map((option) => placeFault(option, settings)));

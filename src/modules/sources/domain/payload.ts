@@ -1,9 +1,12 @@
 /** The payload of a request, and the fields in it. */
 import { isUtf8 } from 'node:buffer';
 import { attributeFault } from '#common/events/attribute-rules.js';
+import { elementStarts, skipSpace } from '#common/events/codec/json-scan.js';
 import { contentClassOf, isEventFormat, mediaTypeOf } from '#common/events/content-type.js';
 import { EventData } from '#common/events/event-data.js';
-import { membersOf, type JsonMember } from '#common/json/json-members.js';
+import { checkJson, valueEnd } from '#common/json/json-check.js';
+import { membersOf } from '#common/json/json-members.js';
+import { multipartFields } from './multipart.js';
 import { headerOf, type InboundRequest } from './reception.js';
 
 export const FORM_TYPE = 'application/x-www-form-urlencoded';
@@ -11,36 +14,62 @@ const JSON_TYPE = 'application/json';
 const BYTES_TYPE = 'application/octet-stream';
 const MAX_CONTENT_TYPE_LENGTH = 256;
 const WRAPPER = 'payload=';
+const BYTE_ORDER_MARK = '\xef\xbb\xbf';
+const OPEN_BRACKET = 0x5b;
 
 /** The data of an event. */
 export interface Payload {
   /** Undefined for an empty body, like `contentType`. */
   readonly data?: EventData;
   readonly contentType?: string;
-  /** The text or number at a path such as `data.id`, or the value of a form's field. */
+  /** The text or number at a path such as `items.0.id`, or the value of a form's field. */
   readonly field: (path: string) => string | undefined;
 }
 
 const noField = (): undefined => undefined;
 
-function jsonField(members: readonly JsonMember[], path: string): string | undefined {
+/** Gives the JSON of an object's member by its name, or of an array's element by its index. */
+type Children = (step: string) => Buffer | undefined;
+
+/** Undefined unless the UTF-8 text is one JSON object or array. */
+function childrenOf(json: Buffer): Children | undefined {
+  const members = membersOf(json);
+  if (members !== undefined) return (step) => members.find(({ name }) => name === step)?.bytes;
+  if (json[skipSpace(json, 0)] !== OPEN_BRACKET || checkJson(json) === 'invalid') return undefined;
+  return (step) => {
+    const start = /^\d+$/.test(step) ? elementStarts(json)[Number(step)] : undefined;
+    return start === undefined
+      ? undefined
+      : json.subarray(start, valueEnd(json, start, json.length));
+  };
+}
+
+function jsonField(children: Children | undefined, path: string): string | undefined {
   const dot = path.indexOf('.');
-  const name = dot < 0 ? path : path.slice(0, dot);
-  const member = members.find((each) => each.name === name);
-  if (member === undefined) return undefined;
-  const { bytes } = member;
-  if (dot >= 0) return jsonField(membersOf(bytes) ?? [], path.slice(dot + 1));
+  const bytes = children?.(dot < 0 ? path : path.slice(0, dot));
+  if (bytes === undefined) return undefined;
+  if (dot >= 0) return jsonField(childrenOf(bytes), path.slice(dot + 1));
   const first = bytes.toString('latin1', 0, 1);
-  if (first === '"') return member.value as string;
+  if (first === '"') return JSON.parse(bytes.toString()) as string;
   // A number stays text: as doubles, two long ids could become one.
   return /[-\d]/.test(first) ? bytes.toString('latin1') : undefined;
 }
 
-function jsonPayload(bytes: Buffer, contentType: string): Payload | undefined {
-  const members = isUtf8(bytes) ? membersOf(bytes) : undefined;
-  if (members === undefined) return undefined;
-  const field = (path: string): string | undefined => jsonField(members, path);
+/** It drops a byte order mark (RFC 8259, 8.1). With one, filters and receivers would see no JSON. */
+function jsonPayload(body: Buffer, contentType: string): Payload | undefined {
+  const { length } = BYTE_ORDER_MARK;
+  const bytes =
+    body.toString('latin1', 0, length) === BYTE_ORDER_MARK ? body.subarray(length) : body;
+  const children = isUtf8(bytes) ? childrenOf(bytes) : undefined;
+  if (children === undefined) return undefined;
+  const field = (path: string): string | undefined => jsonField(children, path);
   return { data: EventData.provedJson(bytes), contentType, field };
+}
+
+/** A payload without the text that differs in a retry, for hashing. */
+export function stableBytes({ data }: Payload, changesInRetry?: RegExp): Buffer | string {
+  const bytes = data?.bytes ?? '';
+  return changesInRetry ? bytes.toString('latin1').replace(changesInRetry, '') : bytes;
 }
 
 /** The payload of bytes that are known to be a form. */
@@ -65,7 +94,7 @@ export const declaresForm = (request: InboundRequest): boolean =>
   mediaTypeOf(headerOf(request, 'content-type') ?? '') === FORM_TYPE;
 
 /**
- * The body, byte for byte. No provider signs `Content-Type`, so the bytes decide where they can: a
+ * The body as it came. No provider signs `Content-Type`, so the bytes decide where they can: a
  * JSON object is JSON, and never a form whose fields somebody wrote into one of its strings.
  */
 export function bodyPayload(request: InboundRequest): Payload {
@@ -75,10 +104,11 @@ export function bodyPayload(request: InboundRequest): Payload {
   const saysJson = declared !== undefined && contentClassOf(declared) === 'json';
   const json = jsonPayload(body, saysJson ? declared : JSON_TYPE);
   if (json !== undefined) return json;
-  if (declaresForm(request)) return formPayload(body);
+  const parts = multipartFields(body);
+  if (parts === undefined && declaresForm(request)) return formPayload(body);
   const data = EventData.received(body, declared);
   const contentType = saysJson && data.kind !== 'json' ? BYTES_TYPE : declared;
-  return { data, contentType: contentType ?? data.impliedType, field: noField };
+  return { data, contentType: contentType ?? data.impliedType, field: parts ?? noField };
 }
 
 /** The JSON in a form's only field `payload`, which filters can look into; else the body. */

@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { Webhook as StandardWebhook } from 'standardwebhooks-newest';
 import { FORM_TYPE } from './payload.js';
 import type { InboundRequest, Reception } from './reception.js';
-import type { SourceSettings } from './source-settings.js';
+import type { SourceSettings } from './providers.js';
 import { eventIn, NOW_MS, NOW_SECONDS, post, receive, summaryOf } from './testing/requests.js';
 
 // These libraries are large. `require` keeps their types out of every run of the compiler.

@@ -2,7 +2,8 @@ import { createHmac } from 'node:crypto';
 import * as fc from 'fast-check';
 import { attributeFault } from '#common/events/attribute-rules.js';
 import type { InboundRequest, Reception, Verified } from './reception.js';
-import type { HmacSettings, ProviderOptions, SourceSettings } from './source-settings.js';
+import type { SourceSettings } from './providers.js';
+import type { HmacSettings, ProviderOptions } from './source-settings.js';
 import { eventIn, NOW_MS, NOW_SECONDS, post, receive, summaryOf } from './testing/requests.js';
 
 const TOKEN = 'a+token/of-some-length';
@@ -108,6 +109,17 @@ describe('the deduplication key', () => {
     expect(others).not.toContain(github('{"a":1}', '1'));
   });
 
+  it('keeps the time in the body beside an unsigned id, because only it may distinguish two events', () => {
+    const hmac = { header: 'X-Sign', timeFrom: 'body:at' };
+    const [old, fresh] = [NOW_MS - 1, NOW_MS].map((time) => {
+      const request = post(`{"at":${time}}`, { 'x-sign': hex(`{"at":${time}}`), 'x-id': '2' });
+      return keyOf(
+        receive({ provider: 'hmac', secrets: [TOKEN], hmac, idFrom: 'header:X-Id' }, request),
+      );
+    });
+    expect(old).not.toBe(fresh);
+  });
+
   it('differs for ids that differ only beyond a double, or in what no attribute may hold', () => {
     const long = 'a'.repeat(300);
     const ids = ['9007199254740992', '9007199254740993', '"\\ud800"', '"\\ud801"', '"\\n"'];
@@ -132,6 +144,54 @@ describe('the deduplication key', () => {
   );
 });
 
+describe('a path', () => {
+  it.each([
+    ['entry.1.id', '{"entry":[{"id":"a]"}, {"id":"e1"}]}'],
+    ['0.0', ' [ [ "e1" ] ] '],
+    ['a.0', '{"a":{"0":"e1"}}'],
+    ['id', '\ufeff{"id":"e1"}'],
+    [
+      'id',
+      '--b\r\nContent-Type: text/plain\r\ncontent-disposition: form-data; name=id\r\n\r\ne1\r\n--b--',
+    ],
+  ])('%s finds its value in %j', (path, body) => {
+    const place = `body:${path}`;
+    expect(withToken(body, { idFrom: place, typeFrom: place, keyFrom: place })).toMatchObject({
+      event: { id: 'e1', type: 'e1', partitionkey: 'e1' },
+      notFound: [],
+    });
+  });
+
+  it('finds a field of a multipart form, whatever the unsigned content type says', async () => {
+    const form = new FormData();
+    form.append('id', new Blob(['a file']));
+    form.append(
+      'note',
+      '&id=x&\r\n--b\r\nContent-Disposition: form-data; name="id"\r\n\r\nx\r\n--b--',
+    );
+    form.append('id', 'grüß');
+    const encoded = new Response(form);
+    const body = Buffer.from(await encoded.arrayBuffer());
+    for (const type of [
+      encoded.headers.get('content-type'),
+      'multipart/form-data; boundary=b',
+      'application/x-www-form-urlencoded',
+    ]) {
+      const event = eventIn(withToken(body, { idFrom: 'body:id' }, { 'content-type': type }));
+      expect([event.id, event.datacontenttype, event.data?.bytes]).toEqual(['grüß', type, body]);
+    }
+  });
+
+  it.each(['body:lsit.0', 'body:list.1', 'body:list.length', 'body:list', 'header:X-Id'])(
+    '%s is reported if it finds nothing',
+    (place) => {
+      expect(withToken('{"list":[1]}', { idFrom: place, keyFrom: place })).toMatchObject({
+        notFound: ['idFrom', 'keyFrom'],
+      });
+    },
+  );
+});
+
 describe('the event', () => {
   it.each([
     ['{"a":1}', 'application/vnd.api+json', 'application/vnd.api+json'],
@@ -145,6 +205,10 @@ describe('the event', () => {
     const event = eventIn(withToken(body, {}, { 'content-type': sent }));
     expect([event.datacontenttype, event.data?.bytes.toString()]).toEqual([expected, body]);
     expect(event.tenant).toBeUndefined();
+  });
+
+  it('is JSON without the byte order mark of its body', () => {
+    expect(eventIn(withToken('\ufeff{"a":1}', {})).data?.value).toEqual({ a: 1 });
   });
 
   it('keeps only the chosen headers, and none with a secret in it', () => {

@@ -3,21 +3,23 @@ import { createHash, randomUUID } from 'node:crypto';
 import { isPlainText } from '#common/events/attribute-values.js';
 import type { PlainEvent } from '#common/events/cloud-event.js';
 import { EMPTY_OK } from './handshakes.js';
-import { bodyPayload, type Payload } from './payload.js';
-import { providerOf, type Provider } from './providers.js';
+import { bodyPayload, stableBytes, type Payload } from './payload.js';
+import { providerOf, type Provider, type SourceSettings } from './providers.js';
 import {
   headerOf,
   refused,
   type InboundRequest,
+  type ProviderResponse,
   type Receiver,
+  type Reception,
+  type Refused,
   type Verified,
-  type Verifier,
 } from './reception.js';
-import type { SourceSettings } from './source-settings.js';
+import { pathOptions } from './source-settings.js';
 import { headerText, readerOf } from './templates.js';
 import { signatureVerifier, type SignatureScheme } from './verify-signature.js';
 
-/** How long a repeat is dropped. Stripe and Paddle, the most patient, retry for three days. */
+/** How long a repeat is dropped. Stripe and Paddle retry for three days. */
 export const REPEAT_WINDOW_SECONDS = 4 * 24 * 3_600;
 
 /** The type of an event whose request names none. */
@@ -75,39 +77,47 @@ function eventReader(
 ): (request: InboundRequest, payload: Payload) => Verified {
   const ids = templatesOf(scheme?.idFrom ?? settings.idFrom, provider.id);
   const isIdProved =
-    settings.provider === 'token' ||
+    provider.showsToken === true ||
     scheme?.signedText?.includes('{id}') === true ||
     ids.every((template) => !template.includes('{header:'));
-  const idOf = readerOf(ids);
+  const idOf = readerOf(ids, provider.changesInRetry);
   const typeOf = readerOf(templatesOf(settings.typeFrom, provider.type));
   const keyOf = readerOf(templatesOf(settings.keyFrom, provider.key));
   const extensionsOf = extensionsReader(provider, settings);
+  const chosen = pathOptions.filter((option) => settings[option] !== undefined);
 
-  const deduplicationKeyOf = ({ id, type, data }: PlainEvent): string => {
+  const deduplicationKeyOf = ({ id, type }: PlainEvent, payload: Payload): string => {
     // After a change of the definition, an equal id may name another event.
     const hash = createHash('sha256').update(`${settings.provider}\n${settings.idFrom}\n${id}\n`);
-    if (!isIdProved) hash.update(`${type}\n`).update(data?.bytes ?? '');
+    if (!isIdProved) hash.update(`${type}\n`).update(stableBytes(payload, provider.changesInRetry));
     return hash.digest('base64url');
   };
 
   return (request, payload) => {
     const id = nameOrHash(idOf(request, payload));
-    const type = typeOf(request, payload);
+    const typeText = typeOf(request, payload);
+    const type = typeText !== undefined && isName(typeText) ? typeText : undefined;
     const event: PlainEvent = {
       specversion: '1.0',
       // Not a hash of the body: two equal bodies may be two events.
       id: id ?? randomUUID(),
       source,
-      type: type !== undefined && isName(type) ? type : DEFAULT_TYPE,
+      type: type ?? DEFAULT_TYPE,
       datacontenttype: payload.contentType,
       partitionkey: nameOrHash(keyOf(request, payload)),
       extensions: extensionsOf(request),
       data: payload.data,
     };
-    const deduplicationKey = id === undefined ? undefined : deduplicationKeyOf(event);
-    return { outcome: 'event', event, deduplicationKey, response: provider.response ?? EMPTY_OK };
+    const deduplicationKey = id === undefined ? undefined : deduplicationKeyOf(event, payload);
+    const found = { idFrom: id, typeFrom: type, keyFrom: event.partitionkey };
+    const notFound = chosen.filter((option) => found[option] === undefined);
+    const { response = EMPTY_OK } = provider;
+    return { outcome: 'event', event, deduplicationKey, notFound, response };
   };
 }
+
+const handshake = (answer: ProviderResponse | Refused, isVerified: boolean): Reception =>
+  'outcome' in answer ? answer : { outcome: 'handshake', isVerified, response: answer };
 
 /**
  * The receiver of a source. Build it once for each version of the source.
@@ -120,27 +130,34 @@ export function receiverOf(sourceId: string, settings: SourceSettings): Receiver
     (secret) => provider.keysOf?.(secret) ?? [Buffer.from(secret)],
   );
   const advice = `It needs ${provider.secret}. A proxy must not change the body.`;
+  const verifierOf = (someKeys: readonly Buffer[], scheme?: SignatureScheme) =>
+    scheme ? signatureVerifier(scheme, someKeys, settings, advice) : verifier!(someKeys, settings);
   // A scheme has its own reader, so that the id is the one that this scheme has verified.
-  const wayOf = (verify: Verifier, scheme?: SignatureScheme) => ({
+  const wayOf = (scheme?: SignatureScheme) => ({
+    scheme,
     header: scheme?.header.toLowerCase() ?? '',
-    verify,
+    verify: verifierOf(keys, scheme),
     eventOf: eventReader(`/sources/${sourceId}`, provider, settings, scheme),
   });
-  const ways = verifier
-    ? [wayOf(verifier(keys, settings))]
-    : schemes.map((scheme) => wayOf(signatureVerifier(scheme, keys, settings, advice), scheme));
+  const ways = verifier ? [wayOf()] : schemes.map(wayOf);
 
   return (request, nowMs) => {
+    // Trello and others test a URL with HEAD, which cannot carry an event.
+    const open =
+      request.method === 'HEAD' ? EMPTY_OK : provider.openHandshake?.(request, keys, settings);
+    if (open !== undefined) return handshake(open, false);
     if (!methods.includes(request.method))
-      return refused('method-not-allowed', `This source takes only ${methods.join(' and ')}.`);
-    const open = provider.openHandshake?.(request, keys);
-    if (open !== undefined) return { outcome: 'handshake', isVerified: false, response: open };
+      return refused(
+        'method-not-allowed',
+        `This source takes events only by ${methods.join(' and ')}.`,
+      );
     const way = ways.find(({ header }) => headerOf(request, header) !== undefined) ?? ways[0]!;
     const refusal = way.verify(request, nowMs);
     if (refusal !== undefined) return refusal;
     const payload = payloadOf(request);
-    const response = provider.signedHandshake?.(payload);
-    if (response !== undefined) return { outcome: 'handshake', isVerified: true, response };
-    return way.eventOf(request, payload);
+    const signingKey = () =>
+      keys.find((key) => verifierOf([key], way.scheme)(request, nowMs) === undefined)!;
+    const answer = provider.signedHandshake?.(payload, signingKey);
+    return answer === undefined ? way.eventOf(request, payload) : handshake(answer, true);
   };
 }

@@ -1,6 +1,7 @@
 /** What goes into a source's receiver, and what comes out. */
 import type { PlainEvent } from '#common/events/cloud-event.js';
 import type { Reason } from './source-activity.js';
+import type { PathOption } from './source-settings.js';
 
 /** A request to a source, as it came. */
 export interface InboundRequest {
@@ -44,6 +45,8 @@ export interface Verified {
   readonly event: PlainEvent;
   /** The same for the provider's retries. It counts within one source. Undefined without an id. */
   readonly deduplicationKey: string | undefined;
+  /** The options that the source sets, and that have found no value in this request. */
+  readonly notFound: readonly PathOption[];
   /** The answer once the event is stored, and to a repeat. */
   readonly response: ProviderResponse;
 }

@@ -1,4 +1,12 @@
-import { applyTally, KEPT_PER_REASON, noActivity, Tally, type Reason } from './source-activity.js';
+import {
+  applyTally,
+  healthOf,
+  KEPT_PER_REASON,
+  noActivity,
+  reasons,
+  Tally,
+  type Reason,
+} from './source-activity.js';
 
 const MINUTE = 60_000;
 
@@ -103,6 +111,62 @@ describe('the health of a source', () => {
       'healthy',
       'failing rejected source.refusing',
     ]);
+  });
+});
+
+describe('the warning of a source that has worked', () => {
+  /** The health at a minute, after these requests in each of the given minutes. */
+  function shown(minute: number, minutes: readonly number[], requests: readonly Request[]) {
+    let { activity } = applyTally(noActivity(new Date(0)), tallyOf(['accepted'], 0), 1, 0);
+    for (const each of minutes) {
+      const update = applyTally(activity, tallyOf(requests, each * MINUTE), 1, each * MINUTE);
+      expect(update.news).toBeUndefined();
+      activity = update.activity;
+    }
+    return healthOf(activity, minute * MINUTE);
+  }
+  const TEN_MINUTES = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
+  const ten = (reason: Reason) => Array<Reason>(10).fill(reason);
+
+  it.each(reasons.slice(0, reasons.indexOf('rate-limited')))(
+    'shows if it only refuses by %s, but not if the provider gets through',
+    (reason) => {
+      expect(shown(10, TEN_MINUTES, ten(reason))).toMatchObject({
+        state: 'warning',
+        reason,
+        since: MINUTE,
+        message: expect.stringContaining('last 100 requests'),
+      });
+      expect(shown(10, TEN_MINUTES, ['accepted', ...ten(reason)]).state).toBe('healthy');
+    },
+  );
+
+  it('does not show for the visits of scanners, and ends after their noise', () => {
+    const noise = ten('signature-missing');
+    expect(shown(50, [1, 20, 40], noise).state).toBe('healthy');
+    expect(shown(25, TEN_MINUTES, noise).state).toBe('healthy');
+  });
+
+  it('shows five minutes after ten wrong signatures, and stays', () => {
+    const requests = [...ten(wrong), 'signature-missing'] as const;
+    expect([5, 6, 999].map((minute) => shown(minute, [1], requests).reason)).toEqual([
+      null,
+      wrong,
+      wrong,
+    ]);
+    expect(shown(30, [1], thrice(wrong)).state).toBe('healthy');
+  });
+
+  it('shows while a path finds nothing; a handshake does not end it', () => {
+    let activity = noActivity(new Date(0));
+    const seen = ([['idFrom', 'keyFrom'], undefined, ['keyFrom'], []] as const).map((notFound) => {
+      const tally = new Tally();
+      tally.accept(0, notFound);
+      ({ activity } = applyTally(activity, tally, 1, 0));
+      return healthOf(activity, 0).reason;
+    });
+    expect(seen).toEqual(['id-not-found', 'id-not-found', 'key-not-found', null]);
+    expect(activity.notFound).toEqual({ idFrom: 1, keyFrom: 2 });
   });
 });
 

@@ -1,8 +1,9 @@
 /** What a source has accepted and refused, and the health that follows from it (ADR 182). */
+import type { PathOption } from './source-settings.js';
 
 /**
  * What a refusal says about a source.
- * - `noise`: any scanner causes it. It counts only until the source has accepted a request.
+ * - `noise`: any scanner causes it. It makes a source fail only until it has accepted a request.
  * - `suspect`: the sender knows how the provider signs, so it may be the provider.
  * - `loss`: a verified event was not stored. No stranger can cause it.
  */
@@ -34,6 +35,16 @@ export const reasons = Object.keys(REASONS) as readonly Reason[];
 /** Why a source fails, in words. */
 export const healthMessageOf = (reason: Reason): string => REASONS[reason][1];
 
+/** The warning for each option that finds no value, and what follows for the event. */
+const NOT_FOUND = {
+  idFrom: ['id-not-found', 'so a retry is stored again'],
+  typeFrom: ['type-not-found', 'so its type is "webhook"'],
+  keyFrom: ['key-not-found', 'so it has no partition key'],
+} as const;
+
+/** Why a source fails or warns. */
+export const healthReasons = [...reasons, ...Object.values(NOT_FOUND).map(([reason]) => reason)];
+
 /** Each reason has its own places in the list, so that noise cannot push out a loss. */
 export const KEPT_PER_REASON = 10;
 /** Fewer may be somebody's test with curl. */
@@ -44,6 +55,11 @@ const QUIET_MS = 60 * 60_000;
 const QUIET_AGAIN_MS = 7 * 24 * 60 * 60_000;
 /** A source that loses events now and then does not notify more often than this. */
 const ANNOUNCE_EVERY_MS = 15 * 60_000;
+/** A source warns after this many refusals and this much time without an accepted request. */
+const WARNING_AT_REFUSALS = 10;
+const WARNING_AFTER_MS = 5 * 60_000;
+/** Noise is forgotten after such a pause, so that the visits of scanners do not add up. */
+const NOISE_ENDS_AFTER_MS = 15 * 60_000;
 
 /** A refused request. It has no text of a request that was not verified. */
 export interface Refusal {
@@ -56,11 +72,22 @@ export interface Refusal {
 }
 
 /** `waiting`: it has not accepted a request yet. */
-export const sourceStates = ['waiting', 'healthy', 'failing'] as const;
+export const sourceStates = ['waiting', 'healthy', 'warning', 'failing'] as const;
+
+/** The health that a source shows. `since` is in Unix milliseconds. */
+export interface Health {
+  readonly state: (typeof sourceStates)[number];
+  readonly reason: (typeof healthReasons)[number] | null;
+  readonly message: string | null;
+  readonly since: number;
+}
+
+type PathCounts = Partial<Record<PathOption, number>>;
 
 /** The stored summary of a source's requests. Times are Unix milliseconds. */
 export interface Activity {
-  readonly state: (typeof sourceStates)[number];
+  /** A warning depends on the time, so `healthOf` derives it. */
+  readonly state: Exclude<Health['state'], 'warning'>;
   /** Set while it fails. */
   readonly reason: Reason | null;
   readonly since: number;
@@ -73,6 +100,12 @@ export interface Activity {
   readonly suspectedVersion: number | null;
   /** When its last failure was announced, and whether its recovery is yet to be. */
   readonly announced: { readonly at: number; readonly isOpen: boolean } | null;
+  /** All refusals since the last accepted request, noise too. */
+  readonly streak?: { readonly count: number; readonly since: number; readonly reason: Reason };
+  /** The number of events in which each option has found no value. */
+  readonly notFound?: Readonly<PathCounts>;
+  /** Set if an option has found no value in the last event. */
+  readonly lastNotFound?: { readonly option: PathOption; readonly since: number };
 }
 
 /** The activity of a new source. */
@@ -99,8 +132,14 @@ interface OfReason {
 export class Tally {
   acceptedAt: number | null = null;
   readonly byReason = new Map<Reason, OfReason>();
+  readonly notFound: PathCounts = {};
+  /** Of the last event; undefined without one. */
+  lastNotFound: readonly PathOption[] | undefined;
 
-  accept(atMs: number): void {
+  /** @param notFound for an event, the options that have found no value; omit it for a handshake */
+  accept(atMs: number, notFound?: readonly PathOption[]): void {
+    this.lastNotFound = notFound ?? this.lastNotFound;
+    for (const option of notFound ?? []) this.notFound[option] = (this.notFound[option] ?? 0) + 1;
     this.acceptedAt = atMs;
     for (const each of this.byReason.values()) each.sinceAccepted = 0;
   }
@@ -147,6 +186,57 @@ function withCounts(before: Activity, tally: Tally): Activity {
   return { ...before, refused, lastAcceptedAt, lastRefusedAt, refusedInARow };
 }
 
+/** The streak of refusals, unless it was only noise and has ended. */
+const streakAt = ({ streak, lastRefusedAt }: Activity, nowMs: number): Activity['streak'] =>
+  streak && weightOf(streak.reason) === 'noise' && nowMs - lastRefusedAt! >= NOISE_ENDS_AFTER_MS
+    ? undefined
+    : streak;
+
+function streakAfter(before: Activity, tally: Tally, nowMs: number): Activity['streak'] {
+  let streak = tally.acceptedAt === null ? streakAt(before, nowMs) : undefined;
+  for (const [reason, { sinceAccepted }] of counted(tally, false))
+    streak = {
+      count: (streak?.count ?? 0) + sinceAccepted,
+      since: streak?.since ?? nowMs,
+      reason: streak && weightOf(reason) === 'noise' ? streak.reason : reason,
+    };
+  return streak;
+}
+
+function notFoundAfter(before: Activity, tally: Tally, nowMs: number): Partial<Activity> {
+  if (tally.lastNotFound === undefined) return {};
+  const notFound = { ...before.notFound };
+  for (const [each, count] of Object.entries(tally.notFound) as [PathOption, number][])
+    notFound[each] = (notFound[each] ?? 0) + count;
+  const [option] = tally.lastNotFound;
+  return {
+    notFound,
+    lastNotFound: option && { option, since: before.lastNotFound?.since ?? nowMs },
+  };
+}
+
+/**
+ * The health of a source at a time. A stranger can cause a streak of refusals while the provider
+ * pauses, so a streak is only a warning, and notifies nobody.
+ */
+export function healthOf(activity: Activity, nowMs: number): Health {
+  const { state, reason, since, lastNotFound, lastRefusedAt } = activity;
+  const stored = { state, reason, message: reason && healthMessageOf(reason), since };
+  if (state !== 'healthy') return stored;
+  const streak = streakAt(activity, nowMs);
+  if (streak !== undefined && streak.count >= WARNING_AT_REFUSALS) {
+    // One burst of noise is a scanner. One burst of wrong signatures may be lost events.
+    const end = weightOf(streak.reason) === 'noise' ? lastRefusedAt! : nowMs;
+    const message = `It has refused its last ${streak.count} requests, from the provider or from strangers. ${healthMessageOf(streak.reason)}`;
+    if (end - streak.since >= WARNING_AFTER_MS)
+      return { state: 'warning', reason: streak.reason, message, since: streak.since };
+  }
+  if (lastNotFound === undefined) return stored;
+  const [warning, effect] = NOT_FOUND[lastNotFound.option];
+  const message = `${lastNotFound.option} has found no value in the last event, ${effect}.`;
+  return { state: 'warning', reason: warning, message, since: lastNotFound.since };
+}
+
 /** The reason why a tally makes its source fail, if it does. */
 function failureIn(
   tally: Tally,
@@ -180,11 +270,16 @@ export function applyTally(
   version: number,
   nowMs: number,
 ): ActivityUpdate {
-  const counts = withCounts(before, tally);
+  const counts = {
+    ...withCounts(before, tally),
+    ...notFoundAfter(before, tally, nowMs),
+    streak: streakAfter(before, tally, nowMs),
+  };
   const reason = failureIn(tally, counts, version, nowMs) ?? null;
   if (reason === null && tally.acceptedAt === null) return { activity: counts };
   const state = reason === null ? 'healthy' : 'failing';
-  const since = state === before.state ? before.since : nowMs;
+  const hadWarning = healthOf(before, nowMs).state === 'warning';
+  const since = state === before.state && !hadWarning ? before.since : nowMs;
   const isSuspected = before.state === 'healthy' && reason !== null && weightOf(reason) !== 'loss';
   const suspectedVersion = isSuspected ? version : before.suspectedVersion;
   const activity: Activity = { ...counts, state, reason, since, suspectedVersion };

@@ -1,19 +1,5 @@
 /** The part of a source's definition that says how to verify and read a request. */
 
-/** The senders that a source can receive from. */
-export const providerNames = [
-  'stripe',
-  'github',
-  'shopify',
-  'slack',
-  'twilio',
-  'paddle',
-  'standard',
-  'hmac',
-  'token',
-] as const;
-export type ProviderName = (typeof providerNames)[number];
-
 /** The hash functions of the provider `hmac`. */
 export const hmacAlgorithms = ['sha1', 'sha256', 'sha512'] as const;
 export type HmacAlgorithm = (typeof hmacAlgorithms)[number];
@@ -48,7 +34,7 @@ export interface HmacSettings {
 export interface ProviderOptions {
   /** The URL that the provider calls, without a query. For providers that sign it. */
   readonly publicUrl?: string;
-  /** How far the signed time may be from ours, in both directions. Default: 300. */
+  /** How far the signed time may be from ours, in both directions. Default: mostly 300. */
   readonly toleranceSeconds?: number;
   /** Headers to keep as extension attributes, beside the provider's usual ones. */
   readonly keepHeaders?: readonly string[];
@@ -60,13 +46,12 @@ export interface ProviderOptions {
   readonly keyFrom?: string;
   /** For `token`: the header with the token. Default: `Authorization`, or `?token=`. */
   readonly tokenHeader?: string;
+  /** Required for `meta`. It travels in a URL, so it must never verify an event. */
+  readonly verifyToken?: string;
   /** Required for `hmac`. */
   readonly hmac?: HmacSettings;
 }
 
-/** All that verifying needs. */
-export interface SourceSettings extends ProviderOptions {
-  readonly provider: ProviderName;
-  /** In plain text. A request is valid with any of them. */
-  readonly secrets: readonly string[];
-}
+/** The options that name a place in a request. */
+export const pathOptions = ['idFrom', 'typeFrom', 'keyFrom'] as const;
+export type PathOption = (typeof pathOptions)[number];

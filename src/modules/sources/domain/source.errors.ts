@@ -33,7 +33,8 @@ export class TooManySources extends errorClass('SOURCES.TOO_MANY', 'conflict') {
 
 /** The request is not shown to come from the provider. Only the source's owner learns why. */
 export class NotVerified extends errorClass('SOURCES.NOT_VERIFIED', 'unauthenticated') {
-  constructor() {
+  /** @param authScheme Amazon SNS and others send a password only after the challenge `Basic` */
+  constructor(override readonly authScheme: 'Basic' | 'Bearer') {
     super("The signature or token is missing, wrong or too old. See the source's refusals.");
   }
 }

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { SourceState } from '#kafka/contracts/sources.contracts.js';
 import type { Activity } from './source-activity.js';
-import type { ProviderName, ProviderOptions } from './source-settings.js';
+import type { ProviderName } from './providers.js';
+import type { ProviderOptions } from './source-settings.js';
 
 /** What one source may use of each process. */
 export type Budget = SourceState['budget'];

@@ -1,5 +1,6 @@
 /** Templates such as `{header:x-github-event}.{body:action}`, which describe providers. */
-import type { Payload } from './payload.js';
+import { createHash } from 'node:crypto';
+import { stableBytes, type Payload } from './payload.js';
 import { headerOf, type InboundRequest } from './reception.js';
 
 /** A template's pieces: literal text at even indexes, and what stood in braces at odd ones. */
@@ -28,17 +29,22 @@ export function headerText(request: InboundRequest, name: string): string | unde
 /** Gives a text for a request, or undefined. */
 export type Reader = (request: InboundRequest, payload: Payload) => string | undefined;
 
-function pieceReader(piece: string, index: number): Reader {
+function pieceReader(piece: string, index: number, changesInRetry?: RegExp): Reader {
   if (index % 2 === 0) return () => piece;
+  if (piece === 'hash')
+    return (_, payload) =>
+      createHash('sha256').update(stableBytes(payload, changesInRetry)).digest('hex');
   const { kind, name } = placeOf(piece);
   return kind === 'header'
     ? (request) => headerText(request, name)
     : (_, payload) => payload.field(name) || undefined;
 }
 
-/** Reads the first template whose places all have a value. */
-export function readerOf(templates: readonly string[]): Reader {
-  const choices = templates.map((template) => piecesOf(template).map(pieceReader));
+/** Reads the first template whose places all have a value. `{hash}` ignores `changesInRetry`. */
+export function readerOf(templates: readonly string[], changesInRetry?: RegExp): Reader {
+  const choices = templates.map((template) =>
+    piecesOf(template).map((piece, index) => pieceReader(piece, index, changesInRetry)),
+  );
   return (request, payload) => {
     for (const pieces of choices) {
       const texts = pieces.map((read) => read(request, payload));

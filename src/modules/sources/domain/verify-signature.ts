@@ -1,4 +1,4 @@
-/** Verifies the HMAC of a text that a template describes. */
+/** Verifies the signature of a text that a template describes. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { isTimestamp } from '#common/time/timestamp.js';
 import { bodyPayload } from './payload.js';
@@ -23,8 +23,22 @@ const MAX_HEADER_LENGTH = 2_048;
 /** As seconds this is the year 5138, as milliseconds 1973. */
 const FIRST_MILLISECONDS = 1e11;
 
+/** An algorithm for signatures. */
+export interface SignatureMethod {
+  readonly name: string;
+  readonly isWellFormed: (signature: Buffer) => boolean;
+  /** Prepares the keys once. The result takes a text's pieces and at least one signature. */
+  readonly checker: (
+    keys: readonly Buffer[],
+  ) => (text: readonly Buffer[], signatures: readonly Buffer[]) => boolean;
+}
+
 /** How a provider signs. `idFrom` is the header of `{id}`. */
-export type SignatureScheme = HmacSettings & Pick<ProviderOptions, 'idFrom'>;
+export interface SignatureScheme
+  extends HmacSettings, Pick<ProviderOptions, 'idFrom' | 'toleranceSeconds'> {
+  /** Default: the HMAC of `algorithm`. */
+  readonly method?: SignatureMethod;
+}
 
 /** The refusal of a source without secrets. */
 export const secretMissing = refused('secret-missing', 'The source has no secret yet.');
@@ -51,13 +65,23 @@ export const isSignedBy = (
     return signatures.some((signature) => timingSafeEqual(signature, digest));
   });
 
+const hmacMethod = (algorithm: HmacAlgorithm = 'sha256'): SignatureMethod => ({
+  name: algorithm,
+  isWellFormed: ({ length }) => length === DIGEST_BYTES[algorithm],
+  checker: (keys) => (text, signatures) => isSignedBy(keys, algorithm, text, signatures),
+});
+
 /** Reads Unix seconds, Unix milliseconds or RFC 3339. NaN for anything else. */
 function millisecondsOf(time: string): number {
   if (!/^\d{1,15}(?:\.\d{1,9})?$/.test(time)) return isTimestamp(time) ? Date.parse(time) : NaN;
   return Number(time) < FIRST_MILLISECONDS ? Number(time) * 1_000 : Number(time);
 }
 
-function checkTime(time: string, nowMs: number, toleranceSeconds: number): Refused | undefined {
+function checkTime(
+  time: string,
+  nowMs: number,
+  toleranceSeconds = DEFAULT_TOLERANCE_SECONDS,
+): Refused | undefined {
   const ageSeconds = Math.trunc((nowMs - millisecondsOf(time)) / 1_000);
   if (Math.abs(ageSeconds) <= toleranceSeconds) return undefined;
   if (Number.isNaN(ageSeconds))
@@ -88,16 +112,17 @@ const bytesOf = (header: string | undefined): Buffer | undefined =>
 export function signatureVerifier(
   scheme: SignatureScheme,
   keys: readonly Buffer[],
-  { publicUrl = '', toleranceSeconds = DEFAULT_TOLERANCE_SECONDS }: ProviderOptions,
+  { publicUrl = '', toleranceSeconds = scheme.toleranceSeconds }: ProviderOptions,
   advice: string,
 ): Verifier {
-  const { header, prefix = '', algorithm = 'sha256', encoding = 'hex' } = scheme;
+  const { header, prefix = '', method = hmacMethod(scheme.algorithm), encoding = 'hex' } = scheme;
+  const isSigned = method.checker(keys);
   const headerName = header.toLowerCase();
   const pieces = piecesOf(scheme.signedText ?? '{body}');
   const id = placeOf(scheme.idFrom ?? '');
   const time = placeOf(scheme.timeFrom ?? '');
   const separators = separatorsBeside(prefix + (time.kind === 'signature' ? time.name : ''));
-  const form = `${prefix}<${algorithm} in ${encoding}>`;
+  const form = `${prefix}<${method.name} in ${encoding}>`;
 
   const timeOf = (request: InboundRequest, parts: readonly string[]): string | undefined => {
     if (time.kind === 'signature') return valuesAfter(time.name, parts)[0];
@@ -118,7 +143,7 @@ export function signatureVerifier(
     const parts = value.slice(0, MAX_HEADER_LENGTH).split(separators);
     const signatures = valuesAfter(prefix, parts)
       .map((text) => Buffer.from(text, encoding))
-      .filter(({ length }) => length === DIGEST_BYTES[algorithm]);
+      .filter(method.isWellFormed);
     if (signatures.length === 0)
       return refused('signature-malformed', `The header ${header} has no part ${form}.`);
 
@@ -132,7 +157,7 @@ export function signatureVerifier(
       }
       text.push(bytes);
     }
-    if (!isSignedBy(keys, algorithm, text, signatures)) return mismatch(advice);
+    if (!isSigned(text, signatures)) return mismatch(advice);
     if (scheme.timeFrom === undefined) return undefined;
     const stated = signedAt ?? bodyPayload(request).field(time.name) ?? '';
     return checkTime(stated, nowMs, toleranceSeconds);

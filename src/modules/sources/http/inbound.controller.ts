@@ -36,7 +36,12 @@ export class InboundHttpRoute implements OnModuleInit {
     const options = { config: READS_OWN_BODY, exposeHeadRoute: false, onRequest: receive };
     // People add a slash when they paste a URL, and providers follow no redirect.
     for (const url of ['/in/:id', '/in/:id/'])
-      server.route<InboundRoute>({ method: ['POST', 'GET'], url, ...options, handler: receive });
+      server.route<InboundRoute>({
+        method: ['POST', 'GET', 'HEAD'],
+        url,
+        ...options,
+        handler: receive,
+      });
     this.openApi.add('/in/{id}', 'post', inboundOperations.post);
     this.openApi.add('/in/{id}', 'get', inboundOperations.get);
   }

@@ -13,7 +13,7 @@ const common = {
       description: 'Stored now or earlier, or a handshake. The body is empty for most providers.',
       content: { 'text/xml': { schema: { type: 'string' } } },
     },
-    204: { description: 'A handshake of Standard Webhooks.' },
+    204: { description: 'The same for Discord, or a handshake of Standard Webhooks.' },
     401: problem('The signature or token is missing, wrong or too old.'),
     404: problem('No source has this id.'),
     405: problem('The provider does not use this method.'),
@@ -44,7 +44,8 @@ export const inboundOperations = {
     operationId: 'receiveWebhookByGet',
     ...explanation({
       summary: "Receive a provider's webhook in a query",
-      description: 'For Twilio, which can call with GET.',
+      description:
+        "For Twilio, which can call with GET, and for Meta's handshake. Every source answers HEAD with 200.",
       response: '<Response/>',
     }),
   },

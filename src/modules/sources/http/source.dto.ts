@@ -5,10 +5,16 @@ import { bodyOf, Field, OptionalField, OptionalObject, OptionalText } from '#com
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import * as sample from '#kafka/contracts/samples.js';
-import { healthMessageOf, reasons, sourceStates, type Refusal } from '../domain/source-activity.js';
+import {
+  healthOf,
+  healthReasons,
+  reasons,
+  sourceStates,
+  type Refusal,
+} from '../domain/source-activity.js';
+import { providerNames } from '../domain/providers.js';
 import {
   hmacAlgorithms,
-  providerNames,
   secretEncodings,
   signatureEncodings,
   type HmacSettings,
@@ -39,7 +45,9 @@ const optionFields = {
   publicUrl: s.optional(
     s.string('The URL that the provider calls. Required if the provider signs it, as Twilio does.'),
   ),
-  toleranceSeconds: s.optional(s.integer('How far a signed time may be from now. Default: 300.')),
+  toleranceSeconds: s.optional(
+    s.integer('How far a signed time may be from now. Default: 300 for most providers.'),
+  ),
   keepHeaders: s.optional(
     s.array(
       s.string(),
@@ -51,6 +59,9 @@ const optionFields = {
   keyFrom: s.optional(s.string(`The event's partition key: ${PLACE}.`)),
   tokenHeader: s.optional(
     s.string('For `token`, its header. Default: `Authorization`, or the parameter `token`.'),
+  ),
+  verifyToken: s.optional(
+    s.string('Required for `meta`: the word with which it tests the URL. It is no secret.'),
   ),
 };
 
@@ -151,14 +162,21 @@ export const sourceSchema = s.named('SourceView', {
   hmac: s.optional(s.object(hmacFields)),
   ...budgetFields,
   health: s.object({
-    state: s.choice(sourceStates, '`waiting`: it has not accepted a request yet.'),
-    reason: s.nullable(s.choice(reasons), 'Null unless it fails.'),
+    state: s.choice(
+      sourceStates,
+      '`waiting`: it has not accepted a request yet. `warning`: it has only refused for five minutes, or a path finds no value.',
+    ),
+    reason: s.nullable(s.choice(healthReasons), 'Null unless it fails or warns.'),
     message: s.nullable(s.string('The reason in words.')),
     since: s.time('When this state began.'),
   }),
   lastAcceptedAt: s.nullable(s.time()),
   lastRefusedAt: s.nullable(s.time()),
   refused: s.record(s.integer(), 'The number of refused requests by reason, since its creation.'),
+  notFound: s.record(
+    s.integer(),
+    'The number of events in which `idFrom`, `typeFrom` or `keyFrom` found no value, since its creation.',
+  ),
   createdAt: s.time(),
 });
 export type SourceView = s.Infer<typeof sourceSchema>;
@@ -166,19 +184,21 @@ export type SourceView = s.Infer<typeof sourceSchema>;
 const timeOf = (ms: number): string => new Date(ms).toISOString();
 
 /** @param origin the scheme and host by which the caller has reached Millrace */
-export function sourceView(source: Source, origin: string): SourceView {
+export function sourceView(source: Source, origin: string, now: Date): SourceView {
   const { id, options, budget, activity } = source;
-  const { state, reason, since, lastAcceptedAt, lastRefusedAt, refused } = activity;
+  const { lastAcceptedAt, lastRefusedAt, refused, notFound = {} } = activity;
+  const health = healthOf(activity, now.getTime());
   return s.pick(sourceSchema, {
     ...source,
     ...options,
     ...budget,
     url: options.publicUrl ?? `${origin}/in/${id}`,
     secretCount: source.encryptedSecrets.length,
-    health: { state, reason, message: reason && healthMessageOf(reason), since: timeOf(since) },
+    health: { ...health, since: timeOf(health.since) },
     lastAcceptedAt: lastAcceptedAt === null ? null : timeOf(lastAcceptedAt),
     lastRefusedAt: lastRefusedAt === null ? null : timeOf(lastRefusedAt),
     refused,
+    notFound,
     createdAt: source.createdAt.toISOString(),
   });
 }
@@ -213,6 +233,7 @@ export const sourceExample: SourceView = {
   lastAcceptedAt: sample.later,
   lastRefusedAt: sample.at,
   refused: { 'signature-mismatch': 1 },
+  notFound: {},
   createdAt: sample.at,
 };
 

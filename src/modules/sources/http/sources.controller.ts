@@ -5,6 +5,7 @@ import {
   Get,
   Headers,
   HttpCode,
+  Inject,
   Param,
   Post,
   Put,
@@ -20,6 +21,7 @@ import { DryRunQuery } from '#common/http/dry-run-query.js';
 import { EntityIdPipe } from '#common/http/entity-id.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -46,13 +48,6 @@ import {
 import * as s from '#common/json/schema.js';
 import * as sample from '#kafka/contracts/samples.js';
 
-/** The result of a dry run does not exist, so it has no ETag. */
-function show(reply: FastifyReply, source: Source, dryRun = false): SourceView {
-  if (dryRun) reply.code(200);
-  else reply.header('etag', etagOf(source));
-  return sourceView(source, originOf(reply.request));
-}
-
 /** The REST routes for the definitions of sources. */
 @ApiTags('sources')
 @PathExamples({ id: 'stripe' })
@@ -61,6 +56,7 @@ export class SourcesController {
   constructor(
     private readonly putSource: PutSource,
     private readonly sources: ManageSources,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
   @Post()
@@ -82,7 +78,7 @@ export class SourcesController {
   ): Promise<SourceView> {
     const options = { id: body.id, isNew: true, dryRun };
     const { source } = await this.putSource.execute(principal, inputOf(body), options);
-    return show(reply, source, dryRun);
+    return this.show(reply, source, dryRun);
   }
 
   @Get()
@@ -99,7 +95,7 @@ export class SourcesController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Page<SourceView>> {
     const page = await this.sources.list(principal, query);
-    return mapPage(page, (source) => sourceView(source, originOf(reply.request)));
+    return mapPage(page, (source) => sourceView(source, originOf(reply.request), this.clock.now()));
   }
 
   @Get(':id')
@@ -115,7 +111,7 @@ export class SourcesController {
     @Param('id') id: string,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SourceView> {
-    return show(reply, await this.sources.get(principal, id));
+    return this.show(reply, await this.sources.get(principal, id));
   }
 
   @Put(':id')
@@ -139,7 +135,7 @@ export class SourcesController {
   ): Promise<SourceView> {
     const result = await this.putSource.execute(principal, inputOf(body), { id, ifMatch, dryRun });
     reply.code(result.created ? 201 : 200);
-    return show(reply, result.source, dryRun);
+    return this.show(reply, result.source, dryRun);
   }
 
   @Delete(':id')
@@ -173,5 +169,12 @@ export class SourcesController {
     @Query() query: PageQuery,
   ): Promise<Page<RefusalView>> {
     return mapPage(await this.sources.refusals(principal, id, query), refusalView);
+  }
+
+  /** The result of a dry run does not exist, so it has no ETag. */
+  private show(reply: FastifyReply, source: Source, dryRun = false): SourceView {
+    if (dryRun) reply.code(200);
+    else reply.header('etag', etagOf(source));
+    return sourceView(source, originOf(reply.request), this.clock.now());
   }
 }

@@ -1,7 +1,8 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
 import type { Activity } from '../domain/source-activity.js';
-import type { ProviderName, ProviderOptions } from '../domain/source-settings.js';
+import type { ProviderName } from '../domain/providers.js';
+import type { ProviderOptions } from '../domain/source-settings.js';
 import type { Budget } from '../domain/source.js';
 
 /** A row of `sources`. */

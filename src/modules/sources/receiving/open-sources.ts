@@ -11,7 +11,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { receiverOf } from '../domain/receiver.js';
 import type { Receiver } from '../domain/reception.js';
-import type { ProviderName } from '../domain/source-settings.js';
+import { providerOf, type ProviderName } from '../domain/providers.js';
 import { SourceNotFound } from '../domain/source.errors.js';
 
 /** Reading and hashing this much takes a few hundredths of a core. */
@@ -22,6 +22,8 @@ const LOOKUPS_PER_SECOND = 20;
 /** A source in this process, with what it has left of its budget. */
 export interface OpenSource extends SourceState {
   readonly receiver: Receiver;
+  /** Whether its requests show a token, which is right or wrong whatever the body is. */
+  readonly showsToken: boolean;
   /** Only verified requests spend it, so strangers cannot use it up. */
   readonly requests: Allowance;
   /** The bytes of large bodies that were read in vain. */
@@ -65,6 +67,7 @@ export class OpenSources {
     const source: OpenSource = {
       ...state,
       receiver: receiverOf(id, settings),
+      showsToken: providerOf(settings).showsToken === true,
       requests: new Allowance(budget.maxRequestsPerSecond),
       forgedBytes: new Allowance(FORGED_BYTES_PER_SECOND),
       unverified: ownedBy(tenant, `source ${id}`, 'unverified requests'),

@@ -42,13 +42,16 @@ export interface UnreadRequest extends Omit<InboundRequest, 'body'> {
   readonly stream: Readable;
 }
 
-type Answer = readonly [Outcome, () => MillraceError];
+type Answer = readonly [Outcome, (source: OpenSource) => MillraceError];
 
-const UNVERIFIED: Answer = ['unverified', () => new NotVerified()];
+const UNVERIFIED: Answer = [
+  'unverified',
+  ({ showsToken }) => new NotVerified(showsToken ? 'Basic' : 'Bearer'),
+];
 
 /** How each refusal is counted, and the little that its sender learns. */
 const ANSWERS: Readonly<Record<Reason, Answer>> = {
-  'method-not-allowed': ['unverified', () => new MethodNotAllowed(['POST'])],
+  'method-not-allowed': ['unverified', () => new MethodNotAllowed(['POST', 'HEAD'])],
   compressed: ['unverified', () => new UnsupportedContentEncoding('Send the body uncompressed.')],
   'signature-missing': UNVERIFIED,
   'signature-malformed': UNVERIFIED,
@@ -75,8 +78,8 @@ const sizeOf = ({ headers }: UnreadRequest): number | undefined =>
   headers['transfer-encoding'] === undefined ? Number(headers['content-length'] ?? 0) : undefined;
 
 /** Whether a request that is refused without its body could be valid with it. */
-const dependsOnBody = ({ provider }: OpenSource, reason: Reason): boolean =>
-  reason === 'signature-mismatch' && provider !== 'token';
+const dependsOnBody = ({ showsToken }: OpenSource, reason: Reason): boolean =>
+  reason === 'signature-mismatch' && !showsToken;
 
 const isVerified = (reception: Reception): boolean =>
   reception.outcome === 'handshake' ? reception.isVerified : reception.outcome === 'event';
@@ -183,7 +186,7 @@ export class ReceiveRequest {
         event,
         deduplication: { key, windowSeconds: REPEAT_WINDOW_SECONDS },
       });
-      this.accept(source, duplicate ? 'duplicate' : 'stored');
+      this.accept(source, duplicate ? 'duplicate' : 'stored', verified);
     } catch (error) {
       const { status, code, detail } = problemOf(error).body;
       if (status === 500) this.logger.error(`The source ${source.id} failed: ${messageOf(error)}`);
@@ -195,9 +198,9 @@ export class ReceiveRequest {
     }
   }
 
-  private accept({ uid, id }: OpenSource, outcome: Outcome): void {
+  private accept({ uid, id }: OpenSource, outcome: Outcome, verified?: Verified): void {
     this.metrics.count(id, outcome);
-    this.activity.tallyOf(uid).accept(this.clock.now().getTime());
+    this.activity.tallyOf(uid).accept(this.clock.now().getTime(), verified?.notFound);
   }
 
   /** Notes a refusal for the source's owner. @returns the error for the sender */
@@ -211,6 +214,6 @@ export class ReceiveRequest {
       eventId: event === undefined ? null : shortened(event.id),
       eventType: event === undefined ? null : shortened(event.type),
     });
-    return errorOf();
+    return errorOf(source);
   }
 }

@@ -28,6 +28,8 @@ const NO_OPTIONS = new Set([
   'lastAcceptedAt',
   'lastRefusedAt',
   'refused',
+  'notFound',
+  'verifyToken',
   'createdAt',
 ]);
 
@@ -41,6 +43,7 @@ function draftOf(stored?: Source) {
     tenant: stored?.tenant ?? '',
     provider: stored?.provider ?? 'stripe',
     publicUrl: stored?.publicUrl ?? '',
+    verifyToken: stored?.verifyToken ?? '',
     secret: '',
     secondSecret: '',
     options: stored ? JSON.stringify(Object.fromEntries(options), null, 2) : '',
@@ -55,6 +58,7 @@ function bodyOf(draft: ReturnType<typeof draftOf>): Schemas['SourceBody'] {
     name: draft.name || undefined,
     tenant: draft.tenant || undefined,
     publicUrl: draft.publicUrl || undefined,
+    verifyToken: draft.provider === 'meta' ? draft.verifyToken : undefined,
     secrets: secrets.length > 0 ? secrets : undefined,
     ...(readJson(draft.options).value as object | undefined),
   };
@@ -124,10 +128,17 @@ export function SourceDialog(props: Closable & { stored?: { body: Source; etag: 
       <TextField
         label="Public URL"
         type="url"
-        required={draft.provider === 'twilio'}
-        hint="The URL that the provider calls, if it is not at this address. Twilio needs it, because it signs it."
+        hint="The URL that the provider calls, if it is not at this address. It is required if the provider signs it, as Twilio does."
         {...field('publicUrl')}
       />
+      {draft.provider === 'meta' && (
+        <TextField
+          label="Verify token"
+          required
+          hint="Choose a word, and enter it at Meta too. It is no secret."
+          {...field('verifyToken')}
+        />
+      )}
       <JsonEditor
         label="Further settings"
         rows={5}

@@ -69,12 +69,20 @@ function Refusals({ id, refused }: Source) {
 
 function Details(source: Source) {
   const { health, secretCount } = source;
+  const misses = Object.entries(source.notFound).map(
+    ([option, count]) => `${option} in ${plural(count, 'event')}`,
+  );
   return (
     <>
       {health.state === 'failing' && (
         <Notice tone="bad" title={health.message ?? undefined}>
           It began to fail <Time value={health.since} relative />, and is healthy again when it
           accepts a request.
+        </Notice>
+      )}
+      {health.state === 'warning' && (
+        <Notice tone="warn" title={health.message ?? undefined}>
+          This began <Time value={health.since} relative />.
         </Notice>
       )}
       {secretCount === 0 && (
@@ -92,6 +100,7 @@ function Details(source: Source) {
             Secrets: `${formatCount(secretCount)} stored`,
             Limits: `${formatBytes(source.maxBodyBytes)} within ${source.timeoutSeconds} s, ${plural(source.maxRequestsPerSecond, 'request')} a second`,
             'Last accepted': <Time value={source.lastAcceptedAt} relative />,
+            ...(misses.length > 0 && { 'No value found': misses.join(', ') }),
           }}
         />
       </Panel>

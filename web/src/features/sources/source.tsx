@@ -15,6 +15,19 @@ export const PROVIDERS: Record<Source['provider'], string> = {
   slack: 'Slack',
   twilio: 'Twilio',
   paddle: 'Paddle',
+  meta: 'Meta (WhatsApp, Facebook, Instagram)',
+  zoom: 'Zoom',
+  bitbucket: 'Bitbucket',
+  jira: 'Jira',
+  trello: 'Trello',
+  gitlab: 'GitLab',
+  linear: 'Linear',
+  square: 'Square',
+  razorpay: 'Razorpay',
+  hubspot: 'HubSpot',
+  sendgrid: 'SendGrid',
+  discord: 'Discord',
+  line: 'LINE',
   standard: 'Standard Webhooks or Svix',
   hmac: 'Another HMAC signature',
   token: 'A token, without a signature',
@@ -23,6 +36,7 @@ export const PROVIDERS: Record<Source['provider'], string> = {
 const TONES: Record<Source['health']['state'], Tone> = {
   waiting: 'neutral',
   healthy: 'good',
+  warning: 'warn',
   failing: 'bad',
 };
 

@@ -3,7 +3,7 @@ import type { PlainEvent } from '#common/events/cloud-event.js';
 import { settingsFault } from '../check-settings.js';
 import { receiverOf } from '../receiver.js';
 import type { InboundRequest, Reception } from '../reception.js';
-import type { SourceSettings } from '../source-settings.js';
+import type { SourceSettings } from '../providers.js';
 
 export const NOW_SECONDS = 1_800_000_000;
 export const NOW_MS = NOW_SECONDS * 1_000;
