@@ -138,6 +138,10 @@ describe('millrace export', () => {
     expect(readFileSync(file, 'utf8')).toBe('{"offset":1}\n');
   });
 
+  it('refuses a pattern as a type', async () => {
+    expect(await millrace('export t --type order.*', serving())).toMatchObject({ code: 2 });
+  });
+
   it('ends quietly when the reader of its output has gone', async () => {
     const closed = Object.assign(new Error('closed'), { code: 'EPIPE' });
     const stdout = new Writable({ write: (_chunk, _encoding, done) => done(closed) });

@@ -101,10 +101,17 @@ export interface FilterOptions {
   readonly filter?: Record<string, unknown>;
 }
 
+function addType(type: string, earlier?: string | string[]): string | string[] {
+  if (!type.includes('*')) return earlier ? [earlier, type].flat() : type;
+  throw new InvalidArgumentError(
+    `A type must match exactly. Omit --type for all types, or use --filter '{"prefix":{"type":"order."}}'.`,
+  );
+}
+
 /** `--type`, a short form of `--filter`. */
 export const typeOption = () =>
   new Option('--type <type>', 'only events of this type; repeat it for several')
-    .argParser((type, earlier?: string | string[]) => (earlier ? [earlier, type].flat() : type))
+    .argParser(addType)
     .conflicts('filter');
 
 /** `--filter`. Long numbers keep their digits. */

@@ -276,6 +276,13 @@ export function describePortal(millrace: () => MillraceClient): void {
       expect(await create({ url: 'http://169.254.169.254/' })).toMatchObject(
         refusal(400, 'WEBHOOKS.ADDRESS_FORBIDDEN'),
       );
+      expect((await create({ url: 'https://me:hush@a.example/' })).body).toMatchObject({
+        code: 'WEBHOOKS.URL_INVALID',
+        detail: 'The URL must not contain a user name or password.',
+      });
+      expect(await create({ eventTypes: ['told', '*'] })).toMatchObject(
+        refusal(400, 'REQUEST.INVALID'),
+      );
       expect((await create({ name: 'a'.repeat(20_000) })).status).toBe(413);
 
       const filter = { prefix: { type: 'to' } };

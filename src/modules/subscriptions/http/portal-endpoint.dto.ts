@@ -11,7 +11,7 @@ import { MAX_NAME, type SubscriptionInput } from '#kafka/contracts/subscription-
 import type { Principal } from '#shared/auth/principal.js';
 import { applyPatch } from '../domain/subscription-input.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
-import { filterOfTypes, typesOfFilter } from '../domain/webhook/event-types.js';
+import { filterOfTypes, isTypePattern, typesOfFilter } from '../domain/webhook/event-types.js';
 import type { Edit } from '../use-cases/change-subscription.js';
 import { overlapSchema } from './secret.dto.js';
 
@@ -63,6 +63,11 @@ export function sinceOf({ since }: RecoverBody): Date {
 }
 
 function filterOf(types: readonly string[] | null) {
+  const pattern = types?.find(isTypePattern);
+  if (pattern !== undefined)
+    throw new RequestInvalid(
+      `"${pattern}" is a pattern, but event types must match exactly. List each type, or choose all events (eventTypes: null).`,
+    );
   if ((types ?? []).join('').length <= typeLimits.characters) return filterOfTypes(types);
   throw new RequestInvalid('These are too many event types. Choose fewer, or all.');
 }
@@ -126,9 +131,11 @@ export const sendingSchema = s.named('PortalSendingView', {
 });
 export type SendingView = s.Infer<typeof sendingSchema>;
 
+const REPAIR = 'Repair it and enable it. New events wait for a limited time.';
+
 const DISABLED_BECAUSE: Readonly<Record<string, string>> = {
-  gone: 'The endpoint responded with 410, which asks for no more requests.',
-  failing: 'Every request to the endpoint has failed for too long.',
+  gone: `The endpoint responded with 410, which asks for no more requests. ${REPAIR}`,
+  failing: `Every request to the endpoint has failed for too long. ${REPAIR}`,
 };
 
 /** A backlog or a stall is not the customer's to know: it may come from other tenants. */
@@ -136,7 +143,8 @@ function statusOf({ status, reason, since, health }: Subscription) {
   const statusSince = since.toISOString();
   if (status === 'paused') return { status, statusSince, statusMessage: null };
   if (status !== 'active') {
-    const statusMessage = DISABLED_BECAUSE[reason ?? ''] ?? 'These events are no longer offered.';
+    const statusMessage =
+      DISABLED_BECAUSE[reason ?? ''] ?? 'These events are no longer offered. Delete the endpoint.';
     return { status: 'disabled', statusSince, statusMessage } as const;
   }
   if (health?.state !== 'failing') return { status, statusSince, statusMessage: null };

@@ -46,7 +46,6 @@ const AS_THEY_ARE = new Set([
   'REQUEST.CURSOR_INVALID',
   'REQUEST.INVALID',
   'REQUEST.UNKNOWN_FIELD',
-  'WEBHOOKS.URL_INVALID',
 ]);
 
 const ABOUT_TOPICS = new Set(['AUTH.TOPIC_FORBIDDEN', 'CATALOG.TOPIC_NOT_FOUND']);
@@ -59,7 +58,8 @@ const SENTENCES: Readonly<Record<string, string>> = {
   'CATALOG.SCHEMA_NOT_FOUND': 'This event type does not exist.',
   'EVENTS.NOT_FOUND': 'This event is no longer kept.',
   'SUBSCRIPTIONS.NOT_FOUND': 'This endpoint does not exist.',
-  'SUBSCRIPTIONS.TOO_MANY_ENDPOINTS': 'You have as many endpoints as you may. Delete one first.',
+  'SUBSCRIPTIONS.TOO_MANY_ENDPOINTS':
+    'You have as many endpoints as you may. Delete one, or contact support.',
   'SUBSCRIPTIONS.TOO_MANY_SECRETS':
     'Too many former secrets are still in use. Wait until one expires, or end them at once.',
   'SUBSCRIPTIONS.TRANSITION_REFUSED': 'The present status of the endpoint does not allow this.',
@@ -68,13 +68,19 @@ const SENTENCES: Readonly<Record<string, string>> = {
   'WEBHOOKS.ADDRESS_FORBIDDEN': 'The URL must have a public address.',
 };
 
+/** The message of an invalid URL may advise a setting that only the operator has. Its rule does not. */
+const sentenceOf = (error: MillraceError): string | undefined =>
+  error.code === 'WEBHOOKS.URL_INVALID' && 'rule' in error
+    ? `The URL ${String(error.rule)}.`
+    : SENTENCES[error.code];
+
 const PASSING: readonly ErrorKind[] = ['unavailable', 'overloaded', 'timeout'];
 
 /** The error that a customer gets in place of another. */
 export function errorForCustomer(error: MillraceError): MillraceError {
   if (AS_THEY_ARE.has(error.code)) return error;
   if (ABOUT_TOPICS.has(error.code)) return new GroupNotFound();
-  const sentence = SENTENCES[error.code];
+  const sentence = sentenceOf(error);
   if (sentence !== undefined) return new Reworded(error, sentence);
   return PASSING.includes(error.kind) ? new PortalUnavailable() : new PortalRefused();
 }

@@ -26,7 +26,8 @@ const SENTENCES: Readonly<Record<string, string>> = {
   'WEBHOOKS.TIMEOUT_HEADERS': 'The endpoint did not respond in time.',
   'WEBHOOKS.TLS_FAILED':
     "The TLS connection failed. Check the endpoint's certificate and its chain.",
-  'WEBHOOKS.TOKEN_FAILED': 'The token endpoint gave no access token.',
+  'WEBHOOKS.TOKEN_FAILED':
+    'The token endpoint gave no access token. If its credentials have changed, please contact support.',
 };
 
 const OURS = 'The request could not be sent. The endpoint is not at fault.';

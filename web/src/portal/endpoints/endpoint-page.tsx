@@ -62,7 +62,8 @@ function DeleteDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) 
 const TROUBLES = {
   failing: ['warn', 'Open a delivery to see the response.'],
   paused: ['info', 'New events wait for a limited time, and are sent when you resume it.'],
-  disabled: ['bad', 'Repair it and enable it. New events wait for a limited time.'],
+  // The advice depends on the reason, so the server's message has it.
+  disabled: ['bad', ''],
 } as const;
 
 /** Says why an endpoint gets no events, and what to do. */

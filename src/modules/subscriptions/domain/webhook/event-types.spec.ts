@@ -1,4 +1,4 @@
-import { filterOfTypes, typesOfFilter } from './event-types.js';
+import { filterOfTypes, isTypePattern, typesOfFilter } from './event-types.js';
 
 describe('a list of event types', () => {
   it('is read back from its filter, and from a single condition', () => {
@@ -16,4 +16,16 @@ describe('a list of event types', () => {
   ])('is not found in %j', (filter) => {
     expect(typesOfFilter(filter)).toBeUndefined();
   });
+});
+
+describe('a pattern in place of an event type', () => {
+  it.each(['*', 'order.*', '*.paid', '#', 'order.>', 'a/+/b', 'order.%', '^order', 'paid$', 'a|b'])(
+    'is found in %s',
+    (type) => expect(isTypePattern(type)).toBe(true),
+  );
+
+  it.each(['order.paid', 'orders/create', 'repo:push', 'drive#change', 'Order$Paid', 'Order+Paid'])(
+    'is not found in %s',
+    (type) => expect(isTypePattern(type)).toBe(false),
+  );
 });

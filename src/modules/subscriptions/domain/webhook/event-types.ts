@@ -17,3 +17,9 @@ export function typesOfFilter(filter: FilterExpression): readonly string[] | und
   const types = choices.flatMap((choice) => onlyMember(onlyMember(choice, 'exact'), 'type'));
   return types.every((type) => typeof type === 'string') ? types : undefined;
 }
+
+/** The wildcards of shells, then those of AMQP, MQTT, NATS and SQL, then regular expressions. */
+const PATTERN = /\*|(?:^|[./])[#+>%](?:[./]|$)|^\^|\$$|\|/;
+
+/** Whether a text was meant to match several types. As a type, it would match no event. */
+export const isTypePattern = (type: string): boolean => PATTERN.test(type);
