@@ -8703,7 +8703,7 @@ export interface operations {
                 cursor?: string;
                 /** @description Only subscriptions of this topic. */
                 topic?: string;
-                /** @description Only those whose id, name, topic, tenant or URL contains this text, in any case. */
+                /** @description Only those whose id, name, topic, tenant, webhook host or URL of files contains this text, in any case. */
                 q?: string;
                 /** @description Only those with this name. */
                 name?: string;
@@ -13225,7 +13225,7 @@ export interface operations {
                 cursor?: string;
                 order?: "asc" | "desc";
                 sort?: "id" | "health" | "delivered" | "errorRate" | "backlog" | "lastDelivery";
-                /** @description Only those whose id, name, topic, tenant or URL contains this text, in any case. */
+                /** @description Only those whose id, name, topic, tenant, webhook host or URL of files contains this text, in any case. */
                 q?: string;
                 /** @description Only subscriptions of this topic. */
                 topic?: string;

@@ -100,7 +100,7 @@ export type SubscriptionPatch = s.Infer<typeof patchSchema>;
 /** The descriptions of the texts that a list can be limited to. */
 export const searchTexts = {
   topic: 'Only subscriptions of this topic.',
-  q: 'Only those whose id, name, topic, tenant or URL contains this text, in any case.',
+  q: 'Only those whose id, name, topic, tenant, webhook host or URL of files contains this text, in any case.',
   name: 'Only those with this name.',
   tenant: 'Only those of this tenant.',
 };

@@ -1,5 +1,6 @@
 /** How a webhook proves its identity to the receiver, apart from the signature. This is no contract. */
 import * as s from '#common/json/schema.js';
+import { decryptUrl, storedUrlSchema } from './stored-url.js';
 
 const KEPT = 'Stored encrypted and never shown again. The value `[hidden]` keeps the stored one.';
 
@@ -47,7 +48,9 @@ export type ClientCertificate = s.Infer<typeof clientCertificateSchema>;
 
 /** The stored form, encrypted like the signing secrets. Missing: the webhook has none. */
 export const storedCredentialFields = {
-  oauth2: s.optional(s.object({ ...openOAuth2Fields, encryptedSecret: s.string() })),
+  oauth2: s.optional(
+    s.object({ ...openOAuth2Fields, tokenUrl: storedUrlSchema, encryptedSecret: s.string() }),
+  ),
   clientCertificate: s.optional(s.object({ ...openCertificateFields, encryptedKey: s.string() })),
 };
 export type StoredCredentials = s.ObjectOf<typeof storedCredentialFields>;
@@ -64,7 +67,11 @@ export function decryptCredentials(
   { oauth2, clientCertificate }: StoredCredentials,
   decrypt: (encrypted: string) => string,
 ): WebhookCredentials {
-  const client = oauth2 && { ...oauth2, clientSecret: decrypt(oauth2.encryptedSecret) };
+  const client = oauth2 && {
+    ...oauth2,
+    tokenUrl: decryptUrl(oauth2.tokenUrl, decrypt),
+    clientSecret: decrypt(oauth2.encryptedSecret),
+  };
   const certificate = clientCertificate && {
     ...clientCertificate,
     key: decrypt(clientCertificate.encryptedKey),

@@ -1,5 +1,6 @@
 /** The delivery settings in a webhook subscription's definition. This is no contract. */
 import * as s from '#common/json/schema.js';
+import { storedUrlSchema, type StoredUrl } from './stored-url.js';
 import { credentialFields, storedCredentialFields } from './webhook-credentials.js';
 
 /** `key`: the next event of a key waits until the earlier one is delivered or a dead letter. */
@@ -108,7 +109,6 @@ export const webhookFields = {
 
 /** The settings that responses show as they are stored. */
 export const openWebhookFields = {
-  url: s.string(),
   ...webhookFields,
   retry: webhookRetrySchema,
   batch: s.nullable(webhookBatchSchema, 'Null: one by one.'),
@@ -123,6 +123,7 @@ export type EncryptedSecret = s.Infer<typeof secretSchema>;
 
 /** The delivery settings of a webhook subscription. */
 export const webhookSettingsSchema = s.object({
+  url: storedUrlSchema,
   ...openWebhookFields,
   encryptedHeaders: s.nullable(
     s.string(),
@@ -133,8 +134,21 @@ export const webhookSettingsSchema = s.object({
 });
 export type WebhookSettings = s.Infer<typeof webhookSettingsSchema>;
 
+/** The settings with each of their URLs replaced. */
+export const withUrls = (
+  settings: WebhookSettings,
+  replace: (url: StoredUrl) => StoredUrl,
+): WebhookSettings => ({
+  ...settings,
+  url: replace(settings.url),
+  ...(settings.oauth2 && {
+    oauth2: { ...settings.oauth2, tokenUrl: replace(settings.oauth2.tokenUrl) },
+  }),
+});
+
 /** The complete delivery settings of a webhook, without its secret. */
 export const webhookDefinitionSchema = s.named('WebhookView', {
+  url: s.string(),
   ...openWebhookFields,
   headers: s.record(
     s.string(),

@@ -52,6 +52,7 @@ import { ChangeSubscription } from './use-cases/change-subscription.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
 import { CreateSubscription } from './use-cases/create-subscription.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
+import { EncryptFormerUrls } from './use-cases/encrypt-former-urls.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { ManageSecrets } from './use-cases/manage-secrets.js';
 import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
@@ -66,6 +67,7 @@ const useCases = [
   ClearTenant,
   CreateSubscription,
   DeleteSubscription,
+  EncryptFormerUrls,
   ManageDeadLetters,
   ManageSecrets,
   ReadSubscriptions,

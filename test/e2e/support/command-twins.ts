@@ -14,6 +14,9 @@ import {
 import { definitionSchema, patchSchema } from '#kafka/contracts/subscription-shapes.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import type { ForeignProgram } from '../../support/foreign-program.js';
+import { untilMatches } from '../../support/until-passes.js';
+import { searchStorage } from './stored-copies.js';
+import { webhooksOf } from './webhooks.js';
 
 type Command = CommandContract<unknown, unknown>;
 
@@ -37,6 +40,52 @@ export function describeCommandTwins(
   ) => program().command(contract, request, key);
   const read = (path: string) => millrace().must<object>('GET', `/v1/${path}`);
   const anyHealth = { health: expect.anything() };
+
+  describe("a token in a webhook's URL", () => {
+    const subscribe = webhooksOf(millrace);
+
+    it('reaches the receiver and REST, but no reply, table or topic', async () => {
+      const [token, topic] = [uniqueName('T0ken'), await millrace().createTopic({ partitions: 1 })];
+      const hook = await subscribe(topic, { retry: { scheduleSeconds: [] } });
+      const { id, path, receiver } = hook;
+      const target = `/services/${token}?sig=${token}`;
+      const webhook = { url: receiver.url + target };
+      await millrace().must('PATCH', path, { json: { webhook } });
+
+      const hidden = (await send(getSubscription, { id })).value!.webhook!.url;
+      expect(hidden).toBe(`${receiver.url}/[hidden]`);
+      const change = (to: string) =>
+        send(updateSubscription, { id, patch: { webhook: { url: to, timeoutSeconds: 60 } } });
+      expect((await change(`${url}[hidden]`)).error?.code).toBe('WEBHOOKS.URL_INVALID');
+      expect((await change(hidden)).error).toBeUndefined();
+      expect((await send(listSubscriptions, { topic })).value!.data).toHaveLength(1);
+      expect(await hook.show()).toMatchObject({ webhook });
+
+      // The receiver repeats its URL, as the error pages of many servers do.
+      hook.respond(() => {
+        const location = receiver.requests.at(-1)!.path;
+        return { status: 308, headers: { location }, body: `Cannot POST ${location}` };
+      });
+      const error = { answer: 'Cannot POST [hidden]' };
+      await untilMatches(() => millrace().must('POST', `${path}/test`), { error });
+      await millrace().publish(topic, 'a1');
+      await hook.waitForDeadLetters(1);
+      await untilMatches(() => millrace().call('GET', `${path}/deliveries/0/0`), {
+        body: { request: webhook, attempts: [{ error }] },
+      });
+      expect(receiver.requests.at(-1)!.path).toBe(target);
+
+      const placesOf = await searchStorage(millrace().installation);
+      expect(placesOf(token)).toEqual([]);
+      expect(placesOf(receiver.url)).toEqual(
+        expect.arrayContaining([
+          'subscriptions.subscriptions',
+          expect.stringMatching(/^Kafka: state\./),
+          expect.stringMatching(/^Kafka: .*repl/),
+        ]),
+      );
+    });
+  });
 
   describe('a command', () => {
     it("replies with its twin's body through the life of a topic and a webhook, without secrets", async () => {

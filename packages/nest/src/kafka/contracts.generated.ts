@@ -871,7 +871,7 @@ export interface components {
                     readonly cursor?: string;
                     /** @description Only subscriptions of this topic. */
                     readonly topic?: string;
-                    /** @description Only those whose id, name, topic, tenant or URL contains this text, in any case. */
+                    /** @description Only those whose id, name, topic, tenant, webhook host or URL of files contains this text, in any case. */
                     readonly q?: string;
                     /** @description Only those with this name. */
                     readonly name?: string;

@@ -1,12 +1,18 @@
-import { Injectable, Logger } from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 
 import { groupBy } from '#common/collections/group-by.js';
+import { keysConfig } from '#common/config/keys.config.js';
+import { Cipher } from '#common/encryption/cipher.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import type { EventPosition, DeliveryStatuses } from '#kafka/contracts/delivery-status.js';
+import { decryptUrl } from '#kafka/contracts/stored-url.js';
 import {
   subscriptionKinds,
   type SubscriptionKind,
+  type SubscriptionOf,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { rebuildRequest, type RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
@@ -17,8 +23,14 @@ import { InjectRequestClient } from '#kafka/transport/tokens.js';
 @Injectable()
 export class DeliveryModules {
   private readonly logger = new Logger(DeliveryModules.name);
+  private readonly cipher: Cipher;
 
-  constructor(@InjectRequestClient('activity') private readonly client: RequestClient) {}
+  constructor(
+    @InjectRequestClient('activity') private readonly client: RequestClient,
+    @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
+  ) {
+    this.cipher = new Cipher(...keyRingOf(keys));
+  }
 
   /** Sends one request per kind, all at once. The result lacks the kinds that fail to reply. */
   async statuses(
@@ -34,13 +46,15 @@ export class DeliveryModules {
 
   /** The request that a webhook would get for an event now; null: `webhooks` fails to rebuild it. */
   async request(
-    subscriptionUid: string,
+    { uid: subscriptionUid, settings }: SubscriptionOf<'webhook'>,
     { topicId, partition, offset }: EventPosition,
     messageId: string,
   ): Promise<RebuiltRequest | null> {
     try {
       const asked = { subscriptionUid, topicId, partition, offset, messageId };
-      return await this.client.request(rebuildRequest, asked);
+      // The reply passes through Kafka, so it hides the URL.
+      const url = decryptUrl(settings.url, (text) => this.cipher.decrypt(text, subscriptionUid));
+      return { ...(await this.client.request(rebuildRequest, asked)), url };
     } catch (error) {
       if (!(error instanceof MillraceError)) throw error;
       this.logger.warn(`A delivery lacks its request: ${error.message}`);

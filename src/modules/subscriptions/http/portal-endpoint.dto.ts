@@ -12,6 +12,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { applyPatch } from '../domain/subscription-input.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
 import { filterOfTypes, isTypePattern, typesOfFilter } from '../domain/webhook/event-types.js';
+import type { WebhookDefinitions } from '../kinds/webhook-definitions.js';
 import type { Edit } from '../use-cases/change-subscription.js';
 import { overlapSchema } from './secret.dto.js';
 
@@ -153,15 +154,18 @@ function statusOf({ status, reason, since, health }: Subscription) {
 }
 
 /** Shows a webhook to its customer. */
-export function endpointView(subscription: Subscription): EndpointView {
+export function endpointView(
+  subscription: Subscription,
+  webhooks: WebhookDefinitions,
+): EndpointView {
   if (subscription.kind !== 'webhook') throw new Error('The portal reaches only webhooks.');
-  const { id, name, topic, settings, createdAt } = subscription;
+  const { uid, id, name, topic, settings, createdAt } = subscription;
   const filter = currentFilter(subscription);
   const types = filter && typesOfFilter(filter);
   return {
     id,
     name,
-    url: settings.url,
+    url: webhooks.show(uid, settings).url,
     group: topic,
     eventTypes: types ?? null,
     customFilter: types === undefined,

@@ -10,6 +10,8 @@ import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import type { Subscription } from '../domain/subscription.js';
+import { WebhookDefinitions } from '../kinds/webhook-definitions.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { ChangeSubscription } from '../use-cases/change-subscription.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';
@@ -42,6 +44,7 @@ export class PortalEndpointsController {
     private readonly deleteSubscription: DeleteSubscription,
     private readonly changeStatus: ChangeStatus,
     private readonly tenants: TenantDirectory,
+    private readonly webhooks: WebhookDefinitions,
   ) {}
 
   @Get()
@@ -58,7 +61,7 @@ export class PortalEndpointsController {
   ): Promise<EndpointPageView> {
     const page = await this.subscriptions.list(principal, { ...query, kind: 'webhook' });
     const maxEndpoints = maxEndpointsOf(this.tenants.get(principal.tenant));
-    return { ...mapPage(page, endpointView), maxEndpoints };
+    return { ...mapPage(page, (each) => this.show(each)), maxEndpoints };
   }
 
   @Post()
@@ -75,7 +78,7 @@ export class PortalEndpointsController {
     @Body() body: CreateEndpointBody,
   ): Promise<EndpointView> {
     const input = inputOfEndpoint(principal, body);
-    return endpointView(await this.createSubscription.execute(principal, undefined, input, false));
+    return this.show(await this.createSubscription.execute(principal, undefined, input, false));
   }
 
   @Get(':id')
@@ -90,7 +93,7 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<EndpointView> {
-    return endpointView(await this.subscriptions.get(principal, id));
+    return this.show(await this.subscriptions.get(principal, id));
   }
 
   @Patch(':id')
@@ -107,7 +110,7 @@ export class PortalEndpointsController {
     @Param('id') id: string,
     @Body() body: PatchEndpointBody,
   ): Promise<EndpointView> {
-    return endpointView(await this.changeSubscription.replace(principal, id, editOfEndpoint(body)));
+    return this.show(await this.changeSubscription.replace(principal, id, editOfEndpoint(body)));
   }
 
   @Delete(':id')
@@ -135,7 +138,7 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<EndpointView> {
-    return endpointView(await this.changeStatus.pause(principal, id));
+    return this.show(await this.changeStatus.pause(principal, id));
   }
 
   @Post(':id/resume')
@@ -151,6 +154,10 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<EndpointView> {
-    return endpointView(await this.changeStatus.activate(principal, id));
+    return this.show(await this.changeStatus.activate(principal, id));
+  }
+
+  private show(subscription: Subscription): EndpointView {
+    return endpointView(subscription, this.webhooks);
   }
 }

@@ -52,7 +52,7 @@ export class SubscriptionCommandsHandlers {
     @Payload('subscription', validationPipe()) body: CreateSubscriptionBody,
     @Payload() { dryRun = false }: RequestOf<typeof createSubscription>,
   ): Promise<SubscriptionView> {
-    return this.views.show(await this.creating.execute(principal, body.id, body, dryRun));
+    return this.views.showInReply(await this.creating.execute(principal, body.id, body, dryRun));
   }
 
   @HandlesRequest(putSubscription)
@@ -64,7 +64,7 @@ export class SubscriptionCommandsHandlers {
     @Payload() { dryRun = false, ifMatch }: RequestOf<typeof putSubscription>,
   ): Promise<SubscriptionView> {
     const result = await this.changing.put(principal, id, body, { ifMatch, dryRun });
-    return this.views.show(result.subscription);
+    return this.views.showInReply(result.subscription);
   }
 
   @HandlesRequest(updateSubscription)
@@ -74,7 +74,9 @@ export class SubscriptionCommandsHandlers {
     @Payload('patch', validationPipe()) body: PatchSubscriptionBody,
     @Payload() { id, dryRun = false, ifMatch }: RequestOf<typeof updateSubscription>,
   ): Promise<SubscriptionView> {
-    return this.views.show(await this.changing.patch(principal, id, body, { ifMatch, dryRun }));
+    return this.views.showInReply(
+      await this.changing.patch(principal, id, body, { ifMatch, dryRun }),
+    );
   }
 
   @HandlesRequest(getSubscription)
@@ -83,7 +85,7 @@ export class SubscriptionCommandsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
   ): Promise<SubscriptionView> {
-    return this.views.show(await this.subscriptions.get(principal, id));
+    return this.views.showInReply(await this.subscriptions.get(principal, id));
   }
 
   @HandlesRequest(listSubscriptions)
@@ -93,7 +95,7 @@ export class SubscriptionCommandsHandlers {
     @Payload() query: RequestOf<typeof listSubscriptions>,
   ): Promise<Page<SubscriptionView>> {
     const page = await this.subscriptions.list(principal, { limit: DEFAULT_PAGE_LIMIT, ...query });
-    const shown = mapPage(page, (subscription) => this.views.show(subscription));
+    const shown = mapPage(page, (subscription) => this.views.showInReply(subscription));
     return fitPage(shown, MAX_REPLY_BYTES, ({ id }) => [id]);
   }
 
@@ -103,7 +105,7 @@ export class SubscriptionCommandsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
   ): Promise<SubscriptionView> {
-    return this.views.show(await this.changeStatus.pause(principal, id));
+    return this.views.showInReply(await this.changeStatus.pause(principal, id));
   }
 
   @HandlesRequest(resumeSubscription)
@@ -112,7 +114,7 @@ export class SubscriptionCommandsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
   ): Promise<SubscriptionView> {
-    return this.views.show(await this.changeStatus.resume(principal, id));
+    return this.views.showInReply(await this.changeStatus.resume(principal, id));
   }
 
   @HandlesRequest(enableSubscription)
@@ -121,7 +123,7 @@ export class SubscriptionCommandsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
   ): Promise<SubscriptionView> {
-    return this.views.show(await this.changeStatus.enable(principal, id));
+    return this.views.showInReply(await this.changeStatus.enable(principal, id));
   }
 
   @HandlesRequest(deleteSubscription)

@@ -5,6 +5,7 @@ import { subscriptionSchema, type SubscriptionView } from '#kafka/contracts/subs
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { showBatch } from '../domain/batch-definition.js';
 import { currentFilter, optionsOf, type Subscription } from '../domain/subscription.js';
+import { hideUrls } from '../domain/webhook/webhook-secrets.js';
 import { WebhookDefinitions } from './webhook-definitions.js';
 
 /** Shows subscriptions as callers may read them: in responses, and as the base of a patch. */
@@ -29,5 +30,11 @@ export class SubscriptionViews {
       createdAt: subscription.createdAt.toISOString(),
       health: healthOf({ ...subscription, since }, subscription.health),
     });
+  }
+
+  /** Like `show`, for a reply to a command. Kafka stores that, so it also hides a webhook's URLs. */
+  showInReply(subscription: Subscription): SubscriptionView {
+    const view = this.show(subscription);
+    return { ...view, webhook: view.webhook && hideUrls(view.webhook) };
   }
 }

@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import { originOf, type StoredUrl } from '#kafka/contracts/stored-url.js';
 import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
 import { newSecret, requireSecret } from '../domain/webhook/signing-secrets.js';
 import {
@@ -67,9 +68,9 @@ export class WebhookDefinitions {
     wanted: WebhookSettings,
     present: WebhookSettings | undefined,
   ): Promise<void> {
-    if (wanted.url !== present?.url) await this.requireAddress(tenant, wanted.url);
-    if (wanted.oauth2 && wanted.oauth2.tokenUrl !== present?.oauth2?.tokenUrl)
-      await this.requireAddress(tenant, wanted.oauth2.tokenUrl);
+    await this.requireAddress(tenant, wanted.url, present?.url);
+    if (wanted.oauth2)
+      await this.requireAddress(tenant, wanted.oauth2.tokenUrl, present?.oauth2?.tokenUrl);
   }
 
   /** The definition for a response. */
@@ -86,8 +87,13 @@ export class WebhookDefinitions {
    * Reports a forbidden address early: the guard checks again at each connection. Accepts a name
    * that does not resolve now, because it may resolve later.
    */
-  private async requireAddress(tenant: string | null, url: string): Promise<void> {
-    const host = hostOf(url);
+  private async requireAddress(
+    tenant: string | null,
+    url: StoredUrl,
+    present?: StoredUrl,
+  ): Promise<void> {
+    if (present !== undefined && originOf(present) === originOf(url)) return;
+    const host = hostOf(originOf(url));
     const guard = tenant === null ? this.guards.operator : this.guards.tenants;
     if (await isForbiddenHost(guard, host)) throw new WebhookAddressForbidden(host);
   }

@@ -1,7 +1,7 @@
 import { Cipher } from '#common/encryption/cipher.js';
 import { certificate, privateKey } from '../../../../test/support/certificate.js';
 import { designWebhook } from '../domain/webhook/webhook-definition.js';
-import { hideSecrets } from '../domain/webhook/webhook-secrets.js';
+import { hideSecrets, hideUrls } from '../domain/webhook/webhook-secrets.js';
 import { ReencryptSubscriptions } from '../use-cases/reencrypt-subscriptions.js';
 import { WebhookEncryption } from './webhook-encryption.js';
 
@@ -31,14 +31,19 @@ describe("a webhook's stored settings", () => {
     const { value } = rotation.reencrypted({ uid: 'uid', kind: 'webhook', settings });
     const later = new WebhookEncryption(new Cipher(newKey));
     expect(later.definitionOf('uid', value.settings)).toEqual(definition);
-    expect(later.readableDefinitionOf('uid', settings)).toEqual(hideSecrets(definition));
+    expect(later.readableDefinitionOf('uid', settings)).toEqual(hideUrls(hideSecrets(definition)));
+    expect(JSON.stringify(settings)).not.toMatch(/\/hook|\/token/);
   });
 
-  it('stay readable without their headers after the key was abandoned', () => {
+  it('stay readable without their path and headers after the key was abandoned', () => {
     const definition = designWebhook({ url: 'https://example.com/hook', headers: { 'x-a': 'b' } });
     const stored = encryption.encrypt('uid', definition, []);
     const later = new WebhookEncryption(new Cipher(Buffer.alloc(32, 2)));
-    expect(later.readableDefinitionOf('uid', stored)).toEqual({ ...definition, headers: {} });
+    expect(later.readableDefinitionOf('uid', stored)).toEqual({
+      ...definition,
+      url: 'https://example.com/[hidden]',
+      headers: {},
+    });
     expect(() => later.definitionOf('uid', stored)).toThrow('Cannot decrypt');
   });
 });

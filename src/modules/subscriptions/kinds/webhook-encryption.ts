@@ -1,12 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
 import { Cipher, DecryptionFailed } from '#common/encryption/cipher.js';
+import { decryptUrl, hideUrl, originOf } from '#kafka/contracts/stored-url.js';
 import {
   decryptCredentials,
   type ClientCertificate,
   type OAuth2Client,
 } from '#kafka/contracts/webhook-credentials.js';
-import { HIDDEN_VALUE, type WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+import { HIDDEN_VALUE, withUrls, type WebhookSettings } from '#kafka/contracts/webhook-settings.js';
 import type { SigningSecret } from '../domain/webhook/signing-secrets.js';
 import type { WebhookDefinition } from '../domain/webhook/webhook-definition.js';
 
@@ -18,14 +19,15 @@ function definitionOf(
   const headers = encryptedHeaders === null ? '{}' : decrypt(encryptedHeaders);
   return {
     ...open,
+    url: decryptUrl(settings.url, decrypt),
     headers: JSON.parse(headers) as WebhookDefinition['headers'],
     ...decryptCredentials(settings, decrypt),
   };
 }
 
 /**
- * Converts between a webhook's stored settings, whose secrets and headers are encrypted for the
- * subscription's uid, and readable ones.
+ * Converts between a webhook's stored settings, whose URLs, secrets and headers are encrypted for
+ * the subscription's uid, and readable ones.
  */
 @Injectable()
 export class WebhookEncryption {
@@ -38,7 +40,7 @@ export class WebhookEncryption {
     secrets: readonly SigningSecret[],
   ): WebhookSettings {
     const named = Object.keys(headers).length > 0;
-    return {
+    return this.encryptUrls(uid, {
       ...open,
       encryptedHeaders: named ? this.cipher.encrypt(JSON.stringify(headers), uid) : null,
       ...(oauth2 && { oauth2: this.encryptClient(uid, oauth2) }),
@@ -47,7 +49,16 @@ export class WebhookEncryption {
         encrypted: this.cipher.encrypt(secret, uid),
         expiresAt,
       })),
-    };
+    });
+  }
+
+  /** Encrypts the readable URLs. The same URL gives the same text, so that a change of it shows. */
+  encryptUrls(uid: string, settings: WebhookSettings): WebhookSettings {
+    return withUrls(settings, (url) =>
+      typeof url === 'string'
+        ? { origin: originOf(url), encrypted: this.cipher.encryptRepeatably(url, uid) }
+        : url,
+    );
   }
 
   /** @throws DecryptionFailed */
@@ -64,7 +75,8 @@ export class WebhookEncryption {
       return this.definitionOf(uid, settings);
     } catch (error) {
       if (!(error instanceof DecryptionFailed)) throw error;
-      return definitionOf({ ...settings, encryptedHeaders: null }, () => HIDDEN_VALUE);
+      const readable = { ...withUrls(settings, hideUrl), encryptedHeaders: null };
+      return definitionOf(readable, () => HIDDEN_VALUE);
     }
   }
 

@@ -20,7 +20,7 @@ import { SubscriptionEntity } from './subscription.entity.js';
 const UNIQUE_VIOLATION = '23505';
 
 /** The texts that a search reads. */
-const SEARCHED = `concat_ws(chr(10), s.id, s.name, s.topic, s.tenant, settings ->> 'url', settings -> 'files' ->> 'url')`;
+const SEARCHED = `concat_ws(chr(10), s.id, s.name, s.topic, s.tenant, settings -> 'url' ->> 'origin', settings -> 'files' ->> 'url')`;
 
 /** The state that `healthOf` returns. */
 const HEALTH = `CASE s.status ${Object.entries(haltedHealth)
@@ -39,7 +39,7 @@ const TALLY = `
 
 /** The conditions that a caller can set on a list. All of them must hold. */
 export interface SubscriptionSearch {
-  /** A part of the id, the name, the topic, the tenant or the URL, in any case. */
+  /** A part of the id, the name, the topic, the tenant, the webhook's origin or the files' URL, in any case. */
   readonly q?: string;
   readonly name?: string;
   readonly topic?: string;
@@ -154,6 +154,15 @@ export class SubscriptionStore {
 
   all(): AsyncIterable<Subscription> {
     return allRows(this.dataSource.manager, SubscriptionEntity) as AsyncIterable<Subscription>;
+  }
+
+  /** The webhooks whose URL is not encrypted yet. */
+  async uidsWithReadableUrl(): Promise<string[]> {
+    const rows = await this.dataSource.query<{ uid: string }[]>(
+      `SELECT uid FROM subscriptions
+       WHERE kind = 'webhook' AND jsonb_typeof(settings -> 'url') = 'string'`,
+    );
+    return rows.map(({ uid }) => uid);
   }
 
   /** Notes that the rows need no other encryption key. */

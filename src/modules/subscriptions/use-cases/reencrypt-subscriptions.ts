@@ -7,6 +7,7 @@ import {
   subscriptionsState,
   type KindAndSettings,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import { withUrls } from '#kafka/contracts/webhook-settings.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
 import { withCredentials } from '#shared/subscriptions/file-settings/domain/files-definition.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
@@ -32,7 +33,10 @@ function withTexts<Of extends Encrypted>(given: Of, replace: (text: string) => s
         }),
         secrets: secrets.map((each) => ({ ...each, encrypted: replace(each.encrypted) })),
       };
-      return { ...given, settings };
+      const renewed = withUrls(settings, (url) =>
+        typeof url === 'string' ? url : { ...url, encrypted: replace(url.encrypted) },
+      );
+      return { ...given, settings: renewed };
     }
     case 'batch': {
       const files = withCredentials(subscription.settings.files, replace);

@@ -1,5 +1,5 @@
 import { causeOf, connectionLostText } from './batch-response.js';
-import { confidentialTexts, withoutTexts } from './hidden-values.js';
+import { confidentialParts, confidentialTexts, withoutTexts } from './hidden-values.js';
 
 describe("a receiver's answer", () => {
   const texts = confidentialTexts({ authorization: 'Bearer s3cret-token', 'x-version': '1' });
@@ -11,6 +11,16 @@ describe("a receiver's answer", () => {
   ])('%s is shown as %s', (given, shown) => {
     const fault = { code: 'WEBHOOKS.STATUS', status: 401, message: given, answer: given };
     expect(withoutTexts(fault, texts)).toEqual({ ...fault, message: shown, answer: shown });
+  });
+
+  it.each([
+    ['Cannot POST /services/T0kenT0ken', 'Cannot POST [hidden]'],
+    ['to https://b.example/services/T0kenT0ken?sig=abc%2Fdef', 'to https://b.example[hidden]'],
+    ['No services have T0kenT0ken or abc/def', 'No services have [hidden] or [hidden]'],
+    ['/login?next=%2Fservices%2FT0kenT0ken%3Fsig%3Dabc%252Fdef', '/login?next=[hidden]'],
+  ])('%s does not repeat the URL', (answer, shown) => {
+    const parts = confidentialParts('https://a.example/services/T0kenT0ken?sig=abc%2Fdef');
+    expect(withoutTexts({ code: '', message: '', answer }, parts).answer).toBe(shown);
   });
 
   it('keeps its cause if a header has a word of the message', () => {

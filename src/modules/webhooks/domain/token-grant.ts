@@ -1,8 +1,10 @@
+import { hide } from '#common/errors/hide-secrets.js';
 import {
   grantIn,
   type ClientCredentials,
   type TokenGrant,
 } from '#common/oauth2/client-credentials.js';
+import { confidentialParts } from './hidden-values.js';
 import { classifyResponse, type AttemptResult, type WebhookResponse } from './response.js';
 
 /** The result of each attempt that needed the token. It has no `status`: that is the receiver's. */
@@ -27,7 +29,7 @@ export function readTokenResponse(
 ): TokenGrant | TokenFailure {
   const grant = grantIn(response.status, response.begin, client);
   if ('value' in grant) return grant;
-  const failure = tokenFailure(grant.error);
+  const failure = tokenFailure(hide(grant.error, confidentialParts(client.tokenUrl)));
   const result = classifyResponse({ ...response, begin: Buffer.alloc(0) }, 0, now);
   return result.outcome === 'failed' ? { ...result, error: failure.error } : failure;
 }

@@ -18,6 +18,7 @@ interface EndpointRow {
 export interface CountedFailure {
   readonly uid: string;
   readonly at: Date;
+  /** Encrypted. Another text restarts the count. */
   readonly url: string;
   /** When the subscription was created, resumed or enabled. */
   readonly activeSince: string;

@@ -1,4 +1,5 @@
 import type { Span } from '#common/tracing/tracer.js';
+import { originOf, type StoredUrl } from '#kafka/contracts/stored-url.js';
 import { tracedEvent, type EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import type { OutgoingEvent } from '../domain/payload.js';
 import type { AttemptResult } from '../domain/response.js';
@@ -7,13 +8,12 @@ import type { AttemptResult } from '../domain/response.js';
 export interface TracedWebhook {
   readonly id: string;
   readonly topic: string;
-  readonly settings: { readonly url: string };
+  readonly settings: { readonly url: StoredUrl };
 }
 
 /** The path and the query of a webhook's URL may hold a secret. */
-function serverOf(url: string): Readonly<Record<string, string | number>> {
-  if (!URL.canParse(url)) return {};
-  const { hostname, port, protocol } = new URL(url);
+function serverOf(url: StoredUrl): Readonly<Record<string, string | number>> {
+  const { hostname, port, protocol } = new URL(originOf(url));
   const usualPort = protocol === 'https:' ? 443 : 80;
   return { 'server.address': hostname, 'server.port': Number(port || usualPort) };
 }

@@ -20,7 +20,7 @@ async function effectOf(error: AttemptFault, proxy: object | null, disableAfterS
   const tasks = new TaskRunner();
   const monitor = new EndpointMonitor(
     store as never,
-    { find: () => ({ status: 'active', settings: {} }) } as never,
+    { find: () => ({ status: 'active', settings: { url: 'https://a.example' } }) } as never,
     { runWithoutWaiting: async () => (effect = 'disabled') } as never,
     systemClock,
     { allowCidrs: [], tenantAllowCidrs: [], proxy: undefined, disableAfterSeconds },

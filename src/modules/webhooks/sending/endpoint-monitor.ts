@@ -5,6 +5,7 @@ import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import { identityOf } from '#kafka/contracts/stored-url.js';
 import {
   webhookEndpointDisabled,
   type EndpointDisabled,
@@ -87,7 +88,7 @@ export class EndpointMonitor {
       if (failure === null || state?.status !== 'active') return [];
       const { since: activeSince, settings } = state;
       const isExcused = isLongOutage || isOperatorsFault(failure.error);
-      return [{ uid, ...failure, url: settings.url, activeSince, isExcused }];
+      return [{ uid, ...failure, url: identityOf(settings.url), activeSince, isExcused }];
     });
     const secondsOf = await this.endpoints.countFailures(failures);
     await this.report(

@@ -4,7 +4,7 @@ import { formsOf } from '#common/oauth2/client-credentials.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { ClientCertificate, OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
 import type { WebhookPayload } from '#kafka/contracts/webhook-settings.js';
-import { confidentialTexts } from '../domain/hidden-values.js';
+import { confidentialParts, confidentialTexts } from '../domain/hidden-values.js';
 
 /** The sender's name in requests (RFC 9110, section 10.1.5), with the version from package.json. */
 const userAgent = 'Millrace/0.1.0';
@@ -93,6 +93,7 @@ export function prepareTarget(settings: WebhookTargetSettings): WebhookTarget {
   const headers = Object.entries({ ...defaultHeaders, ...settings.headers }).flat();
   const oauth2 = settings.oauth2 ?? undefined;
   const confidential = confidentialTexts(settings.headers).concat(
+    confidentialParts(settings.url),
     oauth2 ? formsOf(oauth2.clientSecret) : [],
   );
   const tls = tlsOf(settings);

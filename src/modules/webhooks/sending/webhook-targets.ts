@@ -5,6 +5,7 @@ import { MillraceError } from '#common/errors/millrace-error.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { decryptUrl, hideUrl } from '#kafka/contracts/stored-url.js';
 import type {
   SubscriptionOf,
   SubscriptionState,
@@ -73,7 +74,7 @@ interface DecryptedSecret {
   readonly until: number;
 }
 
-/** Prepares subscriptions for sending: decrypts their secrets and headers, once per version. */
+/** Prepares subscriptions for sending: decrypts their URLs, secrets and headers, once per version. */
 @Injectable()
 export class WebhookTargets implements DeliveryTargets {
   constructor(
@@ -109,6 +110,7 @@ class PreparedWebhook implements DeliveryTarget {
   readonly causeOf = causeOf;
   readonly policy: PushPolicy;
   readonly batches: BatchTarget | undefined;
+  private readonly url: string = '';
   private readonly secrets: readonly DecryptedSecret[] = [];
   private readonly headers: Readonly<Record<string, string>> = {};
   private readonly credentials: WebhookCredentials | undefined;
@@ -128,6 +130,7 @@ class PreparedWebhook implements DeliveryTarget {
     this.policy = policyOf(settings);
     this.batches = settings.batch ? this.batchTarget(settings.batch) : undefined;
     try {
+      this.url = decryptUrl(settings.url, (text) => cipher.decrypt(text, uid));
       this.secrets = settings.secrets.map(({ encrypted, expiresAt }) => ({
         key: parseSecret(cipher.decrypt(encrypted, uid)),
         until: expiresAt === null ? Infinity : Date.parse(expiresAt),
@@ -156,7 +159,7 @@ class PreparedWebhook implements DeliveryTarget {
     return this.spans.around([deliverable], (parent) => this.send(deliverable, signal, parent));
   }
 
-  /** The request that `deliver` would send, as users may see it. @throws DecryptionFailed */
+  /** The request that `deliver` would send, without secret values. @throws DecryptionFailed */
   rebuild(event: DeliverableEvent): RebuiltRequest {
     if (this.broken !== undefined) throw this.broken;
     const target = this.target();
@@ -169,7 +172,7 @@ class PreparedWebhook implements DeliveryTarget {
     if (target.oauth2 !== undefined) content.headers.push('authorization', HIDDEN_VALUE);
     // The id of a batch depends on its other events.
     if (this.batches !== undefined) hidden.push('webhook-id');
-    return showRequest(this.subscription.settings.url, content, hidden);
+    return showRequest(hideUrl(this.url), content, hidden);
   }
 
   private send(
@@ -217,11 +220,11 @@ class PreparedWebhook implements DeliveryTarget {
     const [newest, ...others] = valid.length > 0 ? valid : this.secrets;
     if (newest === undefined) throw new TypeError('A webhook has at least one secret.');
     const { uid, settings, tenant } = this.subscription;
-    const { url, payload, timeoutSeconds } = settings;
+    const { payload, timeoutSeconds } = settings;
     const target = prepareTarget({
       subscriptionUid: uid,
       ...this.credentials,
-      url,
+      url: this.url,
       payload,
       timeoutSeconds,
       headers: this.headers,

@@ -1,5 +1,6 @@
 import { contains, type Sorting } from '#common/collections/sorted-page.js';
 import type { Health } from '#kafka/contracts/health.contracts.js';
+import { originOf } from '#kafka/contracts/stored-url.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { severity } from './attention.js';
 import { addFlows, NO_FLOW, type Flow } from './counts.js';
@@ -26,15 +27,17 @@ export const errorRateOf = ({ delivered, failed }: Flow): number | null =>
   delivered + failed === 0 ? null : failed / (delivered + failed);
 
 function urlOf(subscription: SubscriptionState): string | null {
-  if (subscription.kind === 'webhook') return subscription.settings.url;
+  if (subscription.kind === 'webhook') return originOf(subscription.settings.url);
   return subscription.kind === 'batch' ? subscription.settings.files.url : null;
 }
 
 /** Where events go. Of an endpoint it has only the host, because the path may be secret. */
 export const targetOf = (subscription: SubscriptionState): string | null =>
-  subscription.kind === 'webhook' ? new URL(subscription.settings.url).host : urlOf(subscription);
+  subscription.kind === 'webhook'
+    ? new URL(originOf(subscription.settings.url)).host
+    : urlOf(subscription);
 
-/** Whether the id, name, topic, tenant or URL contains a text, in any case. */
+/** Whether the id, name, topic, tenant, webhook's origin or files' URL contains a text, in any case. */
 export function isFoundBy(subscription: SubscriptionState, text: string): boolean {
   const { id, name, topic, tenant } = subscription;
   return contains([id, name, topic, tenant, urlOf(subscription)].join('\n'), text);

@@ -55,7 +55,7 @@ export class GetDelivery {
       messageId: names.messageId,
       ...chosen,
       expired: event === null,
-      request: event && (await this.modules.request(uid, position, names.messageId!)),
+      request: event && (await this.modules.request(subscription, position, names.messageId!)),
       // After a truncation, the attempts of a lost event have the same offset.
       attempts: all.filter((each) => (each.messageId ?? names.messageId) === names.messageId),
       event,

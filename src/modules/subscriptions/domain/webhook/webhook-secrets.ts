@@ -4,11 +4,12 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 
+import { HIDDEN_PATH, hideUrl } from '#kafka/contracts/stored-url.js';
 import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
 import { requireUsable } from './client-certificate.js';
 import type { WebhookDefinition } from './webhook-definition.js';
 import { hideValues, restoreValues } from './webhook-headers.js';
-import { WebhookCredentialsInvalid } from './webhook.errors.js';
+import { WebhookCredentialsInvalid, WebhookUrlInvalid } from './webhook.errors.js';
 
 /** The definition that a caller can know. */
 export const hideSecrets = (definition: WebhookDefinition): WebhookDefinition => ({
@@ -19,6 +20,25 @@ export const hideSecrets = (definition: WebhookDefinition): WebhookDefinition =>
     ...definition.clientCertificate,
     key: HIDDEN_VALUE,
   },
+});
+
+/** The definition without the paths and queries of its URLs. */
+export const hideUrls = ({ oauth2, ...definition }: WebhookDefinition): WebhookDefinition => ({
+  ...definition,
+  url: hideUrl(definition.url),
+  oauth2: oauth2 && { ...oauth2, tokenUrl: hideUrl(oauth2.tokenUrl) },
+});
+
+function restoreUrl(wanted: string, stored: string | undefined): string {
+  if (!wanted.includes(HIDDEN_PATH)) return wanted;
+  if (stored !== undefined && wanted === hideUrl(stored)) return stored;
+  throw new WebhookUrlInvalid(`must be given in full: ${HIDDEN_PATH} only keeps an unchanged one`);
+}
+
+const restoreUrls = ({ oauth2, ...wanted }: WebhookDefinition, stored?: WebhookDefinition) => ({
+  ...wanted,
+  url: restoreUrl(wanted.url, stored?.url),
+  oauth2: oauth2 && { ...oauth2, tokenUrl: restoreUrl(oauth2.tokenUrl, stored?.oauth2?.tokenUrl) },
 });
 
 /** The authority counts, because whoever chooses it can pose as the receiver. */
@@ -55,13 +75,14 @@ function restoreKey(wanted: WebhookDefinition, stored?: WebhookDefinition) {
 /**
  * Replaces each hidden value by the stored one, and checks a changed client certificate. An
  * unchanged one may have expired: that does not block other changes.
- * @throws WebhookHeadersInvalid, WebhookCredentialsInvalid
+ * @throws WebhookUrlInvalid, WebhookHeadersInvalid, WebhookCredentialsInvalid
  */
 export function restoreSecrets(
-  wanted: WebhookDefinition,
+  given: WebhookDefinition,
   present: WebhookDefinition | undefined,
   now: Date,
 ): WebhookDefinition {
+  const wanted = restoreUrls(given, present);
   const stored = present && hasSameReceiver(wanted, present) ? present : undefined;
   const headers = restoreValues(wanted.headers, stored?.headers ?? {});
   const oauth2 = restoreClient(wanted, stored);

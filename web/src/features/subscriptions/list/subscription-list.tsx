@@ -76,7 +76,7 @@ export function SubscriptionList(scope: Scope) {
   return (
     <div className="subscription-list stack">
       <search className="toolbar">
-        <SearchField label="Search" placeholder="Search by id, name, topic or URL" />
+        <SearchField label="Search" placeholder="Search by id, name, topic or host" />
         {!tenant && <SearchField label="Tenant" param="tenant" />}
         <ChoiceField label="Kind" param="kind" options={labelsOf(KINDS)} />
         <ChoiceField label="Health" param="health" options={labelsOf(HEALTH)} />
