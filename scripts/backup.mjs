@@ -8,7 +8,8 @@ async function load() {
   // Only a checkout has the script that compiles.
   if (!existsSync(new URL('ready-to-run.mjs', import.meta.url)))
     return createRequire(import.meta.url)('../dist/bundle/main.cjs').backup();
-  await (await import('./ready-to-run.mjs')).getReadyToRun();
+  // Standard output may carry the archive.
+  await (await import('./ready-to-run.mjs')).getReadyToRun({ notes: process.stderr.fd });
   return import('../dist/platform/backup/commands.js');
 }
 

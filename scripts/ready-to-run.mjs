@@ -8,18 +8,21 @@ import { checkNodeVersion } from './node-version.mjs';
  * Compiles changed files in a separate process, so that this one does not keep the compiler's
  * memory.
  */
-async function bringUpToDate() {
+async function bringUpToDate(notes) {
   const { isUpToDate } = await import('./compile.mjs');
   if (await isUpToDate()) return;
   const build = join(import.meta.dirname, 'build.mjs');
-  const { status } = spawnSync(process.execPath, [build], { stdio: 'inherit' });
+  const { status } = spawnSync(process.execPath, [build], { stdio: ['ignore', notes, 'inherit'] });
   if (status !== 0) process.exit(status ?? 1);
 }
 
-/** Checks Node's version and compiles changed files. Call it before importing from dist/. */
-export async function getReadyToRun() {
+/**
+ * Checks Node's version and compiles changed files. Call it before importing from dist/.
+ * @param options `notes` is the descriptor for the compiler's output
+ */
+export async function getReadyToRun({ notes = 'inherit' } = {}) {
   checkNodeVersion();
-  await bringUpToDate();
+  await bringUpToDate(notes);
   process.setSourceMapsEnabled(true);
   // Newer versions of Node cache compiled code on disk, which makes the next start faster.
   nodeModule.enableCompileCache?.(join(import.meta.dirname, '../node_modules/.cache/millrace'));

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Writable } from 'node:stream';
+import { Readable, Writable } from 'node:stream';
 
 import { jsonLines, startCommand } from '../../../test/support/command-line.js';
 import { eventually } from '../../../test/support/eventually.js';
@@ -37,16 +37,16 @@ describe('millrace subscriptions', () => {
       if (body) bodies.push(JSON.parse(body as string));
       return Response.json({ id: 's' });
     };
-    const options = `--client-secret-env S --key-file ${file} --settings {"oauth2":{"scope":"a"}}`;
+    const options = `--client-secret-env S --cert-file - --key-file ${file} --settings {"oauth2":{"scope":"a"}}`;
     await millrace(
       `subscriptions create s --topic t --kind webhook --endpoint https://a.example ${options}`,
-      { fetch, env: { S: 'hush' } },
+      { fetch, env: { S: 'hush' }, stdin: Readable.from(['piped']) },
     );
     expect(bodies).toMatchObject([
       {
         webhook: {
           oauth2: { scope: 'a', clientSecret: 'hush' },
-          clientCertificate: { key: 'pem' },
+          clientCertificate: { certificate: 'piped', key: 'pem' },
         },
       },
     ]);
@@ -140,6 +140,11 @@ describe('millrace export', () => {
 
   it('refuses a pattern as a type', async () => {
     expect(await millrace('export t --type order.*', serving())).toMatchObject({ code: 2 });
+  });
+
+  it('takes the file - for standard output', async () => {
+    const ended = await millrace('export t -o -', serving(range + event(0) + end('complete')));
+    expect(ended).toMatchObject({ code: 0, stdout: '{"offset":0}\n' });
   });
 
   it('ends quietly when the reader of its output has gone', async () => {

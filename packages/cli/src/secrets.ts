@@ -2,10 +2,9 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { addAbortSignal } from 'node:stream';
-import { text as textOf } from 'node:stream/consumers';
 
 import { codeOf, Failure } from './failure.js';
+import { readInput } from './input-file.js';
 import type { Host } from './session.js';
 
 const isLocal = (url: string): boolean =>
@@ -56,11 +55,10 @@ export function secretIn(env: NodeJS.ProcessEnv, name: string, option = '--secre
   );
 }
 
-async function secretsIn({ stdin, signal }: Host, file: string): Promise<string[]> {
+async function secretsIn(host: Host, file: string): Promise<string[]> {
   if (file !== '-' && !existsSync(file))
     throw new Failure('usage', 'The file of --secret-file does not exist.');
-  const text =
-    file === '-' ? await textOf(addAbortSignal(signal, stdin)) : readFileSync(file, 'utf8');
+  const text = await readInput(host, file);
   const secrets = text
     .split('\n')
     .map((line) => line.trim())

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import type { Readable, Writable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 
 import { Failure } from './failure.js';
@@ -8,7 +9,7 @@ import { Failure } from './failure.js';
 export interface BackupProgress {
   readonly step: string;
   readonly doneBytes: number;
-  readonly totalBytes: number;
+  readonly totalBytes?: number;
 }
 
 /** The result of a backup, a restore or a check. */
@@ -26,6 +27,8 @@ export type BackupCommands = Record<
   (request: {
     readonly file: string;
     readonly dataDir?: string;
+    readonly stdin: Readable;
+    readonly stdout: Writable;
     readonly signal: AbortSignal;
     readonly onProgress: (progress: BackupProgress) => void;
   }) => Promise<BackupOutcome>

@@ -10,7 +10,7 @@ import { table } from './text.js';
 /** The surroundings of a command. */
 export interface Host {
   readonly stdin: Readable & { readonly isTTY?: boolean };
-  readonly stdout: Writable;
+  readonly stdout: Writable & { readonly isTTY?: boolean };
   readonly stderr: Writable;
   readonly env: NodeJS.ProcessEnv;
   /** Sends requests to Millrace. */

@@ -1,8 +1,11 @@
 import { createHash, randomUUID } from 'node:crypto';
+import { fstatSync, fsyncSync, type Stats } from 'node:fs';
 import { link, lstat, open, readdir, realpath, rename, rm, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';
+import type { Writable } from 'node:stream';
 
+import { unlessAborted } from '#common/async/wait.js';
 import type { StorageSettings } from '#common/config/storage.config.js';
 import { errorCode } from '#common/errors/error-code.js';
 import { syncDirectory } from '#common/files/durable-directory.js';
@@ -22,6 +25,44 @@ const nameFor = (startedAt: Date): string =>
 async function requireFreeName(path: string): Promise<void> {
   if ((await lstat(path).catch(unlessMissing)) !== undefined)
     throw new BackupFailed(`${path} exists, and a backup never replaces a file.`);
+}
+
+/** The broker would refuse events if the archive took the last space of its disk. */
+async function spareTheReserve({ dataDir, reserveBytes }: StorageSettings, target: Stats) {
+  if (target.dev !== (await stat(dataDir)).dev) return;
+  const space = await diskSpaceOf(dataDir);
+  if (space.freeBytes >= (reserveBytes ?? defaultReserveOf(space)) + MARGIN_BYTES) return;
+  throw new BackupFailed(
+    `Millrace needs the last ${inMegabytes(space.freeBytes)} of the disk of ${dataDir}: write the backup to another disk.`,
+  );
+}
+
+/** Standard output as the target of a backup. After a failure, the archive lacks its checksums. */
+export class ArchiveStream {
+  readonly path = '-';
+  sizeBytes = 0;
+
+  constructor(
+    private readonly output: Writable & { readonly fd?: number },
+    private readonly storage: StorageSettings,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** @throws BackupFailed, and the errors of the stream */
+  async write(chunks: AsyncIterable<Buffer>): Promise<void> {
+    const { fd } = this.output;
+    // The shell may have redirected the output to a file.
+    const isFile = fd !== undefined && fstatSync(fd).isFile();
+    for await (const chunk of chunks) {
+      if (isFile) await spareTheReserve(this.storage, fstatSync(fd));
+      const written = new Promise<void>((done, fail) => {
+        this.output.write(chunk, (error) => (error ? fail(error) : done()));
+      });
+      await unlessAborted(written, this.signal);
+      this.sizeBytes += chunk.length;
+    }
+    if (isFile) fsyncSync(fd);
+  }
 }
 
 /** The file of a new backup. It has mode 0600, and gets its name only when it is whole and on disk. */
@@ -66,7 +107,7 @@ export class ArchiveFile {
   async write(chunks: AsyncIterable<Buffer>): Promise<void> {
     for (const name of await readdir(this.folder))
       if (name.startsWith(this.prefix)) await rm(join(this.folder, name), { force: true });
-    await this.spareTheReserve();
+    await spareTheReserve(this.storage, await stat(this.folder));
     const handle = await open(this.draft, 'wx', 0o600);
     try {
       let syncedBytes = 0;
@@ -76,7 +117,7 @@ export class ArchiveFile {
         if (this.sizeBytes - syncedBytes < SYNC_EVERY_BYTES) continue;
         syncedBytes = this.sizeBytes;
         await handle.datasync();
-        await this.spareTheReserve();
+        await spareTheReserve(this.storage, await stat(this.folder));
       }
       await handle.sync();
     } finally {
@@ -98,16 +139,5 @@ export class ArchiveFile {
 
   removeDraft(): Promise<void> {
     return rm(this.draft, { force: true });
-  }
-
-  /** The broker would refuse events if the archive took the last space of its disk. */
-  private async spareTheReserve(): Promise<void> {
-    const { dataDir, reserveBytes } = this.storage;
-    if ((await stat(this.folder)).dev !== (await stat(dataDir)).dev) return;
-    const space = await diskSpaceOf(dataDir);
-    if (space.freeBytes >= (reserveBytes ?? defaultReserveOf(space)) + MARGIN_BYTES) return;
-    throw new BackupFailed(
-      `Millrace needs the last ${inMegabytes(space.freeBytes)} of the disk of ${this.folder}: write the backup to another disk.`,
-    );
   }
 }

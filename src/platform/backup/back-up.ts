@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Writable } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
 
 import { StartRefused } from '#common/config/start-refused.js';
@@ -8,7 +9,7 @@ import { messageOf } from '#common/errors/message-of.js';
 import { lockDataDir } from '../data-dir-lock.js';
 import { DIRECTORY_FORMAT } from '../data-format.js';
 import { RESTORED } from './after-restore.js';
-import { ArchiveFile } from './archive-file.js';
+import { ArchiveFile, ArchiveStream } from './archive-file.js';
 import { writeArchive, type EntrySink } from './archive.js';
 import { BackupFailed } from './backup.errors.js';
 import { BrokerSnapshot } from './broker-snapshot.js';
@@ -31,7 +32,7 @@ export interface Watch {
 
 /** A finished backup. */
 export interface Backup {
-  /** Absolute. */
+  /** Absolute, or `-` for a stream. */
   readonly file: string;
   readonly sizeBytes: number;
   /** It has every event that was acknowledged before this time. */
@@ -102,18 +103,21 @@ async function requireInstallation(dataDir: string): Promise<void> {
 /**
  * Writes an archive of a data directory with both embedded servers, whether they run or not. After
  * a failure or an abort, no file remains. See ADR 169.
- * @param target a new file, or a directory
+ * @param target a new file, a directory, or a stream
  * @throws BackupFailed, and the errors of the file system
  */
 export async function backUp(
-  target: string,
+  target: string | Writable,
   storage: StorageSettings,
   { signal, onProgress }: Watch,
 ): Promise<Backup> {
   const { dataDir } = storage;
   const startedAt = new Date();
   await requireInstallation(dataDir);
-  const file = await ArchiveFile.at(target, storage, startedAt);
+  const file =
+    typeof target === 'string'
+      ? await ArchiveFile.at(target, storage, startedAt)
+      : new ArchiveStream(target, storage, signal);
   // Postgres is asked first, because a service with its own /tmp may have its lock there.
   const servers = await PostgresBackup.connect(dataDir, signal).then(
     (postgres) => runningServers(dataDir, postgres, signal),
@@ -129,9 +133,10 @@ export async function backUp(
   };
   try {
     await writeArchive({ startedAt, fill, store: (chunks) => file.write(chunks), signal });
-    await file.publish();
+    if (file instanceof ArchiveFile) await file.publish();
     return { file: file.path, sizeBytes: file.sizeBytes, startedAt };
   } finally {
-    await file.removeDraft().finally(() => servers.release());
+    const removed = file instanceof ArchiveFile ? file.removeDraft() : Promise.resolve();
+    await removed.finally(() => servers.release());
   }
 }

@@ -2,8 +2,11 @@ import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { PassThrough, Readable, Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 
+import { startCommand } from '../../../test/support/command-line.js';
 import { lockDataDir } from '../data-dir-lock.js';
 import { requireDirectoryFormat } from '../data-format.js';
 import { entryOf, writeArchive } from './archive.js';
@@ -112,6 +115,36 @@ describe('a backup of a stopped installation', () => {
     await expect(backUpTo(file, watching(act))).rejects.toThrow(words);
     expect(fs.readdirSync(backups)).toEqual([]);
     await backUpTo(file);
+  });
+});
+
+describe('the file -', () => {
+  const backUpInto = (stdout: Writable) =>
+    startCommand(['backup', '-', '--json', '--data-dir', dataDir], { stdout });
+
+  it('is a pipe that carries the archive and nothing else', async () => {
+    const pipe = new PassThrough();
+    const received = buffer(pipe);
+    const { code, stderr } = await backUpInto(pipe).ended;
+    pipe.end();
+    const archive = await received;
+    expect([code, stderr]).toEqual([0, expect.stringContaining(`"sizeBytes":${archive.length},`)]);
+    const checked = (bytes: Buffer) =>
+      startCommand('restore - --check', { stdin: Readable.from([bytes]) }).ended;
+    expect(await checked(archive)).toMatchObject({ code: 0 });
+    expect(await checked(archive.subarray(0, -1))).toMatchObject({ code: 1 });
+    await restore(Readable.from([archive]), target, watching());
+    expect(contentOf(target)).toEqual({ ...KEPT, restored: '' });
+  });
+
+  it('fails on a terminal and on a closed pipe, and can be interrupted on a blocked one', async () => {
+    const terminal = Object.assign(new PassThrough(), { isTTY: true });
+    expect(await backUpInto(terminal).ended).toMatchObject({ code: 2 });
+    const error = Object.assign(new Error('closed'), { code: 'EPIPE' });
+    const closed = new Writable({ write: (_chunk, _encoding, done) => done(error) });
+    expect(await backUpInto(closed).ended).toMatchObject({ code: 141 });
+    const blocked = backUpInto(new Writable({ write: (): void => blocked.interrupt() }));
+    expect(await blocked.ended).toMatchObject({ code: 130 });
   });
 });
 

@@ -2,6 +2,7 @@
 import 'reflect-metadata';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { Readable, Writable } from 'node:stream';
 
 import { loadEnvFile } from '#common/config/env-file.js';
 import { storageConfig, type StorageSettings } from '#common/config/storage.config.js';
@@ -15,7 +16,10 @@ const OWN_SERVERS = { DATABASE_URL: 'Postgres', KAFKA_BROKERS: 'Kafka' };
 
 /** The arguments of a command. */
 export interface Request extends Watch {
+  /** `-`: one of the two streams. */
   readonly file: string;
+  readonly stdin: Readable;
+  readonly stdout: Writable;
   /** Default: `MILLRACE_DATA_DIR`. */
   readonly dataDir?: string;
 }
@@ -31,6 +35,8 @@ async function storageOf({ dataDir }: Request): Promise<StorageSettings> {
   await loadEnvFile();
   return storageConfig(process.env, dataDir === undefined ? {} : { dataDir: resolve(dataDir) });
 }
+
+const sourceOf = ({ file, stdin }: Request) => (file === '-' ? stdin : file);
 
 /** For `catch`. Node's own message has no path if a write fails. */
 const explainWritesTo =
@@ -67,17 +73,20 @@ export const commands = {
     const { file } = request;
     const storage = await storageOf(request);
     const { dataDir } = storage;
-    const backup = await backUp(file, storage, request).catch(explainWritesTo(file));
+    const [target, name] = file === '-' ? [request.stdout, 'the output'] : [file, file];
+    const backup = await backUp(target, storage, request).catch(explainWritesTo(name));
     return { ...backup, dataDir, warnings: [...keyWarnings(dataDir), ...serverWarnings()] };
   },
 
   async restore(request: Request): Promise<Outcome> {
     const { dataDir } = await storageOf(request);
-    const backup = await restore(request.file, dataDir, request).catch(explainWritesTo(dataDir));
+    const backup = await restore(sourceOf(request), dataDir, request).catch(
+      explainWritesTo(dataDir),
+    );
     return { ...backup, dataDir, warnings: missingKeys(dataDir) };
   },
 
   async check(request: Request): Promise<Outcome> {
-    return { ...(await check(request.file, request)), warnings: [] };
+    return { ...(await check(sourceOf(request), request)), warnings: [] };
   },
 };

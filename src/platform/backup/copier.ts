@@ -15,7 +15,8 @@ export interface Progress {
   /** For people: `Copying Postgres`. */
   readonly step: string;
   readonly doneBytes: number;
-  readonly totalBytes: number;
+  /** Undefined for a pipe. */
+  readonly totalBytes?: number;
 }
 
 /** A file or a directory to copy. Paths are relative to the data directory. */

@@ -12,7 +12,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
-import { Readable } from 'node:stream';
+import { addAbortSignal, Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 
 import { errorCode } from '#common/errors/error-code.js';
@@ -132,28 +132,40 @@ class NewDirectory {
   }
 }
 
-async function read(file: string, step: string, watch: Watch, sink: EntrySink): Promise<Backup> {
-  const found = await stat(file).catch(unlessMissing);
-  if (!found?.isFile()) throw new BackupFailed(`${file} is not a file.`);
-  const totalBytes = found.size;
+/** The size of a pipe is unknown. */
+async function openArchive(from: string | Readable) {
+  if (typeof from !== 'string') return { file: '-', name: 'The input', stream: from };
+  const found = await stat(from).catch(unlessMissing);
+  if (found === undefined || found.isDirectory()) throw new BackupFailed(`${from} is not a file.`);
+  const stream = createReadStream(from, { highWaterMark: CHUNK_BYTES });
+  const totalBytes = found.isFile() ? found.size : undefined;
+  return { file: resolve(from), name: from, stream, totalBytes };
+}
+
+async function read(
+  from: string | Readable,
+  step: string,
+  watch: Watch,
+  sink: EntrySink,
+): Promise<Backup> {
+  const { file, name, stream, totalBytes } = await openArchive(from);
+  let doneBytes = 0;
   async function* chunks(): AsyncGenerator<Buffer> {
-    let doneBytes = 0;
-    for await (const chunk of createReadStream(file, { highWaterMark: CHUNK_BYTES })) {
-      watch.signal.throwIfAborted();
+    for await (const chunk of addAbortSignal(watch.signal, stream)) {
       doneBytes += (chunk as Buffer).length;
       watch.onProgress({ step, doneBytes, totalBytes });
       yield chunk as Buffer;
     }
   }
-  const startedAt = await readArchive(file, chunks(), sink).finally(() => {
+  const startedAt = await readArchive(name, chunks(), sink).finally(() => {
     // An abort is no damage.
     watch.signal.throwIfAborted();
   });
-  return { file: resolve(file), sizeBytes: totalBytes, startedAt };
+  return { file, sizeBytes: doneBytes, startedAt };
 }
 
 /** Reads a whole backup, and writes nothing. @throws BackupFailed, and the errors of the file system */
-export const check = (file: string, watch: Watch): Promise<Backup> =>
+export const check = (file: string | Readable, watch: Watch): Promise<Backup> =>
   read(file, 'Checking', watch, async ({ content }) => {
     if (content !== undefined) await finished(Readable.from(content.chunks).resume());
   });
@@ -164,7 +176,11 @@ export const check = (file: string, watch: Watch): Promise<Backup> =>
  * @param dataDir absolute
  * @throws BackupFailed, and the errors of the file system
  */
-export async function restore(file: string, dataDir: string, watch: Watch): Promise<Backup> {
+export async function restore(
+  file: string | Readable,
+  dataDir: string,
+  watch: Watch,
+): Promise<Backup> {
   const directory = new NewDirectory(dataDir);
   try {
     await directory.occupy();

@@ -1,7 +1,4 @@
 import type { Command } from 'commander';
-import { readFile } from 'node:fs/promises';
-import { addAbortSignal } from 'node:stream';
-import { text as textOf } from 'node:stream/consumers';
 
 import { parseDefinitions, type DefinitionsFile } from '../apply/definitions-file.js';
 import { makeChange, readState, rejectionsOf } from '../apply/installation.js';
@@ -13,6 +10,7 @@ import {
   type Permissions,
 } from '../apply/plan.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
+import { readInput } from '../input-file.js';
 import type { Session } from '../session.js';
 import { examples, printable } from '../text.js';
 
@@ -47,11 +45,9 @@ export function addApply(program: Command, session: () => Session): void {
 }
 
 async function apply(session: Session, options: ApplyOptions): Promise<void> {
-  const { stdin, env } = session.host;
+  const { env } = session.host;
   const isPiped = options.file === '-';
-  const text = await (isPiped
-    ? textOf(addAbortSignal(session.signal, stdin))
-    : readFile(options.file, 'utf8'));
+  const text = await readInput(session.host, options.file);
   const file = await parseDefinitions(isPiped ? 'stdin' : options.file, text, env);
   const { changes, refusals, notes } = await triedPlan(session, file, options);
   if (refusals.length > 0) throw new Failure('failed', file.explain(refusals));

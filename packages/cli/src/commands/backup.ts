@@ -20,33 +20,39 @@ function reporterOf({ stderr }: Host): (progress: BackupProgress) => void {
   return ({ step, doneBytes, totalBytes }) => {
     const at = performance.now();
     if (step === last.step && at - last.at < PROGRESS_MS) return;
-    const done = step === last.step ? `${size(doneBytes)} of ` : '';
-    stderr.write(`${step}: ${done}${size(totalBytes)}\n`);
+    const done = step === last.step && totalBytes !== undefined ? `${size(doneBytes)} of ` : '';
+    stderr.write(`${step}: ${done}${size(totalBytes ?? doneBytes)}\n`);
     last = { step, at };
   };
 }
 
+const nameOf = (file: string): string => (file === '-' ? 'the piped archive' : file);
+
 const RESULTS: Record<keyof BackupCommands, (outcome: BackupOutcome) => string> = {
   backUp: ({ file, sizeBytes }) =>
-    `Wrote ${file} (${size(sizeBytes)}). It holds secrets. Keep it on another machine, with your MILLRACE_… variables, which are not in it.`,
+    `Wrote ${nameOf(file)} (${size(sizeBytes)}). It holds secrets. Keep it on another machine, with your MILLRACE_… variables, which are not in it.`,
   restore: ({ dataDir, startedAt }) =>
     `Restored the backup of ${startedAt.toISOString()} to ${dataDir}. Start Millrace there, with its former variables.`,
-  check: ({ file, startedAt }) => `${file} is a whole backup of ${startedAt.toISOString()}.`,
+  check: ({ file, startedAt }) =>
+    `Checked ${nameOf(file)}: it is a whole backup of ${startedAt.toISOString()}.`,
 };
 
 /** Adds `millrace backup` and `millrace restore`. They use the data directory, not the API. */
 export function addBackup(program: Command, host: Host): void {
   async function run(name: keyof BackupCommands, file: string, { dataDir }: Options) {
     refuseOptionsOfClients(program, name === 'backUp' ? 'backup' : 'restore', ['--json']);
-    const { signal } = host;
+    const { stdin, stdout, stderr, signal } = host;
+    if (file === '-' && (name === 'backUp' ? stdout : stdin).isTTY)
+      throw new Failure('usage', 'A terminal cannot carry an archive. Use a pipe, or name a file.');
     const commands = await host.backups();
-    const request = { file, dataDir, signal, onProgress: reporterOf(host) };
+    const request = { file, dataDir, stdin, stdout, signal, onProgress: reporterOf(host) };
     const outcome = await commands[name](request).catch((error: unknown) => {
       throw signal.aborted ? new Failure('interrupted', 'Interrupted.') : error;
     });
-    for (const warning of outcome.warnings) host.stderr.write(`warning: ${warning}\n`);
+    for (const warning of outcome.warnings) stderr.write(`warning: ${warning}\n`);
     const { json } = program.opts<GlobalOptions>();
-    host.stdout.write(`${json ? JSON.stringify(outcome) : RESULTS[name](outcome)}\n`);
+    const results = name === 'backUp' && file === '-' ? stderr : stdout;
+    results.write(`${json ? JSON.stringify(outcome) : RESULTS[name](outcome)}\n`);
   }
 
   program
@@ -55,7 +61,11 @@ export function addBackup(program: Command, host: Host): void {
     .description(
       "Writes an archive of the data directory, with the embedded Postgres, the embedded broker and the keys. Millrace may be running. Run it on Millrace's machine, as its user or as root. It never replaces a file.",
     )
-    .argument('<target>', 'a new file, or a directory for a file named after the time', notEmpty)
+    .argument(
+      '<target>',
+      'a new file, a directory for a file named after the time, or - for standard output',
+      notEmpty,
+    )
     .option(DATA_DIR, 'what to copy (default: MILLRACE_DATA_DIR, else .millrace)', notEmpty)
     .configureHelp({ showGlobalOptions: false })
     .addHelpText(
@@ -70,7 +80,7 @@ export function addBackup(program: Command, host: Host): void {
     .description(
       'Checks an archive of `millrace backup`, and unpacks it into a data directory that is missing or empty. It never overwrites, and a damaged archive changes nothing.',
     )
-    .argument('<file>', 'the archive', notEmpty)
+    .argument('<file>', 'the archive; - for standard input', notEmpty)
     .option(DATA_DIR, 'where to unpack it (default: MILLRACE_DATA_DIR, else .millrace)', notEmpty)
     .option('--check', 'only check the archive')
     .configureHelp({ showGlobalOptions: false })

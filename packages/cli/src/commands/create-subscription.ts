@@ -95,7 +95,7 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
     .action((id, options) => create(session(), id, options));
 }
 
-function settingsOf(options: Options, env: NodeJS.ProcessEnv): object {
+async function settingsOf(options: Options, { host }: Session): Promise<object> {
   const { kind, ordering, endpoint, files, format, settings } = options;
   const own: readonly string[] = OPTIONS_OF[kind];
   for (const name of Object.values(OPTIONS_OF).flat())
@@ -110,7 +110,7 @@ function settingsOf(options: Options, env: NodeJS.ProcessEnv): object {
   if (kind === 'stream') return {};
   if (kind === 'batch')
     return { batch: { ...settings, files: { url: files, format, ...settings?.files } } };
-  const credentials = kind === 'webhook' ? credentialsOf(options, settings, env) : {};
+  const credentials = kind === 'webhook' ? await credentialsOf(options, settings, host) : {};
   return { [kind]: { url: endpoint, ordering, ...settings, ...credentials } };
 }
 
@@ -161,7 +161,7 @@ async function create(session: Session, id: string, options: Options) {
     raw,
     filter: filterOf(options),
   };
-  const settings = settingsOf(options, session.host.env);
+  const settings = await settingsOf(options, session);
   const { saved, existed } = await save(session, id, { ...definition, ...settings });
   await session.show(saved, `The ${kind} ${saved.id} on ${topic} is ${saved.status}.`);
   if (existed)

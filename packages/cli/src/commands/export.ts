@@ -14,7 +14,10 @@ export function addExport(program: Command, session: () => Session): void {
     .description(
       'Writes a line of JSON per event, by default from earliest to latest. Times refer to when Millrace stored an event, so consecutive ranges hold each event once. The export is complete only if the exit code is 0.',
     )
-    .option('-o, --output <file>', 'a file, which appears when the export has reached its end')
+    .option(
+      '-o, --output <file>',
+      'a file, which appears when the export has reached its end; - for standard output',
+    )
     .addHelpText(
       'after',
       examples(
@@ -59,7 +62,8 @@ async function exportRange(
   topic: string,
   options: Selection & { output?: string },
 ) {
-  const { output, to = 'latest' } = options;
+  const { to = 'latest' } = options;
+  const output = options.output === '-' ? undefined : options.output;
   const reading = new Reading(session, topic, { ...options, to });
   let events = 0;
   const copy = async (write: Write): Promise<void> => {

@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
-import { readFileSync } from 'node:fs';
 
 import { codeOf, Failure } from '../failure.js';
+import { readInput } from '../input-file.js';
 import { secretIn } from '../secrets.js';
+import type { Host } from '../session.js';
 import { httpUrl } from '../values.js';
 
 /** The options with a webhook's credentials. None takes a secret, because other users can see options. */
@@ -29,13 +30,13 @@ export const withCredentialOptions = (command: Command): Command =>
     .option('--client-id <id>', 'webhook: the OAuth 2.0 client')
     .option('--client-secret-env <name>', "webhook: the variable with that client's secret")
     .option('--cert-file <file>', 'webhook: a client certificate, in PEM')
-    .option('--key-file <file>', "webhook: that certificate's private key")
+    .option('--key-file <file>', "webhook: that certificate's private key; - for standard input")
     .option('--ca-file <file>', "webhook: with --cert-file, the receiver's private authority");
 
 /** The message does not name the file: the caller may have given the key by mistake. */
-function read(option: string, file: string | undefined): string | undefined {
+async function read(host: Host, option: string, file: string | undefined) {
   try {
-    return file === undefined ? undefined : readFileSync(file, 'utf8');
+    return file === undefined ? undefined : await readInput(host, file);
   } catch (error) {
     throw new Failure('usage', `The file of ${option} cannot be read (${codeOf(error)}).`);
   }
@@ -50,18 +51,21 @@ function merged(settings: object | undefined, given: object): object | undefined
  * Adds the options to the credentials in `--settings`. Millrace reports missing fields.
  * @throws Failure if a variable is empty or a file cannot be read
  */
-export function credentialsOf(
+export async function credentialsOf(
   { tokenUrl, clientId, clientSecretEnv, certFile, keyFile, caFile }: CredentialOptions,
   settings: Credentials | undefined,
-  env: NodeJS.ProcessEnv,
-): Credentials {
-  const clientSecret = clientSecretEnv && secretIn(env, clientSecretEnv, '--client-secret-env');
+  host: Host,
+): Promise<Credentials> {
+  if ([certFile, keyFile, caFile].filter((file) => file === '-').length > 1)
+    throw new Failure('usage', 'Only one option can read standard input.');
+  const clientSecret =
+    clientSecretEnv && secretIn(host.env, clientSecretEnv, '--client-secret-env');
   return {
     oauth2: merged(settings?.oauth2, { tokenUrl, clientId, clientSecret }),
     clientCertificate: merged(settings?.clientCertificate, {
-      certificate: read('--cert-file', certFile),
-      key: read('--key-file', keyFile),
-      ca: read('--ca-file', caFile),
+      certificate: await read(host, '--cert-file', certFile),
+      key: await read(host, '--key-file', keyFile),
+      ca: await read(host, '--ca-file', caFile),
     }),
   };
 }
