@@ -32,13 +32,15 @@ async function start(
     spawned.then(() => import('#platform/application.js')),
   ]);
   const { Registration } = await import('#platform/database/registration.js');
-  running.registration = new Registration(platform.settings, logger, stopping, drainAndFail);
-  await running.registration.start();
+  const registration = new Registration(platform.settings, logger, stopping, drainAndFail);
+  running.registration = registration;
+  await registration.start();
   stopping.throwIfAborted();
   const app = await startApp({
     modules: requested.modules,
     env: process.env,
     ...platform.overrides,
+    keys: { ...platform.overrides.keys, tokenSalt: () => registration.tokenSalt },
   });
   running.application = () => stopApp(app);
   tuneHeap();

@@ -63,7 +63,6 @@ async function databaseOf(
     return database.url;
   }
   started.postgres = await startEmbeddedPostgres(storage.dataDir, log, onSpawned, draining);
-  await completeRestore(storage.dataDir, started.postgres.url, log);
   return started.postgres.url;
 }
 
@@ -177,6 +176,7 @@ export async function startPlatform(
         : error;
     });
     const poolSizes = await unlessAborted(bound, stopping);
+    await completeRestore(dataDir, url, log);
     return {
       settings,
       overrides: {

@@ -41,13 +41,27 @@ afterAll(async () => {
 const command = (name: string, file: string) =>
   startCommand([name, join(folder, file), '--data-dir', millrace.dataDir]).ended;
 
-/** Loses the data directory of the stopped Millrace, and starts on a backup. */
-async function startOn(file: string): Promise<void> {
+/** Loses the data directory of the stopped Millrace, and starts on a backup. @returns the output */
+async function startOn(file: string): Promise<string> {
   await rm(millrace.dataDir, { recursive: true });
-  expect(await command('restore', file)).toMatchObject({ code: 0 });
+  const restored = await command('restore', file);
+  expect(restored).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^Restored the backup of \d{4}-.*\nKeys /),
+    stderr: expect.stringContaining('undoes later revocations and deletions'),
+  });
   await millrace.start();
   await untilJoined(millrace.url!);
+  return restored.stdout;
 }
+
+async function newPortalCode(): Promise<string> {
+  const link = await call<{ url: string }>(millrace, 'POST', '/v1/tenants/acme/portal-links', {});
+  return link.url.split('#code=')[1]!;
+}
+
+const openPortal = (code: string) =>
+  call<{ token: string }>(millrace, 'POST', '/v1/portal/sessions', { code });
 
 async function askPostgres(sql: string): Promise<unknown[]> {
   const read = (path: string) => readFile(join(millrace.dataDir, path), 'utf8');
@@ -169,7 +183,7 @@ describe('a running backup', () => {
 
 describe('a backup of a stopped Millrace', () => {
   it(
-    'restores a queue that takes no receipt of a lost event for the new one at its offset',
+    'lists keys and tenants at its restore, which ends links, tokens and receipts of lost events',
     async () => {
       await call(millrace, 'PUT', '/v1/topics/jobs', { partitions: 1 });
       const queue = await WatchedQueue.create(millrace, 'jobs', { leaseSeconds: 600 });
@@ -184,13 +198,21 @@ describe('a backup of a stopped Millrace', () => {
           (status) => status !== 503,
         );
       expect(await ack(await publishAndReceive())).toBe(200);
+      await call(millrace, 'POST', '/v1/keys', { id: 'shop', scopes: ['read'], tenant: 'Grün' });
+      const code = await newPortalCode();
       await millrace.stop();
       expect(await command('backup', 'stopped.tar.gz')).toMatchObject({ code: 0 });
       await millrace.start();
+      const { token } = await openPortal(code);
       const lost = await publishAndReceive();
       await millrace.stop();
 
-      await startOn('stopped.tar.gz');
+      expect(await startOn('stopped.tar.gz')).toContain('Keys (1): shop\nTenants (2): Grün, acme');
+      const list = (adminKey: string) =>
+        call({ url: millrace.url, adminKey }, 'GET', '/v1/portal/endpoints');
+      await expect(openPortal(code)).rejects.toThrow('AUTH.PORTAL_LINK_INVALID');
+      await expect(list(token)).rejects.toThrow('AUTH.PORTAL_TOKEN_INVALID');
+      await list((await openPortal(await newPortalCode())).token);
       const next = await publishAndReceive();
       expect(next[0]!.offset).toBe(lost[0]!.offset);
       expect([await ack(lost), await ack(next)]).toEqual([409, 200]);

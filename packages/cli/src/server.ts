@@ -18,6 +18,9 @@ export interface BackupOutcome {
   readonly sizeBytes: number;
   readonly startedAt: Date;
   readonly dataDir?: string;
+  /** The ids that a restore has brought back. */
+  readonly keys?: readonly string[];
+  readonly tenants?: readonly string[];
   readonly warnings: readonly string[];
 }
 

@@ -9,6 +9,8 @@ export interface KeySettings extends EncryptionKeys {
   readonly adminKey: string;
   /** The fingerprints of lost encryption keys, separated by commas, which `encryptionKey` may replace. */
   readonly abandonedEncryptionKey?: string;
+  /** The installation's present salt for tokens, from the platform. A restore changes it. */
+  readonly tokenSalt?: () => string;
 }
 
 function loadAdminKey(variables: Variables): string | undefined {

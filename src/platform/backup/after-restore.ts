@@ -9,18 +9,25 @@ import type { PlatformLog } from '../supervised-process.js';
 /** This file is in a restored data directory until its first start. */
 export const RESTORED = 'restored';
 
+/** What the operator must know and do after any restore. */
+export const RESTORE_WARNING =
+  'A restore undoes later revocations and deletions: revoked keys work again, and deleted tenants and webhooks get events again. Revoke and delete them again before you run the modules webhooks and batches. Earlier portal links, sessions and read tokens no longer work.';
+
+/** Whether no start has completed the directory's restore yet. */
+export const isRestored = (dataDir: string): boolean => existsSync(join(dataDir, RESTORED));
+
 /**
  * At the first start after a restore, raises the owner epochs to the seconds since 2026. Otherwise
  * they would repeat those after the backup, and a worker's receipt for a lost event would
- * acknowledge the new event at its offset (ADR 169). Call it before any module runs.
+ * acknowledge the new event at its offset (ADR 169). Call it after `bindDatabase`, which ends the
+ * earlier tokens, and before any module runs.
  */
 export async function completeRestore(
   dataDir: string,
   databaseUrl: string,
   log: PlatformLog,
 ): Promise<void> {
-  const mark = join(dataDir, RESTORED);
-  if (!existsSync(mark)) return;
+  if (!isRestored(dataDir)) return;
   await withSession(databaseUrl, async (session) => {
     const tables = await session.query<{ name: string }[]>(
       `SELECT format('%I.%I', schemaname, tablename) AS name FROM pg_tables
@@ -35,8 +42,8 @@ export async function completeRestore(
          ALTER TABLE ${name} ALTER COLUMN owner_epoch SET DEFAULT ${epoch}`,
       );
   });
-  await rm(mark);
+  await rm(join(dataDir, RESTORED));
   log.warn(
-    'This is the first start after a restore. Later events are gone, later deliveries may come again, and keys that were revoked later work again.',
+    `This is the first start after a restore. Later events are gone, and later deliveries may come again. ${RESTORE_WARNING}`,
   );
 }

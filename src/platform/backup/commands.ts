@@ -7,8 +7,11 @@ import type { Readable, Writable } from 'node:stream';
 import { loadEnvFile } from '#common/config/env-file.js';
 import { storageConfig, type StorageSettings } from '#common/config/storage.config.js';
 import { errorCode } from '#common/errors/error-code.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { RESTORE_WARNING } from './after-restore.js';
 import { backUp, type Backup, type Watch } from './back-up.js';
 import { BackupFailed } from './backup.errors.js';
+import { inventoryOf, type Inventory } from './inventory.js';
 import { check, restore } from './restore.js';
 
 const KEYS = { MILLRACE_ADMIN_KEY: 'admin.key', MILLRACE_ENCRYPTION_KEY: 'encryption.key' };
@@ -25,9 +28,9 @@ export interface Request extends Watch {
 }
 
 /** The result of a command. */
-export interface Outcome extends Backup {
+export interface Outcome extends Backup, Partial<Inventory> {
   readonly dataDir?: string;
-  /** What the archive lacks. */
+  /** What the archive lacks, and what a restore undoes. */
   readonly warnings: readonly string[];
 }
 
@@ -83,7 +86,12 @@ export const commands = {
     const backup = await restore(sourceOf(request), dataDir, request).catch(
       explainWritesTo(dataDir),
     );
-    return { ...backup, dataDir, warnings: missingKeys(dataDir) };
+    const warnings = [...missingKeys(dataDir), RESTORE_WARNING];
+    const inventory = await inventoryOf(dataDir).catch((error: unknown) => {
+      warnings.push(`Postgres did not list the keys and tenants: ${messageOf(error)}`);
+      return {};
+    });
+    return { ...backup, dataDir, ...inventory, warnings };
   },
 
   async check(request: Request): Promise<Outcome> {

@@ -2,11 +2,13 @@ import { escapeIdentifier } from 'pg';
 import type { Settings } from '#common/config/settings.js';
 import { ForeignSchema, NO_PRIVILEGE } from '#common/database/migrate-schema.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
+import { newUid } from '#common/entities/ids.js';
 import { errorCode } from '#common/errors/error-code.js';
 import type {
   InstallationFacts,
   SharedKeys,
 } from '#kafka/transport/installation/installation-log.js';
+import { isRestored, RESTORE_WARNING } from '../backup/after-restore.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey } from './encryption-key.js';
 import { InstallationTopic } from './installation-topic.js';
@@ -132,7 +134,13 @@ export async function bindDatabase(
     const schemas = await whenAvailable(settings.database.url, log, (session) =>
       schemasIn(session, settings),
     );
-    await topic.write({ keys, homes: changedHomes(known, schemas) });
+    const homes = changedHomes(known, schemas);
+    // Before the homes, because afterwards no start would see that `access` has moved.
+    if (homes.has('access') || isRestored(settings.storage.dataDir))
+      await topic.write({ tokenSalt: newUid() });
+    if (homes.has('access') && known.homes.has('access'))
+      log.warn(`The keys and tenants are in another database now. ${RESTORE_WARNING}`);
+    await topic.write({ keys, homes });
     // Processes with different keys may have found the topic empty at the same time.
     if (keys !== undefined) new OwnKeys(settings.keys).requireCurrent((await topic.read()).keys);
     if (abandoning.length > 0)

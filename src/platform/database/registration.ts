@@ -22,6 +22,8 @@ const LEAVE_WITHIN_MS = 500;
  * writes only at the start, at the end, and after a roll call.
  */
 export class Registration {
+  /** Follows the installation's. Until that is read, no earlier token is valid. */
+  tokenSalt: string = newUid();
   private readonly id = newUid();
   private readonly own: OwnKeys;
   private readonly topic: InstallationTopic;
@@ -69,6 +71,7 @@ export class Registration {
     const { records } = this.topic;
     this.hasNews = false;
     let facts = await records.read();
+    this.tokenSalt = facts.tokenSalt ?? '';
     if (!records.hasAnswered(this.id)) {
       const { modules } = this.settings;
       const self = { host: hostname(), pid: process.pid, modules, keys: this.own.all };

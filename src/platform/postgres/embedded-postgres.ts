@@ -58,7 +58,7 @@ const parameters = {
 } as const;
 
 /** Arguments of the `postgres` program. */
-const postgresArguments = (dataDir: string, port: number): string[] => [
+export const postgresArguments = (dataDir: string, port: number): string[] => [
   '-D',
   dataDir,
   '-p',

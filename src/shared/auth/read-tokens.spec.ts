@@ -70,6 +70,15 @@ describe('read tokens', () => {
       await expect(processWith(other).verify(token)).rejects.toThrow(TokenInvalid);
   });
 
+  it('end with a restore, also in a process that runs already', async () => {
+    let salt = '';
+    const running = processWith({ tokenSalt: () => salt });
+    await running.verify(token);
+    salt = 'restored';
+    await expect(running.verify(token)).rejects.toThrow(TokenInvalid);
+    await expect(running.verify(running.issue(grant))).resolves.toMatchObject({ grant });
+  });
+
   it('are invalid after any change', async () => {
     const parts = token.split('~');
     const changed = parts.map((part, index) =>

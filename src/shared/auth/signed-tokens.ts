@@ -30,7 +30,8 @@ const TOKEN = /^[a-z]+_(admin|[0-9a-f-]{36})~([0-9a-f-]{36})~([0-9a-z]{1,11})~([
 
 /**
  * Short-lived tokens that stand for a key without containing it. All processes of an installation
- * share the signing secret, so none of them stores tokens. A token ends with its key.
+ * share the signing secret, so none of them stores tokens. A token ends with its key, and with a
+ * restore, which may have undone its use or its key's revocation (ADR 169).
  */
 export class SignedTokens {
   private readonly secrets: readonly Buffer[];
@@ -38,7 +39,7 @@ export class SignedTokens {
 
   constructor(
     private readonly kind: TokenKind,
-    settings: KeySettings,
+    private readonly settings: KeySettings,
     private readonly clock: Clock,
     keys: StateTable<KeyState>,
   ) {
@@ -56,7 +57,7 @@ export class SignedTokens {
   /** Creates a token that needs no escaping in a URL or a cookie. */
   issue(keyUid: string, subjectUid: string, expiresAt: Date): string {
     const text = `${this.kind.prefix}${keyUid}~${subjectUid}~${expiresAt.getTime().toString(36)}`;
-    return `${text}~${sign(this.secrets[0]!, text).toString('base64url')}`;
+    return `${text}~${this.signatureOf(this.secrets[0]!, text).toString('base64url')}`;
   }
 
   /**
@@ -71,12 +72,16 @@ export class SignedTokens {
       token.slice(0, -signature.length - 1),
       Buffer.from(signature, 'base64url'),
     ];
-    if (!this.secrets.some((secret) => timingSafeEqual(sign(secret, text), given)))
+    if (!this.secrets.some((secret) => timingSafeEqual(this.signatureOf(secret, text), given)))
       return undefined;
     const expiresAt = new Date(Number.parseInt(expiry!, 36));
     if (expiresAt <= this.clock.now()) return undefined;
     const holder = await this.holderOf(keyUid!);
     return holder && { holder, subjectUid: subjectUid!, expiresAt };
+  }
+
+  private signatureOf(secret: Buffer, text: string): Buffer {
+    return sign(secret, (this.settings.tokenSalt?.() ?? '') + text);
   }
 
   private async holderOf(keyUid: string): Promise<Principal | undefined> {

@@ -50,8 +50,8 @@ async function start({ url }: ScratchDatabase, more: Record<string, string> = {}
 }
 
 /** Stands for a module that has run, or for a restored dump. */
-const fill = ({ url }: ScratchDatabase) =>
-  migrateSchema(url, { module: 'catalog', entities: [], migrations: [CreateNotes1700000000000] });
+const fill = ({ url }: ScratchDatabase, module = 'catalog') =>
+  migrateSchema(url, { module, entities: [], migrations: [CreateNotes1700000000000] });
 
 function adviceOf(refusal: string): Record<string, string> {
   const [, name, value] = /(MILLRACE_ABANDON_\w+)=(\w+)/.exec(refusal)!;
@@ -111,6 +111,34 @@ describe('a module that has run', () => {
     expect(refusal).toContain('The encryption key is not the one of the installation');
     expect(await start(second, { ...other, ...adviceOf(refusal) })).toBe('started');
     expect(await start(first)).toContain('The encryption key is not the one of the installation');
+  });
+});
+
+describe('the salt of tokens', () => {
+  it('stays at a restart, and changes in running processes when a dump is restored', async () => {
+    const access = { MILLRACE_MODULES: 'access' };
+    const kafka = { brokers: [broker], ssl: false, prefix };
+    const keys = keysConfig({ MILLRACE_ENCRYPTION_KEY: '1'.repeat(64) }, { adminKey: '' });
+    const { signal } = new AbortController();
+    const topic = new InstallationTopic(kafka, keptLog(), signal);
+    const running = new Registration({ modules: [], kafka, keys }, keptLog(), signal, () => {});
+    const saltOn = async (database: ScratchDatabase) => {
+      expect(await start(database, access)).toBe('started');
+      const { tokenSalt } = await topic.read();
+      return eventually(
+        () => running.tokenSalt,
+        (salt) => salt === tokenSalt,
+      );
+    };
+    try {
+      await running.start();
+      const before = await saltOn(first);
+      expect(await saltOn(first)).toBe(before);
+      await fill(second, 'access');
+      expect(await saltOn(second)).not.toBe(before);
+    } finally {
+      await Promise.all([topic.close(), running.stop()]);
+    }
   });
 });
 

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { Failure } from '../failure.js';
 import type { BackupCommands, BackupOutcome, BackupProgress } from '../server.js';
 import type { GlobalOptions, Host } from '../session.js';
-import { examples, size } from '../text.js';
+import { examples, printable, size } from '../text.js';
 import { notEmpty, refuseOptionsOfClients } from './serve.js';
 
 const PROGRESS_MS = 2_000;
@@ -28,11 +28,14 @@ function reporterOf({ stderr }: Host): (progress: BackupProgress) => void {
 
 const nameOf = (file: string): string => (file === '-' ? 'the piped archive' : file);
 
+const lineOf = (title: string, ids?: readonly string[]): string =>
+  ids ? `\n${title} (${ids.length}): ${printable(ids.join(', ')) || 'none'}` : '';
+
 const RESULTS: Record<keyof BackupCommands, (outcome: BackupOutcome) => string> = {
   backUp: ({ file, sizeBytes }) =>
     `Wrote ${nameOf(file)} (${size(sizeBytes)}). It holds secrets. Keep it on another machine, with your MILLRACE_… variables, which are not in it.`,
-  restore: ({ dataDir, startedAt }) =>
-    `Restored the backup of ${startedAt.toISOString()} to ${dataDir}. Start Millrace there, with its former variables.`,
+  restore: ({ dataDir, startedAt, keys, tenants }) =>
+    `Restored the backup of ${startedAt.toISOString()} to ${dataDir}. Start Millrace there, with its former variables.${lineOf('Keys', keys)}${lineOf('Tenants', tenants)}`,
   check: ({ file, startedAt }) =>
     `Checked ${nameOf(file)}: it is a whole backup of ${startedAt.toISOString()}.`,
 };
@@ -49,10 +52,10 @@ export function addBackup(program: Command, host: Host): void {
     const outcome = await commands[name](request).catch((error: unknown) => {
       throw signal.aborted ? new Failure('interrupted', 'Interrupted.') : error;
     });
-    for (const warning of outcome.warnings) stderr.write(`warning: ${warning}\n`);
     const { json } = program.opts<GlobalOptions>();
     const results = name === 'backUp' && file === '-' ? stderr : stdout;
     results.write(`${json ? JSON.stringify(outcome) : RESULTS[name](outcome)}\n`);
+    for (const warning of outcome.warnings) stderr.write(`warning: ${warning}\n`);
   }
 
   program

@@ -9,6 +9,7 @@ import * as s from '#common/json/schema.js';
 /** The keys of the records. Any other key is the name of a module, with its home. */
 const KEYS = 'encryption-key';
 const SOLE_KEY = 'encryption-key.sole';
+const TOKEN_SALT = 'token-salt';
 const ROLL_CALL = 'roll-call';
 const PROCESS = 'process.';
 
@@ -23,6 +24,7 @@ const keysSchema = s.object({
   retired: texts,
 });
 const soleKeySchema = s.object({ fingerprint: s.string(), since: s.time() });
+const tokenSaltSchema = s.string();
 const rollCallSchema = s.anyObject();
 const homeSchema = s.object({ place: s.string(), database: s.string(), left: texts });
 const processSchema = s.object({ host: s.string(), pid: s.integer(), modules: texts, keys: texts });
@@ -45,6 +47,8 @@ export interface SharedKeys {
 export interface InstallationFacts {
   readonly keys?: SharedKeys;
   readonly soleKey?: SoleKey;
+  /** Is signed with each link, session and read token. A new one ends them all. */
+  readonly tokenSalt?: string;
   /** By module. */
   readonly homes: ReadonlyMap<string, Home>;
   /** By id. A killed process stays here until the next roll call. */
@@ -55,19 +59,27 @@ export interface InstallationFacts {
 export interface InstallationChange {
   readonly keys?: SharedKeys;
   readonly soleKey?: SoleKey | null;
+  readonly tokenSalt?: string;
   readonly homes?: ReadonlyMap<string, Home>;
   readonly processes?: ReadonlyMap<string, RegisteredProcess | null>;
 }
 
 type Entry = readonly [name: string, content: unknown];
 
-function entriesOf({ keys, soleKey, homes, processes }: InstallationChange): readonly Entry[] {
+function entriesOf({
+  keys,
+  soleKey,
+  tokenSalt,
+  homes,
+  processes,
+}: InstallationChange): readonly Entry[] {
   const entries: Entry[] = [...(homes ?? [])];
   if (keys !== undefined) {
     const [fingerprint, ...others] = keys.needed;
     entries.push([KEYS, { fingerprint, others, retired: keys.retired }]);
   }
   if (soleKey !== undefined) entries.push([SOLE_KEY, soleKey]);
+  if (tokenSalt !== undefined) entries.push([TOKEN_SALT, tokenSalt]);
   for (const [id, process] of processes ?? []) entries.push([PROCESS + id, process]);
   return entries;
 }
@@ -75,6 +87,7 @@ function entriesOf({ keys, soleKey, homes, processes }: InstallationChange): rea
 function schemaOf(name: string): s.Schema {
   if (name === KEYS) return keysSchema;
   if (name === SOLE_KEY) return soleKeySchema;
+  if (name === TOKEN_SALT) return tokenSaltSchema;
   if (name === ROLL_CALL) return rollCallSchema;
   return name.startsWith(PROCESS) ? processSchema : homeSchema;
 }
@@ -205,6 +218,7 @@ export class InstallationLog {
       retired: stored.retired,
     };
     const soleKey = this.records.get(SOLE_KEY)?.content as SoleKey | undefined;
-    return { keys, soleKey, homes, processes };
+    const tokenSalt = this.records.get(TOKEN_SALT)?.content as string | undefined;
+    return { keys, soleKey, tokenSalt, homes, processes };
   }
 }
