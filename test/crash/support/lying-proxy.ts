@@ -71,7 +71,9 @@ export class LyingProxy {
   }
 
   private changed(text: string, plant: Plant): string {
-    const poll = JSON.parse(text) as { readonly events: readonly unknown[] };
+    const poll = JSON.parse(text) as { readonly events?: readonly unknown[] };
+    // With the true stats, the reader would wait a minute for a swallowed last event.
+    if (poll.events === undefined) return '{"partitions":[]}';
     return JSON.stringify({ ...poll, events: plant.read?.(poll.events) ?? poll.events });
   }
 }

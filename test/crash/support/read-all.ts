@@ -14,6 +14,10 @@ interface Poll {
   readonly cursor: string;
 }
 
+interface Stats {
+  readonly partitions: readonly { readonly partition: number; readonly endOffset: number }[];
+}
+
 const toArrived = ({ messageId, partition, offset, event }: Line): Arrived => ({
   messageId,
   partition,
@@ -26,28 +30,42 @@ const pause = (ms: number): Promise<void> =>
     setTimeout(resolve, ms);
   });
 
+/** Sends a GET, and repeats it while Millrace is unavailable. */
+async function get<Body>(target: Target, path: string): Promise<Body> {
+  const headers = { authorization: `Bearer ${target.adminKey}`, accept: 'application/json' };
+  for (;;) {
+    const answer = await fetch(target.url + path, { headers });
+    if (answer.ok) return (await answer.json()) as Body;
+    const text = await answer.text();
+    if (answer.status !== 503) throw new Error(`${path} answered ${answer.status}: ${text}`);
+    await pause(50);
+  }
+}
+
+/** A minute of them. Then the checker reports what is missing. */
+const MAX_EMPTY_POLLS = 30;
+
 /**
- * Reads a stream subscription from its first event until no more arrive. It retries while Millrace
- * is unavailable.
+ * Reads a stream without a filter from its first event to the end of its topic. An empty poll alone
+ * does not prove the end, because a slow Millrace may need longer for its first events.
  */
 export async function readAll(target: Target, stream: string): Promise<readonly Arrived[]> {
   const arrived: Arrived[] = [];
-  let position = 'from=earliest';
-  for (;;) {
-    const answer = await fetch(
-      `${target.url}/v1/streams/${stream}/events?${position}&limit=1000&waitSeconds=2`,
-      { headers: { authorization: `Bearer ${target.adminKey}`, accept: 'application/json' } },
-    );
-    if (answer.status === 503) {
-      await pause(50);
-      continue;
-    }
-    if (!answer.ok) throw new Error(`reading answered ${answer.status}: ${await answer.text()}`);
-    const { events, cursor } = (await answer.json()) as Poll;
-    if (events.length === 0) return arrived;
+  const hasLastEvent = ({ partition, endOffset }: Stats['partitions'][number]) =>
+    endOffset === 0 ||
+    arrived.some((each) => each.partition === partition && each.offset >= endOffset - 1);
+  for (let position = 'from=earliest', empty = 0; empty < MAX_EMPTY_POLLS;) {
+    const path = `/v1/streams/${stream}/events?${position}&limit=1000&waitSeconds=2`;
+    const { events, cursor } = await get<Poll>(target, path);
     arrived.push(...events.map(toArrived));
-    position = `cursor=${encodeURIComponent(cursor)}`;
+    if (events.length > 0) position = `cursor=${encodeURIComponent(cursor)}`;
+    else {
+      const { partitions } = await get<Stats>(target, `/v1/subscriptions/${stream}/stats`);
+      if (partitions.every(hasLastEvent)) break;
+      empty += 1;
+    }
   }
+  return arrived;
 }
 
 /** Reads live through crashes. After each one it continues after the last event. */
