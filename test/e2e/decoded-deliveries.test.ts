@@ -86,6 +86,7 @@ describe('a topic that decodes', () => {
     const topic = await decodingTopic();
     const hook = await subscribe(topic, { ordering: 'key' });
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
+    const filtered = await subscribe(topic, {}, { filter: BIG });
     const keys = registry().avro({ type: 'record', name: 'Key', fields: [orderSchema.fields[0]] });
     const fields = [
       { name: 'before', type: ['null', orderSchema] },
@@ -117,8 +118,14 @@ describe('a topic that decodes', () => {
         () => millrace().must('GET', `/v1/subscriptions/${id}/stats`),
         (stats) => 'undecodable' in stats,
       );
-      expect(undecodable).toMatchObject({ events: 1 });
+      expect(undecodable).toMatchObject({ events: 1, skipped: 0 });
     }
+    await eventually(
+      () => healthOf(filtered.id),
+      ({ reason }) => reason === 'undecodable',
+    );
+    expect(await filtered.stats()).toMatchObject({ undecodable: { events: 0, skipped: 1 } });
+    expect((await healthOf(hook.id)).state).toBe('healthy');
   });
 
   it('shows, selects and sends its events as JSON again', async () => {

@@ -93,7 +93,12 @@ export class StreamSimulation {
       reporter: { countDelivered: () => undefined },
       counts: new DeliveryCounts(),
       decoder: this.registry,
-      decoding: { waits: () => undefined, goesOn: () => undefined, undecodable: () => undefined },
+      decoding: {
+        waits: () => undefined,
+        goesOn: () => undefined,
+        undecodable: () => undefined,
+        skipped: () => undefined,
+      },
       gaps: { record: (met: MetGap) => this.recordGap(met) } as unknown as GapStore,
       log: {
         read: (position: PartitionReadOptions) => this.read(position.partition, position.offset),

@@ -18,6 +18,8 @@ export type DataForm = 'one-line-json' | DataKind;
 /** Keeps the form of a payload. Events that are read from the same record share it. */
 export interface DataMemo {
   dataForm: DataForm | undefined;
+  /** See `EventData.isUndecodable`. */
+  readonly isUndecodable?: boolean;
 }
 
 /** The largest body of a publish request. Parsing much more would block the whole process. */
@@ -142,6 +144,11 @@ export class EventData {
   /** Whether the payload is JSON that is known to contain no line break. */
   get isOneLineJson(): boolean {
     return this.form === 'one-line-json';
+  }
+
+  /** Whether these bytes name a schema that could not decode them. No producer can forge this. */
+  get isUndecodable(): boolean {
+    return this.memo.isUndecodable === true;
   }
 
   /** The media type of data that was sent without one. */

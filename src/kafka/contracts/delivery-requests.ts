@@ -35,8 +35,12 @@ const statsRequest = aboutSubscription({
 export type StatsRequest = s.Infer<typeof statsRequest>;
 
 const undecodableSchema = s.object(
-  { events: s.integer('Repeats count again.'), lastAt: s.time() },
-  'Events that it got as bytes, because their schema could not decode them. Absent if there are none.',
+  {
+    events: s.integer('Those that it got as bytes.'),
+    skipped: s.optional(s.integer('Those that its filter on `data` has skipped.')),
+    lastAt: s.time(),
+  },
+  'Records that their schema could not decode. Repeats count again. Absent if there are none.',
 );
 export type Undecodable = s.Infer<typeof undecodableSchema>;
 

@@ -13,7 +13,7 @@ export type HealthState = (typeof healthStates)[number];
 /** Why a subscription is not healthy. docs/health.md explains each reason. */
 export const healthReasons = [
   ...(['slow', 'retrying', 'short-retention'] as const),
-  ...(['endpoint', 'destination'] as const),
+  ...(['endpoint', 'destination', 'undecodable'] as const),
   ...stallReasons,
   ...(['requested', 'gone', 'failing', 'topic-deleted'] as const),
 ] as const;

@@ -94,7 +94,7 @@ export function decodedEvent(record: ReadRecord, schemas: RecordSchemas): Decode
     const isDecoded = typeof json !== 'string';
     data = isDecoded
       ? EventData.at(ByteRange.of(json), JSON_TYPE, { dataForm: 'one-line-json' })
-      : EventData.at(valueRange(record)!, BYTES_TYPE);
+      : EventData.at(valueRange(record)!, BYTES_TYPE, { dataForm: 'bytes', isUndecodable: true });
     attributes[indexOf.datacontenttype] = isDecoded ? JSON_TYPE : BYTES_TYPE;
     attributes[indexOf.dataschema] ??= schemaUrn(frame.schema);
     if (!isDecoded) error = json;

@@ -141,6 +141,11 @@ describe('a topic that decodes', () => {
     expect(counted).toHaveBeenCalledTimes(1);
     const filtered = await app.client.createStream(topic, { filter: above20 });
     expect((await fateIn(topic, 0, filtered)).filter?.unreadPayload).toBe('undecodable');
+    const skipped = jest.spyOn(DecodingReports.prototype, 'skipped');
+    const reader = await SseConnection.open(app.client, filtered);
+    expect(envelopes(await reader.events(1))).toMatchObject([{ offset: 1 }]);
+    reader.close();
+    expect(skipped).toHaveBeenCalledTimes(1);
   });
 
   const streamed = async (name: string, options = {}) => {

@@ -51,3 +51,22 @@ export const compileFilter = (expression: unknown): EventPredicate =>
   expression === null || expression === undefined
     ? () => true
     : predicateOf(normaliseFilter(parseFilter(expression)));
+
+/** Makes each condition on the payload true, also a negated one. The filter must be normalised. */
+function withoutData(node: FilterNode): FilterNode {
+  if (node.op === 'all' || node.op === 'any') return { op: node.op, of: node.of.map(withoutData) };
+  return (node.op === 'not' ? node.of : node).op === 'data' ? { op: 'all', of: [] } : node;
+}
+
+/**
+ * Compiles a test for the events that a filter has rejected: whether the event could not be decoded,
+ * and might have passed otherwise. The reader must report such an event. It must not deliver it,
+ * because the filter may keep one customer's data from another.
+ * @param expression a filter that `compileFilter` accepts
+ */
+export function compileMightPass(expression: unknown): EventPredicate {
+  let mayPass: EventPredicate | undefined;
+  return (event) =>
+    event.data?.isUndecodable === true &&
+    (mayPass ??= predicateOf(withoutData(normaliseFilter(parseFilter(expression ?? [])))))(event);
+}

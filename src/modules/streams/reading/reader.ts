@@ -91,7 +91,7 @@ export interface ReaderServices extends RecoveryServices {
   readonly reporter: Pick<Reporter, 'countDelivered'>;
   readonly counts: DeliveryCounts;
   readonly decoder: Decoder;
-  readonly decoding: Pick<DecodingReports, 'waits' | 'goesOn' | 'undecodable'>;
+  readonly decoding: Omit<DecodingReports, 'report'>;
 }
 
 /** The reader's id, key and start. */
@@ -128,7 +128,7 @@ export class Reader implements SourceOwner, EventsOwner {
     /** Kafka's present id of the topic. */
     private topicId: string,
   ) {
-    this.matcher = new SubscriptionMatcher(state);
+    this.matcher = new SubscriptionMatcher(state, services.decoding);
     this.events = new RecordEvents(services.decoder, this);
     this.beginnings = new Beginnings(identity.startingPoint);
   }
@@ -197,7 +197,7 @@ export class Reader implements SourceOwner, EventsOwner {
     const filterRevision = newestRevision(this.state);
     const wasPaused = this.paused;
     this.state = after;
-    this.matcher = new SubscriptionMatcher(after);
+    this.matcher = new SubscriptionMatcher(after, this.services.decoding);
     this.sources.rematch(after, filterRevision);
     if (this.paused !== wasPaused) this.reportStatus();
     if (after.status === 'broken') this.end('broken');

@@ -148,7 +148,7 @@ function statusOf({ status, reason, since, health }: Subscription) {
       DISABLED_BECAUSE[reason ?? ''] ?? 'These events are no longer offered. Delete the endpoint.';
     return { status: 'disabled', statusSince, statusMessage } as const;
   }
-  if (health?.state !== 'failing') return { status, statusSince, statusMessage: null };
+  if (health?.reason !== 'endpoint') return { status, statusSince, statusMessage: null };
   const statusMessage = 'The latest requests have failed. They will be retried.';
   return { status: 'failing', statusSince: health.since, statusMessage } as const;
 }

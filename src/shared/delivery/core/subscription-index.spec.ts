@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 
-import { attributeOf, type CloudEvent } from '#common/events/cloud-event.js';
+import { ByteRange } from '#common/events/byte-range.js';
+import { attributeOf, plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { EventData } from '#common/events/event-data.js';
 import type {
@@ -201,6 +202,27 @@ describe('the index of subscriptions', () => {
     expect([...index.candidates({ event: eventOf('a') })]).toEqual([changed]);
     expect([...index.candidates({ event: eventOf('b') })]).toEqual([changed]);
     expect([...index.candidates({ event: eventOf('c') })]).toEqual([]);
+  });
+
+  it('lets each filter that might want an undecodable record report it', () => {
+    const byCustomer = Array.from({ length: 40 }, (_, n) => ({ data: { exact: { customer: n } } }));
+    const wanting = [...byCustomer, { not: { data: { exists: { customer: false } } } }];
+    const ofOtherType = { all: [{ prefix: { type: 'b' } }, byCustomer[0]] };
+    const index = new SubscriptionIndex<SubscriptionState>();
+    for (const [n, filter] of [...wanting, ofOtherType].entries())
+      index.add(subscriptionOf(itemOf(filter as Filter).filters, n));
+    const reportsFor = (isUndecodable: boolean) => {
+      const memo = { dataForm: 'bytes', isUndecodable } as const;
+      const data = EventData.at(ByteRange.of(Buffer.of(0)), undefined, memo);
+      const read = { partition: 0, offset: 0, event: { ...plainEvent(eventOf('a')), data } };
+      const uids = new Set<string>();
+      const listener = { skipped: (uid: string) => uids.add(uid) };
+      for (const each of index.candidates(read))
+        expect(new SubscriptionMatcher(each, listener).matches('k', read)).toBe(false);
+      return uids;
+    };
+    expect(reportsFor(true)).toEqual(new Set(wanting.map((_, n) => `u${n}`)));
+    expect(reportsFor(false).size).toBe(0);
   });
 
   it('indexes a subscription again under its new filters', () => {

@@ -64,7 +64,9 @@ export class SubscriptionIndex<Item extends Indexed> {
     const always = (this.always ??= [...this.unconditional]);
     let hits: Set<Set<Item>> | undefined;
     for (const { field, buckets } of this.byField.values()) {
-      for (const value of valuesOfField(field, read.event)) {
+      // A payload that could not be decoded may have any value, and each matcher must report it.
+      const isUnknown = 'paths' in field && read.event.data?.isUndecodable;
+      for (const value of isUnknown ? buckets.keys() : valuesOfField(field, read.event)) {
         const bucket = buckets.get(value);
         if (bucket !== undefined) (hits ??= new Set()).add(bucket);
       }

@@ -78,7 +78,7 @@ export type Decoder = Pick<
 >;
 
 /** Learns what decoding does to subscriptions. */
-export type DecodingListener = Pick<DecodingReports, 'waits' | 'goesOn' | 'undecodable'>;
+export type DecodingListener = Omit<DecodingReports, 'report'>;
 
 /** The engine's log messages for operators. */
 export interface DeliveryLog {

@@ -77,7 +77,7 @@ export abstract class Subscriber {
   ) {
     this.budget = new PendingBudget(services.maxPending);
     this.decoding = new SubscriptionDecoding(this, services);
-    this.matcher = new SubscriptionMatcher(current);
+    this.matcher = new SubscriptionMatcher(current, services.decodingListener);
     this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
   }
 
@@ -169,7 +169,7 @@ export abstract class Subscriber {
   update(state: SubscriptionState): void {
     this.current = state;
     if (state.raw) this.decoding.goOn();
-    this.matcher = new SubscriptionMatcher(state);
+    this.matcher = new SubscriptionMatcher(state, this.services.decodingListener);
     for (const lane of this.lanes) lane.subscriptionChanged();
     this.pump();
   }

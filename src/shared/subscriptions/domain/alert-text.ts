@@ -26,6 +26,7 @@ export function alertText(
 ): string {
   switch (alert) {
     case 'failing':
+      if (health.reason === 'undecodable') return 'is failing: records cannot be decoded.';
       return `is failing: ${error?.status === undefined ? error?.code : `HTTP ${error.status}`}.`;
     case 'stalled':
       return `is stalled. ${health.message}`;

@@ -107,6 +107,22 @@ describe("a subscription's health", () => {
     });
   });
 
+  it('is failing after its filter has skipped an undecodable record, and still reports its endpoint', () => {
+    const webhook = new Checked({ kind: 'webhook' });
+    const skipped = { positions: { 0: ['log', 10] }, skippedAt: new Date(iso(1)) } as const;
+    webhook.facts = skipped;
+    expect([webhook.at(2), webhook.alerts]).toEqual(['failing undecodable', ['failing']]);
+    webhook.facts = { ...skipped, failingSince: new Date(iso(100)) };
+    expect([webhook.at(101), webhook.at(110)]).toEqual(['failing undecodable', 'failing endpoint']);
+    webhook.facts = skipped;
+    expect([webhook.at(901), ...webhook.alerts]).toEqual([
+      'healthy',
+      'failing',
+      'failing',
+      'recovered',
+    ]);
+  });
+
   it('is stalled while it waits for the schema registry, and finds what expires meanwhile', () => {
     const webhook = new Checked({ kind: 'webhook' });
     webhook.facts = { registryWaitSince: new Date(iso(1)) };

@@ -37,6 +37,8 @@ export const healthLimits = {
   failsAfterMs: 10_000,
   behindAfterMs: 60_000,
   stallsAfterMs: 300_000,
+  /** A subscription is failing for this time after its filter has skipped an undecodable record. */
+  skipFailsForMs: 900_000,
   /** A subscription raises `failing`, and `gap`, at most once in this time. */
   alertEveryMs: 60_000,
   /** A position that the log has lost becomes a gap after this time, if nothing reads there. */
@@ -121,6 +123,9 @@ const NO_ROOM =
 const NO_REGISTRY =
   "It needs a schema that the schema registry does not deliver at present. Millrace's log has the cause. It goes on by itself when the registry answers.";
 
+const SKIPS =
+  'Its filter has skipped records that could not be decoded. Repair their schema, then seek back to get them.';
+
 /** The reasons that follow from a position that does not move. */
 export const standstills: ReadonlySet<unknown> = new Set<HealthReason>([
   'no-reader',
@@ -149,8 +154,8 @@ function failure(seen: Observation, last: Assessment, limits: HealthLimits): Ver
   const isDown =
     seen.now - failingSince.getTime() >= limits.failsAfterMs &&
     seen.now - last.failedAt >= limits.alertEveryMs;
-  if (!isDown && last.health.state !== 'failing') return undefined;
   const reason = seen.subscription.kind === 'batch' ? 'destination' : 'endpoint';
+  if (!isDown && last.health.reason !== reason) return undefined;
   return verdict('failing', reason, printable(fault?.message), failingSince);
 }
 
@@ -194,7 +199,7 @@ function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
 
 /** The first cause wins. A kind's own stall needs a person, even if the endpoint comes back. */
 function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): Verdict {
-  const { stall, registryWaitSince } = seen.facts;
+  const { stall, registryWaitSince, skippedAt } = seen.facts;
   if (registryWaitSince && !stall)
     return verdict('stalled', 'registry-unavailable', NO_REGISTRY, registryWaitSince);
   const known = stall
@@ -202,6 +207,8 @@ function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): V
     : (failure(seen, last, limits) ?? standstill(seen, last, limits));
   if (known !== undefined) return known;
   if (!seen.wait.isComplete && BY_WAIT.has(last.health.reason)) return last.health;
+  if (skippedAt && Math.abs(seen.now - skippedAt.getTime()) < limits.skipFailsForMs)
+    return verdict('failing', 'undecodable', SKIPS, skippedAt);
   return delay(seen, limits) ?? { state: 'healthy', reason: null, message: null };
 }
 
@@ -254,7 +261,9 @@ export function assessHealth(
   const alarm = subscription.status === 'active' ? trouble : last.alarm;
   const isWarned = health.losesAt !== null && (last.isWarned || isExpiring(seen));
   const alerts: HealthAlert[] = [];
-  if (alarm !== last.alarm) alerts.push(alarm ?? 'recovered');
+  const failsOtherwise =
+    subscription.status === 'active' && trouble === 'failing' && reason !== last.health.reason;
+  if (alarm !== last.alarm || failsOtherwise) alerts.push(alarm ?? 'recovered');
   if (isWarned && !last.isWarned) alerts.push('expiring');
   if (hasGap) alerts.push('gap');
   if (certificateExpiresAt && certificateExpiresAt !== last.health.certificateExpiresAt)

@@ -29,7 +29,9 @@ export interface BacklogFacts {
   readonly failingSince?: Date | null;
   readonly failure?: AttemptFault | null;
   /** The kit sets it while the subscription waits for the schema registry. */
-  readonly registryWaitSince?: Date | undefined;
+  readonly registryWaitSince?: Date | null;
+  /** When its filter last skipped a record that could not be decoded. */
+  readonly skippedAt?: Date | null;
   /** Set while the kind knows that it has stopped. Without `since`, it began when first reported. */
   readonly stall?: (Omit<Stall, 'since'> & { readonly since?: string | Date }) | null;
 }

@@ -1,5 +1,9 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { compileFilter, type EventPredicate } from '#common/events/filter/compile-filter.js';
+import {
+  compileFilter,
+  compileMightPass,
+  type EventPredicate,
+} from '#common/events/filter/compile-filter.js';
 import type { Position } from '#kafka/client/position.js';
 import type {
   FilterRevision,
@@ -20,11 +24,22 @@ export interface EventToMatch {
   readonly event: CloudEvent;
 }
 
+type CompiledFilter = Readonly<Record<'passes' | 'mightPass', EventPredicate>>;
+
+/** Is told when the filter of a subscription skips a record because it could not be decoded. */
+export interface SkipListener {
+  skipped(uid: string): void;
+}
+
 /** Decides which events a subscription gets: its tenant's, by the filter valid at their offset. */
 export class SubscriptionMatcher {
-  private readonly compiled = new Map<FilterRevision, EventPredicate>();
+  private readonly compiled = new Map<FilterRevision, CompiledFilter>();
 
-  constructor(private readonly subscription: SubscriptionState) {}
+  /** @param listener set it if the matcher decides what is delivered */
+  constructor(
+    private readonly subscription: SubscriptionState,
+    private readonly listener?: SkipListener,
+  ) {}
 
   /**
    * Matches an event against the filter valid at its offset. In a recreated topic, that is the newest
@@ -36,7 +51,10 @@ export class SubscriptionMatcher {
     if (tenant !== null && candidate.event.tenant !== tenant) return false;
     const revision = this.revisionFor(topicId, candidate);
     if (revision === undefined || revision.filter === null) return true;
-    return this.predicateOf(revision)(candidate.event);
+    const { passes, mightPass } = this.filterOf(revision);
+    if (passes(candidate.event)) return true;
+    if (mightPass(candidate.event)) this.listener?.skipped(this.subscription.uid);
+    return false;
   }
 
   /** The revision of the filter that applies to the event at a position. */
@@ -50,12 +68,13 @@ export class SubscriptionMatcher {
       : filters.at(-1);
   }
 
-  private predicateOf(revision: FilterRevision): EventPredicate {
+  private filterOf(revision: FilterRevision): CompiledFilter {
     const known = this.compiled.get(revision);
     if (known !== undefined) return known;
-    const predicate = compileFilter(revision.filter);
-    this.compiled.set(revision, predicate);
-    return predicate;
+    const { filter } = revision;
+    const compiled = { passes: compileFilter(filter), mightPass: compileMightPass(filter) };
+    this.compiled.set(revision, compiled);
+    return compiled;
   }
 }
 

@@ -10,10 +10,10 @@ function reporting() {
     events: 0,
     writes: 0,
     isDown: false,
-    async put(waits: Map<string, Date>, counts: Map<string, number>) {
+    async put(waits: Map<string, Date>, counts: Map<string, { events: number }>) {
       if (store.isDown) throw new Error('The store is down.');
       store.waits = Array.from(waits, ([uid, since]) => `${uid} since ${since.getTime() / 1_000}`);
-      store.events += counts.get('a') ?? 0;
+      store.events += counts.get('a')?.events ?? 0;
       store.writes += 1;
     },
   };

@@ -4,7 +4,7 @@ import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { HealthLimits } from '../domain/assess-health.js';
-import { DecodingStore } from '../persistence/decoding.store.js';
+import { DecodingStore, type UndecodableCounts } from '../persistence/decoding.store.js';
 import { HEALTH_LIMITS } from './health-limits.js';
 
 /** Without another failure in this time, nothing asks the registry for the subscription any more. */
@@ -17,7 +17,7 @@ const LAST_REPORT_MS = 500;
 export class DecodingReports {
   /** By uid. The failures are monotonic times. */
   private readonly waiting = new Map<string, { since: Date; firstAt: number; lastAt: number }>();
-  private readonly counts = new Map<string, number>();
+  private readonly counts = new Map<string, UndecodableCounts>();
   /** The waits that the store has, and since when. */
   private stored = { uids: new Set<string>(), at: 0 };
   private readonly task: PeriodicTask;
@@ -55,8 +55,12 @@ export class DecodingReports {
 
   /** Counts events that a subscription got as bytes, because they could not be decoded. */
   undecodable(uid: string, events = 1): void {
-    this.counts.set(uid, (this.counts.get(uid) ?? 0) + events);
-    this.task.start();
+    this.count(uid, events, 0);
+  }
+
+  /** Counts a record that a subscription's filter has skipped, because it could not be decoded. */
+  skipped(uid: string): void {
+    this.count(uid, 0, 1);
   }
 
   /** Stores what has changed. @throws an error of the store */
@@ -74,10 +78,15 @@ export class DecodingReports {
     const counts = new Map(this.counts);
     await this.store.put(waits, counts);
     this.stored = { uids: new Set(waits.keys()), at: now };
-    for (const [uid, events] of counts) {
-      const left = this.counts.get(uid)! - events;
-      if (left > 0) this.counts.set(uid, left);
-      else this.counts.delete(uid);
-    }
+    for (const [uid, { events, skipped }] of counts) this.count(uid, -events, -skipped);
+  }
+
+  /** Changes the counts that are not stored yet. */
+  private count(uid: string, events: number, skipped: number): void {
+    const before = this.counts.get(uid) ?? { events: 0, skipped: 0 };
+    const after = { events: before.events + events, skipped: before.skipped + skipped };
+    if (after.events + after.skipped > 0) this.counts.set(uid, after);
+    else this.counts.delete(uid);
+    this.task.start();
   }
 }

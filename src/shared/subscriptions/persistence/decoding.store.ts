@@ -2,11 +2,18 @@ import { randomUUID } from 'node:crypto';
 import type { DataSource } from 'typeorm';
 
 import { isRecent } from '#common/database/deadlines.js';
+import { columnsOf } from '#common/database/columns-of.js';
 import type { Undecodable } from '#kafka/contracts/delivery-requests.js';
+import type { BacklogFacts } from '../domain/backlog.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 
 /** A wait that its process does not renew has ended. A restarted process takes over in this time. */
 const GOES_ON = isRecent('seen_at', 30);
+
+/** Records that could not be decoded: the delivered ones, and those that the filter has skipped. */
+export type UndecodableCounts = Readonly<Record<'events' | 'skipped', number>>;
+
+type DecodingFacts = Pick<BacklogFacts, 'uid' | 'registryWaitSince' | 'skippedAt'>;
 
 /** Stores what decoding does to subscriptions, so that every process can report it. */
 export class DecodingStore {
@@ -21,7 +28,7 @@ export class DecodingStore {
    */
   async put(
     waits: ReadonlyMap<string, Date>,
-    undecodable: ReadonlyMap<string, number>,
+    undecodable: ReadonlyMap<string, UndecodableCounts>,
   ): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
@@ -38,33 +45,39 @@ export class DecodingStore {
         [[...waits.keys()], [...waits.values()], this.process],
       );
       await manager.query(
-        `INSERT INTO undecodable AS u (subscription_uid, events)
-         SELECT * FROM unnest($1::uuid[], $2::bigint[]) AS w (subscription_uid, events)
+        `INSERT INTO undecodable AS u (subscription_uid, events, skipped, skipped_at)
+         SELECT *, CASE WHEN skipped > 0 THEN now() END
+         FROM unnest($1::uuid[], $2::bigint[], $3::bigint[]) AS w (subscription_uid, events, skipped)
          WHERE ${OF_KNOWN_SUBSCRIPTION} ORDER BY subscription_uid
          ON CONFLICT (subscription_uid) DO UPDATE
-         SET events = u.events + excluded.events, last_at = excluded.last_at`,
-        [[...undecodable.keys()], [...undecodable.values()]],
+         SET events = u.events + excluded.events, skipped = u.skipped + excluded.skipped,
+           last_at = excluded.last_at, skipped_at = coalesce(excluded.skipped_at, u.skipped_at)`,
+        [[...undecodable.keys()], ...columnsOf([...undecodable.values()], 'events', 'skipped')],
       );
     });
   }
 
-  /** Since when subscriptions wait for the registry in any process. The others are missing. */
-  async waits(uids: readonly string[]): Promise<ReadonlyMap<string, Date>> {
+  /** What the check of health needs, by uid. Subscriptions without a problem may be missing. */
+  async facts(uids: readonly string[]): Promise<ReadonlyMap<string, DecodingFacts>> {
     if (uids.length === 0) return new Map();
-    const rows = await this.dataSource.query<{ uid: string; since: Date }[]>(
-      `SELECT subscription_uid AS uid, min(since) AS since FROM registry_waits
-       WHERE subscription_uid = ANY ($1::uuid[]) AND ${GOES_ON} GROUP BY 1`,
+    const rows = await this.dataSource.query<DecodingFacts[]>(
+      `SELECT uid, min(since) AS "registryWaitSince", max(skipped_at) AS "skippedAt"
+       FROM (SELECT subscription_uid, since, NULL FROM registry_waits WHERE ${GOES_ON}
+         UNION ALL SELECT subscription_uid, NULL, skipped_at FROM undecodable
+       ) AS problems (uid, since, skipped_at)
+       WHERE uid = ANY ($1::uuid[]) GROUP BY uid`,
       [uids],
     );
-    return new Map(rows.map(({ uid, since }) => [uid, since]));
+    return new Map(rows.map((row) => [row.uid, row]));
   }
 
-  /** Undefined: the subscription got no undecodable record. */
+  /** Undefined: the subscription has met no undecodable record. */
   async undecodable(uid: string): Promise<Undecodable | undefined> {
-    const [row] = await this.dataSource.query<{ events: number; at: Date }[]>(
-      `SELECT events::float8, last_at AS at FROM undecodable WHERE subscription_uid = $1`,
+    const [row] = await this.dataSource.query<(UndecodableCounts & { lastAt: Date })[]>(
+      `SELECT events::float8, skipped::float8, last_at AS "lastAt"
+       FROM undecodable WHERE subscription_uid = $1`,
       [uid],
     );
-    return row && { events: row.events, lastAt: row.at.toISOString() };
+    return row && { ...row, lastAt: row.lastAt.toISOString() };
   }
 }

@@ -40,10 +40,10 @@ export class ReadBacklogs {
       this.log.admin.offsetsOfTopics(topics, 'latest'),
     ]);
     const byUid = new Map((await this.store.backlogs(uids)).map((facts) => [facts.uid, facts]));
-    const waits = await this.decoding.waits(uids);
+    const decoding = await this.decoding.facts(uids);
     return page.map((state) => ({
       state,
-      facts: { uid: state.uid, ...byUid.get(state.uid), registryWaitSince: waits.get(state.uid) },
+      facts: { uid: state.uid, ...byUid.get(state.uid), ...decoding.get(state.uid) },
       bounds: { starts: starts.get(state.topic), ends: ends.get(state.topic) },
       stored: health.get(state.uid),
     }));

@@ -74,6 +74,8 @@ export function decodingCases(app: () => JobsApp, registry: () => RegistryStandI
         },
       ]);
       expect(await job.get()).toMatchObject({ undecodable: 1, raw: false });
+      const filtered = await exportOf({ filter: total30 });
+      expect(await filtered.ended()).toMatchObject({ gaps: { count: 1, offsets: 1 } });
     });
 
     it('holds an export while the registry is away, but no raw one', async () => {

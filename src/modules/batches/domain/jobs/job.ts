@@ -67,12 +67,16 @@ export interface JobProgress extends Job {
   readonly workedSeconds: number | null;
 }
 
-/** Selects a job's events: its tenant's, by its filter. @throws FilterInvalid */
-export function matcherOf({
-  tenant,
-  filter,
-}: Pick<JobDefinition, 'tenant' | 'filter'>): EventPredicate {
-  const passes = compileFilter(filter);
+/**
+ * Selects a job's events: its tenant's, by its filter.
+ * @param compile `compileMightPass` selects the undecodable ones that it might have wanted instead
+ * @throws FilterInvalid
+ */
+export function matcherOf(
+  { tenant, filter }: Pick<JobDefinition, 'tenant' | 'filter'>,
+  compile = compileFilter,
+): EventPredicate {
+  const passes = compile(filter);
   return (event) => (tenant === null || event.tenant === tenant) && passes(event);
 }
 

@@ -16,7 +16,7 @@ import {
 } from '../../domain/ports.js';
 import { ExportStore } from '../../persistence/jobs/export.store.js';
 import { SliceStore } from '../../persistence/jobs/slice.store.js';
-import { JobLog, type JobPart } from '../reading/job-log.js';
+import { gapsBefore, JobLog, type JobPart } from '../reading/job-log.js';
 import { countUndecodable } from '../reading/select-events.js';
 
 /** The content of a draft: all events of the job up to `to` (exclusive), except those in gaps. */
@@ -41,13 +41,14 @@ export async function collect(
   cuts?: Cuts,
 ): Promise<Collected> {
   const collected: Collected = { to: 0, events: 0, undecodable: 0, gaps: [] };
-  for await (const { events, gap, nextOffset } of parts) {
+  for await (const part of parts) {
+    const { events, nextOffset } = part;
     const offered = events.slice(0, cuts?.admit(events));
     const taken = offered.length === 0 ? 0 : await draft.append(offered);
     collected.events += taken;
     collected.undecodable += countUndecodable(events.slice(0, taken));
     collected.to = events[taken]?.record.offset ?? nextOffset;
-    if (gap !== undefined) collected.gaps.push(gap);
+    for (const gap of gapsBefore(part, collected.to)) collected.gaps.push(gap);
     if (taken < events.length || cuts?.isCrowded() === true) break;
   }
   return collected;

@@ -1,8 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import type { CloudEvent } from '#common/events/cloud-event.js';
 import { positionOf, writeEnvelope } from '#common/events/event-envelope.js';
+import { compileMightPass } from '#common/events/filter/compile-filter.js';
 import { JsonWriter } from '#common/json/json-writer.js';
-import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
 import type { Gap } from '#kafka/client/position.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
@@ -15,7 +17,13 @@ import { decoderFor, resolveRecords, selectEvents, type Resolved } from './selec
 /** A part of a range, with the events that belong to the job. */
 export interface JobPart extends RangePart {
   readonly events: readonly FileEvent[];
+  /** The records that the filter has skipped, because they could not be decoded. */
+  readonly skipped?: readonly Gap[];
 }
+
+/** The gaps of a part that begin before an offset. */
+export const gapsBefore = ({ gap, skipped = [] }: JobPart, offset: number): readonly Gap[] =>
+  gap === undefined ? skipped.filter(({ from }) => from < offset) : [gap];
 
 /** The log as a job sees it. */
 @Injectable()
@@ -35,7 +43,14 @@ export class JobLog {
     range: PartitionRange,
     signal?: AbortSignal,
   ): AsyncGenerator<JobPart> {
-    const matches = matcherOf(definition);
+    const [passes, mightPass] = [matcherOf(definition), matcherOf(definition, compileMightPass)];
+    const skipped: Gap[] = [];
+    const matches = (event: CloudEvent, { offset }: LogRecord): boolean => {
+      if (passes(event)) return true;
+      if (mightPass(event))
+        skipped.push({ topicId, reason: 'unreadable', from: offset, to: offset + 1 });
+      return false;
+    };
     const { topic, tenant } = definition;
     const decoder = definition.decodes ? decoderFor(tenant, this.decoder) : undefined;
     for await (const part of readRange(this.log, { ...range, topic, topicId }, signal)) {
@@ -45,6 +60,7 @@ export class JobLog {
         const last = piece.records.at(-1)!;
         yield {
           ...piece,
+          skipped: skipped.splice(0),
           nextOffset: last === part.records.at(-1) ? part.nextOffset : last.offset + 1,
         };
       }
@@ -102,11 +118,12 @@ export async function readPage(
       out.ascii('}');
       if (count === limit || (out.length > MAX_BYTES && count > 0)) {
         out.truncate(before);
+        for (const gap of gapsBefore(part, record.offset)) gaps.push(gap);
         return { envelopes: out.take(), gaps, nextOffset: record.offset };
       }
       count += 1;
     }
-    if (part.gap !== undefined) gaps.push(part.gap);
+    for (const gap of gapsBefore(part, part.nextOffset)) gaps.push(gap);
     nextOffset = part.nextOffset;
     scanned.records += part.records.length;
     for (const record of part.records) scanned.bytes += record.bytes;

@@ -42,7 +42,8 @@ export class BatchBuilder {
     private readonly owned: OwnedPartition,
     private readonly onDue: () => void,
   ) {
-    this.matcher = new SubscriptionMatcher(owned.services.subscription);
+    const { subscription, decodingReports } = owned.services;
+    this.matcher = new SubscriptionMatcher(subscription, decodingReports);
     this.read = owned.progress.position;
   }
 

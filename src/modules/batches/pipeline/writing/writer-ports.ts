@@ -66,7 +66,7 @@ export interface WriterServices {
   /** Whether new files get decoded events. A change stops the writers, so no file has both kinds. */
   readonly decodes: boolean;
   readonly decoder: Decoder;
-  readonly decodingReports: Pick<DecodingReports, 'waits' | 'goesOn' | 'undecodable'>;
+  readonly decodingReports: Omit<DecodingReports, 'report'>;
   readonly destination: Destination;
   /** Limits the partitions that read a backlog at once, which bounds memory and CPU. */
   readonly semaphore: Semaphore;

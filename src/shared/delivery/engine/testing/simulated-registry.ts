@@ -60,6 +60,8 @@ export class SimulatedRegistry implements Decoder, DecodingListener {
     this.waiting.delete(uid);
   }
 
+  skipped(): void {}
+
   undecodable(uid: string): void {
     this.undecodables.push(uid);
   }

@@ -44,6 +44,8 @@ export class MemoryRegistry implements Decoder {
     this.failures = 0;
   }
 
+  skipped(): void {}
+
   undecodable(_uid: string, events = 1): void {
     this.undecodableEvents += events;
   }

@@ -232,7 +232,15 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
         'dead-letters',
       ),
     );
-  if (stats.undecodable)
+  if (stats.undecodable?.skipped)
+    findings.push(
+      finding(
+        'warn',
+        `Its filter has skipped ${plural(stats.undecodable.skipped, 'record')} that could not be decoded.`,
+        'Repair their schema, then seek back to get them.',
+      ),
+    );
+  if (stats.undecodable?.events)
     findings.push(
       finding(
         'info',
