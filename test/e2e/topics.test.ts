@@ -335,7 +335,9 @@ describe('a topic that decodes', () => {
       },
       { data: order },
     ]);
-    expect(registry().requests).not.toContain(`/schemas/ids/${secret.id}`);
+    expect(registry().requests.map((url) => url.split('?')[0])).not.toContain(
+      `/schemas/ids/${secret.id}`,
+    );
   });
 
   it('has a warning and a metric while the registry refuses Millrace', async () => {

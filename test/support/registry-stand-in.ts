@@ -134,7 +134,9 @@ export class RegistryStandIn {
 
   private answer({ url, socket }: IncomingMessage, response: ServerResponse): void {
     const missing = { status: 404, body: { error_code: 40_403, message: 'Schema not found' } };
-    const reply: RegistryReply | 'hang up' = this.fault ?? this.replies.get(url!) ?? missing;
+    // Like Confluent's registry, it falls back to the default context.
+    const stored = this.replies.get(url!) ?? this.replies.get(url!.split('?subject=')[0]!);
+    const reply: RegistryReply | 'hang up' = this.fault ?? stored ?? missing;
     if (reply === 'hang up') return void socket.destroy();
     const { status, headers, body = '' } = reply;
     response.writeHead(status, headers).end(typeof body === 'string' ? body : JSON.stringify(body));

@@ -42,6 +42,23 @@ describe('a schema of the registry', () => {
     expect(registry.authorization).toBe('Bearer t');
   });
 
+  it('has the references of its own context, unless they name another', async () => {
+    for (const subject of ['a', ':.eu:a', ':.us:a'])
+      registry.registerSubject(subject, { schema: subject });
+    const stored = { schema: 's', subject: ':.eu:orders-value', references: to('a', ':.us:a') };
+    const references = [':.eu:a', ':.us:a'].map((text) => ({ schema: { text } }));
+    expect(await fetchId(registry.register(stored))).toMatchObject({ schema: { references } });
+  });
+
+  it('is found by its id alone, if the subject does not have it', async () => {
+    const id = String(registry.register({ schema: 's' }));
+    const missing = { status: 404, body: { error_code: 40_403 } };
+    registry.replies.set(`/schemas/ids/${id}?subject=t-key`, missing);
+    expect(await fetchBy({ kind: 'id', id, subject: 't-key' })).toMatchObject({
+      schema: { text: 's' },
+    });
+  });
+
   it('is found by its GUID, below the path of the URL', async () => {
     registry.replies.set('/sr/schemas/guids/g', { status: 200, body: { schema: '"int"' } });
     expect(await fetchBy({ kind: 'guid', id: 'g' }, { url: `${registry.url}/sr` })).toMatchObject({

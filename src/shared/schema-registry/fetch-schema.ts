@@ -9,6 +9,8 @@ import { RegistryUnavailable } from './registry.errors.js';
 export const MAX_REFERENCES = 200;
 
 const APICURIO_PATH = /\/apis\/ccompat\/v\d+$/;
+/** The start of a subject outside the default context, as in `:.staging:orders-value`. */
+const CONTEXT = /^:\.[^:]*:/;
 const TYPES = ['AVRO', 'PROTOBUF', 'JSON'] as const;
 
 /** The registry has answered, but without a schema that Millrace can use. */
@@ -107,11 +109,14 @@ class SchemaReading {
     if (body === undefined) return undefined;
     const json = jsonOf(body);
     if (!isJsonObject(json) || typeof json['schema'] !== 'string') throw strange();
+    // A reference without a context of its own belongs to that of its schema.
+    const context = CONTEXT.exec(String(json['subject']))?.[0] ?? '';
+    const qualified = (subject: string) => (CONTEXT.test(subject) ? subject : context + subject);
     // Old records still need a version that somebody has deleted softly.
     const references = referencesOf(
       json['references'] ?? [],
       ({ subject, version }) =>
-        `${this.api}/subjects/${segment(subject)}/versions/${segment(version)}?deleted=true`,
+        `${this.api}/subjects/${segment(qualified(String(subject)))}/versions/${segment(version)}?deleted=true`,
     );
     return { type: json['schemaType'] ?? 'AVRO', text: json['schema'], references };
   }
@@ -139,7 +144,7 @@ class SchemaReading {
 /** Reads a schema and all its references. @throws RegistryUnavailable */
 export async function fetchSchema(
   connection: RegistryConnection,
-  { kind, id }: SchemaId,
+  { kind, id, subject }: SchemaId,
 ): Promise<FetchedSchema | NoSchema> {
   const { url } = connection.settings;
   const isGlobal = kind === 'globalId';
@@ -152,7 +157,12 @@ export async function fetchSchema(
   const path = { id: 'schemas/ids', guid: 'schemas/guids', globalId: 'ids/globalIds' }[kind];
   const reading = new SchemaReading(connection, api, isGlobal);
   try {
-    const schema = await reading.read(`${api}/${path}/${id}`);
+    const byId = `${api}/${path}/${id}`;
+    const inSubject = subject
+      ? await reading.read(`${byId}?subject=${segment(subject)}`)
+      : undefined;
+    // A producer may name its subjects otherwise, for example after the record's type.
+    const schema = inSubject ?? (await reading.read(byId));
     if (schema !== undefined) return { schema, size: reading.size };
     return { error: 'unknown-schema', reason: 'The registry does not have it.' };
   } catch (error) {

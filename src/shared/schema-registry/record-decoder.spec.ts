@@ -62,6 +62,24 @@ describe('a decoded record', () => {
     ]);
   });
 
+  it("has the schema of its topic's subject, if two contexts use the same id", async () => {
+    const withField = (name: string) => ({
+      type: 'record',
+      name: 'R',
+      fields: [{ name, type: 'int' }],
+    });
+    const { id, frame } = registry.avro(withField('age'));
+    const body = { schema: JSON.stringify(withField('cents')) };
+    registry.replies.set(`/schemas/ids/${id}?subject=payments-value`, { status: 200, body });
+    const { decoder } = setUp();
+    const dataIn = async (topic: string) => {
+      const record = recordOf({ topic, value: frame({ age: 7 }) });
+      await decoder.resolve([record]);
+      return decoder.eventOf(record).data?.value;
+    };
+    expect([await dataIn('people'), await dataIn('payments')]).toEqual([{ age: 7 }, { cents: 7 }]);
+  });
+
   it('keeps the attributes of its headers', async () => {
     const attributes = { id: '7', tenant: 'acme', dataschema: 'urn:own', partitionkey: 'own' };
     const headers = Object.entries(attributes).map(([name, text]) => headerOf(`ce_${name}`, text));

@@ -37,16 +37,19 @@ export type OnDecoded = (topic: string, error: DecodeError | undefined) => void;
 const PARTS = ['key', 'value'] as const;
 const noIds = { key: undefined, value: undefined };
 
+/** Adds the subject that serializers use by default, Confluent's TopicNameStrategy. */
+function idOf(record: ReadRecord, part: keyof RecordSchemas): SchemaId | undefined {
+  const schema = frameOf(part, record[part], record.headers)?.schema;
+  if (schema?.kind !== 'id') return schema;
+  return { kind: 'id', id: schema.id, subject: `${record.topic}-${part}` };
+}
+
 function idsOf(
   record: ReadRecord,
   hasPlainKey: boolean,
 ): Record<keyof RecordSchemas, SchemaId | undefined> {
-  const { headers } = record;
-  if (isOpaque(headers)) return noIds;
-  return {
-    key: hasPlainKey ? undefined : frameOf('key', record.key, headers)?.schema,
-    value: frameOf('value', record.value, headers)?.schema,
-  };
+  if (isOpaque(record.headers)) return noIds;
+  return { key: hasPlainKey ? undefined : idOf(record, 'key'), value: idOf(record, 'value') };
 }
 
 const resolutionOf = (key?: Schema, value?: Schema): Resolution => ({

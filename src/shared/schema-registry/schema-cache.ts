@@ -60,7 +60,7 @@ interface Turns {
 }
 
 /** The text that stands for an id in maps. */
-export const keyOf = ({ kind, id }: SchemaId): string => (kind === 'id' ? id : `${kind} ${id}`);
+export const keyOf = ({ kind, id, subject }: SchemaId): string => `${subject ?? kind} ${id}`;
 
 const partitionOf = ({ topicId, partition }: Place): string => `${topicId}/${partition}`;
 

@@ -8,6 +8,8 @@ export interface SchemaId {
   readonly kind: 'id' | 'guid' | 'globalId';
   /** Decimal digits, or a UUID in lower case. */
   readonly id: string;
+  /** Such as `orders-value`. An `id` is unique only in one context, which the subject selects. */
+  readonly subject?: string;
 }
 
 /** A key or a value that a serializer wrote. */
