@@ -85,6 +85,11 @@ const reportSchema = s.object({
   sequence: count('Rises with each report of the reporter. A repeated report keeps it.'),
   at: count('When counting began, in Unix milliseconds. The counts belong to this minute.'),
   droppedAt: s.optional(count('When the reporter last dropped something, in Unix milliseconds.')),
+  nextBy: s.optional(
+    count(
+      'Another report follows by this time, in Unix milliseconds. Otherwise attempts are lost.',
+    ),
+  ),
   ...lists,
 });
 export type ActivityReport = s.Infer<typeof reportSchema>;

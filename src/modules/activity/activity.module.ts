@@ -32,6 +32,7 @@ import { AddAuditLog1798243320002 } from './persistence/migrations/1798243320002
 import { AddTenantActivity1798243430001 } from './persistence/migrations/1798243430001-add-tenant-activity.js';
 import { NameAttemptedEvents1798243460000 } from './persistence/migrations/1798243460000-name-attempted-events.js';
 import { AddLastDeliveries1798243510000 } from './persistence/migrations/1798243510000-add-last-deliveries.js';
+import { ExpectReports1798243780001 } from './persistence/migrations/1798243780001-expect-reports.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
@@ -78,6 +79,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         CreateTenantFence1798243440000,
         NameAttemptedEvents1798243460000,
         AddLastDeliveries1798243510000,
+        ExpectReports1798243780001,
       ],
     }),
     SchemaRegistryModule,

@@ -1,4 +1,5 @@
 /** Long because all tests of the attempt log share one process, which saves its start. */
+import { randomUUID } from 'node:crypto';
 import * as fc from 'fast-check';
 
 import { encodePageCursor, type Page } from '#common/collections/paging.js';
@@ -324,6 +325,19 @@ describe('storing reports', () => {
     await harness.send([], { droppedAt });
     await offsetsUpTo(0);
     expect(await completeSince()).toBe(droppedAt);
+  });
+
+  it('notes a hole for as long as the next report of a process is overdue', async () => {
+    const before = await completeSince();
+    const reporter = randomUUID();
+    const sinceAfter = async (offset: number, nextBy?: number) => {
+      await harness.send([], { reporter, nextBy });
+      await offsetsUpTo(offset);
+      return completeSince();
+    };
+    expect(await sinceAfter(0, Date.now() + DAY_MS)).toBe(before);
+    expect(await sinceAfter(1, before + 5)).toBe(before + 5);
+    expect(await sinceAfter(2)).toBe(before);
   });
 
   it('creates a deleted topic again, and notes the possible loss', async () => {

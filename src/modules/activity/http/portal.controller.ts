@@ -43,7 +43,10 @@ export class PortalDeliveriesController {
   @Explain({
     summary: "List the attempts of a customer's endpoints",
     description: "Newest first. It selects and searches like a subscription's list.",
-    response: sample.page({ ...facts, ...names, deliveryId: 'v1.…' }),
+    response: {
+      ...sample.page({ ...facts, ...names, deliveryId: 'v1.…' }),
+      completeSince: sample.at,
+    },
   })
   @ApiResponse({ status: 200, schema: portalAttemptPageSchema })
   async list(
@@ -53,7 +56,7 @@ export class PortalDeliveriesController {
   ): Promise<PortalAttemptPageView> {
     const cursor = query.cursor === undefined ? undefined : this.ids.openCursor(query.cursor);
     const [caller, filter] = [{ principal, gone }, filterOf({ ...query, cursor })];
-    const { data, nextCursor } = await (endpoint === undefined
+    const { data, nextCursor, completeSince } = await (endpoint === undefined
       ? this.listAttempts.ofTenant(caller, undefined, filter)
       : this.listAttempts.ofSubscription(caller, endpoint, filter, undefined));
     return {
@@ -64,6 +67,7 @@ export class PortalDeliveriesController {
         deliveryId: this.ids.deliveryId(attempt.subscription, attempt),
       })),
       nextCursor: nextCursor && this.ids.hideCursor(nextCursor),
+      completeSince,
     };
   }
 

@@ -4,7 +4,7 @@ import * as s from '#common/json/schema.js';
 import { rebuiltRequestSchema } from '#kafka/contracts/webhooks.contracts.js';
 import { failureSchema, failureView } from '#shared/auth/portal/failure.dto.js';
 import type { Attempt } from '../domain/attempts/attempt.js';
-import { AttemptsQuery } from './attempt.dto.js';
+import { attemptPageSchema, AttemptsQuery } from './attempt.dto.js';
 
 /** The query of `GET /v1/portal/attempts`. */
 export class PortalAttemptsQuery extends AttemptsQuery {
@@ -36,6 +36,7 @@ export const portalAttemptPageSchema = s.named('PortalAttemptPageView', {
     }),
   ),
   nextCursor: s.nullable(s.string(), 'A search may return a cursor with a short or empty page.'),
+  completeSince: attemptPageSchema.properties.completeSince,
 });
 export type PortalAttemptPageView = s.Infer<typeof portalAttemptPageSchema>;
 

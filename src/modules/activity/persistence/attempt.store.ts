@@ -123,7 +123,10 @@ export class AttemptStore implements AttemptLog {
   async completeSince(): Promise<Date | null> {
     if (!this.settings.enabled) return null;
     const [{ since }] = await this.dataSource.query<[{ since: Date }]>(
-      `SELECT CASE WHEN enabled THEN complete_since ELSE now() END AS since FROM attempt_log`,
+      // A process whose report is overdue was killed with attempts in its memory, or is cut off.
+      `SELECT greatest(CASE WHEN enabled THEN complete_since ELSE now() END,
+         (SELECT max(next_by) FROM reporters WHERE next_by < now())) AS since
+       FROM attempt_log`,
     );
     return since;
   }

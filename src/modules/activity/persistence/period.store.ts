@@ -46,7 +46,10 @@ export class PeriodStore {
       const closed = opensNext ? periods : periods.slice(0, -1);
       for (const period of outdated(closed, settings, now)) await drop(manager, period);
       // Far longer than Kafka keeps their reports.
-      await manager.query(`DELETE FROM reporters WHERE seen_at < now() - interval '30 days'`);
+      await manager.query(`WITH gone AS (
+           DELETE FROM reporters WHERE seen_at < now() - interval '30 days' RETURNING next_by)
+         UPDATE attempt_log
+         SET complete_since = greatest(complete_since, (SELECT max(next_by) FROM gone))`);
     });
   }
 }

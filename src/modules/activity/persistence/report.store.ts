@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { columnsOf } from '#common/database/columns-of.js';
 import { errorCode } from '#common/errors/error-code.js';
 import type { ActivityReport } from '#kafka/contracts/activity.contracts.js';
 import { insertAttempts } from './attempt-rows.js';
@@ -37,13 +38,15 @@ async function withoutRepeats(
   // The SELECT sees the rows from before the statement.
   const known = await manager.query<{ uid: string; sequence: number }[]>(
     `WITH raised AS (
-       INSERT INTO reporters AS r (uid, sequence)
-       SELECT uid, max(sequence) FROM unnest($1::uuid[], $2::bigint[]) AS given (uid, sequence)
-       GROUP BY uid
+       INSERT INTO reporters AS r (uid, sequence, next_by)
+       SELECT DISTINCT ON (uid) uid, sequence, to_timestamp(next_by / 1000)
+       FROM unnest($1::uuid[], $2::bigint[], $3::float8[]) AS given (uid, sequence, next_by)
+       ORDER BY uid, sequence DESC
        ON CONFLICT (uid) DO UPDATE
-       SET sequence = greatest(r.sequence, excluded.sequence), seen_at = now())
+       SET sequence = excluded.sequence, next_by = excluded.next_by, seen_at = now()
+       WHERE excluded.sequence > r.sequence)
      SELECT uid, sequence::float8 FROM reporters WHERE uid = ANY($1)`,
-    [reports.map(({ reporter }) => reporter), reports.map(({ sequence }) => sequence)],
+    columnsOf(reports, 'reporter', 'sequence', 'nextBy'),
   );
   const newest = new Map(known.map(({ uid, sequence }) => [uid, sequence]));
   return reports.filter(({ reporter, sequence }) => {

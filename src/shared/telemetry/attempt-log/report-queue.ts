@@ -19,6 +19,7 @@ interface Waiting {
   readonly sequence: number;
   readonly at: number;
   readonly body: string;
+  readonly nextBy: number | undefined;
 }
 
 /**
@@ -36,9 +37,9 @@ export class ReportQueue {
 
   constructor(private readonly options: ReportQueueOptions) {}
 
-  /** @param body see `reportBodies` */
-  add(at: number, body: string): void {
-    this.waiting.push({ sequence: (this.sequence += 1), at, body });
+  /** @param body see `reportBodies`; the other parameters are fields of the report */
+  add(at: number, body: string, nextBy?: number): void {
+    this.waiting.push({ sequence: (this.sequence += 1), at, body, nextBy });
     this.length += body.length;
     while (this.length > this.options.maxLength && this.waiting.length > 1) {
       this.removeOldest();
@@ -74,8 +75,8 @@ export class ReportQueue {
     this.sending = undefined;
   }
 
-  private textOf({ sequence, at, body }: Waiting): string {
+  private textOf({ sequence, at, body, nextBy }: Waiting): string {
     const { reporter, droppedAt } = this;
-    return `${JSON.stringify({ reporter, sequence, at, droppedAt }).slice(0, -1)},${body}}`;
+    return `${JSON.stringify({ reporter, sequence, at, droppedAt, nextBy }).slice(0, -1)},${body}}`;
   }
 }

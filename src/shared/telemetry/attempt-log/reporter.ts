@@ -26,6 +26,10 @@ const LONGEST_WAIT_MS = 30_000;
 const MINUTE_MS = 60_000;
 const QUEUE_LENGTH = 16 * 1024 * 1024;
 const DRAIN_MS = 3_000;
+/** A process that makes attempts reports at least this often, even if the report is empty. */
+const HEARTBEAT_MS = 5_000;
+/** After this time without a report, `activity` assumes that such a process was killed. */
+const SILENT_AFTER_MS = 10_000;
 
 /** Whether to report a source now. Counts never wait past their minute. Unix milliseconds. */
 export const isDue = (rows: number, since: number, now: number): boolean =>
@@ -51,12 +55,14 @@ export class Reporter implements AttemptRecorder {
     name: 'Reporting attempts',
     pauseMs: () => TICK_MS,
     run: () => this.reportDue(),
-    isNeeded: () => this.expected.size > 0,
+    isNeeded: () => this.expected.size > 0 || this.heartbeatAt !== undefined,
     lastSaveMs: DRAIN_MS,
     drain: () => this.sendRest(),
   });
   private packing = Promise.resolve();
   private closed = false;
+  /** When the next report is due, as monotonic time. Undefined: `activity` expects none. */
+  private heartbeatAt: number | undefined;
 
   constructor(
     @Inject(attemptsConfig.KEY) attempts: ConfigType<typeof attemptsConfig>,
@@ -91,6 +97,7 @@ export class Reporter implements AttemptRecorder {
     const tally = facts.error === undefined ? this.successes : this.failures;
     tally.record(subscription, facts, range);
     this.expect(tally);
+    if (this.heartbeatAt === undefined && !this.closed) this.sendHeartbeat(true);
   }
 
   /** Counts deliveries that have no attempts, such as those of a stream. */
@@ -111,6 +118,7 @@ export class Reporter implements AttemptRecorder {
   private async sendRest(): Promise<void> {
     this.closed = true;
     for (const [source, since] of this.expected) this.report(source, since);
+    if (this.heartbeatAt !== undefined) this.sendHeartbeat(false);
     await this.packing;
     try {
       await within(DRAIN_MS, this.queue.close(), () => {
@@ -126,19 +134,31 @@ export class Reporter implements AttemptRecorder {
     for (const [source, since] of this.expected) {
       if (isDue(source.rows, since, now)) this.report(source, since);
     }
+    if (this.clock.monotonicMs() >= (this.heartbeatAt ?? Infinity))
+      this.sendHeartbeat(this.expected.size > 0);
+  }
+
+  /** Sends an empty report. Without `continues`, it says that all attempts have been reported. */
+  private sendHeartbeat(continues: boolean): void {
+    this.send(this.clock.now().getTime(), ['"attempts":[]'], continues);
   }
 
   private report(source: ReportSource, since: number): void {
     this.expected.delete(source);
-    const bodies = reportBodies(source.take());
+    this.send(since, reportBodies(source.take()), this.heartbeatAt !== undefined);
+  }
+
+  private send(at: number, bodies: Iterable<string>, continues: boolean): void {
+    const nextBy = continues ? this.clock.now().getTime() + SILENT_AFTER_MS : undefined;
+    this.heartbeatAt = continues ? this.clock.monotonicMs() + HEARTBEAT_MS : undefined;
     this.packing = this.packing
-      .then(() => this.enqueue(since, bodies))
+      .then(() => this.enqueue(at, bodies, nextBy))
       .catch((error: unknown) => this.logger.error(`A report is lost: ${messageOf(error)}`));
   }
 
-  private async enqueue(at: number, bodies: Iterable<string>): Promise<void> {
+  private async enqueue(at: number, bodies: Iterable<string>, nextBy?: number): Promise<void> {
     for (const body of bodies) {
-      this.queue.add(at, body);
+      this.queue.add(at, body, nextBy);
       await yieldToOthers();
     }
   }

@@ -132,6 +132,7 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
     ? undefined
     : Object.fromEntries(all.map((each) => [each.id, titleOf(each)]));
   const latest = attempts.data?.pages.flatMap(({ data }) => data) ?? [];
+  const completeSince = attempts.data?.pages[0]?.completeSince;
   const view = JSON.stringify([filter, attempts.isPlaceholderData, attempts.data?.pages.length]);
   const { rows, changed, update } = useSteadyRows(latest, keyOf, view);
   const [focused, setFocused] = useState(false);
@@ -171,6 +172,11 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
           )}
         </Loaded>
       </Panel>
+      {completeSince && (
+        <p className="muted small">
+          Deliveries before <Time value={completeSince} /> may be missing from this list.
+        </p>
+      )}
       {attempts.hasNextPage && (
         <div className="row">
           <Button busy={attempts.isFetchingNextPage} onClick={() => attempts.fetchNextPage()}>
