@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
+import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -18,5 +19,15 @@ describe('the metrics of docs/metrics.md', () => {
   it('are those that the source makes, each once', () => {
     expect(made.length).toBeGreaterThan(10);
     expect(documented).toEqual(made.toSorted());
+  });
+
+  it("end in _total if they are counters, and only then, and so do Node's", async () => {
+    const ours = [...page.matchAll(/^\| `(millrace_\w+)` +\| (\w*)/gm)];
+    const nodes = (await new MetricsRegistry().metrics()).matchAll(/^# TYPE (\w+) (\w+)/gm);
+    const wrong = [...ours, ...nodes].filter(
+      ([, name, type]) => name!.endsWith('_total') !== (type === 'counter'),
+    );
+    expect(ours).toHaveLength(documented.length);
+    expect(wrong.map(([, name]) => name)).toEqual([]);
   });
 });

@@ -45,6 +45,9 @@ export class MetricsRegistry extends Registry {
   constructor() {
     super();
     collectDefaultMetrics({ register: this });
+    // Prometheus reserves `_total` for counters. These gauges are only sums of other gauges.
+    for (const name of ['handles', 'requests', 'resources'])
+      this.removeSingleMetric(`nodejs_active_${name}_total`);
   }
 
   /** Collectors may share a metric, but no series. */
