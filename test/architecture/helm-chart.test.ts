@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 
@@ -32,8 +33,8 @@ const SECRETS: Readonly<Record<string, string>> = {
   password: 'secret',
 };
 
-const helm = (args: readonly string[], values: object): string =>
-  execFileSync('helm', [...args, CHART, '--values', '-'], {
+const helm = (args: readonly string[], values: object, chart = CHART): string =>
+  execFileSync('helm', [...args, chart, '--values', '-'], {
     input: JSON.stringify(values),
     encoding: 'utf8',
     stdio: 'pipe',
@@ -93,7 +94,7 @@ describe("the Helm chart's files", () => {
       expect(loaded).toMatchObject({
         warnings: [],
         settings: {
-          http: { host: '0.0.0.0', port: 8080 },
+          http: { host: '::', port: 8080 },
           database: { url: SECRETS['database-url'] },
           kafka: { brokers: expect.any(Array) },
           keys: {
@@ -118,6 +119,39 @@ describe("the Helm chart's files", () => {
     ]);
     const stopped = ofKind(render(values), 'Deployment').filter(({ spec }) => spec.replicas === 0);
     expect(stopped.map(({ metadata }) => metadata.name)).toEqual(['millrace-access']);
+  });
+
+  it('is a dependency that a parent chart switches on and off', () => {
+    const parent = mkdtempSync(join(tmpdir(), 'millrace-chart-'));
+    try {
+      const dependencies = [
+        { name: 'millrace', version: read('Chart.yaml').version, condition: 'millrace.enabled' },
+      ];
+      const chart = { apiVersion: 'v2', name: 'shop', version: '1.0.0', dependencies };
+      writeFileSync(join(parent, 'Chart.yaml'), JSON.stringify(chart));
+      cpSync(CHART, join(parent, 'charts/millrace'), { recursive: true });
+      const rendered = (millrace: object) => helm(['template', 'shop'], { millrace }, parent);
+      expect(rendered({ ...SPLIT, enabled: true })).toContain('shop-millrace-gateway');
+      expect(rendered({ enabled: false }).trim()).toBe('');
+    } finally {
+      rmSync(parent, { recursive: true });
+    }
+  });
+
+  it('listens on IPv6 too, unless that is switched off', () => {
+    const listenOf = (values: object) => /listen .*;/.exec(helm(['template'], values))![0];
+    expect(listenOf(SPLIT)).toBe('listen [::]:8080 ipv6only=off;');
+    expect(listenOf({ ...SPLIT, ipv6: false })).toBe('listen 8080;');
+    expect(settingsOf({ ...REQUIRED, ipv6: false })[0]!.settings.http.host).toBe('0.0.0.0');
+  });
+
+  it('adds labels to all pods, and not to the selectors, which cannot change', () => {
+    const deployments = ofKind(render({ ...SPLIT, podLabels: { team: 'shop' } }), 'Deployment');
+    expect(deployments).toHaveLength(moduleNames.length + 1);
+    for (const { spec } of deployments) {
+      expect(spec.selector.matchLabels).not.toHaveProperty('team');
+      expect(spec.template.metadata.labels).toEqual({ ...spec.selector.matchLabels, team: 'shop' });
+    }
   });
 
   it('lets a pod collect files in the spool, but not write keys beside it', () => {
@@ -199,6 +233,8 @@ describe("the Helm chart's files", () => {
     [{ settings: {} }, 'KAFKA_BROKERS'],
     [{ secrets: { MILLRACE_ENCRYPTION_KEY: null } }, 'MILLRACE_ENCRYPTION_KEY'],
     [{ replica: 3 }, 'replica'],
+    [{ enabled: false }, 'only in a parent chart'],
+    [{ podLabels: { 'app.kubernetes.io/name': 'mine' } }, 'sets the label'],
     [{ alertRules: 'deploy/prometheus-alerts.yml' }, '--set-file'],
     [{ layout: 'split', modules: { queue: {} } }, 'queue'],
     [{ modules: { queues: { replicas: 3 } } }, 'needs `layout: split`'],

@@ -60,6 +60,9 @@ gateway:
   resources:
     requests: { cpu: 50m, memory: 64Mi }
 
+# Pods listen on IPv6 and IPv4. Set it to false if the kernel of your nodes has no IPv6.
+ipv6: true
+
 service:
   port: 8080
 
@@ -106,6 +109,7 @@ volumes: []
 volumeMounts: []
 
 # For all pods.
+podLabels: {}
 podAnnotations: {}
 podSecurityContext:
   runAsNonRoot: true

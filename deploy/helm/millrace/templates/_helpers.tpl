@@ -39,7 +39,11 @@ spec:
     matchLabels: {{- include "millrace.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "millrace.selector" . | nindent 8 }}
+      {{- $selector := include "millrace.selector" . | fromYaml }}
+      {{- range $name, $_ := $values.podLabels }}
+      {{- if hasKey $selector $name }}{{ fail (printf "The chart sets the label %s itself. Remove it." $name) }}{{ end }}
+      {{- end }}
+      labels: {{- merge $selector ($values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations: {{- merge (.annotations | default dict) ($values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       # Otherwise a Service `millrace-kafka` would set MILLRACE_KAFKA_PORT to tcp://….
@@ -86,6 +90,9 @@ apiVersion: v1
 kind: Service
 {{ include "millrace.metadata" . }}
 spec:
+  {{- if .root.Values.ipv6 }}
+  ipFamilyPolicy: PreferDualStack
+  {{- end }}
   selector: {{- include "millrace.selector" . | nindent 4 }}
   ports:
     - { name: http, port: {{ .port }}, targetPort: http }
@@ -103,9 +110,9 @@ spec:
 {{- end }}
 {{- end }}
 
-{{/* A container's environment. Takes `component`, `settings` and `secrets`. */}}
+{{/* A container's environment. Takes `component`, `ipv6`, `settings` and `secrets`. */}}
 {{- define "millrace.environment" -}}
-{{- $fixed := dict "MILLRACE_MODULES" .component "MILLRACE_HTTP_HOST" "0.0.0.0" "MILLRACE_HTTP_PORT" "8080" "MILLRACE_DATA_DIR" "/data" -}}
+{{- $fixed := dict "MILLRACE_MODULES" .component "MILLRACE_HTTP_HOST" (empty .ipv6 | ternary "0.0.0.0" "::") "MILLRACE_HTTP_PORT" "8080" "MILLRACE_DATA_DIR" "/data" -}}
 {{- range $name := keys .settings .secrets }}
 {{- if hasKey $fixed $name }}{{ fail (printf "The chart sets %s itself. Remove it." $name) }}{{ end }}
 {{- end }}

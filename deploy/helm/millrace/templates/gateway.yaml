@@ -1,5 +1,6 @@
 {{- define "millrace.nginx" -}}
 {{- $routes := .Files.Get "gateway.conf" -}}
+{{- if .Values.ipv6 }}{{ $routes = replace "listen 8080;" "listen [::]:8080 ipv6only=off;" $routes }}{{ end -}}
 {{- $byContainerName := "default $module:8080;" -}}
 {{- if not (contains $byContainerName $routes) }}{{ fail (printf "gateway.conf must contain `%s`." $byContainerName) }}{{ end -}}
 daemon off;

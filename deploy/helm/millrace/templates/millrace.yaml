@@ -1,3 +1,6 @@
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail "`enabled: false` works only in a parent chart whose dependency has `condition: millrace.enabled`." }}
+{{- end }}
 {{- $split := eq .Values.layout "split" }}
 {{- range $module, $own := .Values.modules }}
 {{- if and $own (not $split) }}{{ fail (printf "`modules.%s` needs `layout: split`." $module) }}{{ end }}
@@ -26,7 +29,7 @@ kind: ServiceAccount
         - name: millrace
           image: {{ printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.AppVersion) | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
-          env: {{- include "millrace.environment" (dict "component" $component "settings" $values.settings "secrets" $values.secrets) | trim | nindent 12 }}
+          env: {{- include "millrace.environment" (dict "component" $component "ipv6" $.Values.ipv6 "settings" $values.settings "secrets" $values.secrets) | trim | nindent 12 }}
           resources: {{- $values.resources | default dict | toYaml | nindent 12 }}
           {{- include "millrace.container" $ | nindent 10 }}
           # Ten minutes for migrations, and for Kafka and Postgres to respond.
