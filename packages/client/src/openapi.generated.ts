@@ -4180,7 +4180,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+            reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -4723,6 +4723,11 @@ export interface components {
             data: components["schemas"]["PortalAttemptView"][];
             /** @description A search may return a cursor with a short or empty page. */
             nextCursor: string | null;
+            /**
+             * Format: date-time
+             * @description Attempts before this time may be missing. Null: the attempt log is switched off.
+             */
+            completeSince: string | null;
         };
         PortalAttemptFactsView: {
             /**
@@ -9803,10 +9808,12 @@ export interface operations {
                         }[];
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
-                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
-                            /** @description Repeats count again. */
+                            /** @description Those that it got as bytes. */
                             events: number;
+                            /** @description Those that its filter on `data` has skipped. */
+                            skipped?: number;
                             /** Format: date-time */
                             lastAt: string;
                         };
@@ -9829,10 +9836,12 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
-                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
-                            /** @description Repeats count again. */
+                            /** @description Those that it got as bytes. */
                             events: number;
+                            /** @description Those that its filter on `data` has skipped. */
+                            skipped?: number;
                             /** Format: date-time */
                             lastAt: string;
                         };
@@ -9875,10 +9884,12 @@ export interface operations {
                         lastFailure: components["schemas"]["LastFailureView"] | null;
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
-                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
-                            /** @description Repeats count again. */
+                            /** @description Those that it got as bytes. */
                             events: number;
+                            /** @description Those that its filter on `data` has skipped. */
+                            skipped?: number;
                             /** Format: date-time */
                             lastAt: string;
                         };
@@ -9915,10 +9926,12 @@ export interface operations {
                         lastFailure: components["schemas"]["LastFailureView"] | null;
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
-                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
-                            /** @description Repeats count again. */
+                            /** @description Those that it got as bytes. */
                             events: number;
+                            /** @description Those that its filter on `data` has skipped. */
+                            skipped?: number;
                             /** Format: date-time */
                             lastAt: string;
                         };
@@ -13141,7 +13154,8 @@ export interface operations {
                      *           "deliveryId": "v1.…"
                      *         }
                      *       ],
-                     *       "nextCursor": null
+                     *       "nextCursor": null,
+                     *       "completeSince": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
                     "application/json": components["schemas"]["PortalAttemptPageView"];
@@ -14784,10 +14798,12 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
-                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
-                            /** @description Repeats count again. */
+                            /** @description Those that it got as bytes. */
                             events: number;
+                            /** @description Those that its filter on `data` has skipped. */
+                            skipped?: number;
                             /** Format: date-time */
                             lastAt: string;
                         };

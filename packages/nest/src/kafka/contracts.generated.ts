@@ -277,10 +277,12 @@ export interface components {
                     readonly deadLetters: number;
                     /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                     readonly oldestAgeSeconds: number;
-                    /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                    /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                     readonly undecodable?: {
-                        /** @description Repeats count again. */
+                        /** @description Those that it got as bytes. */
                         readonly events: number;
+                        /** @description Those that its filter on `data` has skipped. */
+                        readonly skipped?: number;
                         /** Format: date-time */
                         readonly lastAt: string;
                     };
@@ -804,7 +806,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1091,7 +1093,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1668,7 +1670,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1733,7 +1735,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1782,7 +1784,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1954,7 +1956,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
