@@ -41,6 +41,7 @@ afterAll(async () => {
 
 async function createSource(more: object = {}, rules = {}) {
   const topic = await app.createTopic(rules);
+  other.apply(topicsState, topic.uid, topic);
   const id = uniqueName('hook');
   const json = { topic: topic.name, provider: 'github', secrets: [SECRET], ...more };
   const path = `/v1/sources/${id}`;
