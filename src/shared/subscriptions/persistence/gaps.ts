@@ -2,6 +2,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 import type { Gap } from '#kafka/client/position.js';
 
 import { byInteger, readPage } from '#common/collections/paging.js';
+import { lockKey } from '#common/database/advisory-lock.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import type { GapPage, PageRequest } from '#kafka/contracts/delivery-requests.js';
 import type { DeliveryGap } from '#kafka/contracts/delivery-shapes.js';
@@ -12,6 +13,15 @@ export interface FoundGaps {
   readonly topic: string;
   readonly partition: number;
   readonly gaps: readonly { readonly subscriptionUid: string; readonly gap: Gap }[];
+}
+
+/**
+ * Each health check finds the same gaps as the reader, and two at once would both store and count
+ * them. Readers have different partitions, so they share the lock.
+ */
+async function lockGaps(manager: EntityManager, isAhead: boolean): Promise<void> {
+  const lock = isAhead ? 'pg_advisory_xact_lock' : 'pg_advisory_xact_lock_shared';
+  await manager.query(`SELECT ${lock}(${lockKey.schema('millrace.unread-gaps').sql})`);
 }
 
 /**
@@ -34,6 +44,7 @@ export async function recordGaps(
     gaps.map(({ subscriptionUid, gap }) => ({ topic, partition, subscriptionUid, ...gap })),
   );
   if (met.length === 0) return;
+  await lockGaps(manager, isAhead);
   await manager.query(
     `WITH met AS (
        SELECT * FROM unnest($3::uuid[], $1::text[], $2::int[], $4::text[], $5::text[],

@@ -1,6 +1,5 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
-import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import type { Gap } from '#kafka/client/position.js';
 import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
@@ -72,8 +71,6 @@ export class HealthStore {
     if (missing.length === 0) return;
     await this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
-      // Every process finds the same gaps. Two at once would both store and count them.
-      await takeLock(manager, lockKey.schema('millrace.unread-gaps'));
       const gaps = missing.map(({ index }) => ({ ...found[index]!, gaps: [found[index]!] }));
       await recordGaps(manager, gaps, true);
     });

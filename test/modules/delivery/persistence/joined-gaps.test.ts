@@ -3,13 +3,15 @@ import { randomUUID } from 'node:crypto';
 import type { Gap } from '#kafka/client/position.js';
 import type { DeliveryGap } from '#kafka/contracts/delivery-shapes.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
-import { GapList } from '#shared/subscriptions/persistence/gaps.js';
+import { GapList, recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { HealthStore } from '#shared/subscriptions/persistence/health.store.js';
+import { eventually } from '../../../support/eventually.js';
 import {
   checkpoint,
   freshPartitions,
   openDeliverySchema,
   TOPIC_ID,
+  waitingSessions,
   type DeliverySchema,
 } from './delivery-schema.js';
 
@@ -115,6 +117,20 @@ describe('recorded gaps', () => {
     expect((await store.newGaps(uids)).length).toBe(200);
     const page = { subscriptionUid: uids[0]!, limit: 100, after: null };
     expect(ranges((await new GapList(schema.dataSource).page(page)).gaps)).toEqual([[0, 5]]);
+  });
+
+  it('are stored once if a reader and a health check find them at once', async () => {
+    const { dataSource } = schema;
+    const found = { topic: 'orders', partition: 0, subscriptionUid: randomUUID(), gap: gap(4, 8) };
+    const { checking } = await dataSource.transaction(async (manager) => {
+      await recordGaps(manager, [{ ...found, gaps: [found] }]);
+      const begun = new HealthStore(dataSource).recordUnread([found]);
+      await eventually(() => waitingSessions(dataSource), Boolean);
+      return { checking: begun };
+    });
+    await checking;
+    const { gaps } = await new GapList(dataSource).page({ ...found, limit: 100, after: null });
+    expect(ranges(gaps)).toEqual([[4, 8]]);
   });
 
   it('are listed in pages', async () => {
