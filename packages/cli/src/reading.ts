@@ -93,8 +93,9 @@ export class Reading {
   private onGap(gap: Gap): void {
     this.gaps.push(gap);
     const { partition, fromOffset, toOffset, reason } = gap;
+    const last = toOffset > fromOffset ? toOffset - 1 : 'an unknown end';
     this.session.note(
-      `Gap in partition ${partition}: offsets ${fromOffset} to ${toOffset - 1} are ${reason}.`,
+      `Gap in partition ${partition}: offsets ${fromOffset} to ${last} are ${reason}.`,
     );
   }
 }

@@ -4180,7 +4180,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+            reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
             /** @description The reason in words. */
             message: string | null;
             /**

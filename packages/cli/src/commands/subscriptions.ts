@@ -85,7 +85,8 @@ async function show(session: Session, id: string) {
   const { topic, kind, filter } = found;
   const tenant = found.allTenants ? '(all)' : found.tenant;
   const raw = found.raw && { raw: true };
-  const { state, message, since, losesAt, lastGap, certificateExpiresAt } = found.health;
+  const { state, message, since, losesAt, lastGap: gap, certificateExpiresAt } = found.health;
+  const lastGap = gap && { ...gap, events: gap.events || 'unknown' };
   const health = { health: state, reason: message, since, losesAt, lastGap, certificateExpiresAt };
   const { partitions, ...numbers } = stats as { partitions?: object[] };
   const { subject, expiresAt } = found.webhook?.clientCertificate ?? {};

@@ -806,7 +806,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1093,7 +1093,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1670,7 +1670,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1735,7 +1735,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1784,7 +1784,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1956,7 +1956,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**

@@ -59,13 +59,13 @@ class Checked {
     return unread.flatMap((standing) => gapAt(standing) ?? []);
   }
 
-  check(second: number, lost?: number): void {
+  check(second: number, lost?: number, reason: 'expired' | 'deleted' = 'expired'): void {
     const [now, facts] = [START + second * 1_000, { uid: 'a', ...this.facts }];
     this.watch.observe(this.state, facts, this.log, now);
     for (const standing of this.watch.waiting)
       standing.sample = { at: this.eventsAt, bytes: 100, ...standing.range, takenAt: now };
     const wait = this.watch.wait(this.retention, now);
-    const gaps = lost === undefined ? undefined : { reasons: ['expired' as const], events: lost };
+    const gaps = lost === undefined ? undefined : { reasons: [reason], events: lost };
     const seen = { subscription: this.state, facts, wait, maxPending: 10, gaps, now };
     const assessed = assessHealth(seen, this.assessment, healthLimits);
     this.assessment = assessed?.assessment ?? this.assessment;
@@ -272,6 +272,14 @@ describe("a subscription's health", () => {
     const own = new Checked({ tenant: 'acme' });
     own.check(0, 493);
     expect(own.health.lastGap).toEqual({ at: iso(0), reasons: ['expired'], events: 0 });
+  });
+
+  it('is not healthy for an hour after its topic was replaced, although nothing waits', () => {
+    const queue = new Checked();
+    queue.moveTo(10);
+    queue.check(0, 0, 'deleted');
+    expect(queue.health.reason).toBe('topic-replaced');
+    expect([queue.at(3_599), queue.at(3_600)]).toEqual(['behind topic-replaced', 'healthy']);
   });
 
   it('announces gaps at most once a minute, whatever its status', () => {

@@ -119,6 +119,11 @@ const STUCK = {
 const NO_ROOM =
   'It has no room for more undelivered events. Retry its waiting events, or redrive or delete its dead letters.';
 
+const REPLACED =
+  'Its topic was created again, or is on another Kafka. Events that waited in the former topic are lost, and their number is unknown.';
+/** How long that shows in the state. */
+const REPLACED_MS = 3_600_000;
+
 /** Tenants read it, so the cause is only in the log. */
 const NO_REGISTRY =
   "It needs a schema that the schema registry does not deliver at present. Millrace's log has the cause. It goes on by itself when the registry answers.";
@@ -197,6 +202,14 @@ function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
   );
 }
 
+/** Nobody can count what waited in a former topic, so an empty backlog must not look like success. */
+function replacement({ gaps, now }: Observation, { health }: Assessment): Verdict | undefined {
+  const { lastGap } = health;
+  const recent = lastGap && now - Date.parse(lastGap.at) < REPLACED_MS ? lastGap : undefined;
+  if (![gaps, recent].some((news) => news?.reasons.includes('deleted'))) return undefined;
+  return verdict('behind', 'topic-replaced', REPLACED);
+}
+
 /** The first cause wins. A kind's own stall needs a person, even if the endpoint comes back. */
 function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): Verdict {
   const { stall, registryWaitSince, skippedAt } = seen.facts;
@@ -209,7 +222,7 @@ function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): V
   if (!seen.wait.isComplete && BY_WAIT.has(last.health.reason)) return last.health;
   if (skippedAt && Math.abs(seen.now - skippedAt.getTime()) < limits.skipFailsForMs)
     return verdict('failing', 'undecodable', SKIPS, skippedAt);
-  return delay(seen, limits) ?? { state: 'healthy', reason: null, message: null };
+  return delay(seen, limits) ?? replacement(seen, last) ?? { state: 'healthy', reason: null, message: null };
 }
 
 /** The estimate moves with each event. It is reported again when the time left differs by a tenth. */
