@@ -2,6 +2,7 @@ import 'reflect-metadata';
 import type { Logger } from '@nestjs/common';
 import type { EnvFile } from '#common/config/env-file.js';
 import type { RequestedSettings } from '#common/config/settings.js';
+import type { KafkaWatch } from '#platform/database/kafka-watch.js';
 import type { Registration } from '#platform/database/registration.js';
 import { greeting } from '#platform/greeting.js';
 import { isJournal } from '#platform/journal.js';
@@ -14,6 +15,7 @@ import { tuneHeap } from '#platform/tune-heap.js';
 const running: {
   application?: () => Promise<void>;
   registration?: Registration;
+  kafkaWatch?: KafkaWatch;
   platform?: Promise<Platform>;
 } = {};
 
@@ -43,6 +45,9 @@ async function start(
     keys: { ...platform.overrides.keys, tokenSalt: () => registration.tokenSalt },
   });
   running.application = () => stopApp(app);
+  const { KafkaWatch } = await import('#platform/database/kafka-watch.js');
+  running.kafkaWatch = new KafkaWatch(platform.settings, logger, stopping, drainAndFail);
+  running.kafkaWatch.task.start();
   tuneHeap();
   announce(requested, platform, urlOf(app), envFile);
 }
@@ -75,7 +80,7 @@ function announce(
 export const started = runProgram({
   start,
   stop: async () => {
-    await running.application?.();
+    await Promise.all([running.application?.(), running.kafkaWatch?.stop()]);
     await running.registration?.stop();
     const platform = await running.platform?.catch(() => undefined);
     await platform?.stop();

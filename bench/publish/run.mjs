@@ -100,6 +100,7 @@ const millrace = await start(programPath('main'), [], {
   MILLRACE_HTTP_PORT: '0',
   MILLRACE_KAFKA_PORT: String(brokerPort),
   MILLRACE_KAFKA_PREFIX: `${topic}.`,
+  MILLRACE_ABANDON_KAFKA: 'always',
   MILLRACE_ADMIN_KEY: adminKey,
   // The same in each run, because a database of DATABASE_URL refuses another key.
   MILLRACE_ENCRYPTION_KEY: '0'.repeat(64),

@@ -56,6 +56,7 @@ export class Platform {
       MILLRACE_HTTP_PORT: String(await freePort()),
       MILLRACE_KAFKA_PORT: String(await freePort()),
       MILLRACE_KAFKA_PREFIX: `bench-${Date.now()}.`,
+      MILLRACE_ABANDON_KAFKA: 'always',
       MILLRACE_ADMIN_KEY: platform.#adminKey,
       // The same in each run, because a database of DATABASE_URL refuses another key.
       MILLRACE_ENCRYPTION_KEY: '0'.repeat(64),

@@ -143,7 +143,7 @@ export async function startPlatform(
     if (toSpawn === 0) onSpawned();
   };
   const { dataDir } = requested.storage;
-  const { ssl, tlsFiles, sasl, prefix } = requested.kafka;
+  const { ssl, tlsFiles, sasl, prefix, abandoned, declaredRestore } = requested.kafka;
   try {
     await makeDataDir(dataDir, log);
     const chosen = await withReserve(requested);
@@ -157,7 +157,7 @@ export async function startPlatform(
       ...chosen,
       keys: { ...chosen.keys, ...keys },
       database: { ...chosen.database, url },
-      kafka: { brokers, ssl, tlsFiles, sasl, prefix },
+      kafka: { brokers, ssl, tlsFiles, sasl, prefix, abandoned, declaredRestore },
     };
     // The Kafka client loads only now, so that it does not delay the servers.
     const { bindDatabase } = await import('./database/bind-database.js');
@@ -175,15 +175,16 @@ export async function startPlatform(
         ? new StartRefused(`${error.message} ${lacking}`)
         : error;
     });
-    const poolSizes = await unlessAborted(bound, stopping);
+    const { poolSizes, restores } = await unlessAborted(bound, stopping);
     await completeRestore(dataDir, url, log);
+    const kafka = { ...settings.kafka, restores };
     return {
-      settings,
+      settings: { ...settings, kafka },
       overrides: {
         keys,
         database: { url, poolSizes },
         // The same objects, so that the application shares the platform's token.
-        kafka: settings.kafka,
+        kafka,
         storage: chosen.storage,
       },
       adminKeyCreated,

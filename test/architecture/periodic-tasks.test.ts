@@ -8,6 +8,7 @@ const OWNERS = {
   'group-consumer.ts': 'It commits offsets until it has left its group.',
   'delivery-engine.ts': 'The engine also runs in simulations, without an application.',
   'lease-keeper.ts': 'It renews leases until it releases them.',
+  'kafka-watch.ts': 'It belongs to the platform, and ends the application.',
   'registration.ts': 'It begins before the application exists, and ends after it.',
 };
 

@@ -1,14 +1,17 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { startBroker, type RunningBroker } from 'millrace-broker';
 
+import { withSession } from '#common/database/session.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
 import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
+import { readMarks } from '#platform/database/stored-marks.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
 import { createKafkaTopic } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { reachesFate } from '../support/fate.js';
 import { labelsIn } from '../support/file-rows.js';
-import { startInstallation, type Installation } from '../support/installation.js';
+import { startInstallation, type StartedInstallation } from '../support/installation.js';
+import { produce } from '../support/produce.js';
 import { startRestorableKafka, type RestorableKafka } from '../support/restorable-kafka.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import { envelopes, SseConnection, type Envelope } from '../support/sse.js';
@@ -28,7 +31,7 @@ const labels = (letter: string, count: number) =>
 
 describe('a log that is restored from an older copy', () => {
   let kafka: RestorableKafka;
-  let installation: Installation;
+  let installation: StartedInstallation;
   let millrace: MillraceClient;
   const topics = new Map<number, string>();
   /** By growth and name: the id of a stream, and the query of its reader after the restore. */
@@ -87,6 +90,20 @@ describe('a log that is restored from an older copy', () => {
     if (kind !== 'queue') await untilMatches(stats, { partitions: [{ floorOffset: KEPT + LOST }] });
     await millrace.must('POST', `/v1/subscriptions/${id}/pause`);
   };
+  const markOffset = () =>
+    withSession(
+      installation.databaseUrlOf('queues'),
+      async (session) => (await readMarks(session, ['queues']))[0]!.offset,
+    );
+  /** The logs grow before Millrace can see that they were shorter. */
+  const restoreUnseen = async () => {
+    await kafka.restore();
+    const headers = { 'content-type': 'application/json' };
+    for (const [growth, topic] of topics) {
+      const records = labels('c', growth).map((label) => ({ value: `"${label}"`, headers }));
+      await produce([kafka.address], topic, records);
+    }
+  };
   const pushedKinds = subscriptionKinds.filter((kind) => kind !== 'stream');
 
   beforeAll(async () => {
@@ -95,6 +112,7 @@ describe('a log that is restored from an older copy', () => {
     millrace = new MillraceClient(installation);
     for (const growth of GROWTHS) topics.set(growth, await millrace.createTopic({ partitions: 1 }));
     await publish('a', () => KEPT);
+    const copied = await markOffset();
     await kafka.copy();
     await publish('b', () => LOST);
     await Promise.all(
@@ -103,8 +121,13 @@ describe('a log that is restored from an older copy', () => {
         ...pushedKinds.map((kind) => preparePaused(growth, topic, kind)),
       ]),
     );
-    await kafka.restore();
-    await publish('c', (growth) => growth);
+    if (kafka.repeatsEpochs) {
+      await eventually(markOffset, (offset) => offset > copied);
+      await installation.restart(restoreUnseen);
+    } else {
+      await kafka.restore();
+      await publish('c', (growth) => growth);
+    }
     for (const { id } of paused.values())
       await untilPasses(() => millrace.must('POST', `/v1/subscriptions/${id}/resume`));
   }, 400_000);

@@ -62,10 +62,13 @@ export interface StartedInstallation extends Installation {
   readonly upstreams: readonly Upstream[];
   /** Drains the process of one module, in the layout `split`. */
   stopModule(module: ModuleName): Promise<void>;
+  /** Drains all processes, waits for `meanwhile`, and starts them again on the same ports. */
+  restart(meanwhile: () => Promise<void>): Promise<void>;
 }
 
 interface Process {
   readonly child: ChildProcess;
+  readonly env: Readonly<Record<string, string>>;
   readonly url: string;
   readonly routes: readonly Route[];
   readonly contract: OpenApiContract;
@@ -90,7 +93,7 @@ async function startProcess(env: Readonly<Record<string, string>>): Promise<Proc
     child.once('exit', (code) => reject(new Error(`Millrace ended with ${code} at its start`)));
   });
   const document = await openApiOf(url, ADMIN_KEY);
-  return { child, url, routes: routesOf(document), contract: new OpenApiContract(document) };
+  return { child, env, url, routes: routesOf(document), contract: new OpenApiContract(document) };
 }
 
 /** On a busy machine, a process listens before its modules have joined their consumer groups. */
@@ -110,6 +113,14 @@ async function stopProcess({ child }: Process): Promise<void> {
   child.kill('SIGTERM');
   const code = await ended;
   if (code !== 0) throw new Error(`Millrace did not drain: it ended with ${code}`);
+}
+
+async function restartAll(processes: Process[], meanwhile: () => Promise<void>): Promise<void> {
+  await Promise.all(processes.map(stopProcess));
+  await meanwhile();
+  for (const [index, { env, url }] of processes.entries())
+    processes[index] = await startProcess({ ...env, MILLRACE_HTTP_PORT: new URL(url).port });
+  await Promise.all(processes.map(untilReady));
 }
 
 /**
@@ -176,6 +187,7 @@ export async function startInstallation(
       sets[index]!.split(',').map((module) => ({ module, url })),
     ),
     stopModule: (module) => stopProcess(processes[indexOf(module)]!),
+    restart: (meanwhile) => restartAll(processes, meanwhile),
     stop: async () => {
       await Promise.all(processes.map(stopProcess));
       await Promise.all([

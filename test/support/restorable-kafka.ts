@@ -1,22 +1,24 @@
-import { cp, mkdtemp, rename, rm } from 'node:fs/promises';
+import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { jest } from '@jest/globals';
 import { startBroker } from 'millrace-broker';
 import { startApacheKafka } from '../kafka/apache-kafka.mjs';
-
-/** Apache Kafka counts its leader epochs here. A restore keeps it, as docs/backup.md says. */
-const METADATA = 'data/__cluster_metadata-0';
 
 /** A Kafka of a test's own, whose log can be copied and restored. */
 export interface RestorableKafka {
   readonly address: string;
+  /** Whether it counts its leader epochs, so that a restore repeats them. */
+  readonly repeatsEpochs: boolean;
+  /** Raises the leader epochs. */
+  restart(): Promise<void>;
   copy(): Promise<void>;
   restore(): Promise<void>;
   stop(): Promise<void>;
 }
 
-async function startEmbedded(): ReturnType<typeof startApacheKafka> {
+async function startEmbedded(countsEpochs: boolean): ReturnType<typeof startApacheKafka> {
   const dataDir = await mkdtemp(join(tmpdir(), 'millrace-restored-'));
   let broker = await startBroker({ dataDir });
   const { port } = broker;
@@ -26,7 +28,11 @@ async function startEmbedded(): ReturnType<typeof startApacheKafka> {
     restart: async (meanwhile) => {
       await broker.stop();
       await meanwhile();
-      broker = await startBroker({ dataDir, port });
+      // With a clock before 2026, the broker counts its epochs as Apache Kafka does.
+      const clock = countsEpochs
+        ? jest.spyOn(Date, 'now').mockReturnValue(Date.UTC(2025, 0))
+        : undefined;
+      broker = await startBroker({ dataDir, port }).finally(() => clock?.mockRestore());
     },
     stop: async () => {
       await broker.stop();
@@ -36,24 +42,24 @@ async function startEmbedded(): ReturnType<typeof startApacheKafka> {
 }
 
 /** Starts the embedded broker, or Apache Kafka if MILLRACE_TEST_RESTORE is `apache`. */
-export async function startRestorableKafka(): Promise<RestorableKafka> {
+export async function startRestorableKafka({
+  countsEpochs = false,
+} = {}): Promise<RestorableKafka> {
   const isApache = process.env['MILLRACE_TEST_RESTORE'] === 'apache';
   const { address, directory, restart, stop } = await (isApache
     ? startApacheKafka()
-    : startEmbedded());
+    : startEmbedded(countsEpochs));
   const backup = `${directory}-copy`;
   const copy = () => cp(directory, backup, { recursive: true });
   return {
     address,
+    repeatsEpochs: isApache || countsEpochs,
+    restart: () => restart(async () => undefined),
     copy: () => restart(copy),
     restore: () =>
       restart(async () => {
-        if (isApache) {
-          await rm(join(backup, METADATA), { recursive: true });
-          await rename(join(directory, METADATA), join(backup, METADATA));
-        }
         await rm(directory, { recursive: true });
-        await rename(backup, directory);
+        await cp(backup, directory, { recursive: true });
       }),
     stop: async () => {
       await stop();

@@ -4,11 +4,28 @@ import { loadSignIn, type SignInSettings } from './kafka-sign-in.js';
 import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
 
+/** Kafka's leader epoch of each partition, by topic id without dashes. A missing one is 0. */
+export type ClusterEpochs = Readonly<Record<string, readonly number[]>>;
+
+/** A return of Kafka to an older copy, after which it may repeat leader epochs (ADR 136). */
+export interface KafkaRestore {
+  /** The copy had reached at least these. */
+  readonly epochs: ClusterEpochs;
+  /** The client adds this to each later epoch. */
+  readonly shift: number;
+}
+
 /** How to reach Kafka. */
 export interface KafkaSettings extends SignInSettings {
   readonly brokers: readonly string[];
   /** Prefix of internal topics and groups (`millrace.`): two installations can share a cluster. */
   readonly prefix: string;
+  /** The code of a refused start, with which modules give up another Kafka; or `always`. */
+  readonly abandoned?: string;
+  /** The operator's name for a restore. Each name counts once. */
+  readonly declaredRestore?: string;
+  /** Oldest first. The platform reads them from Kafka. */
+  readonly restores?: readonly KafkaRestore[];
 }
 
 /** The embedded broker's second listener, for clients in other containers. They must log in. */
@@ -106,6 +123,8 @@ export function requestedKafka(env: Environment): RequestedKafka {
     brokers,
     ...signIn,
     prefix: loadPrefix(variables),
+    abandoned: variables.optional('MILLRACE_ABANDON_KAFKA'),
+    declaredRestore: variables.optional('MILLRACE_KAFKA_RESTORED'),
     embeddedPort,
     externalListener,
   };
@@ -115,7 +134,10 @@ export function requestedKafka(env: Environment): RequestedKafka {
 export const kafkaConfig = registerAs(
   'kafka',
   (env: Environment = process.env, overrides: Partial<KafkaSettings> = {}): KafkaSettings => {
-    const { brokers, ssl, tlsFiles, sasl, prefix } = { ...requestedKafka(env), ...overrides };
-    return { brokers: required('KAFKA_BROKERS', brokers), ssl, tlsFiles, sasl, prefix };
+    const { brokers, ssl, tlsFiles, sasl, prefix, restores } = {
+      ...requestedKafka(env),
+      ...overrides,
+    };
+    return { brokers: required('KAFKA_BROKERS', brokers), ssl, tlsFiles, sasl, prefix, restores };
   },
 );

@@ -9,6 +9,7 @@ import type {
   PartitionGroup,
   PartitionReader,
   PartitionReadOptions,
+  TopicDescription,
 } from './event-log.js';
 import { CoordinatorClient } from './group/coordinator-client.js';
 import { GroupMember } from './group/group-member.js';
@@ -25,6 +26,7 @@ import { ReaderPool } from './read/reader-pool.js';
 import { UnreadableRanges } from './read/unreadable-ranges.js';
 
 const HEALTH_TIMEOUT_MS = 2_000;
+const DESCRIBE_TIMEOUT_MS = 5_000;
 
 const unreadableWarning = (count: number): string =>
   `${count} ${count === 1 ? 'range' : 'ranges'} of events cannot be read. The process's log has the offsets.`;
@@ -65,6 +67,11 @@ export class KafkaEventLog implements EventLog {
 
   partitionCount(topic: string): number | undefined {
     return this.directory.cached(topic)?.partitions.length;
+  }
+
+  /** All topics that the user may see. Asks once. @throws LogUnavailable */
+  async describeTopics(): Promise<readonly TopicDescription[]> {
+    return [...(await this.cluster.topics(null, DESCRIBE_TIMEOUT_MS)).values()];
   }
 
   joinGroup(options: JoinGroupOptions): PartitionGroup {

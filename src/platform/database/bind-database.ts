@@ -1,9 +1,11 @@
 import { escapeIdentifier } from 'pg';
+import type { KafkaRestore } from '#common/config/kafka.config.js';
 import type { Settings } from '#common/config/settings.js';
 import { ForeignSchema, NO_PRIVILEGE } from '#common/database/migrate-schema.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
 import { errorCode } from '#common/errors/error-code.js';
+import { messageOf } from '#common/errors/message-of.js';
 import type {
   InstallationFacts,
   SharedKeys,
@@ -12,10 +14,12 @@ import { isRestored, RESTORE_WARNING } from '../backup/after-restore.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey } from './encryption-key.js';
 import { InstallationTopic } from './installation-topic.js';
+import { KafkaCheck } from './kafka-check.js';
 import { checkHomes, nextHome, type Home, type ModuleFacts } from './module-homes.js';
 import { OwnKeys, unreadableFor } from './own-keys.js';
-import { modulesWithSchema } from './pool-sizes.js';
+import { schemasAmong } from './pool-sizes.js';
 import { prepareDatabase, whenAvailable } from './prepare-database.js';
+import { readMarks } from './stored-marks.js';
 
 interface Schema {
   readonly module: string;
@@ -24,8 +28,12 @@ interface Schema {
   readonly hasMigrations: boolean;
 }
 
-const schemasAmong = ({ modules }: Settings): readonly string[] =>
-  modulesWithSchema.filter((module) => modules.includes(module));
+/** What the application needs from `bindDatabase`. */
+export interface Binding {
+  /** The size of each module's pool. */
+  readonly poolSizes: Readonly<Record<string, number>>;
+  readonly restores: readonly KafkaRestore[];
+}
 
 /** Object ids repeat on other servers. A host may withhold the server's own id. */
 async function serverIdOf(session: Session): Promise<string> {
@@ -118,22 +126,30 @@ function changedHomes(known: InstallationFacts, schemas: readonly Schema[]): Map
  * Compares the database and the encryption key with what Kafka knows of the installation, prepares
  * the database, and makes it the home of the process's modules (docs/design/start.md).
  * @param stopping ends the waiting for Kafka
- * @returns the size of each module's pool
- * @throws StartRefused if a module's rows are in another database, and as `prepareDatabase` does
+ * @throws StartRefused if a module's rows are in another database or belong to another Kafka, and
+ *   as `prepareDatabase` does
  */
 export async function bindDatabase(
   settings: Settings,
   log: PlatformLog,
   stopping: AbortSignal,
-): Promise<Readonly<Record<string, number>>> {
+): Promise<Binding> {
   const topic = new InstallationTopic(settings.kafka, log, stopping);
   try {
     const { known, keys, abandoning } = await check(topic, settings, log);
     if (keys !== undefined) await checkProcesses(topic, known, keys);
     const poolSizes = await prepareDatabase(settings, log, known.keys?.retired);
-    const schemas = await whenAvailable(settings.database.url, log, (session) =>
-      schemasIn(session, settings),
-    );
+    const { schemas, marks } = await whenAvailable(settings.database.url, log, async (session) => ({
+      schemas: await schemasIn(session, settings),
+      marks: await readMarks(session, schemasAmong(settings)),
+    }));
+    const kafka = new KafkaCheck(topic, settings, log, marks);
+    const leaders = await topic.patiently(() => topic.leaders());
+    const restores = await topic.patiently(() => kafka.compare(leaders));
+    // The process may be needed to free space in Kafka. Its KafkaWatch tries again.
+    await kafka.mark(leaders).catch((error: unknown) => {
+      log.warn(`This process may miss a restore of Kafka: ${messageOf(error)}`);
+    });
     const homes = changedHomes(known, schemas);
     // Before the homes, because afterwards no start would see that `access` has moved.
     if (homes.has('access') || isRestored(settings.storage.dataDir))
@@ -145,7 +161,7 @@ export async function bindDatabase(
     if (keys !== undefined) new OwnKeys(settings.keys).requireCurrent((await topic.read()).keys);
     if (abandoning.length > 0)
       log.warn(`The former rows of ${abandoning.join(', ')} are abandoned.`);
-    return poolSizes;
+    return { poolSizes, restores };
   } finally {
     await topic.close();
   }

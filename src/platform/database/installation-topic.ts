@@ -1,9 +1,12 @@
 import { retryUntilAborted } from '#common/async/back-off.js';
 import { unlessAborted, within } from '#common/async/wait.js';
+import type { ClusterEpochs } from '#common/config/kafka.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
+import { LogTopicGone } from '#kafka/client/log.errors.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
+import { wireIdOf } from '#kafka/client/protocol/fetch.js';
 import { allContracts } from '#kafka/contracts/index.js';
 import { InternalTopics } from '#kafka/transport/connection/internal-topics.js';
 import {
@@ -14,8 +17,23 @@ import {
 import { InternalTopicMisshapen } from '#kafka/transport/transport.errors.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import type { PlatformLog } from '../supervised-process.js';
+import { KafkaRefused } from './kafka-marks.js';
 
 const RESPONSE_WITHIN_MS = 60_000;
+/** No broker counts this far. The embedded one takes its epochs from the clock. */
+const FIRST_CLOCK_EPOCH = 2 ** 20;
+
+/** Which Kafka this is, and how far its leader epochs have come. */
+export interface Leaders {
+  /** Kafka's id of the topic `installation`. */
+  readonly topicId: string;
+  /** Whether a restore would repeat epochs. If not, `epochs` is empty. */
+  readonly canRepeat: boolean;
+  /** Sorted by topic id. */
+  readonly epochs: ClusterEpochs;
+  /** How many partitions Kafka has described. */
+  readonly partitions: number;
+}
 
 /**
  * The compacted topic with the `InstallationFacts`, over connections of its own. Each method waits
@@ -34,7 +52,7 @@ export class InstallationTopic {
     private readonly stopping: AbortSignal,
     onChange?: () => void,
   ) {
-    this.kafka = new KafkaEventLog({ ...options, readsUncommitted: true });
+    this.kafka = new KafkaEventLog({ ...options, readsUncommitted: true, restores: [] });
     this.names = new TopicNames(options.prefix);
     const topic = this.names.installation();
     this.records = new InstallationLog(this.kafka, new InternalTopics(this.kafka.admin), topic, {
@@ -70,12 +88,34 @@ export class InstallationTopic {
     });
   }
 
+  /** Kafka's own epochs, without shifts. Has no patience. @throws LogTopicGone, LogUnavailable */
+  async leaders(): Promise<Leaders> {
+    const own = await this.kafka.admin.describeTopic(this.names.installation());
+    if (own === undefined) throw new LogTopicGone(`${this.names.installation()} does not exist.`);
+    const canRepeat = own.partitions.every(({ leaderEpoch }) => leaderEpoch < FIRST_CLOCK_EPOCH);
+    const topics = canRepeat ? await this.kafka.describeTopics() : [];
+    const epochs = topics
+      .map(
+        ({ id, partitions }) =>
+          [wireIdOf(id), partitions.map(({ leaderEpoch }) => Math.max(0, leaderEpoch))] as const,
+      )
+      .filter(([, ofTopic]) => ofTopic.some((epoch) => epoch > 0))
+      .sort(([one], [other]) => (one < other ? -1 : 1));
+    const partitions = topics.reduce((sum, topic) => sum + topic.partitions.length, 0);
+    return { topicId: own.id, canRepeat, epochs: Object.fromEntries(epochs), partitions };
+  }
+
+  /** Has no patience. @throws LogTopicGone, LogUnavailable */
+  async endOffset(): Promise<number | undefined> {
+    return (await this.kafka.admin.offsets(this.names.installation(), 'latest')).get(0);
+  }
+
   close(): Promise<void> {
     this.records.stop();
     return this.kafka.close();
   }
 
-  /** Repeats work on Kafka until it succeeds. */
+  /** Repeats work on Kafka until it succeeds, or refuses that Kafka. */
   async patiently<T>(work: () => Promise<T>): Promise<T> {
     const ended = new AbortController();
     const signal = AbortSignal.any([ended.signal, this.stopping]);
@@ -87,6 +127,7 @@ export class InstallationTopic {
         result = await work();
       },
       (error, failures) => {
+        if (error instanceof KafkaRefused) throw error;
         if (error instanceof InternalTopicMisshapen) throw new StartRefused(error.message);
         reason = ` (${messageOf(error)})`;
         if (failures === 1 && !signal.aborted)

@@ -21,6 +21,13 @@ export const modulesWithSchema: readonly ModuleName[] = [
   ...new Set([...BUSIEST, ...moduleNames]),
 ].filter((module) => !WITHOUT_SCHEMA.includes(module));
 
+/** Those of a process's modules that have a schema. */
+export const schemasAmong = ({
+  modules,
+}: {
+  readonly modules: readonly string[];
+}): readonly string[] => modulesWithSchema.filter((module) => modules.includes(module));
+
 /** For the checks of a process that starts, and for an operator. */
 const SPARE_CONNECTIONS = 2;
 const LEAST_FOR_ALL = modulesWithSchema.length + SPARE_CONNECTIONS;

@@ -70,8 +70,11 @@ export const epochEnd = async (
 ): Promise<EpochEnd | undefined> => {
   const description = await directory.refresh(topic);
   const located = description?.partitions.find((one) => one.partition === partition);
-  if (located === undefined) throw new LogTopicGone(`${topic}/${partition} does not exist.`);
-  const send = async (broker: number, asked: number, currentLeaderEpoch = NONE) => {
+  if (description === undefined || located === undefined)
+    throw new LogTopicGone(`${topic}/${partition} does not exist.`);
+  const epochs = cluster.epochs(description.id, partition);
+  const send = async (broker: number, epoch: number, current = NONE) => {
+    const [asked, currentLeaderEpoch] = [epochs.toKafka(epoch), epochs.toKafka(current)];
     const topics = [{ topic, partitions: [{ partition, leaderEpoch: asked, currentLeaderEpoch }] }];
     const answer = await cluster
       .connection(broker, 'ask')
@@ -88,7 +91,7 @@ export const epochEnd = async (
       );
     }
     if (found.endOffset === NONE) return undefined;
-    return { leaderEpoch: found.leaderEpoch, endOffset: found.endOffset };
+    return { leaderEpoch: epochs.fromKafka(found.leaderEpoch), endOffset: found.endOffset };
   };
   const ended = await ask(leaderEpoch);
   if (ended !== undefined || located.leaderEpoch <= 0 || leaderEpoch <= located.leaderEpoch)

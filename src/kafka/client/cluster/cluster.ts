@@ -3,6 +3,7 @@ import { apiVersionsV3, metadataV12, type API } from '@platformatic/kafka';
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
+import type { KafkaRestore } from '#common/config/kafka.config.js';
 import type { TopicDescription } from '../event-log.js';
 import { LogForbidden, LogRequestInvalid, LogUnavailable } from '../log.errors.js';
 import {
@@ -16,6 +17,7 @@ import {
   type ClusterOptions,
   type Credentials,
 } from '../network/connection-options.js';
+import { EpochShifts } from './epoch-shifts.js';
 
 const DEFAULT_PORT = 9092;
 
@@ -41,14 +43,20 @@ const missing: ReadonlySet<number> = new Set([
 /** A partition without a leader has leader -1. */
 const describable: ReadonlySet<number> = new Set([ErrorCode.NONE, ErrorCode.LEADER_NOT_AVAILABLE]);
 
-const describe = (topic: metadataV12.MetadataResponseTopic, name: string): TopicDescription => ({
+const describe = (
+  topic: metadataV12.MetadataResponseTopic,
+  name: string,
+  cluster: Cluster,
+): TopicDescription => ({
   name,
   id: topic.topicId,
   partitions: topic.partitions
     .map((partition) => ({
       partition: partition.partitionIndex,
       leader: partition.leaderId,
-      leaderEpoch: partition.leaderEpoch,
+      leaderEpoch: cluster
+        .epochs(topic.topicId, partition.partitionIndex)
+        .fromKafka(partition.leaderEpoch),
       replicas: partition.replicaNodes,
       isr: partition.isrNodes,
     }))
@@ -61,6 +69,7 @@ const describe = (topic: metadataV12.MetadataResponseTopic, name: string): Topic
  */
 const topicsOfMetadata = (
   answer: metadataV12.MetadataResponse,
+  cluster: Cluster,
 ): ReadonlyMap<string, TopicDescription> => {
   const topics = new Map<string, TopicDescription>();
   for (const topic of answer.topics) {
@@ -71,7 +80,7 @@ const topicsOfMetadata = (
       throw new LogUnavailable(`Kafka cannot describe topic ${name}: ${errorName(errorCode)}.`);
     }
     // A topic without partitions is still being created.
-    if (topic.partitions.length > 0) topics.set(name, describe(topic, name));
+    if (topic.partitions.length > 0) topics.set(name, describe(topic, name, cluster));
   }
   return topics;
 };
@@ -108,13 +117,20 @@ export class Cluster {
   private activeChanges = 0;
   private closed = false;
   readonly isolation: Isolation;
+  readonly restores: readonly KafkaRestore[];
 
   constructor(options: ClusterOptions) {
     this.isolation =
       options.readsUncommitted === true ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED;
+    this.restores = options.restores ?? [];
     this.credentials = credentialsOf(options);
     this.seeds = options.brokers.map(parseAddress);
     this.reachedAt = options.reachedAt ?? ((advertised) => advertised);
+  }
+
+  /** Translates a partition's leader epochs for requests and from responses. */
+  epochs(topicId: string, partition: number): EpochShifts {
+    return new EpochShifts(this.restores, topicId, partition);
   }
 
   /** @throws LogUnavailable if the broker is unknown */
@@ -188,7 +204,7 @@ export class Cluster {
     const wanted = names === null ? null : [...names];
     const answer = await this.ask(metadataV12.api, [wanted, false, false], timeoutMs);
     for (const { nodeId, host, port } of answer.brokers) this.learn(nodeId, { host, port });
-    return topicsOfMetadata(answer);
+    return topicsOfMetadata(answer, this);
   }
 
   /** The highest version of Fetch that the broker supports. Asks each broker once. */

@@ -95,7 +95,7 @@ export class Fetcher {
     const byId = await this.fetchesById(broker);
     const answer = await this.send(broker, by, request, byId);
     assertAnswered(answer.errorCode);
-    const results = fetchResults(answer, this.cluster.isolation);
+    const results = this.resultsOf(answer, byId);
     const byPartition = new Map(results.map((result) => [keyOf(result), result]));
     return ({ topic, topicId, partition }) =>
       byPartition.get(keyOf({ topic: byId ? wireIdOf(topicId) : topic, partition }));
@@ -122,7 +122,7 @@ export class Fetcher {
     }
     assertAnswered(answer.errorCode);
     session.answered(answer.sessionId);
-    return fetchResults(answer, this.cluster.isolation);
+    return this.resultsOf(answer, session.byId);
   }
 
   /**
@@ -152,9 +152,31 @@ export class Fetcher {
     const connection = typeof by === 'string' ? this.cluster.connection(broker, by) : by;
     return connection.send(
       [fetchApi, byId ? FETCH_BY_ID : FETCH_BY_NAME],
-      fetchRequest(request, this.cluster.isolation),
+      fetchRequest(this.withKafkaEpochs(request), this.cluster.isolation),
       request.maxWaitMs + RESPONSE_TIMEOUT_MS,
     );
+  }
+
+  private withKafkaEpochs(request: FetchRequest): FetchRequest {
+    if (this.cluster.restores.length === 0) return request;
+    const parts = request.parts.map((part) => ({
+      ...part,
+      leaderEpoch: this.cluster.epochs(part.topicId, part.partition).toKafka(part.leaderEpoch),
+    }));
+    return { ...request, parts };
+  }
+
+  private resultsOf(
+    answer: Decoded<typeof fetchApi.response>,
+    byId: boolean,
+  ): readonly FetchResult[] {
+    const results = fetchResults(answer, this.cluster.isolation);
+    if (this.cluster.restores.length === 0) return results;
+    for (const { topic, partition, records } of results) {
+      const topicId = byId ? topic : this.directory.peek(topic)?.id;
+      if (topicId !== undefined) this.cluster.epochs(topicId, partition).shiftBatches(records);
+    }
+    return results;
   }
 
   private leaderIn(topic: TopicDescription | undefined, address: PartitionAddress): Leader {

@@ -1,4 +1,6 @@
 import { sleep } from '#common/async/wait.js';
+import type { ClusterEpochs, KafkaRestore } from '#common/config/kafka.config.js';
+import { newUid } from '#common/entities/ids.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
 import { keyedRecord, RecordSender } from '../connection/record-sender.js';
@@ -12,6 +14,9 @@ const SOLE_KEY = 'encryption-key.sole';
 const TOKEN_SALT = 'token-salt';
 const ROLL_CALL = 'roll-call';
 const PROCESS = 'process.';
+const MARK = 'mark.';
+const RESTORE = 'restore.';
+const PROBE = 'probe';
 
 /** A process has this long to answer a roll call. Kafka waits as long for a member of a group. */
 const ANSWER_WITHIN_MS = 10_000;
@@ -25,10 +30,18 @@ const keysSchema = s.object({
 });
 const soleKeySchema = s.object({ fingerprint: s.string(), since: s.time() });
 const tokenSaltSchema = s.string();
-const rollCallSchema = s.anyObject();
+const signalSchema = s.anyObject();
+const epochsSchema = s.record(s.array(s.integer()));
+const restoreSchema = s.object({
+  epochs: epochsSchema,
+  shift: s.integer(),
+  follows: s.integer('The shift of the restore before it, or 0.'),
+  name: s.optional(s.string()),
+});
 const homeSchema = s.object({ place: s.string(), database: s.string(), left: texts });
 const processSchema = s.object({ host: s.string(), pid: s.integer(), modules: texts, keys: texts });
 
+type RestoreRecord = s.Infer<typeof restoreSchema>;
 type Home = s.Infer<typeof homeSchema>;
 /** Since when all processes write with the same key. */
 export type SoleKey = s.Infer<typeof soleKeySchema>;
@@ -53,6 +66,12 @@ export interface InstallationFacts {
   readonly homes: ReadonlyMap<string, Home>;
   /** By id. A killed process stays here until the next roll call. */
   readonly processes: ReadonlyMap<string, RegisteredProcess>;
+  /** By module: the leader epochs that it saw last, and the offset of that record (ADR 136). */
+  readonly marks: ReadonlyMap<string, { readonly offset: number; readonly epochs: ClusterEpochs }>;
+  /** Oldest first. If several processes have recorded the same restore, only the first counts. */
+  readonly restores: readonly KafkaRestore[];
+  /** The names under which the operator has declared restores. */
+  readonly restoreNames: readonly string[];
 }
 
 /** Facts to replace; null removes one. */
@@ -62,17 +81,18 @@ export interface InstallationChange {
   readonly tokenSalt?: string;
   readonly homes?: ReadonlyMap<string, Home>;
   readonly processes?: ReadonlyMap<string, RegisteredProcess | null>;
+  readonly marks?: ReadonlyMap<string, ClusterEpochs>;
+  /** One to add. */
+  readonly restore?: RestoreRecord;
 }
 
 type Entry = readonly [name: string, content: unknown];
 
-function entriesOf({
-  keys,
-  soleKey,
-  tokenSalt,
-  homes,
-  processes,
-}: InstallationChange): readonly Entry[] {
+const prefixed = (prefix: string, entries: Iterable<Entry> = []): readonly Entry[] =>
+  Array.from(entries, ([name, content]) => [prefix + name, content]);
+
+function entriesOf(change: InstallationChange): readonly Entry[] {
+  const { keys, soleKey, tokenSalt, homes, processes, marks, restore } = change;
   const entries: Entry[] = [...(homes ?? [])];
   if (keys !== undefined) {
     const [fingerprint, ...others] = keys.needed;
@@ -80,15 +100,17 @@ function entriesOf({
   }
   if (soleKey !== undefined) entries.push([SOLE_KEY, soleKey]);
   if (tokenSalt !== undefined) entries.push([TOKEN_SALT, tokenSalt]);
-  for (const [id, process] of processes ?? []) entries.push([PROCESS + id, process]);
-  return entries;
+  if (restore !== undefined) entries.push([RESTORE + newUid(), restore]);
+  return [...entries, ...prefixed(PROCESS, processes), ...prefixed(MARK, marks)];
 }
 
 function schemaOf(name: string): s.Schema {
   if (name === KEYS) return keysSchema;
   if (name === SOLE_KEY) return soleKeySchema;
   if (name === TOKEN_SALT) return tokenSaltSchema;
-  if (name === ROLL_CALL) return rollCallSchema;
+  if (name === ROLL_CALL || name === PROBE) return signalSchema;
+  if (name.startsWith(MARK)) return epochsSchema;
+  if (name.startsWith(RESTORE)) return restoreSchema;
   return name.startsWith(PROCESS) ? processSchema : homeSchema;
 }
 
@@ -137,6 +159,12 @@ export class InstallationLog {
       throw error;
     });
     return this.facts();
+  }
+
+  /** Like `read`, after a write. A former leader may still answer reads, but completes no write. */
+  async readFromLeader(): Promise<InstallationFacts> {
+    await this.send([[PROBE, {}]]);
+    return this.read();
   }
 
   write(change: InstallationChange): Promise<void> {
@@ -219,6 +247,22 @@ export class InstallationLog {
     };
     const soleKey = this.records.get(SOLE_KEY)?.content as SoleKey | undefined;
     const tokenSalt = this.records.get(TOKEN_SALT)?.content as string | undefined;
-    return { keys, soleKey, tokenSalt, homes, processes };
+    return { keys, soleKey, tokenSalt, homes, processes, ...this.history() };
+  }
+
+  private history(): Pick<InstallationFacts, 'marks' | 'restores' | 'restoreNames'> {
+    const marks = new Map<string, { offset: number; epochs: ClusterEpochs }>();
+    const restores: KafkaRestore[] = [];
+    const restoreNames: string[] = [];
+    // Each restore has a key of its own, so they come in the order of their offsets.
+    for (const [key, { offset, content }] of this.records) {
+      if (key.startsWith(MARK))
+        marks.set(key.slice(MARK.length), { offset, epochs: content as ClusterEpochs });
+      if (!key.startsWith(RESTORE)) continue;
+      const { follows, name, ...restore } = content as RestoreRecord;
+      if (follows >= (restores.at(-1)?.shift ?? 0)) restores.push(restore);
+      if (name !== undefined) restoreNames.push(name);
+    }
+    return { marks, restores, restoreNames };
   }
 }

@@ -1,0 +1,95 @@
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { unlessAborted } from '#common/async/wait.js';
+import type { KafkaRestore } from '#common/config/kafka.config.js';
+import type { Settings } from '#common/config/settings.js';
+import { withSession } from '#common/database/session.js';
+import { messageOf } from '#common/errors/message-of.js';
+import type { PlatformLog } from '../supervised-process.js';
+import { InstallationTopic, type Leaders } from './installation-topic.js';
+import { KafkaCheck } from './kafka-check.js';
+import { KafkaRefused, shiftOf } from './kafka-marks.js';
+import { schemasAmong } from './pool-sizes.js';
+import { readMarks } from './stored-marks.js';
+
+const SHORTEST_PAUSE_MS = 5_000;
+/** Describing a large cluster is expensive. */
+const PAUSE_PER_PARTITION_MS = 5;
+const LONGEST_PAUSE_MS = 60_000;
+/** A restored Kafka can look unchanged by chance. */
+const CHECK_EVERY_MS = 300_000;
+const FAILURES_BEFORE_WARNING = 12;
+
+/**
+ * Repeats the `KafkaCheck` of the start when a leader or the topic `installation` has changed.
+ * Nothing waits for it, so it stops nothing while Postgres is down.
+ */
+export class KafkaWatch {
+  private readonly topic: InstallationTopic;
+  private checked: { readonly state: string; readonly at: number } | undefined;
+  private pauseMs = 0;
+  readonly task = new PeriodicTask(
+    {
+      pauseMs: () => Math.min(Math.max(this.pauseMs, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS),
+      run: (stopped) => unlessAborted(this.poll(), stopped),
+    },
+    { onError: (error, failures) => this.failed(error, failures) },
+  );
+
+  /** @param onRestored called once; the process must end, because its epochs are outdated */
+  constructor(
+    private readonly settings: Pick<Settings, 'modules' | 'kafka' | 'database'>,
+    private readonly log: PlatformLog,
+    private readonly stopping: AbortSignal,
+    private readonly onRestored: (refusal: KafkaRefused) => void,
+  ) {
+    this.topic = new InstallationTopic(settings.kafka, log, stopping);
+  }
+
+  async stop(): Promise<void> {
+    await this.task.stop();
+    await this.topic.close();
+  }
+
+  private async poll(): Promise<void> {
+    const leaders = await this.topic.leaders();
+    this.pauseMs = leaders.partitions * PAUSE_PER_PARTITION_MS;
+    const state = JSON.stringify([leaders.topicId, leaders.epochs, await this.topic.endOffset()]);
+    const at = performance.now();
+    if (this.checked?.state === state && at - this.checked.at < CHECK_EVERY_MS) return;
+    // A reader from before a restore would itself skip the new records.
+    const fresh = new InstallationTopic(this.settings.kafka, this.log, this.stopping);
+    await this.check(fresh, leaders).finally(() => fresh.close());
+    this.checked = { state, at };
+  }
+
+  private async check(topic: InstallationTopic, leaders: Leaders): Promise<void> {
+    const { settings } = this;
+    // Another process may have recorded a restore. Noticing that needs no Postgres.
+    const { restores } = await topic.records.read();
+    if (shiftOf(restores) > shiftOf(settings.kafka.restores)) this.requireKnown(restores);
+    const stored = await withSession(settings.database.url, (session) =>
+      readMarks(session, schemasAmong(settings)),
+    );
+    // If Kafka was replaced under a running process, its subscriptions have moved on already.
+    const kafka = { ...settings.kafka, abandoned: 'always' };
+    const check = new KafkaCheck(topic, { ...settings, kafka }, this.log, stored);
+    this.requireKnown(await check.compare(leaders));
+    await check.mark(leaders);
+  }
+
+  private requireKnown(restores: readonly KafkaRestore[]): void {
+    if (shiftOf(restores) === shiftOf(this.settings.kafka.restores)) return;
+    throw new KafkaRefused(
+      'Kafka was restored while this process ran. Start it again, and its subscriptions get all new events.',
+    );
+  }
+
+  private failed(error: unknown, failures: number): void {
+    this.checked = undefined;
+    if (error instanceof KafkaRefused) {
+      void this.task.stop();
+      this.onRestored(error);
+    } else if (failures === FAILURES_BEFORE_WARNING)
+      this.log.warn(`This process may miss a restore of Kafka: ${messageOf(error)}`);
+  }
+}
