@@ -13,21 +13,32 @@ export class SubscriptionProgress {
     private readonly progress: ProgressQueries,
   ) {}
 
-  /** Returns nothing for a topic that is gone. @throws LogUnavailable, DatabaseUnavailable */
+  /**
+   * The progress towards the readable end, which lies before any open transaction. Returns nothing
+   * for a topic that is gone.
+   * @throws LogUnavailable, DatabaseUnavailable
+   */
   async of(subscription: SubscriptionState): Promise<readonly DeliveryProgress[]> {
-    return (await this.read(subscription)).partitions;
+    return (await this.read(subscription, 'latest')).partitions;
   }
 
-  /** Like `of`, for display: it names the partitions without a leader instead of failing. */
+  /**
+   * Like `of`, for display. It names the partitions without a leader instead of failing, and its lag
+   * includes open transactions, so that an operator can see one that hangs.
+   */
   known(subscription: SubscriptionState) {
-    return this.read(subscription, []);
+    return this.read(subscription, 'highWatermark', []);
   }
 
-  private async read(subscription: SubscriptionState, needed?: readonly number[]) {
+  private async read(
+    subscription: SubscriptionState,
+    at: 'highWatermark' | 'latest',
+    needed?: readonly number[],
+  ) {
     const { uid, topic } = subscription;
     const [stored, { ends, offlinePartitions }] = await Promise.all([
       this.progress.partitions(uid, topic),
-      endsOf(this.log, topic, needed),
+      endsOf(this.log, topic, needed, at),
     ]);
     const known = new Map(stored.map((each) => [each.partition, each]));
     const partitions = [...ends].map(([partition, endOffset]) =>

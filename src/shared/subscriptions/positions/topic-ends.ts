@@ -16,15 +16,17 @@ export async function leaderEpochsOf(log: EventLog, topic: string): Promise<Lead
 /**
  * The end of each partition that has a leader; nothing for a topic that is gone.
  * @param needed the partitions that must have one; default: all
+ * @param at `latest` ends before the first open transaction
  * @throws LogUnavailable
  */
 export async function endsOf(
   log: EventLog,
   topic: string,
   needed?: readonly number[],
+  at: 'highWatermark' | 'latest' = 'highWatermark',
 ): Promise<OfflinePartitions & { readonly ends: ReadonlyMap<number, number> }> {
   try {
-    const ends = await log.admin.offsets(topic, 'highWatermark', needed);
+    const ends = await log.admin.offsets(topic, at, needed);
     return { ends, offlinePartitions: offlineOf(log, topic, ends) };
   } catch (error) {
     if (error instanceof LogTopicGone) return { ends: new Map() };
