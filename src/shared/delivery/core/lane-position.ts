@@ -83,6 +83,11 @@ export class LanePosition {
     return this.catchUp;
   }
 
+  /** How many events it has read from the lowest unsettled one on. */
+  get span(): number {
+    return this.floor.size;
+  }
+
   /** The offset before which everything was read. It may read some of that again. */
   get readUntil(): number {
     return this.floor.nextOffset;

@@ -10,6 +10,8 @@ import { FormerlySettled } from './settled-offsets.js';
 
 /** An estimate of the memory of a delivery, without its record and texts. */
 const DELIVERY_BYTES = 1024;
+/** A lane reads this many times its `lookAhead` beyond events that it cannot park. */
+const MOST_WINDOWS = 5;
 
 /** Decides how far a lane reads, and when it leaves and rejoins the live reader. Pure. */
 export class LaneReading {
@@ -48,10 +50,13 @@ export class LaneReading {
   }
 
   get hasRoomToCatchUp(): boolean {
-    const { limits, mayLookAhead } = this.options;
+    const { budget, limits, mayLookAhead } = this.options;
     if (mayLookAhead?.() === false && this.lookAheadBytes > 0) return false;
     if (this.position.followsLive || this.rows.full) return false;
     const { size } = this.contents.withoutRow;
+    // Events that cannot be parked hold the position, and the lane remembers each event after them.
+    if (size > 0 && this.position.span >= MOST_WINDOWS * limits.lookAhead && !budget.mayPark)
+      return false;
     if (this.contents.looksAhead) return size < limits.lookAhead;
     return size < limits.catchUpWaiting && this.order.bytes < limits.catchUpBytes;
   }
@@ -105,8 +110,10 @@ export class LaneReading {
     if (this.contents.hasTenants && this.overflows) return false;
     const oldest = this.order.first;
     if (oldest?.rowState === 'none' && oldest.readAt < readBefore) return false;
+    const { mayPark } = this.options.budget;
     for (const delivery of this.contents.withoutRow) {
-      if (this.startedLate(delivery) && !this.rows.has(delivery)) return false;
+      const getsNoRow = this.startedLate(delivery) || (delivery.state === 'blocked' && !mayPark);
+      if (getsNoRow && !this.rows.has(delivery)) return false;
       // The next in turn may not be the oldest.
       const isOld = delivery.state === 'ready' && delivery.readAt < readBefore;
       if (isOld && this.contents.hasTenants && !this.rows.has(delivery)) return false;

@@ -28,6 +28,11 @@ export class PendingBudget {
     return this.room <= 0;
   }
 
+  /** Keeps a tenth of the rows free of parked events. */
+  reserveForOtherKeys(): void {
+    this.reserved = Math.floor(this.maximum / 10);
+  }
+
   /** Creates a lane's share, which counts until it is released. */
   share(): PendingShare {
     const share = new PendingShare(this, (ended) => this.shares.delete(ended));
@@ -102,7 +107,7 @@ export class LaneRows {
     if (delivery.state === 'in-flight' && this.budget.mayPark) this.keep(delivery);
   }
 
-  /** Writes the row of an event again whose former delivery is over. */
+  /** Like `keep`, but the row counts as existing at once, so `unpark` cannot cancel it. */
   renew(delivery: Delivery): void {
     this.keep(delivery);
     delivery.rowState = 'writing';

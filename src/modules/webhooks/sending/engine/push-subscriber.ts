@@ -81,6 +81,7 @@ export class PushSubscriber extends Subscriber {
     protected override readonly services: PushServices,
   ) {
     super(state, services);
+    this.budget.reserveForOtherKeys();
     this.holder = ownedBy(state.tenant, `subscription ${state.id}`);
     this.target = services.targets.prepare(state);
     this.limit = new ConcurrencyLimit(this.target.policy.inFlight);
@@ -367,7 +368,7 @@ export class PushSubscriber extends Subscriber {
   protected succeeded(): void {
     this.breaker.succeeded();
     this.probeSearch.succeeded();
-    this.budget.reserved = 0;
+    this.budget.reserveForOtherKeys();
   }
 
   private onFailure(owned: SubscriberLane, delivery: Delivery, failed: FailedOutcome): void {

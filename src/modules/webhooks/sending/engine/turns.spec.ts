@@ -1,4 +1,4 @@
-import { BatchSimulation } from './testing/batch-simulation.js';
+import { BatchSimulation, range } from './testing/batch-simulation.js';
 
 const eventsOf = (tenant: string, count: number) =>
   Array.from({ length: count }, () => ({
@@ -10,6 +10,35 @@ const eventsOf = (tenant: string, count: number) =>
   }));
 
 describe('the tenants of a webhook', () => {
+  it('go on while more events wait behind a failing key than may have rows', async () => {
+    const simulation = new BatchSimulation(20, { lookAhead: 20 });
+    simulation.batch = undefined;
+    simulation.policy = { ...simulation.policy, ordered: true };
+    simulation.reply = ([offset]) => (offset === 0 ? 500 : 200);
+    await simulation.takeOver();
+    await simulation.add(30, { tenant: 'a', key: 'k' });
+    await simulation.pass(1_100, 3);
+    await simulation.add(1, { tenant: 'b', key: 'k' });
+    const { accepted, reads } = simulation;
+    await simulation.pass(1_100, 3);
+    const repeatedReads = simulation.reads - reads;
+    for (let round = 0; round < 4; round += 1) await simulation.add(30, { tenant: 'b' });
+    const passed = simulation.accepted.length;
+    simulation.reply = () => 200;
+    await simulation.pass(60_000, 9);
+    await simulation.kill();
+    expect({ accepted, repeatedReads }).toEqual({ accepted: [30], repeatedReads: 0 });
+    // The lane remembers each event that has passed, so their number has a limit.
+    expect(passed).toBeLessThan(100);
+    expect(simulation.accepted).toEqual(range(0, 151));
+    expect(
+      simulation.requests
+        .flat()
+        .filter((at) => at < 30)
+        .slice(-30),
+    ).toEqual(range(0, 30));
+  });
+
   it('take turns', async () => {
     const simulation = new BatchSimulation(1_000, { catchUpBytes: 8_000 });
     simulation.batch = undefined;
