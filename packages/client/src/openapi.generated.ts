@@ -2755,7 +2755,7 @@ export interface components {
              */
             ordering?: "none" | "key" | null;
             /**
-             * @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due.
+             * @description Messages that are leased or returned. Beyond it, workers get only those that become due.
              * @default 20000
              */
             maxOutstanding?: number | null;
@@ -4051,7 +4051,7 @@ export interface components {
             backoffSeconds: number[];
             /** @enum {string} */
             ordering: "none" | "key";
-            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
             maxOutstanding: number;
             /** @description Messages that workers receive per second. Null: no limit. */
             maxPerSecond: number | null;

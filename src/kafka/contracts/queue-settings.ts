@@ -62,7 +62,7 @@ export const queueSettingsSchema = s.named('QueueView', {
     s.integer({
       ...queueLimits.maxOutstanding,
       description:
-        'Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due.',
+        'Messages that are leased or returned. Beyond it, workers get only those that become due.',
     }),
     20_000,
   ),

@@ -20,6 +20,7 @@ import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { testBed, type TestBed } from '../../support/module-app.js';
+import { openTransaction } from '../../support/open-transaction.js';
 import { idsOf, QueuesApp, type Queue } from './queues-app.js';
 
 let bed: TestBed;
@@ -230,9 +231,19 @@ describe('a queue', () => {
     expect(idsOf(await owner.receive(queue, 1))).toEqual(['a']);
   });
 
+  it('counts neither the records of an open transaction nor its marker as backlog', async () => {
+    const queue = await create();
+    const { commit } = await openTransaction(topic);
+    const whileOpen = await owner.counts(queue, {});
+    await commit();
+    expect(whileOpen).toMatchObject({ backlog: 0, unread: 0 });
+    await owner.counts(queue, { backlog: 1, ready: 1, unread: 0 });
+  });
+
   it('says why it hands out nothing, to workers and to every process', async () => {
     const queue = await create({ ordering: 'key', maxOutstanding: 1 });
-    await owner.publish(queue, 'a', { extensions: { delayseconds: 3_600 } });
+    await owner.publish(queue, 'a');
+    await owner.settle(queue, 'nack', await owner.receive(queue, 1), { delaySeconds: 3_600 });
     await owner.counts(queue, { delayed: 1 });
     await waitingOf(queue, 1);
     await owner.publish(queue, 'b', { partitionkey: 'other' });

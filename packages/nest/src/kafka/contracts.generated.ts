@@ -469,7 +469,7 @@ export interface components {
                             readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
@@ -653,7 +653,7 @@ export interface components {
                         readonly backoffSeconds: readonly number[];
                         /** @enum {string} */
                         readonly ordering: "none" | "key";
-                        /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                        /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
                         readonly maxOutstanding: number;
                         /** @description Messages that workers receive per second. Null: no limit. */
                         readonly maxPerSecond: number | null;
@@ -940,7 +940,7 @@ export interface components {
                             readonly backoffSeconds: readonly number[];
                             /** @enum {string} */
                             readonly ordering: "none" | "key";
-                            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
                             readonly maxOutstanding: number;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond: number | null;
@@ -1193,7 +1193,7 @@ export interface components {
                             readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
@@ -1410,7 +1410,7 @@ export interface components {
                             readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;

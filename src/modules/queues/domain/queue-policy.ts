@@ -13,7 +13,7 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
   readonly leaseMs: number;
   /** How long an event is held back after its timestamp, or why its delay cannot be obeyed. */
   readonly delayMsOf: (event: CloudEvent) => number | AttemptFault;
-  /** Leased and returned events, and delayed ones that hold a key. Beyond it, workers get only returned ones. */
+  /** Leased and returned events. Beyond it, workers get only returned ones. */
   readonly maxOutstanding: number;
 }
 

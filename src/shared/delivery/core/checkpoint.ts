@@ -24,8 +24,8 @@ export const nameOf = ({ topic, partition }: PartitionName): string => `${topic}
 /**
  * `retry`: waits for its next attempt, or its attempt takes long. `parked`: waits behind an earlier
  * event of its key. `redrive`: is sent again on request. `dead`: is a dead letter. `done`: is
- * settled; the row stays until the stored floor passes it. `delayed`: waits for its first due time,
- * and its owner does not have it in memory.
+ * settled; the row stays until the stored floor passes it. `delayed`: waits for its first due time
+ * or for its key, and its owner does not have it in memory.
  */
 export type PendingState = 'retry' | 'parked' | 'redrive' | 'dead' | 'done' | 'delayed';
 
@@ -81,6 +81,8 @@ export interface PendingWrite extends PendingName {
   readonly state: PendingState;
   /** Tenant and key, see order-key.ts; null: the delivery waits for no other event. */
   readonly orderKey: Buffer | null;
+  /** Set for a `delayed` row that keeps the order of its key: see `slotOf` and `FreedKey`. */
+  readonly keySlot?: number | undefined;
   readonly attempts: number;
   /** Time of the next attempt; null: none is scheduled. */
   readonly due: number | null;
@@ -130,6 +132,17 @@ export interface LaneRow {
   readonly putEpoch?: number | undefined;
   /** Its unfinished batches; undefined: none. */
   readonly batches?: readonly StoredBatch[] | undefined;
+  /** The number of its `delayed` rows in each key slot. Only an acquisition sets it. */
+  readonly keySlots?: readonly (readonly [slot: number, rows: number])[] | undefined;
+}
+
+/**
+ * A key whose first `delayed` row may now be recalled. Rows with a key slot are blocked until then.
+ * If a row with a lower offset is stored later, it takes the place of the unblocked one.
+ */
+export interface FreedKey {
+  readonly subscriptionUid: string;
+  readonly orderKey: Buffer;
 }
 
 /**
@@ -174,6 +187,8 @@ export interface PartitionCheckpoint extends PartitionName {
   readonly lanes: readonly LaneRow[];
   readonly writes: readonly PendingWrite[];
   readonly ends: readonly PendingEnd[];
+  /** Applied after `writes` and `ends`. */
+  readonly freedKeys?: readonly FreedKey[];
   /** Delays all retries of these subscriptions in this partition. Applied before `writes`. */
   readonly shifts: readonly (RetryShift & CountedOnce & { readonly subscriptionUid: string })[];
   readonly gaps: readonly LaneGap[];
@@ -188,6 +203,7 @@ export interface PendingRecord extends PendingName {
   readonly topic: string;
   readonly state: PendingState;
   readonly orderKey: Buffer | null;
+  readonly keySlot?: number | undefined;
   readonly attempts: number;
   readonly due: number | null;
   readonly lease?: LeaseId | undefined;

@@ -18,7 +18,7 @@ export const deliveryStates = [
   'dead-lettering',
   // Queues only: a worker acknowledged it before this owner read it. It waits for a checkpoint.
   'acknowledged',
-  // Queues only: it is due much later. It waits for the checkpoint that stores it as `delayed`.
+  // Queues only: it must wait long, for a time or its key. It waits for the checkpoint that stores it as `delayed`.
   'deferring',
   // Queues only: its `delayed` row is nearly due. It waits for the checkpoint that stores it as `retry`.
   'recalling',

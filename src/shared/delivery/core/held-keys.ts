@@ -24,6 +24,11 @@ export class HeldKeys {
     return this.byKey.has(orderKey);
   }
 
+  /** The held deliveries of a key, by offset. */
+  of(orderKey: string): readonly Delivery[] {
+    return this.byKey.get(orderKey) ?? [];
+  }
+
   /** Whether a new delivery must wait for a held one. Redriven ones have no order. */
   precedes({ orderKey, offset, operationId, ofFormerTopic }: Delivery): boolean {
     if (this.isEmpty || operationId !== null || ofFormerTopic) return false;

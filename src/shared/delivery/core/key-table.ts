@@ -53,6 +53,13 @@ export class KeyTable<Item extends Keyed> {
     return this.keys.get(item.orderKey)?.waiting ?? [];
   }
 
+  /** The items of a key, from the last in line to the one whose turn it is. */
+  *lastFirst(orderKey: string): IterableIterator<Item> {
+    const { current, waiting = [] } = this.keys.get(orderKey) ?? {};
+    for (let at = waiting.length - 1; at >= 0; at -= 1) yield waiting[at]!;
+    if (current !== undefined) yield current;
+  }
+
   /** Removes a finished item. @returns the next one of its key, which may proceed now */
   leave(item: Item): Item | undefined {
     if (item.orderKey === null) return undefined;

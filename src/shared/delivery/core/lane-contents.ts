@@ -88,7 +88,7 @@ export class LaneContents {
     const redriven = stored.state === 'redrive' || operationId !== null;
     const recordKey = orderKey?.toString('latin1') ?? null;
     const wantsOrder = this.options.ordered() || (redriven && !this.kind.redrivesFollowPolicy);
-    const ordered = stored.state !== 'delayed' && wantsOrder;
+    const ordered = (stored.state !== 'delayed' || stored.keySlot !== undefined) && wantsOrder;
     const ofFormerTopic = topicId !== this.options.topicId;
     // Redriven events keep the order of their offsets, whatever their tenants.
     const tenant = !redriven && this.options.takesTurns?.() ? tenantOf(recordKey) : undefined;

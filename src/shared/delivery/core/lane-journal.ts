@@ -9,15 +9,17 @@ import type {
   LaneRow,
   RetryShift,
   FailedRetry,
+  FreedKey,
 } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
-import { storedOrderKey } from './order-key.js';
+import { slotOf, storedOrderKey } from './order-key.js';
 
 /** One lane's part of a checkpoint. */
 export interface LaneChanges {
   readonly row: LaneRow | undefined;
   readonly writes: readonly PendingWrite[];
   readonly ends: readonly PendingEnd[];
+  readonly freedKeys?: readonly FreedKey[];
   readonly shifts: readonly (RetryShift & CountedOnce)[];
   readonly gaps: readonly LaneGap[];
   readonly operations: readonly (OperationStep & CountedOnce)[];
@@ -238,11 +240,13 @@ export class LaneJournal {
     const { subscriptionUid, summarise, keepsRecords } = this.options;
     const state = stateOf(delivery, keepsRecords);
     const record = delivery.rowHasRecord ? null : (delivery.record ?? null);
+    const { orderKey } = delivery;
     const isStored = state === 'dead' || (state === 'retry' && keepsRecords);
     return {
       ...delivery.nameFor(subscriptionUid),
       state,
       orderKey: storedOrderKey(delivery.recordKey),
+      keySlot: state === 'delayed' && orderKey !== null ? slotOf(orderKey) : undefined,
       attempts: delivery.attempts,
       due: state === 'retry' || state === 'delayed' ? (delivery.due ?? inFlightDue) : null,
       pause: delivery.pause,

@@ -185,6 +185,12 @@ export class LaneOrder {
     return this.keys.has(orderKey) || this.held.hasKey(orderKey);
   }
 
+  /** The deliveries of a key, from the last in line to the first. Held ones are last in line. */
+  *lastFirst(orderKey: string): IterableIterator<Delivery> {
+    yield* this.held.of(orderKey).toReversed();
+    yield* this.keys.lastFirst(orderKey);
+  }
+
   followers(delivery: Delivery): readonly Delivery[] {
     return this.keys.followers(delivery);
   }

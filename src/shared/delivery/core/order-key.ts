@@ -25,6 +25,30 @@ export function tenantOf(orderKey: string | null): string | undefined {
   return end > 1 ? Buffer.from(orderKey!.slice(1, end), 'latin1').toString() : undefined;
 }
 
+const SLOTS = 65_536;
+const SLOTS_OF_A_TENANT = 2_048;
+
+/** FNV-1a with 32 bits, folded to 16. */
+function hashOf(text: string): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at += 1)
+    hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return (hash ^ (hash >>> 16)) & (SLOTS - 1);
+}
+
+/**
+ * Maps an order key to one of 65,536 slots. The keys of one tenant reach at most 2,048 of them.
+ * Rows store their slot, so a change of this function needs a migration.
+ */
+export function slotOf(orderKey: string): number {
+  const hash = hashOf(orderKey);
+  if (!orderKey.startsWith(MARK)) return hash;
+  return hashOf(`${hash % SLOTS_OF_A_TENANT}${orderKey.slice(0, orderKey.indexOf(END))}`);
+}
+
+/** Whether a key belongs to `KeysOfUnknownTenant`. */
+export const isOfUnknownTenant = (orderKey: string): boolean => orderKey.startsWith(MARK + END);
+
 /**
  * The keys of rows that were stored before order keys had a tenant. A migration has given them an
  * empty one. Any tenant's event may follow such a row, so all events of its record key share its
@@ -37,7 +61,7 @@ export class KeysOfUnknownTenant {
   constructor(private readonly isInUse: (orderKey: string) => boolean) {}
 
   restored(orderKey: string | null): void {
-    if (orderKey?.startsWith(MARK + END)) this.keys.add(orderKey);
+    if (orderKey !== null && isOfUnknownTenant(orderKey)) this.keys.add(orderKey);
   }
 
   /** The order key that a new event must use instead of its own. */

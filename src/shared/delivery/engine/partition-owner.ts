@@ -370,7 +370,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.roomMade.wake();
     for (const [lane, changes] of parts) {
       lane.lane.checkpoints.stored(changes);
-      if (changes.written.length + changes.ended.length > 0) lane.subscriber.pump();
+      if (changes.written.length + changes.ended.length > 0 || changes.freedKeys)
+        lane.subscriber.pump();
     }
   }
 
@@ -479,6 +480,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       lanes: changes.flatMap(({ row }) => row ?? []),
       writes: changes.flatMap(({ writes }) => writes),
       ends: changes.flatMap(({ ends }) => ends),
+      freedKeys: changes.flatMap(({ freedKeys }) => freedKeys ?? []),
       shifts: parts.flatMap(([{ lane }, { shifts }]) =>
         shifts.map((shift) => ({ ...shift, subscriptionUid: lane.subscriptionUid })),
       ),

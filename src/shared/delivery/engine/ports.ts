@@ -46,7 +46,7 @@ export interface SubscriptionSource {
   onChange(listener: (uid: string, state: SubscriptionState | undefined) => void): () => void;
 }
 
-/** The `delayed` rows that are due first. */
+/** The `delayed` rows that are due first, without those that wait for their key. */
 export interface DueRows {
   /** By due time. */
   readonly records: readonly PendingRecord[];
@@ -58,6 +58,8 @@ export interface DueRows {
 export interface DelayedCounts {
   readonly due: number;
   readonly notDue: number;
+  /** Rows whose time has come, but which wait for their key. They are no part of `due`. */
+  readonly blocked: number;
 }
 
 /** Reads `delayed` rows. Only checkpoints change them. Times are Unix milliseconds. */

@@ -18,6 +18,7 @@ import {
   type StoredRetry,
   type StoredSeek,
 } from '../core/checkpoint.js';
+import { unblockFirstRows } from './delayed.store.js';
 import { raiseEpochs, type StoredBefore } from './floors.js';
 import { keptRecords } from './kept-records.js';
 import { lanesOf, storeFloorsAndLanes } from './lanes.js';
@@ -139,6 +140,7 @@ const movesOnlyPositions = (checkpoint: PartitionCheckpoint): boolean =>
   [
     checkpoint.writes,
     checkpoint.ends,
+    checkpoint.freedKeys ?? [],
     checkpoint.shifts,
     checkpoint.gaps,
     checkpoint.operations,
@@ -160,6 +162,7 @@ async function writeAll(
   await shiftRetries(manager, held);
   await storePending(manager, held);
   await endPending(manager, held);
+  await unblockFirstRows(manager, held);
   const retried = await endRequestedRetries(manager, held);
   await stepOperations(manager, [...held.flatMap(({ operations }) => operations), ...retried]);
   return stored;

@@ -76,20 +76,26 @@ export class DeadLetterStore {
     return rows.flatMap((row) => letterOf(row) ?? []);
   }
 
-  /** Those of these events that are dead letters, or were until a redrive just now. */
-  async deadAmong<Name extends Pick<RecordPosition, 'topicId' | 'partition' | 'offset'>>(
+  /**
+   * Finds the events that are not finished. `dead`: it is a dead letter, or was one until a redrive
+   * just now. `ended`: it waits for another delivery.
+   */
+  async unfinishedAmong<Name extends Pick<RecordPosition, 'topicId' | 'partition' | 'offset'>>(
     subscriptionUid: string,
     names: readonly Name[],
-  ): Promise<ReadonlySet<Name>> {
-    const rows = await this.dataSource.query<{ ordinal: string }[]>(
-      `SELECT n.ordinal FROM pending_records e
+  ): Promise<ReadonlyMap<Name, 'dead' | 'ended'>> {
+    const rows = await this.dataSource.query<{ ordinal: string; isDead: boolean }[]>(
+      `SELECT n.ordinal, e.state = 'dead' OR e.operation_id IS NOT NULL AS "isDead"
+       FROM pending_records e
          JOIN unnest($2::text[], $3::int[], $4::bigint[])
              WITH ORDINALITY AS n (topic_id, partition, "offset", ordinal)
            ON e.topic_id = n.topic_id AND e.partition = n.partition AND e."offset" = n."offset"
-       WHERE e.subscription_uid = $1 AND (e.state = 'dead' OR e.operation_id IS NOT NULL)`,
+       WHERE e.subscription_uid = $1 AND e.state <> 'done'`,
       [subscriptionUid, ...columnsOf(names, 'topicId', 'partition', 'offset')],
     );
-    return new Set(rows.flatMap(({ ordinal }) => names[Number(ordinal) - 1] ?? []));
+    return new Map(
+      rows.map(({ ordinal, isDead }) => [names[Number(ordinal) - 1]!, isDead ? 'dead' : 'ended']),
+    );
   }
 
   /** One of a subscription's dead letters. */

@@ -1,10 +1,17 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
+import { columnsOf } from '#common/database/columns-of.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
-import type { LaneGap, PartitionName, PendingName } from '../core/checkpoint.js';
+import type {
+  FreedKey,
+  LaneGap,
+  PartitionCheckpoint,
+  PartitionName,
+  PendingName,
+} from '../core/checkpoint.js';
 import type { DelayedCounts, DelayedRows, DueRows } from '../engine/ports.js';
 import { lockFloor } from './floors.js';
 import { COLUMNS, pendingRecordOf, type PendingRow } from './pending-records.js';
@@ -32,6 +39,44 @@ export async function removeDelayed(
   return removed === REMOVED_AT_ONCE;
 }
 
+const ROWS_OF_KEY = `SELECT id, "offset", blocked FROM pending_records e
+  WHERE e.subscription_uid = k.uid AND e.partition = k.partition AND e.key_slot IS NOT NULL
+    AND sha256(e.order_key) = sha256(k.order_key)`;
+
+/**
+ * Applies `FreedKey` to keys that are freed or have new rows. It reads two rows of each key, however
+ * many the key has. The caller must have locked the floors.
+ */
+export async function unblockFirstRows(
+  manager: EntityManager,
+  changes: readonly Pick<PartitionCheckpoint, 'partition' | 'writes' | 'freedKeys'>[],
+): Promise<void> {
+  const keys = changes.flatMap(({ partition, writes, freedKeys = [] }) =>
+    [...freedKeys, ...writes.filter(({ keySlot }) => keySlot !== undefined)].map(
+      ({ subscriptionUid, orderKey }, at) => ({
+        subscriptionUid,
+        partition,
+        orderKey,
+        isFreed: at < freedKeys.length,
+      }),
+    ),
+  );
+  if (keys.length === 0) return;
+  await manager.query(
+    `UPDATE pending_records SET blocked = NOT blocked WHERE id = ANY (ARRAY(
+       SELECT r.id FROM (
+         SELECT uid, partition, order_key, bool_or(freed) AS freed
+         FROM unnest($1::uuid[], $2::int[], $3::bytea[], $4::boolean[])
+           AS given (uid, partition, order_key, freed) GROUP BY 1, 2, 3) AS k, LATERAL (
+         SELECT id, blocked, row_number() OVER (ORDER BY "offset") = 1
+           AND (k.freed OR bool_or(NOT blocked) OVER ()) AS is_next
+         FROM ((${ROWS_OF_KEY} AND NOT blocked ORDER BY "offset" LIMIT 1)
+           UNION ALL (${ROWS_OF_KEY} AND blocked ORDER BY "offset" LIMIT 1)) AS firsts) AS r
+       WHERE r.blocked = r.is_next))`,
+    columnsOf(keys, 'subscriptionUid', 'partition', 'orderKey', 'isFreed'),
+  );
+}
+
 /** A partition that has rows without their events. */
 export interface DelayedPartition extends PartitionName {
   /** Kafka's id of the topic, as its owner knows it. */
@@ -47,7 +92,8 @@ export class DelayedStore implements DelayedRows {
   ): Promise<DueRows> {
     const parameters = [subscriptionUid, partitions, new Date(until)];
     const delayed = `pending_records e
-      WHERE e.subscription_uid = $1 AND e.state = 'delayed' AND e.partition = ANY ($2::int[])`;
+      WHERE e.subscription_uid = $1 AND e.state = 'delayed' AND NOT e.blocked
+        AND e.partition = ANY ($2::int[])`;
     const rows = await this.dataSource.query<PendingRow[]>(
       `(SELECT ${COLUMNS} FROM ${delayed} AND e.due <= $3 ORDER BY e.due, e."offset" LIMIT $4)
        UNION ALL (SELECT ${COLUMNS} FROM ${delayed} AND e.due > $3 ORDER BY e.due LIMIT 1)
@@ -61,7 +107,8 @@ export class DelayedStore implements DelayedRows {
 
   async count(subscriptionUid: string, now: number): Promise<DelayedCounts> {
     const [counts] = await this.dataSource.query<[DelayedCounts]>(
-      `SELECT count(*) FILTER (WHERE due <= $2)::int AS due,
+      `SELECT count(*) FILTER (WHERE due <= $2 AND NOT blocked)::int AS due,
+         count(*) FILTER (WHERE due <= $2 AND blocked)::int AS blocked,
          count(*) FILTER (WHERE due > $2)::int AS "notDue"
        FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed'`,
       [subscriptionUid, new Date(now)],
@@ -109,7 +156,7 @@ export class DelayedStore implements DelayedRows {
     const deleted = await this.dataSource.query<{ uid: string }[]>(
       `SELECT uid FROM deleted_subscriptions d, LATERAL (
          SELECT FROM pending_records WHERE subscription_uid = d.uid AND state = 'delayed'
-         ORDER BY due LIMIT 1) AS first`,
+         ORDER BY blocked, due LIMIT 1) AS first`,
     );
     for (const { uid } of deleted) while (await removeDelayed(this.dataSource.manager, uid));
   }
@@ -137,14 +184,18 @@ async function expirePart(
 ): Promise<boolean> {
   await keepSubscriptions(manager);
   await lockFloor(manager, { topic, partition });
-  const [expired] = await manager.query<[PendingName[], number]>(
+  const [expired] = await manager.query<
+    [(PendingName & FreedKey & { wasNext: boolean })[], number]
+  >(
     `DELETE FROM pending_records WHERE id IN (
        SELECT id FROM pending_records
        WHERE topic = $1 AND partition = $2 AND state = 'delayed' AND "offset" < $4 AND topic_id = $3
        ORDER BY "offset" LIMIT $5)
-     RETURNING ${NAME}`,
+     RETURNING ${NAME}, order_key AS "orderKey", key_slot IS NOT NULL AND NOT blocked AS "wasNext"`,
     [topic, partition, topicId, startOffset, REMOVED_AT_ONCE],
   );
+  const freedKeys = expired.filter(({ wasNext }) => wasNext);
+  await unblockFirstRows(manager, [{ partition, writes: [], freedKeys }]);
   await recordGaps(manager, [{ topic, partition, gaps: gapsOf(expired, topicId) }]);
   await stepOperations(manager, await failRequestedRetries(manager, partition, expired));
   return expired.length === REMOVED_AT_ONCE;

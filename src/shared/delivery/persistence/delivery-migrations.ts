@@ -8,6 +8,7 @@ import { DefaultFirstEpoch1798243370000 } from './migrations/1798243370000-defau
 import { TimeFailingEndpoints1798243470000 } from './migrations/1798243470000-time-failing-endpoints.js';
 import { TimeFirstDeliveries1798243560000 } from './migrations/1798243560000-time-first-deliveries.js';
 import { AddEndedLeasesAndMoves1798243560001 } from './migrations/1798243560001-add-ended-leases-and-moves.js';
+import { DeferOrderedMessages1798243720000 } from './migrations/1798243720000-defer-ordered-messages.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -21,4 +22,5 @@ export const deliveryMigrations = [
   TimeFailingEndpoints1798243470000,
   TimeFirstDeliveries1798243560000,
   AddEndedLeasesAndMoves1798243560001,
+  DeferOrderedMessages1798243720000,
 ];

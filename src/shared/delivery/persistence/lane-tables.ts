@@ -37,19 +37,22 @@ const LANE = `
     'hasSettled', coalesce(asked."offset" < l.settled_until
       AND NOT ${containsOffset('l.unsettled', 'asked."offset"')}, false)) END AS lane`;
 
+/** A `delayed` row that waits only for its key shows as `parked`. */
+const SHOWN_STATE = `CASE WHEN e.blocked AND e.due <= now() THEN 'parked' ELSE e.state END`;
+
 /** All states are named, so that the index by partition leads to the offset. */
 const PENDING = `(
   SELECT coalesce(json_agg(json_build_object(
-    'id', e.id::text, 'state', e.state, 'attempts', e.attempts, 'error', e.error,
+    'id', e.id::text, 'state', ${SHOWN_STATE}, 'attempts', e.attempts, 'error', e.error,
     'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
     'due', ${milliseconds('e.due')},
     'pause', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(
       'since', ${milliseconds('e.waits_since')}, 'notBefore', ${milliseconds('e.not_before')}) END,
-    'waitsForOffset', CASE WHEN e.state = 'parked' THEN (
+    'waitsForOffset', CASE WHEN ${SHOWN_STATE} = 'parked' THEN (
       SELECT min(h."offset") FROM pending_records h
       WHERE h.subscription_uid = e.subscription_uid AND h.topic_id = e.topic_id
         AND h.partition = e.partition AND h.order_key = e.order_key
-        AND h.state IN ('retry', 'redrive')) END) ORDER BY e.id DESC), '[]')
+        AND h.state IN ('retry', 'redrive', 'delayed')) END) ORDER BY e.id DESC), '[]')
   FROM pending_records e
   WHERE e.topic = asked.topic AND e.partition = asked.partition AND e."offset" = asked."offset"
     AND e.state IN ('retry', 'parked', 'redrive', 'dead', 'done', 'delayed')
@@ -60,7 +63,7 @@ const PENDING = `(
 const FIRST_DELAYED = `
   SELECT uid, due AS delayed_due FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
     SELECT due FROM pending_records WHERE subscription_uid = uid AND state = 'delayed'
-    ORDER BY due LIMIT 1) AS first`;
+      AND NOT blocked ORDER BY due LIMIT 1) AS first`;
 
 /** A stall that its owner does not renew has ended. */
 export const STALL_GOES_ON = isRecent('stalls.seen_at', 120);

@@ -99,6 +99,10 @@ export async function lanesOf(
        json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
+       'keySlots', (SELECT json_agg(json_build_array(key_slot, count)) FROM (
+         SELECT key_slot, count(*) FROM pending_records e
+         WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
+           AND key_slot IS NOT NULL GROUP BY 1) AS slots),
        'settled', CASE WHEN settled_until IS NOT NULL
          THEN json_build_object('until', settled_until, 'except', unsettled) END) AS lane
      FROM lanes JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)`,
@@ -109,6 +113,7 @@ export async function lanesOf(
     lane: {
       ...lane,
       settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
+      keySlots: lane.keySlots ?? undefined,
       batches: batches ?? undefined,
       putEpoch: putEpoch ?? undefined,
     },

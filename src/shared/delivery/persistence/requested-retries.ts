@@ -204,7 +204,7 @@ async function askForEvents(
      SELECT subscription_uid, topic, topic_id, partition, "offset", $2 FROM waiting w
      WHERE $3::bigint[] IS NULL OR EXISTS (
        SELECT 1 FROM chosen c WHERE c.id = w.id OR (
-         (c.state = 'parked' OR c.operation_id IS NOT NULL)
+         (c.state = 'parked' OR c.blocked OR c.operation_id IS NOT NULL)
          AND c.order_key = w.order_key AND c.partition = w.partition
          AND (c."offset" > w."offset" OR c.topic_id <> w.topic_id)))
      ORDER BY topic_id, partition, "offset"

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 
 import type { PendingWrite } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
@@ -70,7 +70,36 @@ describe('delayed rows', () => {
     });
     expect(await delayed.dueUntil(uid, [0], DUE - 9, 2)).toEqual({ records: [], nextDue: DUE - 4 });
     expect(await delayed.dueUntil(uid, [1], DUE, 2)).toEqual({ records: [], nextDue: null });
-    expect(await delayed.count(uid, DUE - 2)).toEqual({ due: 3, notDue: 2 });
+    expect(await delayed.count(uid, DUE - 2)).toEqual({ due: 3, notDue: 2, blocked: 0 });
+  });
+
+  it('of one key are found one at a time, by offset, once the key is freed', async () => {
+    const { uid, partition, ownerEpoch } = await laneWith(0, 9);
+    // The key is too long for an index.
+    const orderKey = randomBytes(9_000);
+    const freedKeys = [{ subscriptionUid: uid, orderKey }];
+    const rowAt = (offset: number) =>
+      retry(uid, offset, {
+        state: 'delayed',
+        record: null,
+        orderKey,
+        keySlot: 7,
+        due: DUE - offset,
+      });
+    const foundAfter = async (changes: Parameters<typeof checkpoint>[2]) => {
+      await store.write([checkpoint(partition, ownerEpoch, { floor: 9, ...changes })]);
+      return (await delayed.dueUntil(uid, [0], DUE, 9)).records.map(({ offset }) => offset);
+    };
+    expect(await foundAfter({ writes: [2, 3, 4].map(rowAt) })).toEqual([]);
+    expect(await foundAfter({ freedKeys })).toEqual([2]);
+    expect(await foundAfter({ freedKeys })).toEqual([2]);
+    expect(await foundAfter({ writes: [rowAt(1)] })).toEqual([1]);
+    expect(await delayed.count(uid, DUE)).toEqual({ due: 1, notDue: 0, blocked: 3 });
+    expect(await foundAfter({ writes: [retry(uid, 1, { orderKey })] })).toEqual([]);
+    expect(await foundAfter({ freedKeys })).toEqual([2]);
+    await delayed.expire({ ...partition, topicId: TOPIC_ID }, 3);
+    expect(await foundAfter({})).toEqual([3]);
+    expect((await acquireOne(store, partition)).lanes).toMatchObject([{ keySlots: [[7, 2]] }]);
   });
 
   it('become a gap when the log no longer has their events', async () => {

@@ -49,13 +49,13 @@ export class LeasingLane implements LaneKind {
    */
   constructor(
     private readonly options: LaneOptions,
-    keeper: DelayKeeper,
+    private readonly keeper: DelayKeeper,
     private readonly onFault: () => void,
     private readonly wantedReady: () => number,
     private readonly onDeadLetters: () => void,
   ) {
     this.base = new Lane(options, this);
-    this.delays = new LaneDelays(this.base.order, this.base.rows, this.base.journal, keeper);
+    this.delays = new LaneDelays(this.base, options, keeper);
   }
 
   /** A paused lane reads too, so users can count its events and look at them. */
@@ -82,10 +82,7 @@ export class LeasingLane implements LaneKind {
     return this.acknowledged.size > 0;
   }
 
-  /**
-   * Counts the events that wait to be delivered again, and the delayed ones that block their key.
-   * It includes those that are due already.
-   */
+  /** Counts the events that wait to be delivered again, also those that are due already. */
   get scheduled(): number {
     return this.base.order.scheduled - this.delays.untried;
   }
@@ -100,9 +97,9 @@ export class LeasingLane implements LaneKind {
       const { state, due, pause } = delivery;
       const isDue = (due ?? 0) <= (pause === null ? now : this.retryClock(now));
       if (state === 'in-flight') yield [delivery, 'leased'];
-      else if (state === 'blocked') yield [delivery, 'blocked'];
+      else if (state === 'blocked' || state === 'deferring')
+        yield [delivery, isDue ? 'blocked' : 'delayed'];
       else if (state === 'ready') yield [delivery, 'ready'];
-      else if (state === 'deferring') yield [delivery, 'delayed'];
       else if (state === 'retrying') yield [delivery, isDue ? 'ready' : 'delayed'];
     }
   }
@@ -175,6 +172,16 @@ export class LeasingLane implements LaneKind {
   }
 
   /**
+   * Whether the lane knows every event that a `delayed` row may have to wait for.
+   * @param unreadFrom the first offset that the filter has not seen yet
+   */
+  mayRecall(stored: PendingRecord, unreadFrom: number): boolean {
+    if (stored.keySlot === undefined) return true;
+    const isRead = stored.offset <= unreadFrom || stored.topicId !== this.options.topicId;
+    return isRead && !this.isSearching && this.delays.keys.hasSeenAllBefore(stored);
+  }
+
+  /**
    * Brings a delayed event back from its row when it is nearly due, unless it is still in memory.
    */
   recall(stored: PendingRecord, readAt: number): void {
@@ -182,6 +189,7 @@ export class LeasingLane implements LaneKind {
     const delivery = this.base.contents.deliveryOf(stored, readAt);
     this.base.contents.add(delivery);
     this.delays.recall(delivery);
+    if (stored.keySlot !== undefined) this.delays.keys.recall(delivery);
     const operationId = this.requested.get(delivery.offset);
     this.requested.delete(delivery.offset);
     if (operationId !== undefined) this.retryNow(delivery, operationId);
@@ -226,7 +234,7 @@ export class LeasingLane implements LaneKind {
     this.isSearching = true;
     this.base.reading.goBehind('filter', liveOffset);
     this.base.reading.review(Infinity, liveOffset);
-    return this.base.contents.withoutRow.size === 0;
+    return this.base.contents.withoutRow.size === 0 && !this.delays.keys.isRecalling;
   }
 
   /** Reads on with a newer filter. @param missed offsets that only it lets through, ascending */
@@ -247,13 +255,25 @@ export class LeasingLane implements LaneKind {
     this.delays.prune();
   }
 
+  onForget(delivery: Delivery): void {
+    this.delays.keys.forget(delivery);
+  }
+
+  onCollected(changes: LaneChanges): LaneChanges {
+    return this.delays.keys.collect(changes);
+  }
+
   offer(offer: Offer, readAt: number): void {
     if (offer.fault !== undefined) return this.refuse(offer, offer.fault, readAt);
-    this.base.contents.offer(offer, readAt);
-    const delayed = offer.due == null ? undefined : this.base.contents.deliveries.at(offer.offset);
-    if (delayed?.state !== 'retrying') return;
-    this.unloadLarge(delayed);
-    this.delays.admit(delayed);
+    const { keys } = this.delays;
+    if (offer.due == null && !keys.mayHave(offer.recordKey))
+      return this.base.contents.offer(offer, readAt);
+    const delivery = this.offerScheduled(offer, readAt);
+    if (delivery === undefined) return;
+    this.unloadLarge(delivery);
+    if (keys.takeFollower(delivery)) this.delays.defer(delivery);
+    else this.delays.admit(delivery);
+    if (delivery.state !== 'retrying') delivery.due = offer.due ?? null;
   }
 
   /** A stored lease continues, unless a seek came after it. */
@@ -263,7 +283,7 @@ export class LeasingLane implements LaneKind {
     if (present?.state === 'acknowledged') this.endAcknowledged(present);
     if (present?.state === 'deferring') {
       this.delays.dismiss(present);
-      this.base.order.wait(present, present.due ?? 0);
+      this.delays.reenter(present);
     }
     this.base.contents.restore(stored, readAt);
     const delivery = this.find(stored);
@@ -272,8 +292,9 @@ export class LeasingLane implements LaneKind {
       delivery.lastLease = REDRIVEN;
       delivery.endedLease = null;
     }
-    if (state !== 'retry' || delivery?.state !== 'retrying') return;
+    if (state !== 'retry' || delivery === undefined) return;
     if (lease === undefined) return this.delays.admit(delivery);
+    if (delivery.state !== 'retrying') return;
     if (lease.seek !== this.base.reading.seek) return this.base.order.wait(delivery, 0);
     this.base.order.withdraw(delivery);
     delivery.lease = lease;
@@ -298,11 +319,14 @@ export class LeasingLane implements LaneKind {
     if (this.exceedsRows && this.base.position.followsLive)
       this.base.reading.goBehind('full', liveOffset);
     this.exceedsRows = false;
+    this.delays.review(readBefore);
     this.base.reading.review(readBefore, liveOffset);
   }
 
   onStored(changes: LaneChanges): void {
     if (changes.writes.some(({ state }) => state === 'dead')) this.onDeadLetters();
+    // The next row of a freed key may be due at any time.
+    if (this.delays.keys.stored(changes)) this.keeper.deferred(0);
     for (const [index, delivery] of changes.written.entries()) {
       if (this.delays.stored(delivery, changes.writes[index]?.state)) this.endDeferred(delivery);
       if (delivery.state !== 'acknowledged') continue;
@@ -330,13 +354,21 @@ export class LeasingLane implements LaneKind {
     }
   }
 
+  /**
+   * Offers an event, and keeps it out of the list of ready ones, from which a removal is slow.
+   * @returns its new delivery; undefined: the lane knows the event already
+   */
+  private offerScheduled(offer: Offer, readAt: number): Delivery | undefined {
+    const { contents } = this.base;
+    const isKnown = contents.deliveries.at(offer.offset) !== undefined;
+    contents.offer({ ...offer, due: offer.due ?? 0 }, readAt);
+    return isKnown ? undefined : contents.deliveries.at(offer.offset);
+  }
+
   /** Makes an event a dead letter without a delivery, unless the lane knows it already. */
   private refuse(offer: Offer, fault: AttemptFault, readAt: number): void {
-    const isKnown = this.base.contents.deliveries.at(offer.offset) !== undefined;
-    // The due time keeps the delivery out of the list of ready ones.
-    this.base.contents.offer({ ...offer, due: 0 }, readAt);
-    const delivery = this.base.contents.deliveries.at(offer.offset);
-    if (isKnown || delivery === undefined) return;
+    const delivery = this.offerScheduled(offer, readAt);
+    if (delivery === undefined) return;
     this.withdraw(delivery);
     delivery.record = offer.record;
     this.base.outcomes.deadLetter(delivery, fault);
@@ -345,7 +377,7 @@ export class LeasingLane implements LaneKind {
     this.onFault();
   }
 
-  /** Removes a deferred delivery from memory: it is due much later, and its row is stored now. */
+  /** Removes a deferred delivery from memory, because its row is stored now. */
   private endDeferred(delivery: Delivery): void {
     this.base.contents.leaveToRow(delivery);
     this.overtaking.count += 1;

@@ -1,7 +1,7 @@
 import type { MessageCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 
-/** A message waits for a worker, a worker's result, a time, or an earlier one of its key. */
+/** A message waits for a worker, a worker's result, a time, or only an earlier one of its key. */
 export type MessageState = 'ready' | 'leased' | 'delayed' | 'blocked';
 
 /** The unfinished messages of one lane at one moment. */
@@ -22,34 +22,31 @@ export interface QueueRoom {
 
 type Messages = readonly (readonly [Delivery, MessageState])[];
 
-const isDue = (delivery: Delivery, state: MessageState, now: number): boolean =>
-  state === 'blocked' ? (delivery.due ?? 0) <= now : state !== 'delayed';
-
 /** For each key, the offset from which its messages wait for a time. */
-function delayedFrom(messages: Messages, now: number): ReadonlyMap<string | null, number> {
+function delayedFrom(messages: Messages): ReadonlyMap<string | null, number> {
   const from = new Map<string, number>();
   for (const [delivery, state] of messages) {
     const { orderKey } = delivery;
-    if (orderKey === null || isDue(delivery, state, now)) continue;
-    const offset = state === 'blocked' ? delivery.offset : -Infinity;
+    if (orderKey === null || state !== 'delayed') continue;
+    const offset = delivery.state === 'retrying' ? -Infinity : delivery.offset;
     from.set(orderKey, Math.min(offset, from.get(orderKey) ?? Infinity));
   }
   return from;
 }
 
-/** Counts the messages of a lane. Pure. @param now Unix milliseconds */
-export function countMessages(messages: Messages, room: QueueRoom, now: number): LaneCounts {
+/** Counts the messages of a lane. Pure. */
+export function countMessages(messages: Messages, room: QueueRoom): LaneCounts {
   const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
-  const heldFrom = delayedFrom(messages, now);
+  const heldFrom = delayedFrom(messages);
   // A low offset may have been delayed until just now, so each state has its own oldest message.
   const oldest = new Map<string, Delivery>();
   for (const [delivery, state] of messages) {
     counts[state] += 1;
-    if (!isDue(delivery, state, now)) continue;
+    if (state === 'delayed') continue;
     const known = oldest.get(delivery.state);
     if (known === undefined || delivery.offset < known.offset) oldest.set(delivery.state, delivery);
     const isHeld = delivery.offset >= (heldFrom.get(delivery.orderKey) ?? Infinity);
-    if (state === 'leased' || isHeld) continue;
+    if (state === 'leased' || isHeld || delivery.state === 'deferring') continue;
     const hasRoom = !room.onlyScheduled && !(room.onlyStored && delivery.rowState === 'none');
     if (hasRoom || delivery.state === 'retrying') counts.available += 1;
   }

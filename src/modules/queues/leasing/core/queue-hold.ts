@@ -4,7 +4,7 @@ import type { Hold } from '#kafka/contracts/lease-shapes.js';
 export interface QueueFacts {
   readonly maxOutstanding: number;
   readonly leased: number;
-  /** Returned messages, and delayed ones that hold a key. */
+  /** Returned messages. */
   readonly scheduled: number;
   /** Whether messages are ready or due, or the topic has unread ones. */
   readonly hasWaiting: boolean;
@@ -42,7 +42,7 @@ function limitOf({ maxOutstanding, leased, scheduled, fullRows }: QueueFacts) {
       ? stall('too-many-leased', `${limit} with leased messages. Settle them, or raise the limit.`)
       : stall(
           'too-many-delayed',
-          `${limit} with messages that were returned, or that are delayed and hold a key. Raise the limit, or retry them now.`,
+          `${limit} with messages that were returned. Raise the limit, or retry them now.`,
         );
   }
   if (fullRows === undefined) return undefined;

@@ -136,14 +136,79 @@ describe('delayed messages without an order', () => {
 
   it('leave memory at the next acquisition if an ordered queue has stored them', async () => {
     await start(true);
-    publish(3, (index) => ({ key: String(index), delayMs: WEEK }));
+    publish(2, (index) => ({ key: String(index), delayMs: WEEK }));
     await counts();
     await queue.owner.engine.onRevoked([PARTITION]);
     Object.assign(queue.policy, { ordered: false });
     await crash();
     await settleDown();
-    expect(queue.store.model.delayed).toHaveLength(3);
+    expect(queue.store.model.delayed).toHaveLength(2);
     expect(queue.owner.subscriber.budget.held).toBe(0);
+  });
+});
+
+describe('waiting messages in a queue with an order', () => {
+  /** Acknowledges all that comes until nothing has come for some seconds. @returns the offsets */
+  async function work(): Promise<number[]> {
+    const offsets: number[] = [];
+    for (let idle = 0; idle < 6; idle += 1) {
+      const given = await receive();
+      offsets.push(...offsetsOf(given));
+      await settle(given);
+      if (given.length > 0) idle = 0;
+      else queue.now += 1_100;
+    }
+    return offsets;
+  }
+
+  it.each<[string, number, (index: number) => number]>([
+    ['each has its own key', 40, () => WEEK],
+    ['all have one key', 1, () => WEEK],
+    ['they follow a delayed one', 2, (index) => (index < 2 ? WEEK : 0)],
+    ['each follows a ready one', 20, (index) => (index < 20 ? 0 : WEEK)],
+  ])('hold up no other tenant, and come in order, if %s', async (_, keys, delayOf) => {
+    await start(true);
+    publish(40, (index) => ({ tenant: 'x', key: String(index % keys), delayMs: delayOf(index) }));
+    publish(1, () => ({ tenant: 'y', key: '0' }));
+    const early = await work();
+    expect(early).toContain(40);
+    expect(queue.owner.subscriber.budget.held).toBeLessThanOrEqual(MAX_PENDING);
+    await crash();
+    publish(1, () => ({ tenant: 'x', key: '0' }));
+    expect(await work()).toEqual([]);
+    const { delayed, blocked, available } = await counts();
+    expect([delayed + blocked, available]).toEqual([42 - early.length, 0]);
+
+    queue.now += WEEK;
+    const all = [...early, ...(await work())];
+    const sorted = all.toSorted((one, other) => one - other);
+    expect(sorted).toEqual([...Array(42).keys()]);
+    const hasFirstKey = (offset: number) => offset === 41 || (offset < 40 && offset % keys === 0);
+    expect(all.filter(hasFirstKey)).toEqual(sorted.filter(hasFirstKey));
+    expect(queue.store.model.rows.size).toBe(0);
+  });
+
+  it.each(['ack', 'reject'] as const)(
+    'hold up nobody behind a lease, and follow its %s',
+    async (verb) => {
+      await start(true);
+      publish(40, () => ({ tenant: 'x', key: 'k' }));
+      const stuck = await receive();
+      publish(1, () => ({ tenant: 'y', key: 'k' }));
+      expect(await work()).toEqual([40]);
+      expect(await counts()).toMatchObject({ leased: 1, blocked: 39, ready: 0 });
+      await settle(stuck, verb);
+      await crash();
+      expect(await work()).toEqual([...Array(40).keys()].slice(1));
+    },
+  );
+
+  it('count as delayed until their own time has come', async () => {
+    await start(true);
+    publish(3, () => ({ key: 'k', delayMs: 4_000 }));
+    expect(await counts()).toMatchObject({ delayed: 3, blocked: 0, ready: 0 });
+    queue.now += 4_000;
+    expect(await counts()).toMatchObject({ delayed: 0, blocked: 2, ready: 1 });
   });
 });
 
@@ -169,24 +234,12 @@ describe('an event whose delay cannot be obeyed', () => {
 });
 
 describe('a queue that hands out nothing although messages wait', () => {
-  it('is stalled by delayed messages that hold keys', async () => {
+  it('is stalled by returned messages', async () => {
     await start(true);
-    publish(4, (index) => ({ key: String(index), delayMs: index < 3 ? WEEK : 0 }));
+    publish(4, (index) => ({ key: String(index) }));
+    await queue.owner.subscriber.settle(runsOf(await receive()), { verb: 'nack', delayMs: WEEK });
     expect(await receive()).toEqual([]);
     expect(hold()).toEqual(['too-many-delayed', true]);
-  });
-
-  it('is stalled by more delayed messages of one key than it can read past', async () => {
-    await start(true, 20);
-    publish(40, () => ({ key: 'k', delayMs: WEEK }));
-    for (let round = 0; round < 3; round += 1) {
-      expect(await receive()).toEqual([]);
-      queue.now += 1_100;
-      await settleDown();
-    }
-    publish(1, () => ({}));
-    expect(await receive()).toEqual([]);
-    expect(hold()).toEqual(['too-many-waiting', true]);
   });
 
   it('is stalled by leases until one ends', async () => {

@@ -9,6 +9,8 @@ const NEAR_MS = 5_000;
 /** The earliest row is recalled this long before it is due, together with all that are near. */
 const RECALL_AHEAD_MS = 3_000;
 const TRY_AGAIN_MS = 1_000;
+/** The pause before another search for rows that their lanes could not take yet. */
+const SEARCH_AGAIN_MS = 250;
 
 /** The queue whose delayed messages they are. */
 export interface DelayedQueue {
@@ -21,7 +23,7 @@ export interface DelayedQueue {
 
 /** The messages of a queue that are only rows. Recalls them in parts when they are nearly due. */
 export class DelayedMessages implements DelayKeeper {
-  /** No row is due earlier; Infinity: there are no rows. */
+  /** No row is due earlier; Infinity: all rows, if any, wait for their keys. */
   private earliest = -Infinity;
   private failedAt = -Infinity;
   private running = false;
@@ -75,7 +77,11 @@ export class DelayedMessages implements DelayKeeper {
 
   /** Counts the rows. @throws an error of the store */
   async count(): Promise<DelayedCounts> {
-    if (this.earliest === Infinity && !this.running) return { due: 0, notDue: 0 };
+    const hasKeys = [...this.queue.partitions.values()].some(
+      ({ lane }) => !lane.delays.keys.isEmpty,
+    );
+    if (this.earliest === Infinity && !this.running && !hasKeys)
+      return { due: 0, notDue: 0, blocked: 0 };
     return this.services.delayedRows.count(this.queue.uid, this.now);
   }
 
@@ -113,18 +119,25 @@ export class DelayedMessages implements DelayKeeper {
     const { delayedRows, clock } = this.services;
     const { uid, partitions } = this.queue;
     const lanes = new Map(partitions);
+    for (const { lane } of lanes.values()) lane.delays.keys.beginSearch();
     const found = delayedRows.dueUntil(uid, [...lanes.keys()], this.nearUntil, limit);
     // Rows that are stored from now on lower it again.
     this.earliest = Infinity;
     const { records, nextDue } = await found;
+    let isAnyLeft = false;
     for (const record of records) {
       const leases = lanes.get(record.partition);
       // A seek may have replaced the lane and deleted its rows meanwhile.
       if (leases === undefined || leases !== partitions.get(record.partition)) continue;
+      if (!leases.lane.mayRecall(record, leases.unreadFrom)) {
+        isAnyLeft = true;
+        continue;
+      }
       leases.lane.recall(record, clock.monotonicMs());
       leases.owned.progressed();
       this.isUnsaved = true;
     }
+    if (isAnyLeft) return this.deferred(this.now + RECALL_AHEAD_MS + SEARCH_AGAIN_MS);
     const last = records.length === limit ? records.at(-1) : undefined;
     this.deferred(last?.due ?? nextDue ?? Infinity);
   }

@@ -42,7 +42,7 @@ export interface LeasedRun {
   readonly isKept: boolean;
 }
 
-/** The result of a settlement before it is saved. `settled`: the event was finished, or is a dead letter. */
+/** The result of a settlement before it is saved. `settled`: the event was finished, or is only a row. */
 export type Verdict = SettleResult | 'settled';
 
 const EXPIRED: AttemptFault = {
@@ -362,6 +362,8 @@ export class LaneLeases {
       return 'done';
     }
     if (delivery.state === 'acknowledged') return 'done';
+    // A search for due rows could bring the message back after its ack.
+    if (this.lane.delays.keys.isMoving(delivery)) return 'ended';
     if (delivery.state === 'dead-lettering' || this.deadLettering.has(delivery)) return 'dead';
     if (delivery.lastLease && compare(delivery.lastLease, lease) > 0) return 'leased-again';
     return this.ack(delivery, this.moment);

@@ -65,6 +65,25 @@ const commands = [
   ...command(1, 'learnFilter', fc.tuple()),
 ];
 
+/** Events of few keys, which often wait. The keys `k` and `k2756` share a slot. */
+const crowd = fc.array(
+  fc.record({
+    key: fc.constantFrom('k', 'k', 'k2756', 'l'),
+    tenant: fc.constant('x'),
+    type: fc.constantFrom('a', 'b'),
+    delayMs: fc.constantFrom(0, 0, 7_000, 12_000),
+    bytes: fc.constantFrom(100, 4_000),
+  }),
+  { minLength: 2, maxLength: 6 },
+);
+const crowdedCommands = [
+  ...commands,
+  ...command(6, 'publish', fc.tuple(crowd)),
+  ...command(3, 'searchSlowly', fc.tuple(crowd, fc.constantFrom('stored', 'failed', 'lost'))),
+  ...command(4, 'wait', fc.constant([1_100, null])),
+  ...command(2, 'changeFilter', fc.tuple(fc.constantFrom(null, 'a', 'b'))),
+];
+
 async function play(options: RunOptions, script: (run: QueueRun) => Promise<void>): Promise<void> {
   const run = new QueueRun(options);
   await run.simulation.takeOver();
@@ -275,6 +294,19 @@ describe('a queue', () => {
       const due = { available: 1, oldestAt: start + 6_000 };
       expect(await owner.subscriber.counts()).toMatchObject(due);
     });
+  });
+
+  it('keeps the order of keys whose messages leave memory', async () => {
+    const scripts = fc.commands(crowdedCommands, { maxCommands: 50, size: 'max' });
+    const property = fc.asyncProperty(fc.constantFrom(1, 4, 100), scripts, (maxPending, script) =>
+      play({ ordered: true, maxOutstanding: 1_000, maxPending }, (real) =>
+        fc.asyncModelRun(() => ({ model: real.model, real }), script),
+      ),
+    );
+    const numRuns = Number(process.env['RUNS'] ?? cases(150));
+    await expect(
+      fc.assert(property, { numRuns, includeErrorInReport: true }),
+    ).resolves.toBeUndefined();
   });
 
   it('answers like a plain queue in memory, over crashes, hand-overs, seeks, new filters and outages of the registry', async () => {

@@ -50,10 +50,10 @@ export interface EventPosition {
 export interface PullServices extends SubscriberServices, TopicEndServices {
   readonly policies: DeliveryPolicies<PullPolicy>;
   readonly deadLetters: {
-    deadAmong(
+    unfinishedAmong(
       subscriptionUid: string,
       positions: readonly EventPosition[],
-    ): Promise<ReadonlySet<EventPosition>>;
+    ): Promise<ReadonlyMap<EventPosition, SettleResult>>;
   };
   readonly delayedRows: DelayedRows;
   readonly counts: DeliveryCounts;
@@ -243,7 +243,7 @@ export class PullSubscriber extends Subscriber {
     // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
     const kept = runs.map(({ lease }, at) => this.partitions.get(lease.partition) === lanes[at]);
     const results: SettleResult[] = [];
-    /** By their places among the results: events that had ended before, perhaps as dead letters. */
+    /** By their places among the results: events that had left memory, perhaps unfinished. */
     const ended = new Map<number, EventPosition>();
     for (const [at, { lease, offsets }] of runs.entries()) {
       const counted = saved ? (kept[at] ? 'done' : 'elsewhere') : 'not-saved';
@@ -255,8 +255,10 @@ export class PullSubscriber extends Subscriber {
       });
     }
     if (ended.size === 0) return results;
-    const dead = await this.services.deadLetters.deadAmong(this.state.uid, [...ended.values()]);
-    for (const [place, position] of ended) if (dead.has(position)) results[place] = 'dead';
+    const rows = await this.services.deadLetters.unfinishedAmong(this.state.uid, [
+      ...ended.values(),
+    ]);
+    for (const [place, position] of ended) results[place] = rows.get(position) ?? 'done';
     return results;
   }
 
@@ -271,9 +273,15 @@ export class PullSubscriber extends Subscriber {
     await this.readAhead();
     const lanes = [...this.partitions.values()];
     const counting = countsOf(lanes, this.services.records, this.now, this.isFull);
-    const [counts, { due, notDue }] = await Promise.all([counting, this.delayed.count()]);
+    const [counts, { due, notDue, blocked }] = await Promise.all([counting, this.delayed.count()]);
     const available = counts.available + (this.budget.exhausted ? 0 : due);
-    return { ...counts, ready: counts.ready + due, delayed: counts.delayed + notDue, available };
+    return {
+      ...counts,
+      ready: counts.ready + due,
+      delayed: counts.delayed + notDue,
+      blocked: counts.blocked + blocked,
+      available,
+    };
   }
 
   /** Why a worker would get nothing although messages wait; null: none wait, or it would get one. */
@@ -385,7 +393,7 @@ export class PullSubscriber extends Subscriber {
     return this.busy < this.policy.maxOutstanding && mono >= this.nextOfRate(mono);
   }
 
-  /** Whether so many events are leased, returned or delayed with a key that new ones must wait. */
+  /** Whether so many events are leased or returned that new ones must wait. */
   private get isFull(): boolean {
     return this.outstanding >= this.policy.maxOutstanding;
   }

@@ -28,7 +28,7 @@ export async function countsOf(
     const { name } = leases.owned.owner;
     unreadFrom[name.partition] = leases.unreadFrom;
     const room = { onlyScheduled: isFull, onlyStored: rows.full };
-    const ofLane = countMessages([...leases.lane.messageStates(now)], room, now);
+    const ofLane = countMessages([...leases.lane.messageStates(now)], room);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
       counts[state] += ofLane[state];
     const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;

@@ -17,6 +17,8 @@ export type ModelRow = Omit<PendingWrite, 'state'> & {
   readonly state: PendingRecord['state'];
   /** False: it became `redrive`, and its owner does not know that yet. */
   readonly taken: boolean;
+  /** Whether a `delayed` row waits for its key. */
+  readonly blocked?: boolean;
 };
 
 const nameOf = ({ topicId, offset }: Omit<PendingName, 'subscriptionUid'>): string =>
@@ -30,6 +32,8 @@ export class StoreModel {
   readonly ended = new Map<string, number>();
   /** Requested retries by offset, with their operations. */
   readonly asked = new Map<string, string>();
+  /** The offsets that have ever had a `delayed` row which keeps its key's order. */
+  readonly deferredInOrder = new Set<number>();
   lane: LaneRow | undefined;
   partition: AcquiredPartition['stored'];
   /** The requested seek. */
@@ -48,9 +52,11 @@ export class StoreModel {
     return this.lane?.fromOffset ?? this.partition?.floor ?? 0;
   }
 
-  /** The `delayed` rows, by due time. */
+  /** The `delayed` rows that do not wait for their key, by due time. */
   get delayed(): readonly PendingRecord[] {
-    const rows = [...this.rows.values()].filter(({ state }) => state === 'delayed');
+    const rows = [...this.rows.values()].filter(
+      ({ state, blocked }) => state === 'delayed' && !blocked,
+    );
     return rows.map(stored).sort((one, other) => one.due! - other.due!);
   }
 
@@ -70,6 +76,9 @@ export class StoreModel {
     for (const { byMs } of checkpoint.shifts.filter(isNew)) this.shift(byMs);
     for (const write of checkpoint.writes) this.store(write);
     for (const end of checkpoint.ends) this.end(end);
+    for (const { orderKey } of checkpoint.freedKeys ?? []) this.unblockFirst(orderKey, true);
+    for (const { orderKey, keySlot } of checkpoint.writes)
+      if (keySlot !== undefined) this.unblockFirst(orderKey!, false);
     for (const { operationId, delivered, failed } of checkpoint.operations.filter(isNew)) {
       this.step(operationId, delivered + failed);
     }
@@ -95,11 +104,14 @@ export class StoreModel {
     const isReadAgain = ({ topicId, offset }: ModelRow): boolean =>
       topicId === (this.partition?.topicId ?? topicId) && offset >= readsFrom;
     const rows = [...this.rows.values()];
+    const slots = new Map<number, number>();
+    for (const { keySlot } of rows)
+      if (keySlot !== undefined) slots.set(keySlot, (slots.get(keySlot) ?? 0) + 1);
     return {
       ...PARTITION,
       ownerEpoch: this.ownerEpoch,
       stored: this.partition,
-      lanes: this.lane === undefined ? [] : [this.lane],
+      lanes: this.lane === undefined ? [] : [{ ...this.lane, keySlots: [...slots] }],
       pending: rows
         .filter((row) => !['dead', 'delayed'].includes(row.state) || isReadAgain(row))
         .map(stored),
@@ -148,6 +160,14 @@ export class StoreModel {
     return found.map(stored).toSorted((one, other) => one.offset - other.offset);
   }
 
+  private unblockFirst(key: Buffer, isFreed: boolean): void {
+    const rows = [...this.rows.values()]
+      .filter(({ keySlot, orderKey }) => keySlot !== undefined && key.equals(orderKey!))
+      .sort((one, other) => one.offset - other.offset);
+    if (!isFreed && rows.every(({ blocked }) => blocked)) return;
+    for (const [at, row] of rows.entries()) this.rows.set(nameOf(row), { ...row, blocked: at > 0 });
+  }
+
   private step(operationId: string, ended: number): void {
     this.ended.set(operationId, (this.ended.get(operationId) ?? 0) + ended);
   }
@@ -189,7 +209,9 @@ export class StoreModel {
     const record = write.record ?? present?.record ?? null;
     const summary = write.summary ?? present?.summary ?? null;
     const error = write.error ?? present?.error ?? null;
-    this.rows.set(nameOf(write), { ...write, record, summary, error, taken: true });
+    const blocked = write.keySlot !== undefined;
+    if (blocked) this.deferredInOrder.add(write.offset);
+    this.rows.set(nameOf(write), { ...write, record, summary, error, blocked, taken: true });
   }
 
   private end(end: PendingEnd): void {
@@ -210,6 +232,7 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   offset,
   state: row.state,
   orderKey: row.orderKey,
+  keySlot: row.keySlot,
   attempts: row.attempts,
   due: row.due,
   pause: row.pause,

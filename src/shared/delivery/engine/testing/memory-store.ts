@@ -13,6 +13,8 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   readonly model = new StoreModel();
   /** Writes wait for it. */
   outcome: WriteOutcome | Promise<WriteOutcome> = 'stored';
+  /** Searches for due rows read at once, but respond only after this. */
+  searching: Promise<void> | undefined;
   private ownerEpoch = 0;
 
   acquire: CheckpointStore['acquire'] = async () => {
@@ -60,21 +62,26 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   dueUntil: DelayedRows['dueUntil'] = async (_uid, _partitions, until, limit) => {
     const { delayed } = this.model;
     const records = delayed.filter(({ due }) => due! <= until).slice(0, limit);
+    if (this.searching !== undefined) await this.searching;
     return { records, nextDue: delayed.find(({ due }) => due! > until)?.due ?? null };
   };
 
   count: DelayedRows['count'] = async (_, now) => {
-    const { delayed } = this.model;
-    const due = delayed.filter((row) => row.due! <= now).length;
-    return { due, notDue: delayed.length - due };
+    const counts = { due: 0, notDue: 0, blocked: 0 };
+    for (const { state, due, blocked } of this.model.rows.values())
+      if (state === 'delayed') counts[due! > now ? 'notDue' : blocked ? 'blocked' : 'due'] += 1;
+    return counts;
   };
 
-  async deadAmong<Name extends { topicId: string; offset: number }>(
+  async unfinishedAmong<Name extends { topicId: string; offset: number }>(
     _: string,
     names: readonly Name[],
-  ): Promise<ReadonlySet<Name>> {
-    return new Set(
-      names.filter((name) => this.model.row(name.topicId, name.offset)?.state === 'dead'),
-    );
+  ): Promise<ReadonlyMap<Name, 'dead' | 'ended'>> {
+    const found = new Map<Name, 'dead' | 'ended'>();
+    for (const name of names) {
+      const state = this.model.row(name.topicId, name.offset)?.state ?? 'done';
+      if (state !== 'done') found.set(name, state === 'dead' ? state : 'ended');
+    }
+    return found;
   }
 }

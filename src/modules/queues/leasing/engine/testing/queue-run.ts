@@ -19,6 +19,8 @@ const ACK = { verb: 'ack' } as const;
 export interface RunOptions {
   readonly ordered: boolean;
   readonly maxOutstanding: number;
+  /** The rows that it may have beyond `maxOutstanding`; default: as in production. */
+  readonly maxPending?: number;
   /** Whether its topic decodes; default: no. */
   readonly decodes?: boolean;
 }
@@ -32,15 +34,18 @@ export class QueueRun {
   private savedAt = 0;
 
   constructor(private readonly options: RunOptions) {
-    this.simulation = new QueueSimulation({
-      ...options,
-      schedule: { pausesMs: [], jitter: 0 },
-      maxDeliveries: MAX_DELIVERIES,
-      maxPerSecond: null,
-      leaseMs: LEASE_MS,
-    });
+    this.simulation = new QueueSimulation(
+      {
+        ...options,
+        schedule: { pausesMs: [], jitter: 0 },
+        maxDeliveries: MAX_DELIVERIES,
+        maxPerSecond: null,
+        leaseMs: LEASE_MS,
+      },
+      options.maxPending,
+    );
     this.simulation.registry.isUsed = options.decodes === true;
-    this.model = new QueueModel(options.ordered);
+    this.model = new QueueModel(options.ordered, this.simulation.store.model.deferredInOrder);
   }
 
   async publish(events: readonly SimulatedEvent[]): Promise<void> {
@@ -125,6 +130,23 @@ export class QueueRun {
       await this.settle(ackAge, ACK);
     }
     this.savedAt = simulation.now;
+  }
+
+  /** Events, a new filter and checkpoints come before the response to a search for due rows. */
+  async searchSlowly(events: readonly SimulatedEvent[], outcome: WriteOutcome): Promise<void> {
+    const { store, owner } = this.simulation;
+    let respond!: () => void;
+    store.searching = new Promise((resolve) => (respond = resolve));
+    await this.wait(3_000, null);
+    await this.learnFilter();
+    await this.publish(events);
+    store.outcome = outcome;
+    await owner.save();
+    store.searching = undefined;
+    respond();
+    await owner.save();
+    store.outcome = 'stored';
+    await this.wait(600, null);
   }
 
   async crash(): Promise<void> {

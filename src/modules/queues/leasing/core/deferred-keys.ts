@@ -1,0 +1,180 @@
+import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
+import type { LaneOptions } from '#shared/delivery/core/lane-options.js';
+import { isWaiting } from '#shared/delivery/core/lane-order.js';
+import type { Lane } from '#shared/delivery/core/lane.js';
+import { isOfUnknownTenant, slotOf, storedOrderKey } from '#shared/delivery/core/order-key.js';
+
+const isUnfinished = (delivery: Delivery): boolean =>
+  isWaiting(delivery) || delivery.state === 'in-flight';
+
+const isUntouched = ({ keepsOrder, attempts, lastLease, requestedRetry }: Delivery): boolean =>
+  keepsOrder && attempts === 0 && lastLease === null && requestedRetry === null;
+
+/**
+ * Keeps the order of keys whose last messages are only `delayed` rows. The messages that such a key
+ * has in memory come before those rows, and all have rows themselves. Each that ends frees the key,
+ * so that its next row can be recalled (docs/design/engine.md). Pure.
+ */
+export class DeferredKeys {
+  /** The number of rows by key slot. A count that is too high costs only time. */
+  private readonly slots: Map<number, number>;
+  private readonly deferring = new Set<Delivery>();
+  private readonly recalling = new Map<string | null, Delivery>();
+  /** Keys stay here until a checkpoint has freed them. */
+  private readonly freed: string[] = [];
+  /** The lowest deferred offset that the running search for due rows may have missed. */
+  private unseenFrom = Infinity;
+
+  constructor(
+    private readonly lane: Lane,
+    { row }: Pick<LaneOptions, 'row'>,
+  ) {
+    this.slots = new Map(row?.keySlots);
+  }
+
+  get isEmpty(): boolean {
+    return this.slots.size === 0;
+  }
+
+  get isRecalling(): boolean {
+    return this.recalling.size > 0;
+  }
+
+  /** Whether a delivery is on its way out of memory, or back. */
+  isMoving(delivery: Delivery): boolean {
+    return this.deferring.has(delivery) || this.recalling.get(delivery.recordKey) === delivery;
+  }
+
+  /** Whether the key, or another one of its slot, has deferred messages. */
+  mayHave(key: string | null): boolean {
+    return !this.isEmpty && key !== null && !isOfUnknownTenant(key) && this.slots.has(slotOf(key));
+  }
+
+  /**
+   * Takes a new delivery out of the lane's order if it may follow deferred messages.
+   * @returns whether the caller must defer it
+   */
+  takeFollower(delivery: Delivery): boolean {
+    const { order, rows } = this.lane;
+    const key = delivery.orderKey;
+    if (key === null || !this.mayHave(key)) return false;
+    const isHeld = order.held.hasKey(key);
+    let last = -1;
+    for (const other of order.lastFirst(key)) {
+      if (other === delivery || !other.keepsOrder || !isUnfinished(other)) continue;
+      // A message without a row proves that the slot's rows belong to other keys.
+      if (last < 0 && !isHeld && !rows.has(other)) return false;
+      last = Math.max(last, other.offset);
+      if (other.rowState !== 'none' && !isHeld) break;
+      this.pin(other);
+    }
+    if (last > delivery.offset) {
+      // A changed filter has found it late. It comes before all deferred messages of its key.
+      this.pin(delivery);
+      return false;
+    }
+    order.withdraw(delivery);
+    order.leave(delivery);
+    this.add(delivery, last < 0 && !this.recalling.has(key));
+    return true;
+  }
+
+  /**
+   * Takes waiting deliveries out of the lane's order where that is safe, with all later ones of
+   * their keys. @returns those that the caller must defer
+   */
+  takeTails(candidates: Iterable<Delivery>): ReadonlySet<Delivery> {
+    const { order, rows } = this.lane;
+    const taken = new Set<Delivery>();
+    const seen = new Set<string>();
+    for (const first of candidates) {
+      const key = first.orderKey;
+      if (key === null || seen.has(key)) continue;
+      seen.add(key);
+      if (order.held.hasKey(key) || this.recalling.has(key) || isOfUnknownTenant(key)) continue;
+      const line = [...order.lastFirst(key)].filter(isUnfinished);
+      const tail = line.splice(0, line.indexOf(first) + 1);
+      const isNext = first.state === 'blocked' && line.length === 0;
+      if (isNext || !line.every((each) => rows.has(each)) || !tail.every(isUntouched)) continue;
+      for (const delivery of line) this.pin(delivery);
+      for (const delivery of tail) {
+        this.add(delivery, line.length === 0 && delivery === first);
+        taken.add(delivery);
+      }
+    }
+    if (taken.size > 0) order.drop(taken);
+    return taken;
+  }
+
+  /** Call it before each search for due rows. */
+  beginSearch(): void {
+    this.unseenFrom = Infinity;
+    for (const { offset } of this.deferring) this.unseenFrom = Math.min(this.unseenFrom, offset);
+  }
+
+  /** Whether the search has seen all rows that may come before this one. */
+  hasSeenAllBefore({ offset }: PendingRecord): boolean {
+    return offset <= this.unseenFrom;
+  }
+
+  recall(delivery: Delivery): void {
+    this.recalling.set(delivery.recordKey, delivery);
+  }
+
+  /** A moving delivery belongs to the lane's order again. */
+  returned(delivery: Delivery): void {
+    if (!this.isMoving(delivery)) return;
+    if (!this.deferring.delete(delivery)) this.recalling.delete(delivery.recordKey);
+    this.count(delivery, -1);
+  }
+
+  /** A delivery has left memory, because it has ended or is deferred. */
+  forget(delivery: Delivery): void {
+    if (!this.isEmpty && !this.deferring.delete(delivery)) this.free(delivery);
+  }
+
+  /** Adds the freed keys to the checkpoint that stores their cause. */
+  collect(changes: LaneChanges): LaneChanges {
+    for (const each of changes.written) if (each.state === 'dead-lettering') this.free(each);
+    if (this.freed.length === 0) return changes;
+    const { subscriptionUid } = this.lane;
+    const freedKeys = this.freed.map((key) => ({
+      subscriptionUid,
+      orderKey: storedOrderKey(key)!,
+    }));
+    return { ...changes, freedKeys };
+  }
+
+  /** @returns whether the checkpoint has freed keys */
+  stored({ freedKeys }: LaneChanges): boolean {
+    return freedKeys !== undefined && this.freed.splice(0, freedKeys.length).length > 0;
+  }
+
+  private free({ recordKey, rowState }: Delivery): void {
+    if (rowState !== 'none' && this.mayHave(recordKey)) this.freed.push(recordKey!);
+  }
+
+  /** @param isFirst whether no message in memory will free its key */
+  private add(delivery: Delivery, isFirst: boolean): void {
+    this.deferring.add(delivery);
+    this.count(delivery, 1);
+    this.unseenFrom = Math.min(this.unseenFrom, delivery.offset);
+    if (isFirst) this.freed.push(delivery.recordKey!);
+  }
+
+  private count({ recordKey }: Delivery, change: 1 | -1): void {
+    const slot = slotOf(recordKey!);
+    const rows = (this.slots.get(slot) ?? 0) + change;
+    if (rows > 0) this.slots.set(slot, rows);
+    else this.slots.delete(slot);
+  }
+
+  /** Gives a delivery a row. Otherwise the lane could drop it, and a recalled one would overtake. */
+  private pin(delivery: Delivery): void {
+    const { order, rows } = this.lane;
+    if (delivery.rowState === 'none') rows.renew(delivery);
+    if (order.held.has(delivery)) order.held.add(delivery, true);
+  }
+}
