@@ -222,7 +222,10 @@ function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): V
   if (!seen.wait.isComplete && BY_WAIT.has(last.health.reason)) return last.health;
   if (skippedAt && Math.abs(seen.now - skippedAt.getTime()) < limits.skipFailsForMs)
     return verdict('failing', 'undecodable', SKIPS, skippedAt);
-  return delay(seen, limits) ?? replacement(seen, last) ?? { state: 'healthy', reason: null, message: null };
+  return (
+    delay(seen, limits) ??
+    replacement(seen, last) ?? { state: 'healthy', reason: null, message: null }
+  );
 }
 
 /** The estimate moves with each event. It is reported again when the time left differs by a tenth. */
