@@ -32,6 +32,7 @@ export interface EventToPublish {
   /** If set, a later topic of the same name counts as missing. */
   readonly topicUid?: string | undefined;
   readonly principal: Publisher;
+  /** It may have reserved names. If a user has chosen its attributes, `check` it first. */
   readonly event: CloudEvent;
   /** The key is scoped by topic and tenant. The window is 60 s to seven days. */
   readonly deduplication: StoreEntry['deduplication'];
@@ -46,6 +47,8 @@ export interface EventsToCheck {
   readonly events: readonly CloudEvent[];
   /** Whether errors contain the event's index. */
   readonly batch: boolean;
+  /** The only reserved source that the events may have. */
+  readonly ownSource?: string;
 }
 
 /** The partitions of a larger topic share queues, so that its requests stay full. */
@@ -111,13 +114,19 @@ export class IngestClient {
    * Resolves if the topic would accept all events now. It reads only the state tables.
    * @throws TopicForbidden, TopicNotFound, TransportUnavailable, BatchTooLarge, EventError
    */
-  async check({ topic, principal, events, batch }: EventsToCheck): Promise<{ topicUid: string }> {
+  async check({
+    topic,
+    principal,
+    events,
+    batch,
+    ownSource,
+  }: EventsToCheck): Promise<{ topicUid: string }> {
     requirePublishing(principal, topic);
     // A module may have built the events itself, so their attributes need a check too.
     const asSent = (event: CloudEvent) => eventOf(attachedEventOf(event), event.data?.bytes);
     const sent = batch ? mapBatch(events, asSent) : events.map(asSent);
     const state = await this.rules.topicFor(topic, sent);
-    acceptAll(sent, batch, this.rules.admission(state, principal.tenant));
+    acceptAll(sent, batch, this.rules.admission(state, principal.tenant), ownSource);
     return { topicUid: state.uid };
   }
 

@@ -38,6 +38,10 @@ export const RUN_ID_TAKEN = {
 export const runId = (scheduleId: string, at: Date): string =>
   `${scheduleId}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`;
 
+/** The default source of a schedule's runs. It names the tenant, because each has its own ids. */
+export const sourceOfRuns = ({ id, tenant }: Pick<Schedule, 'id' | 'tenant'>): string =>
+  tenant === null ? `/schedules/${id}` : `/schedules/${encodeURIComponent(tenant)}/${id}`;
+
 /**
  * The event of one run. Its payload has the bytes of the schedule's.
  * @throws EventError
@@ -46,7 +50,7 @@ export function eventOfRun(
   { id, tenant, topic, event }: Pick<Schedule, 'id' | 'tenant' | 'topic' | 'event'>,
   at: Date,
 ): CloudEvent {
-  const defaults = { specversion: '1.0', source: `/schedules/${id}`, type: topic };
+  const defaults = { specversion: '1.0', source: sourceOfRuns({ id, tenant }), type: topic };
   const own = { id: runId(id, at), time: at.toISOString(), tenant };
   // Of members with one name, the last one counts.
   const members = [JSON.stringify(defaults), event.toString(), JSON.stringify(own)]

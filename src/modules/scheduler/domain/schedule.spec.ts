@@ -137,7 +137,7 @@ describe('the event of a run', () => {
     expect(eventOfRun(hourly({ tenant: 'acme' }), at('09:00'))).toMatchObject({
       id: 'daily-report-20260302T090000Z',
       time: '2026-03-02T09:00:00.000Z',
-      source: '/schedules/daily-report',
+      source: '/schedules/acme/daily-report',
       type: 'orders',
       tenant: 'acme',
       data: undefined,

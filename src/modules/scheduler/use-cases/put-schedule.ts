@@ -14,7 +14,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { repeatsWithinMinute, requireRecurrence, requireUnambiguous } from '../domain/cron.js';
-import { eventOfRun, requireTemplate } from '../domain/run-event.js';
+import { eventOfRun, requireTemplate, sourceOfRuns } from '../domain/run-event.js';
 import { ScheduleInvalid, TooManySchedules } from '../domain/scheduler.errors.js';
 import {
   changedFields,
@@ -110,7 +110,7 @@ export class PutSchedule {
     requireTemplate(definition.event);
     const event = eventOfRun({ ...name, ...definition }, now);
     requireUsableNames(event);
-    return this.ingest.check({ topic, principal, events: [event], batch: false });
+    return this.ingest.check({ topic, principal, events: [event], batch: false, ownSource: sourceOfRuns(name) });
   }
 
   private async create(

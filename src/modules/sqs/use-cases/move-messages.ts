@@ -129,7 +129,7 @@ export class MoveMessages {
     if (refusal !== undefined) throw new SqsError('ServiceUnavailable', refusal.message);
   }
 
-  /** Any publisher can name an origin, so it counts only if that queue's dead letters come here. */
+  /** A Kafka producer can name any origin, so it counts only if its dead letters come here. */
   private originOf(principal: Principal, source: Queue, message: LeasedMessage): Queue {
     const origin = this.directory.find(principal, deadLetterSourceOf(message) ?? '');
     if (origin?.subscription.settings.deadLetterTopic === source.subscription.topic) return origin;

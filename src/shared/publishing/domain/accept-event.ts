@@ -4,6 +4,7 @@ import { ownDelayOf } from '#common/events/delay.js';
 import { checkKey } from '#common/events/event-key.js';
 import { mapBatch } from '#common/events/event.errors.js';
 import { needsOpaque, OPAQUE } from '#common/events/registry/opaque.js';
+import { requireUnreserved } from '#common/events/reserved-sources.js';
 import { TenantRequired } from '#common/events/tenant-rule.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
@@ -95,14 +96,16 @@ export const withoutTopicRules = ({ tenant, receivedAt }: Admission): Admission 
 export const MAX_BATCH_EVENTS = 1_000;
 
 /**
- * Accepts all events or none.
+ * Accepts all events of a user's request, or none. They may not have reserved names.
  * @param batch whether errors contain the event's index
+ * @param ownSource see `requireUnreserved`
  * @throws BatchTooLarge, EventError
  */
 export const acceptAll = (
   events: readonly CloudEvent[],
   batch: boolean,
   admission: Admission,
+  ownSource?: string,
 ): readonly AcceptedEvent[] => {
   if (events.length > MAX_BATCH_EVENTS) {
     throw new BatchTooLarge(`A request may contain at most ${MAX_BATCH_EVENTS} events.`, {
@@ -110,6 +113,9 @@ export const acceptAll = (
       maxEvents: MAX_BATCH_EVENTS,
     });
   }
-  const accept = (event: CloudEvent): AcceptedEvent => acceptEvent(event, admission);
+  const accept = (event: CloudEvent): AcceptedEvent => {
+    requireUnreserved(event, ownSource);
+    return acceptEvent(event, admission);
+  };
   return batch ? mapBatch(events, accept) : events.map(accept);
 };
