@@ -91,7 +91,7 @@ describe('the access table', () => {
       beside: await makeTarget(near, null),
       away: await makeTarget(far, null),
       nowhere: {
-        topic: uniqueName('topic'),
+        topic: await millrace().createTopic({ partitions: 1, openToTenants: true }),
         tenant: null,
         schedule: uniqueName('schedule'),
         source: uniqueName('source'),
@@ -237,7 +237,7 @@ describe('the access table', () => {
       .map(({ limits }) => millrace().createKey({ scopes: ['manage'], ...limits(targets) }));
     const { own, away } = targets;
     const tenant = await millrace().createKey({ scopes: ['manage'], tenant: 'acme' });
-    expect(await list(tenant, '/v1/topics')).toEqual([own.topic]);
+    expect(await list(tenant, '/v1/topics')).toEqual([own.topic, targets.nowhere.topic].sort());
     expect(await list(await alone!, '/v1/topics')).toEqual([]);
     expect(await list(await alone!, '/v1/subscriptions')).toEqual(
       [own.queue, own.stream, own.webhook, away.queue, away.stream, away.webhook].sort(),

@@ -3,7 +3,7 @@ import type { Limit, Target } from '../../support/access-table.js';
 /** `own` and `beside` are in an open topic, `away` in a closed one. Only `own` has the tenant. */
 export const places = ['own', 'beside', 'away'] as const;
 type Place = (typeof places)[number];
-/** `nowhere`: its entities do not exist. */
+/** `nowhere`: only its topic exists. */
 export type Targets = Readonly<Record<Place | 'nowhere', Target>>;
 
 /** The places that a limited key can reach, for each kind of entry point. */

@@ -181,7 +181,7 @@ describe('the names of events', () => {
     harness.apply(subscriptionsState, hooks[2]!.uid, null);
     const ask = (rights: object, query = '') =>
       harness.client
-        .as(harness.createKey(rights).key)
+        .as(harness.createKey({ topics: [hooks[0]!.topic], ...rights }).key)
         .call<Page<Attempt>>('GET', `/v1/activity/attempts?${query}`);
     const ids = async (rights: object, query = '') =>
       (await ask(rights, query)).body.data.map(({ eventId }) => eventId);

@@ -110,7 +110,13 @@ export class PutSchedule {
     requireTemplate(definition.event);
     const event = eventOfRun({ ...name, ...definition }, now);
     requireUsableNames(event);
-    return this.ingest.check({ topic, principal, events: [event], batch: false, ownSource: sourceOfRuns(name) });
+    return this.ingest.check({
+      topic,
+      principal,
+      events: [event],
+      batch: false,
+      ownSource: sourceOfRuns(name),
+    });
   }
 
   private async create(
