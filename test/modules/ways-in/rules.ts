@@ -121,7 +121,7 @@ export const rules: readonly Rule[] = [
       rest: USUAL,
       batch: USUAL,
       command: USUAL,
-      sqs: 'InvalidParameterValueException',
+      sqs: 'InvalidParameterValue',
       source: USUAL,
       scheduled: USUAL,
       cron: USUAL,
