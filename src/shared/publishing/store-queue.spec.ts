@@ -6,7 +6,11 @@ import { EventData } from '#common/events/event-data.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type { StoredEntry } from '#kafka/contracts/ingest.contracts.js';
-import { ContractViolated, RequestTimedOut } from '#kafka/transport/transport.errors.js';
+import {
+  ContractViolated,
+  RemoteError,
+  RequestTimedOut,
+} from '#kafka/transport/transport.errors.js';
 import { attachedEventOf } from './attached-events.js';
 import { isFinal } from './is-final.js';
 import { StoreQueue } from './store-queue.js';
@@ -33,7 +37,7 @@ class TestQueue {
     () => (this.isIdle = true),
   );
 
-  add(id: string, more: Partial<PlainEvent> = {}): void {
+  add(id: string, more: Partial<PlainEvent> = {}, isRateTaken = false): void {
     const event: PlainEvent = {
       specversion: '1.0',
       id,
@@ -49,6 +53,7 @@ class TestQueue {
         event: attachedEventOf(event),
         deduplication: { key: id, windowSeconds: 60 },
       },
+      isRateTaken,
       madeAt: performance.now(),
       resolve: () => (this.outcomes[id] = 'stored'),
       reject: (error) => (this.outcomes[id] = (error as { code: string }).code),
@@ -116,6 +121,16 @@ describe('calls that wait for ingest', () => {
     end(request!);
     expect((await queue.next())!.ids).toEqual(['other-key', 'other-tenant', 'no-key']);
     expect(queue.outcomes).toEqual({ first: 'LOG.UNAVAILABLE', same: 'LOG.UNAVAILABLE' });
+  });
+
+  it('go on behind a call over the rate only if the rate has admitted their batch', async () => {
+    queue.add('first', { partitionkey: 'k' });
+    const request = await queue.next();
+    queue.add('single', { partitionkey: 'k' });
+    queue.add('of-batch', { partitionkey: 'k' }, true);
+    const code = 'INGEST.TENANT_RATE_EXCEEDED';
+    request!.reply([new RemoteError({ code, kind: 'overloaded', message: '', details: {} })]);
+    expect((await queue.next())?.ids).toEqual(['of-batch']);
   });
 
   it('go on behind a call that can never succeed', async () => {

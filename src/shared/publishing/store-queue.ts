@@ -9,7 +9,7 @@ import {
   type StoreEntry,
 } from '#kafka/contracts/ingest.contracts.js';
 import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
-import { isFinal } from './is-final.js';
+import { isFinal, isRateLimited } from './is-final.js';
 
 /** Only a single event makes a request larger. A larger one would delay the requests behind it. */
 const MAX_REQUEST_BYTES = 256 * 1024;
@@ -107,20 +107,22 @@ export class StoreQueue {
 
   /**
    * Rejects calls. If the caller will repeat one, the later calls with the same key fail too, so
-   * that they cannot overtake it.
+   * that they cannot overtake it. A rate does not stop a batch that it has already admitted whole.
    */
   private fail(failures: readonly (readonly [StoreCall, Error])[]): void {
     const blocked = new Map<string | undefined, Error>();
     for (const [call, error] of failures) {
       call.reject(error);
       const order = orderOf(call);
-      if (order !== undefined && !isFinal(error)) blocked.set(order, error);
+      if (order === undefined || isFinal(error)) continue;
+      if (!blocked.has(order) || !isRateLimited(error)) blocked.set(order, error);
     }
     if (blocked.size === 0) return;
     this.waiting = this.waiting.filter((call) => {
       const error = blocked.get(orderOf(call));
-      if (error !== undefined) call.reject(error);
-      return error === undefined;
+      if (error === undefined || (call.isRateTaken && isRateLimited(error))) return true;
+      call.reject(error);
+      return false;
     });
   }
 }

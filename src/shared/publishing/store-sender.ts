@@ -75,9 +75,11 @@ export class StoreSender {
     await this.disk.requireSpace();
     return calls.map((call) => {
       const result = checkEntry(this.rules, topic, call.entry, call.event.data?.bytes);
-      return result instanceof Error
-        ? { call, outcome: result }
-        : { call, refusal: result.refusal };
+      if (result instanceof Error) return { call, outcome: result };
+      // A lookup needs the tenant, and so long a name would bring the refused bytes into Kafka.
+      if ((call.event.tenant ?? '').length > MAX_NAME_LENGTH)
+        return { call, outcome: result.refusal };
+      return { call, refusal: result.refusal };
     });
   }
 

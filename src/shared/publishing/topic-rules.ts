@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { within } from '#common/async/wait.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -10,21 +11,27 @@ import {
 } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import type { Admission } from './domain/accept-event.js';
 import { CompiledSchemas } from './compiled-schemas.js';
+
+const COMPLETE_WITHIN_MS = 5_000;
 
 /** Finds a topic and the rules for its events, in the state tables. */
 @Injectable()
 export class TopicRules {
   private readonly byName: StateIndex<TopicState>;
   private readonly byUid: StateIndex<TopicState>;
+  private areTablesComplete = false;
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly schemas: CompiledSchemas,
     private readonly tenants: TenantDirectory,
+    private readonly tables: StateTables,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
     this.byName = topics.indexBy(({ name }) => name);
@@ -37,6 +44,7 @@ export class TopicRules {
    * @throws TransportUnavailable if Kafka is not available to look up the topic or a schema
    */
   async topicFor(name: string, events: readonly Pick<CloudEvent, 'type'>[]): Promise<TopicState> {
+    if (!this.areTablesComplete) await this.awaitTables();
     const topic = this.byName.get(name) ?? (await this.byName.lookup(name));
     if (topic === undefined) throw new TopicNotFound(name);
     if (topic.enforceSchemas) await this.schemas.awaitSchemasOf(topic.uid, typesOf(events));
@@ -67,6 +75,13 @@ export class TopicRules {
           ? undefined
           : { checking, validatorOf: (type) => this.schemas.validatorOf(topic.uid, type) },
     };
+  }
+
+  /** Tasks start while the tables still hold former rules, which could refuse an event for good. */
+  private async awaitTables(): Promise<void> {
+    const late = () => new TransportUnavailable('The process has not read all rules yet.');
+    await within(COMPLETE_WITHIN_MS, this.tables.complete(), late);
+    this.areTablesComplete = true;
   }
 }
 

@@ -152,7 +152,8 @@ export function storeRequests(app: () => IngestApp, topic: () => TopicState): vo
       const code = 'INGEST.EVENT_TOO_LARGE';
       expect(await bytesOfRefused(code, () => check([large]))).toBe(0);
       const text = 'x'.repeat(3e6);
-      for (const event of [large, eventOf('a', { extensions: { text } }), eventOf(text)])
+      const named = [eventOf(text), eventOf('a', { tenant: text })];
+      for (const event of [large, eventOf('a', { extensions: { text } }), ...named])
         expect(await bytesOfRefused(code, () => publish(event))).toBeLessThan(2_000);
       expect(await app().stored(topic().name)).toEqual([]);
     });
