@@ -14,7 +14,7 @@ import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.
 import { RunSchedules } from '#modules/scheduler/use-cases/run-schedules.js';
 import { uniqueName, type CallOptions } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
-import { startModules } from '../../support/module-app.js';
+import { ModuleApp, startModules } from '../../support/module-app.js';
 import { FAR, SchedulerApp } from './scheduler-app.js';
 
 const DAY = 86_400_000;
@@ -22,6 +22,7 @@ const DAY = 86_400_000;
 describe('schedules, in two processes', () => {
   let main: SchedulerApp;
   let other: NestFastifyApplication;
+  let otherLearnsTopics = true;
   // Half a day away, so that no run becomes due by itself.
   const next = new Date(Date.now() + DAY / 2);
   next.setUTCMinutes(0, 0, 0);
@@ -34,7 +35,13 @@ describe('schedules, in two processes', () => {
     jest.spyOn(DueEventStore.prototype, 'releaseAhead').mockResolvedValue(0);
     main = await SchedulerApp.start();
     other = await startModules(main.bed, ['scheduler']);
+    // Each process checks its due events against its own table of topics.
+    const second = new ModuleApp(other, main.bed);
+    main.tableOf(topicsState).onChange((uid, topic) => {
+      if (otherLearnsTopics) second.apply(topicsState, uid, topic ?? null);
+    });
   });
+  afterEach(() => void (otherLearnsTopics = true));
   afterAll(async () => {
     jest.restoreAllMocks();
     await stopApp(other);
@@ -222,6 +229,7 @@ describe('schedules, in two processes', () => {
   });
 
   it('is deleted with its topic, but not by a process that does not know the topic', async () => {
+    otherLearnsTopics = false;
     const { id, topic } = await create();
     const reused = await create({ topic: topic.name });
     const sweep = (app = main.app) => app.get(ForgetOldEvents, { strict: false }).execute();
