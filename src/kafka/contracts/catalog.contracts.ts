@@ -1,5 +1,5 @@
 import * as s from '#common/json/schema.js';
-import { defineChange, defineEvent, defineQuery, defineState } from './contract.js';
+import { defineChange, defineEvent, defineQuery, defineRequest, defineState } from './contract.js';
 import { dryRun, emptyReply, ifMatch, pageFields, urlText } from './request-schemas.js';
 import * as sample from './samples.js';
 
@@ -101,6 +101,16 @@ export const topicDeleted = defineEvent({
   description: 'A topic was removed from the catalog.',
   schema: s.object({ uid: s.string(), name: s.string(), dataDeleted: s.boolean() }),
   example: { uid: sample.uid, name: 'orders', dataDeleted: true },
+});
+
+/** Ask this before you delete a topic's data. After a restore, `topicsState` may be wrong. */
+export const checkTopic = defineRequest({
+  name: 'catalog.topic.check.v1',
+  owner: 'catalog',
+  access: 'internal',
+  description: "Says whether the catalog's database has a topic.",
+  schema: s.closed({ uid: s.string(), name: s.string() }),
+  replySchema: s.object({ exists: s.boolean() }),
 });
 
 const range = (minimum: number, maximum: number, description: string, usual?: number) =>

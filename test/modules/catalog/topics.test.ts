@@ -1,6 +1,13 @@
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
-import { putTopic, topicDeleted, topicsState } from '#kafka/contracts/catalog.contracts.js';
+import {
+  checkTopic,
+  putTopic,
+  topicDeleted,
+  topicsState,
+} from '#kafka/contracts/catalog.contracts.js';
+import { RequestClient } from '#kafka/transport/client/request-client.js';
+import { requestClientOf } from '#kafka/transport/tokens.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
@@ -53,6 +60,17 @@ describe('topics', () => {
       deduplicationSeconds: 0,
     });
     expect((await call('GET', name)).body).toEqual(answer.body);
+  });
+
+  it('tell other modules whether they still exist', async () => {
+    const { name, uid } = await make();
+    const client = catalog.app.get<RequestClient>(requestClientOf('catalog'), { strict: false });
+    // `answerSubscriptions` has replaced the client's own method.
+    const ask = () => RequestClient.prototype.request.call(client, checkTopic, { name, uid });
+    expect(await ask()).toEqual({ exists: true });
+    await catalog.client.must('DELETE', `/v1/topics/${name}?data=delete`);
+    await catalog.client.must('PUT', `/v1/topics/${name}`, { json: {} });
+    expect(await ask()).toEqual({ exists: false });
   });
 
   it('cannot decode without a schema registry', async () => {

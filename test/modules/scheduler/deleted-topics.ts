@@ -10,6 +10,21 @@ import { FAR, NOW, type SchedulerApp } from './scheduler-app.js';
 /** A topic is deleted, and created again. */
 export function describeDeletedTopics(started: () => SchedulerApp): void {
   describe('the scheduler', () => {
+    it('keeps the events of a restored topic whose tombstone is still in Kafka', async () => {
+      const app = started();
+      const state = await app.createTopic();
+      const sweep = () => app.app.get(ForgetOldEvents, { strict: false }).execute();
+      await app.schedule(state.name, `${FAR}&id=kept`);
+      const catalog = jest.spyOn(app, 'catalogHas').mockRejectedValue(new Error('It is down.'));
+      app.apply(topicsState, state.uid, null);
+      await expect(sweep()).rejects.toThrow('It is down.');
+      catalog.mockResolvedValue(true);
+      await sweep();
+      app.apply(topicsState, state.uid, state);
+      catalog.mockRestore();
+      expect(await app.list(state.name)).toMatchObject([{ id: 'kept' }]);
+    });
+
     it("hides a deleted topic's events at once, frees their ids, and deletes them", async () => {
       const app = started();
       const state = await app.createTopic();

@@ -1,6 +1,9 @@
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
+import { checkTopic } from '#kafka/contracts/catalog.contracts.js';
+import { RequestClient } from '#kafka/transport/client/request-client.js';
+import { requestClientOf } from '#kafka/transport/tokens.js';
 import type { ScheduledEventView } from '#modules/scheduler/http/scheduled-event.dto.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import type { CallOptions } from '../../support/client.js';
@@ -25,9 +28,18 @@ export const eventOf = (id: string, more: object = {}) => ({
 
 /** A process with the scheduler, and `ingest`, through which it publishes. */
 export class SchedulerApp extends IngestApp {
+  /** Stands in for the catalog when the scheduler asks whether a topic exists. */
+  catalogHas = async (): Promise<boolean> => false;
+
   static override async start(): Promise<SchedulerApp> {
     const bed = await testBed();
-    return new SchedulerApp(await startModules(bed, ['ingest', 'scheduler']), bed);
+    const started = new SchedulerApp(await startModules(bed, ['ingest', 'scheduler']), bed);
+    const client = started.app.get<RequestClient>(requestClientOf('scheduler'), { strict: false });
+    client.request = async (contract, ...rest) =>
+      contract.name === checkTopic.name
+        ? ({ exists: await started.catalogHas() } as never)
+        : (RequestClient.prototype.request.call(client, contract, ...rest) as never);
+    return started;
   }
 
   get ingest(): IngestClient {

@@ -3,6 +3,7 @@ import { Payload } from '@nestjs/microservices';
 
 import { DEFAULT_PAGE_LIMIT, fitPage, mapPage, type Page } from '#common/collections/paging.js';
 import {
+  checkTopic,
   deleteTopic,
   getTopic,
   listTopics,
@@ -45,6 +46,13 @@ export class TopicsHandlers {
     @Payload() { name }: RequestOf<typeof getTopic>,
   ): Promise<TopicView> {
     return topicView(await this.inspectTopics.get(principal, name));
+  }
+
+  @HandlesRequest(checkTopic)
+  async check(
+    @Payload() { name, uid }: RequestOf<typeof checkTopic>,
+  ): Promise<{ exists: boolean }> {
+    return { exists: await this.inspectTopics.exists(name, uid) };
   }
 
   @HandlesRequest(listTopics)

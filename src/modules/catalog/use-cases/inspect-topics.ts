@@ -50,6 +50,11 @@ export class InspectTopics {
     return topic;
   }
 
+  /** Whether the topic with this uid still has its row. */
+  async exists(name: string, uid: string): Promise<boolean> {
+    return (await this.topics.find(name))?.uid === uid;
+  }
+
   /**
    * Lists the topics that a key may access, sorted by name.
    * @throws ScopeMissing without `consume` or `manage`, CursorInvalid

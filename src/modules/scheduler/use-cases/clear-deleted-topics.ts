@@ -1,10 +1,12 @@
 import { Injectable, Logger } from '@nestjs/common';
 
 import { TopicNotFound } from '#common/events/topic.errors.js';
+import { checkTopic } from '#kafka/contracts/catalog.contracts.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { InjectRequestClient, InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { KnownTopics, type OfTopic } from '../persistence/known-topics.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
@@ -20,16 +22,19 @@ export class ClearDeletedTopics {
     private readonly schedules: ScheduleStore,
     private readonly events: ScheduledEventStore,
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
+    @InjectRequestClient('scheduler') private readonly requests: RequestClient,
   ) {}
 
-  /** @throws DatabaseUnavailable */
+  /** @throws DatabaseUnavailable, and the errors of a request to the catalog */
   async execute(stopped?: AbortSignal): Promise<void> {
-    // The rows are read first, so none belongs to a topic that is too new for this process.
     const used = await this.events.usedTopics();
     if (used.length === 0 || !(await this.topics.caughtUp())) return;
     for (const each of used) {
       if (each.topicUid === null) await this.events.bindToTopic(each.topic);
       if (!this.topics.isDeleted(each)) continue;
+      // A restore brings a topic back, but Kafka keeps its tombstone until the catalog has run.
+      const asked = { name: each.topic, uid: each.topicUid! };
+      if ((await this.requests.request(checkTopic, asked)).exists) continue;
       this.logger.warn(
         `The schedules and scheduled events of the deleted topic ${each.topic} are being deleted.`,
       );

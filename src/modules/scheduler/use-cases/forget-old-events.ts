@@ -5,7 +5,6 @@ import { ScheduleStore } from '../persistence/schedule.store.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
 import { ClearDeletedTopics } from './clear-deleted-topics.js';
 
-/** The first pause also lets the catalog publish the topics that a restore has brought back. */
 const EVERY_MS = 60_000;
 
 /**
@@ -29,11 +28,11 @@ export class ForgetOldEvents {
     });
   }
 
-  /** @throws DatabaseUnavailable */
+  /** @throws the errors of `ClearDeletedTopics` */
   async execute(stopped?: AbortSignal): Promise<void> {
-    await this.deletedTopics.execute(stopped);
     while (await this.store.sweep()) if (stopped?.aborted) return;
     while (await this.forgetFailedRuns()) if (stopped?.aborted) return;
+    await this.deletedTopics.execute(stopped);
   }
 
   /** @returns whether more may be left */
