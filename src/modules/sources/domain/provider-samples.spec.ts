@@ -116,6 +116,16 @@ it.each(['zoom', 'sendgrid', 'discord'] as const)('the time of %s may be a day o
   expect(outcomes).toEqual(['event', 'time-out-of-range']);
 });
 
+it.each(['square', 'hubspot', 'trello'] as const)(
+  'a signed body of %s must be JSON',
+  (provider) => {
+    const outcomes = ['{}', 'a=1', ''].map((body) =>
+      summaryOf(at(provider, sampleOf(provider, body))),
+    );
+    expect(outcomes).toEqual(['event', 'signature-mismatch', 'signature-mismatch']);
+  },
+);
+
 it('refuses DER that is no ECDSA signature', () => {
   const headers = {
     ...sampleOf('sendgrid', {}).headers,

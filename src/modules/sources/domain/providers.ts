@@ -20,6 +20,11 @@ import { twilioPayload, twilioVerifier } from './verify-twilio.js';
 export interface Provider {
   /** How it signs. The first scheme whose header a request has is the one that counts. */
   readonly schemes?: readonly SignatureScheme[];
+  /**
+   * Refuses a body that is not JSON. Set it if `{url}` and `{body}` are signed side by side,
+   * because only the JSON then proves that the body is whole.
+   */
+  readonly sendsOnlyJson?: boolean;
   /** Its secret, in words that help the owner to find it. */
   readonly secret: string;
   /** Tells its secrets from others that are easily pasted instead. */
@@ -237,6 +242,7 @@ const providers = {
         signedText: '{body}{url}',
       },
     ],
+    sendsOnlyJson: true,
     secret: "the application's secret, not its API key or a token",
     // One action comes once for each model that is watched.
     id: ['{body:action.id}.{body:model.id}'],
@@ -268,6 +274,7 @@ const providers = {
     schemes: [
       { header: 'X-Square-HmacSha256-Signature', encoding: 'base64', signedText: '{url}{body}' },
     ],
+    sendsOnlyJson: true,
     secret: "the subscription's signature key",
     id: ['{body:event_id}'],
     type: ['{body:type}'],
@@ -289,6 +296,7 @@ const providers = {
         timeFrom: 'header:X-HubSpot-Request-Timestamp',
       },
     ],
+    sendsOnlyJson: true,
     secret: "the app's client secret",
     // A workflow sends an object without an event's id, and may send an equal one for a new event.
     id: ['{body:0.eventId}.{hash}'],

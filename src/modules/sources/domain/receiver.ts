@@ -155,6 +155,8 @@ export function receiverOf(sourceId: string, settings: SourceSettings): Receiver
     const refusal = way.verify(request, nowMs);
     if (refusal !== undefined) return refusal;
     const payload = payloadOf(request);
+    if (provider.sendsOnlyJson && payload.data?.kind !== 'json')
+      return refused('signature-mismatch', 'The body is not JSON, so somebody has changed it.');
     const signingKey = () =>
       keys.find((key) => verifierOf([key], way.scheme)(request, nowMs) === undefined)!;
     const answer = provider.signedHandshake?.(payload, signingKey);

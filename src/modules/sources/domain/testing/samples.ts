@@ -73,8 +73,8 @@ export const settingsOf = (provider: Sampled): SourceSettings => ({
   ...ownSettings[provider],
 });
 
-/** A signed request with this value as JSON. */
-export function sampleOf(provider: Sampled, value: object, atMs = NOW_MS): InboundRequest {
-  const body = JSON.stringify(value);
+/** A signed request with this text, or with this object as JSON. */
+export function sampleOf(provider: Sampled, value: object | string, atMs = NOW_MS): InboundRequest {
+  const body = typeof value === 'string' ? value : JSON.stringify(value);
   return post(body, headersOf[provider](body, String(Math.floor(atMs / 1_000))));
 }
