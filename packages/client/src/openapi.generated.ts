@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4b26473c2914a713151e801a57360cf01662a79a728f602f9fcc347b327e72b6
+ * Source: 15811b47b84a4b60e5b2b6208c0d20f9668b784e821971d612437f4769ccf31c
  */
 export interface paths {
     "/livez": {
