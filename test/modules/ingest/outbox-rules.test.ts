@@ -3,6 +3,7 @@ import type { NewEvent } from '@millrace/client';
 import * as fc from 'fast-check';
 
 import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
+import { requireUnreserved } from '#common/events/reserved-sources.js';
 import { MAX_BODY_BYTES } from '#shared/publishing/event-routes.js';
 import { encodeEvent } from '../../../packages/client/src/events.js';
 import { cases } from '../../support/property-cases.js';
@@ -18,7 +19,10 @@ async function add(event: object, topic = 'orders'): Promise<string> {
 
 function isTakenByMillrace(event: NewEvent): boolean {
   try {
-    return Boolean(parseJsonEventBytes(Buffer.from(encodeEvent('orders', event, event.id ?? 'a'))));
+    requireUnreserved(
+      parseJsonEventBytes(Buffer.from(encodeEvent('orders', event, event.id ?? 'a'))),
+    );
+    return true;
   } catch {
     return false;
   }
@@ -54,6 +58,13 @@ const field = (names: string, values: fc.Arbitrary<unknown>) =>
 const events = fc.oneof(
   field('id type source subject time tenant key', value),
   field('source', uri),
+  field('source', joined(...'/ /shop /millrace /schedules /sources /sqs'.split(' '))),
+  fc.record({
+    extensions: field(
+      'deadlettersource deadletterdeliveries millracedecodeerror sqsdeduplicationid',
+      value,
+    ),
+  }),
   field('time', time),
   fc.record({ extensions: field('region r2 dataschema datacontenttype', value) }),
   fc.record({ extensions: field('dataschema', uri) }),
@@ -66,6 +77,7 @@ describe("the client's outbox", () => {
     [{ extensions: { data_base64: 'AA==' } }],
     [{ extensions: { delayseconds: '3d' } }],
     [{ extensions: { delayseconds: 2_592_000 } }],
+    [{ source: '/sources/stripe' }],
     [{ id: 17 }],
     [{ key: '' }],
     [{ time: 'never' }],

@@ -10,6 +10,9 @@ const MAX_EVENT_BYTES = 16 * 1024 * 1024 - 2;
 const MAX_DELAY_SECONDS = 604_800;
 
 const TOPIC = /^(?!\.\.?$|__|millrace\.)[\w.-]{1,249}$/;
+const RESERVED_SOURCE = /^\/(?:millrace|schedules|sources|sqs)\//;
+const RESERVED_EXTENSION =
+  /^(?:deadletter(?:source|deliveries)|millracedecodeerror|sqsdeduplicationid)$/;
 const NOT_TEXT = /[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 const MEDIA_TYPE =
   /^(?!application\/cloudevents)[\w!#$&^.+'*`|~%-]+\/[\w!#$&^.+'*`|~%-]+(?:\s*;.*)?$/i;
@@ -53,6 +56,9 @@ const textRules = new Map<string, Rule>([
 
 /** @returns the rule that the value breaks */
 function brokenRule(name: string, value: unknown): string | undefined {
+  if (RESERVED_EXTENSION.test(name)) return 'omitted, because only Millrace may set it';
+  if (name === 'source' && typeof value === 'string' && RESERVED_SOURCE.test(value))
+    return `your own, because only Millrace may set "${value}"`;
   if (name === 'delayseconds')
     return isDelay(value) ? undefined : `a number of seconds from 0 to ${MAX_DELAY_SECONDS}`;
   const [description, holds] = textRules.get(name) ?? [];

@@ -30,6 +30,7 @@ describe('the event of a test delivery', () => {
 
   it.each([
     [{ id: '' }, 'EVENTS.ATTRIBUTE_INVALID'],
+    [{ source: '/sources/stripe' }, 'EVENTS.ATTRIBUTE_RESERVED'],
     [{ id: null }, 'EVENTS.ATTRIBUTE_MISSING'],
     [{ specversion: '0.3' }, 'EVENTS.SPECVERSION_UNSUPPORTED'],
     [{ 'not-a-name': 'x' }, 'EVENTS.ATTRIBUTE_NAME_INVALID'],

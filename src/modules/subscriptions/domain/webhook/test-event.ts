@@ -1,4 +1,5 @@
 import { parseJsonEvent } from '#common/events/codec/json-format.js';
+import { requireUnreserved } from '#common/events/reserved-sources.js';
 import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
 import { TestEventTooLarge } from '../subscription.errors.js';
 
@@ -15,7 +16,7 @@ export interface TestEventDefaults {
 /**
  * Completes the CloudEvent of a test delivery. `specversion`, `id`, `source`, `type` and `time` get
  * the same defaults as for an event that is published as plain JSON.
- * @throws EventError for an invalid CloudEvent
+ * @throws EventError for an invalid CloudEvent, or one with a reserved name
  * @throws TestEventTooLarge
  */
 export function completeTestEvent(
@@ -27,6 +28,6 @@ export function completeTestEvent(
   const complete = { specversion: '1.0', id, source, type: topic, time, ...event };
   const bytes = Buffer.byteLength(JSON.stringify(complete));
   if (bytes > MAX_TEST_EVENT_BYTES) throw new TestEventTooLarge(bytes, MAX_TEST_EVENT_BYTES);
-  parseJsonEvent(complete);
+  requireUnreserved(parseJsonEvent(complete), '/millrace/test');
   return complete;
 }
