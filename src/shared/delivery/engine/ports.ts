@@ -64,6 +64,11 @@ export interface DelayedCounts {
 
 /** Reads `delayed` rows. Only checkpoints change them. Times are Unix milliseconds. */
 export interface DelayedRows {
+  /** The `delayed` row of an event, also if it waits for its key. */
+  find(
+    subscriptionUid: string,
+    position: Pick<PendingRecord, 'topicId' | 'partition' | 'offset'>,
+  ): Promise<PendingRecord | undefined>;
   dueUntil(
     subscriptionUid: string,
     partitions: readonly number[],

@@ -11,6 +11,7 @@ import type {
   PartitionCheckpoint,
   PartitionName,
   PendingName,
+  PendingRecord,
 } from '../core/checkpoint.js';
 import type { DelayedCounts, DelayedRows, DueRows } from '../engine/ports.js';
 import { lockFloor } from './floors.js';
@@ -86,6 +87,17 @@ export interface DelayedPartition extends PartitionName {
 /** The `delayed` rows of queues, which their owner does not have in memory, and other rows without events. */
 export class DelayedStore implements DelayedRows {
   constructor(private readonly dataSource: DataSource) {}
+
+  async find(
+    ...[subscriptionUid, { topicId, partition, offset }]: Parameters<DelayedRows['find']>
+  ): Promise<PendingRecord | undefined> {
+    const [row] = await this.dataSource.query<PendingRow[]>(
+      `SELECT ${COLUMNS} FROM pending_records e WHERE subscription_uid = $1 AND topic_id = $2
+         AND partition = $3 AND "offset" = $4 AND state = 'delayed'`,
+      [subscriptionUid, topicId, partition, offset],
+    );
+    return row && pendingRecordOf(row);
+  }
 
   async dueUntil(
     ...[subscriptionUid, partitions, until, limit]: Parameters<DelayedRows['dueUntil']>

@@ -95,6 +95,8 @@ describe('delayed rows', () => {
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     expect(await foundAfter({ writes: [rowAt(1)] })).toEqual([1]);
     expect(await delayed.count(uid, DUE)).toEqual({ due: 1, notDue: 0, blocked: 3 });
+    const position = { ...partition, topicId: TOPIC_ID, offset: 3 };
+    expect(await delayed.find(uid, position)).toMatchObject({ offset: 3, keySlot: 7 });
     expect(await foundAfter({ writes: [retry(uid, 1, { orderKey })] })).toEqual([]);
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     await delayed.expire({ ...partition, topicId: TOPIC_ID }, 3);

@@ -123,7 +123,7 @@ export class DeferredKeys {
     this.recalling.set(delivery.recordKey, delivery);
   }
 
-  /** A moving delivery belongs to the lane's order again. */
+  /** A moving delivery belongs to the lane's order again, or gets a late ack. */
   returned(delivery: Delivery): void {
     if (!this.isMoving(delivery)) return;
     if (!this.deferring.delete(delivery)) this.recalling.delete(delivery.recordKey);

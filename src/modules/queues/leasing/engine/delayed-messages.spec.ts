@@ -203,6 +203,42 @@ describe('waiting messages in a queue with an order', () => {
     },
   );
 
+  it('go on when the delayed first message of their key has expired', async () => {
+    await start(true);
+    publish(20, (index) => ({ key: 'k', delayMs: index === 0 ? WEEK : 0 }));
+    expect(await work()).toEqual([]);
+    const { model } = queue.store;
+    expect(model.delayed).toMatchObject([{ offset: 0 }]);
+    model.rows.delete(`${TOPIC_ID}/0`);
+    model.unblockFirst(Buffer.from('k'), true);
+    queue.now += 15_000;
+    expect(await work()).toEqual([...Array(20).keys()].slice(1));
+  });
+
+  it('take the late ack of a lease that a crash has ended, also during a search', async () => {
+    await start(true);
+    publish(2, () => ({ tenant: 'x', key: 'k2756' }));
+    await counts();
+    const demand = { maxEvents: 1, maxBytes: 1e6, waitMs: 0, leaseMs: null };
+    const given = eventsOf(await queue.owner.subscriber.receive(demand));
+    // This key has the same slot, so the next owner defers the first two messages.
+    publish(3, () => ({ tenant: 'x', key: 'k', delayMs: WEEK }));
+    await settleDown();
+    await settleDown();
+    await crash();
+    await settleDown();
+    let respond!: () => void;
+    queue.store.searching = new Promise((resolve) => (respond = resolve));
+    await counts();
+    expect(queue.store.model.row(TOPIC_ID, 0)?.state).toBe('delayed');
+    const acking = settle([...given, ...given]);
+    await settleDown();
+    respond();
+    expect(await acking).toEqual(['done', 'done']);
+    expect(await work()).toEqual([1]);
+    expect(queue.owner.subscriber.budget.held).toBe(0);
+  });
+
   it('count as delayed until their own time has come', async () => {
     await start(true);
     publish(3, () => ({ key: 'k', delayMs: 4_000 }));

@@ -1,3 +1,4 @@
+import type { LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import type { PendingBudget } from '#shared/delivery/core/pending-budget.js';
 import type { DelayedCounts, DelayedRows } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
@@ -11,6 +12,18 @@ const RECALL_AHEAD_MS = 3_000;
 const TRY_AGAIN_MS = 1_000;
 /** The pause before another search for rows that their lanes could not take yet. */
 const SEARCH_AGAIN_MS = 250;
+/** Any process may remove a key's expired first row. The owner finds the next within this time. */
+const SEARCH_KEYS_MS = 15_000;
+
+/** An ack of a message that has left memory since its lease. */
+export interface LateAck {
+  readonly leases: LaneLeases;
+  readonly lease: LeaseName;
+  readonly offset: number;
+}
+
+const nameOf = ({ lease, offset }: LateAck): string =>
+  `${lease.topicId}/${lease.partition}/${offset}`;
 
 /** The queue whose delayed messages they are. */
 export interface DelayedQueue {
@@ -26,7 +39,9 @@ export class DelayedMessages implements DelayKeeper {
   /** No row is due earlier; Infinity: all rows, if any, wait for their keys. */
   private earliest = -Infinity;
   private failedAt = -Infinity;
-  private running = false;
+  private searchedAt = -Infinity;
+  /** Resolves when the present work with rows has ended. */
+  private running: Promise<void> | undefined;
   /** Whether the store may still show recalled rows as `delayed`. */
   private isUnsaved = false;
 
@@ -40,7 +55,7 @@ export class DelayedMessages implements DelayKeeper {
   }
 
   get isRecalling(): boolean {
-    return this.running;
+    return this.running !== undefined;
   }
 
   /** Whether a row is known to be due. */
@@ -50,7 +65,11 @@ export class DelayedMessages implements DelayKeeper {
 
   /** When `recall` has work, Unix milliseconds. */
   get recallAt(): number {
-    return Math.max(this.earliest - RECALL_AHEAD_MS, this.failedAt + TRY_AGAIN_MS);
+    const latest = this.hasKeys ? this.searchedAt + SEARCH_KEYS_MS : Infinity;
+    return Math.max(
+      Math.min(this.earliest - RECALL_AHEAD_MS, latest),
+      this.failedAt + TRY_AGAIN_MS,
+    );
   }
 
   deferred(due: number): void {
@@ -64,25 +83,43 @@ export class DelayedMessages implements DelayKeeper {
 
   /** Starts to recall rows if some are nearly due, and there is room for them. */
   recall(now: number): void {
-    if (now < this.recallAt || this.running) return;
+    if (now < this.recallAt || this.isRecalling) return;
     // Even a full queue must learn whether rows are due, to say why they wait.
     const room = Math.max(this.room, this.earliest === -Infinity ? 1 : 0);
     if (room <= 0 || this.queue.partitions.size === 0) return;
-    this.running = true;
-    void this.recallUpTo(room).finally(() => {
-      this.running = false;
-      this.queue.pump();
+    void this.runAlone(() => this.recallUpTo(room));
+  }
+
+  /** Ends the messages of late acks, and saves that. @throws an error of the store */
+  ack(acks: readonly LateAck[]): Promise<readonly SettleResult[]> {
+    const { uid, partitions } = this.queue;
+    const isOwned = ({ leases, lease }: LateAck) => partitions.get(lease.partition) === leases;
+    return this.runAlone(async () => {
+      if (!(await this.services.save())) return acks.map(() => 'not-saved');
+      const results = new Map<string, SettleResult>();
+      for (const ack of acks) {
+        const { leases, lease, offset } = ack;
+        if (results.has(nameOf(ack))) continue;
+        const row = await this.services.delayedRows.find(uid, { ...lease, offset });
+        if (isOwned(ack)) results.set(nameOf(ack), leases.ackDeferred(lease, offset, row));
+        this.isUnsaved = true;
+      }
+      if (!(await this.services.save())) return acks.map(() => 'not-saved');
+      return acks.map((ack) => (isOwned(ack) ? results.get(nameOf(ack))! : 'elsewhere'));
     });
   }
 
   /** Counts the rows. @throws an error of the store */
   async count(): Promise<DelayedCounts> {
-    const hasKeys = [...this.queue.partitions.values()].some(
-      ({ lane }) => !lane.delays.keys.isEmpty,
-    );
-    if (this.earliest === Infinity && !this.running && !hasKeys)
+    if (this.earliest === Infinity && !this.isRecalling && !this.hasKeys)
       return { due: 0, notDue: 0, blocked: 0 };
     return this.services.delayedRows.count(this.queue.uid, this.now);
+  }
+
+  private get hasKeys(): boolean {
+    for (const { lane } of this.queue.partitions.values())
+      if (!lane.delays.keys.isEmpty) return true;
+    return false;
   }
 
   private get now(): number {
@@ -96,6 +133,21 @@ export class DelayedMessages implements DelayKeeper {
     let recalled = 0;
     for (const { lane } of partitions.values()) recalled += lane.delays.recalledCount;
     return recalled > most / 2 ? 0 : Math.min(most - recalled, budget.maximum - budget.held);
+  }
+
+  /** Searches and late acks take turns, because each would outdate the rows that the other reads. */
+  private async runAlone<Result>(work: () => Promise<Result>): Promise<Result> {
+    while (this.running !== undefined) await this.running;
+    let end!: () => void;
+    this.running = new Promise((resolve) => (end = resolve));
+    try {
+      return await work();
+    } finally {
+      this.running = undefined;
+      end();
+      // A waiting ack goes before the next search.
+      queueMicrotask(() => this.queue.pump());
+    }
   }
 
   private async recallUpTo(limit: number): Promise<void> {
@@ -124,6 +176,7 @@ export class DelayedMessages implements DelayKeeper {
     // Rows that are stored from now on lower it again.
     this.earliest = Infinity;
     const { records, nextDue } = await found;
+    this.searchedAt = this.now;
     let isAnyLeft = false;
     for (const record of records) {
       const leases = lanes.get(record.partition);

@@ -8,7 +8,7 @@ import type {
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
-import type { EndedLease, LeaseId } from '#shared/delivery/core/checkpoint.js';
+import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { AttemptEntry, countDelivered } from '#shared/delivery/engine/attempt-entry.js';
 import type { DeliverableEvent, LoggedEvent } from '#shared/delivery/engine/ports.js';
@@ -238,6 +238,22 @@ export class LaneLeases {
     });
   }
 
+  /**
+   * Applies a late ack of a message that was deferred. No search for due rows may run until the ack
+   * is saved.
+   * @param row its `delayed` row, if it still has one
+   */
+  ackDeferred(lease: LeaseName, offset: number, row: PendingRecord | undefined): SettleResult {
+    if (!this.owned.mayDeliver) return 'elsewhere';
+    if (row !== undefined) this.lane.recall(row, this.moment.mono);
+    const delivery = this.lane.find({ topicId: lease.topicId, offset });
+    if (delivery !== undefined) this.lane.delays.keys.returned(delivery);
+    const verdict = this.ackLate(lease, offset);
+    this.owned.deliveryEnded();
+    // The message has moved again. The worker learns its fate when it repeats the ack.
+    return verdict === 'settled' ? 'not-saved' : verdict;
+  }
+
   private get moment(): Moment {
     return momentOf(this.services.clock);
   }
@@ -362,8 +378,8 @@ export class LaneLeases {
       return 'done';
     }
     if (delivery.state === 'acknowledged') return 'done';
-    // A search for due rows could bring the message back after its ack.
-    if (this.lane.delays.keys.isMoving(delivery)) return 'ended';
+    // A running search for due rows could bring the message back, so `ackDeferred` must end it.
+    if (this.lane.delays.keys.isMoving(delivery)) return 'settled';
     if (delivery.state === 'dead-lettering' || this.deadLettering.has(delivery)) return 'dead';
     if (delivery.lastLease && compare(delivery.lastLease, lease) > 0) return 'leased-again';
     return this.ack(delivery, this.moment);

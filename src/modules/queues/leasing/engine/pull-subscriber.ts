@@ -33,7 +33,7 @@ import type { PullPolicy } from '../../domain/queue-policy.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
-import { DelayedMessages } from './delayed-messages.js';
+import { DelayedMessages, type LateAck } from './delayed-messages.js';
 import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
 import { MissedEvents } from './missed-events.js';
 import { countsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
@@ -244,22 +244,23 @@ export class PullSubscriber extends Subscriber {
     const kept = runs.map(({ lease }, at) => this.partitions.get(lease.partition) === lanes[at]);
     const results: SettleResult[] = [];
     /** By their places among the results: events that had left memory, perhaps unfinished. */
-    const ended = new Map<number, EventPosition>();
+    const ended = new Map<number, EventPosition & LateAck>();
     for (const [at, { lease, offsets }] of runs.entries()) {
       const counted = saved ? (kept[at] ? 'done' : 'elsewhere') : 'not-saved';
       const { topicId, partition } = lease;
       verdicts[at]!.forEach((verdict, index) => {
         if (verdict === 'settled' && counted === 'done')
-          ended.set(results.length, { topicId, partition, offset: offsets[index]! });
+          ended.set(results.length, {
+            topicId,
+            partition,
+            offset: offsets[index]!,
+            lease,
+            leases: lanes[at]!,
+          });
         results.push(verdict === 'done' || verdict === 'settled' ? counted : verdict);
       });
     }
-    if (ended.size === 0) return results;
-    const rows = await this.services.deadLetters.unfinishedAmong(this.state.uid, [
-      ...ended.values(),
-    ]);
-    for (const [place, position] of ended) results[place] = rows.get(position) ?? 'done';
-    return results;
+    return ended.size === 0 ? results : this.settleRows(ended, results);
   }
 
   /** Stores the present state. @returns whether that succeeded */
@@ -329,6 +330,22 @@ export class PullSubscriber extends Subscriber {
 
   private get now(): number {
     return this.services.clock.now().getTime();
+  }
+
+  /** Fills in the results of acks whose messages had left memory. */
+  private async settleRows(
+    ended: ReadonlyMap<number, EventPosition & LateAck>,
+    results: SettleResult[],
+  ): Promise<readonly SettleResult[]> {
+    const rows = await this.services.deadLetters.unfinishedAmong(this.state.uid, [
+      ...ended.values(),
+    ]);
+    for (const [place, position] of ended) results[place] = rows.get(position) ?? 'done';
+    const deferred = [...ended].filter(([place]) => results[place] === 'ended');
+    if (deferred.length === 0) return results;
+    const acked = await this.delayed.ack(deferred.map(([, ack]) => ack));
+    for (const [at, [place]] of deferred.entries()) results[place] = acked[at]!;
+    return results;
   }
 
   private usePolicyOf(state: SubscriptionState): void {

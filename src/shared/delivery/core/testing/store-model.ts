@@ -32,8 +32,6 @@ export class StoreModel {
   readonly ended = new Map<string, number>();
   /** Requested retries by offset, with their operations. */
   readonly asked = new Map<string, string>();
-  /** The offsets that have ever had a `delayed` row which keeps its key's order. */
-  readonly deferredInOrder = new Set<number>();
   lane: LaneRow | undefined;
   partition: AcquiredPartition['stored'];
   /** The requested seek. */
@@ -160,7 +158,12 @@ export class StoreModel {
     return found.map(stored).toSorted((one, other) => one.offset - other.offset);
   }
 
-  private unblockFirst(key: Buffer, isFreed: boolean): void {
+  delayedAt(topicId: string, offset: number): PendingRecord | undefined {
+    const row = this.row(topicId, offset);
+    return row?.state === 'delayed' ? stored(row) : undefined;
+  }
+
+  unblockFirst(key: Buffer, isFreed: boolean): void {
     const rows = [...this.rows.values()]
       .filter(({ keySlot, orderKey }) => keySlot !== undefined && key.equals(orderKey!))
       .sort((one, other) => one.offset - other.offset);
@@ -210,7 +213,6 @@ export class StoreModel {
     const summary = write.summary ?? present?.summary ?? null;
     const error = write.error ?? present?.error ?? null;
     const blocked = write.keySlot !== undefined;
-    if (blocked) this.deferredInOrder.add(write.offset);
     this.rows.set(nameOf(write), { ...write, record, summary, error, blocked, taken: true });
   }
 
@@ -218,7 +220,14 @@ export class StoreModel {
     const present = this.rows.get(nameOf(end));
     if (present === undefined || !present.taken) return;
     if (end.covered) this.delete(present);
-    else this.rows.set(nameOf(end), { ...present, state: 'done', record: null, operationId: null });
+    else
+      this.rows.set(nameOf(end), {
+        ...present,
+        state: 'done',
+        keySlot: undefined,
+        record: null,
+        operationId: null,
+      });
   }
 }
 

@@ -66,6 +66,9 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     return { records, nextDue: delayed.find(({ due }) => due! > until)?.due ?? null };
   };
 
+  find: DelayedRows['find'] = async (_, { topicId, offset }) =>
+    this.model.delayedAt(topicId, offset);
+
   count: DelayedRows['count'] = async (_, now) => {
     const counts = { due: 0, notDue: 0, blocked: 0 };
     for (const { state, due, blocked } of this.model.rows.values())

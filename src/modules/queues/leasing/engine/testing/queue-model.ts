@@ -43,11 +43,7 @@ export class QueueModel {
   /** The receipts before this index are older than the last seek. */
   private validFrom = 0;
 
-  /** @param deferred the offsets that the queue has moved out of memory although they keep an order */
-  constructor(
-    private readonly ordered: boolean,
-    private readonly deferred: ReadonlySet<number>,
-  ) {}
+  constructor(private readonly ordered: boolean) {}
 
   get unfinished(): readonly number[] {
     return this.messages.flatMap(({ fate, isWanted }, offset) =>
@@ -109,11 +105,7 @@ export class QueueModel {
     // The owner may have forgotten a later lease that has ended.
     const newest = this.receipts.findLast(({ offset }) => offset === leased.offset);
     const isOvertaken = message.fate === 'open' && newest !== leased && result === 'leased-again';
-    const isDeferred =
-      message.fate === 'open' && !message.lease && this.deferred.has(leased.offset);
-    const isAny =
-      (message.fate === 'unsure' || isOvertaken || (isDeferred && result === 'ended')) &&
-      expected !== 'outdated';
+    const isAny = (message.fate === 'unsure' || isOvertaken) && expected !== 'outdated';
     promise(
       result === expected || isAny,
       `${settlement.verb} of ${leased.offset}: ${result}, not ${expected}`,

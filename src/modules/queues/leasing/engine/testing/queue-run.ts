@@ -45,7 +45,7 @@ export class QueueRun {
       options.maxPending,
     );
     this.simulation.registry.isUsed = options.decodes === true;
-    this.model = new QueueModel(options.ordered, this.simulation.store.model.deferredInOrder);
+    this.model = new QueueModel(options.ordered);
   }
 
   async publish(events: readonly SimulatedEvent[]): Promise<void> {
