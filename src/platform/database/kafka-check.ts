@@ -24,10 +24,11 @@ export class KafkaCheck {
    * @returns all restores of this Kafka
    * @throws KafkaRefused for another Kafka; the errors of the log
    */
-  async compare({ topicId, canRepeat }: Leaders): Promise<readonly KafkaRestore[]> {
+  async compare({ topicId, canRepeat, epochs }: Leaders): Promise<readonly KafkaRestore[]> {
     const { records } = this.topic;
     const { kafka } = this.settings;
-    const name = kafka.declaredRestore;
+    // A process without a schema has no mark that shows the age of the copy. Another one declares.
+    const name = schemasAmong(this.settings).length > 0 ? kafka.declaredRestore : undefined;
     const own = this.stored.filter((mark) => mark.topicId === topicId);
     const lostIn = (facts: InstallationFacts) =>
       own.filter((mark) => canRepeat && isLost(mark, facts));
@@ -45,7 +46,10 @@ export class KafkaCheck {
     }
     const lost = unexplained.length > 0 ? [] : lostIn(known);
     if (lost.length === 0 && !isDeclared) return known.restores;
-    const restore = restoreOf(lost.length > 0 ? lost : own, known, Date.now());
+    const found = restoreOf(lost.length > 0 ? lost : own, known, Date.now());
+    // A new topic lacks the names of former restores, and a forgotten one must rewind nothing.
+    const isNewTopic = strangers.length > 0 && known.marks.size === 0;
+    const restore = isNewTopic ? { ...found, epochs } : found;
     await records.write({ restore: { ...restore, follows: shiftOf(known.restores), name } });
     this.log.warn(
       'Kafka has gone back to an older state. Each subscription that had read further records a gap, and gets all new events.',

@@ -136,6 +136,22 @@ describe('a Kafka that repeats its leader epochs after a restore', () => {
     expect((await start('queues', declared)).kafka.restores).toHaveLength(1);
   });
 
+  it('does not go back to the mark of a module that stopped long ago', async () => {
+    await kafka.restart();
+    const kept = await append(await start('streams'));
+    const declared = { MILLRACE_KAFKA_RESTORED: 'monday' };
+    await start('cluster', declared);
+    expect(await endOf(await start('streams', declared), kept)).toBe(2);
+  });
+
+  it('repeats nothing if a forgotten name meets a new topic `installation`', async () => {
+    const declared = { MILLRACE_KAFKA_RESTORED: 'monday' };
+    await kafka.restart();
+    const kept = await append(first);
+    const other = { MILLRACE_KAFKA_PREFIX: 'other.', MILLRACE_ABANDON_KAFKA: 'always' };
+    expect(await endOf(await start('queues', { ...declared, ...other }), kept)).toBe(2);
+  });
+
   it('is not suspected after new leaders, nor if Postgres is behind', async () => {
     await database.query('CREATE TABLE public.dump AS TABLE queues.kafka_mark');
     await kafka.restart();
