@@ -1,6 +1,7 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 
 import type { Cluster } from '../cluster/cluster.js';
+import { EpochShifts } from '../cluster/epoch-shifts.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
 import { LogUnavailable } from '../log.errors.js';
 import { epochEnd } from './kafka-admin.js';
@@ -22,7 +23,8 @@ function askBeyondLeader(followersError: number) {
   });
   const partitions = [{ partition: 0, leader: 1, leaderEpoch: 5, isr: [1, 2] }];
   const directory = { refresh: async () => ({ partitions }) } as unknown as TopicDirectory;
-  return epochEnd({ connection } as unknown as Cluster, directory, { topic: 't', partition: 0 }, 6);
+  const cluster = { connection, epochs: () => new EpochShifts([], '', 0) } as unknown as Cluster;
+  return epochEnd(cluster, directory, { topic: 't', partition: 0 }, 6);
 }
 
 describe('an epoch that the leader has not reached', () => {

@@ -3,6 +3,7 @@ import { WebhookSenders } from './webhook-senders.js';
 import { WebhookTargets } from './webhook-targets.js';
 
 const settings = {
+  url: 'https://example.com/',
   batch: { maxEvents: 100, maxBytes: 100_000, maxSeconds: 300 },
   retry: { scheduleSeconds: [] },
   secrets: [],
