@@ -118,6 +118,7 @@ describe('a received message can be sent on', () => {
   it.each([
     ['/shop', '/shop'],
     ['/sources/stripe', '/sqs/Jobs'],
+    ['%2Fsources%2Fstripe', '/sqs/Jobs'],
   ])('from %s, and then shows the source %s', (source, shown) => {
     const { attributes } = attachedEventOf(sendOn(jobs, receive(jobs, { source })));
     expect(attributes['source']).toBe('/sqs/Jobs');
@@ -128,6 +129,19 @@ describe('a received message can be sent on', () => {
 });
 
 describe('a sent message', () => {
+  it('may have a percent-encoded content type', () => {
+    const event = send(jobs, '{}', { 'ce-datacontenttype': 'application%2Fjson' });
+    expect([event.datacontenttype, event.data!.value]).toEqual(['application/json', {}]);
+  });
+
+  it('may have a percent-encoded tenant only in a queue of that tenant', () => {
+    const attributes = { 'ce-tenant': 'org%7CZo%C3%AB' };
+    for (const tenant of ['org|Zoë', attributes['ce-tenant']])
+      expect(send(queueNamed('a', tenant), 'x', attributes).tenant).toBe(tenant);
+    expect(() => send(ofAcme, 'x', attributes)).toThrow('another tenant');
+    expect(() => send(jobs, 'x', attributes)).toThrow('two tenants');
+  });
+
   it.each([
     ['{', 'application/json', '8bit'],
     ['e30=', 'application/json', 'base64'],

@@ -128,11 +128,28 @@ function requireArrival({ name, subscription }: Queue, event: CloudEvent): void 
     );
 }
 
+/** Undoes percent-encoding (RFC 3986), which gocloud.dev applies to every attribute's value. */
+const percentDecoded = (text: string): string =>
+  text.replaceAll(/(?:%[\da-f]{2})+/gi, (run) =>
+    Buffer.from(run.replaceAll('%', ''), 'hex').toString(),
+  );
+
+/** A message's tenant. @throws SqsError if its ce-tenant can mean two tenants */
+function tenantOf({ subscription: { tenant } }: Queue, attributes: MessageAttributes | undefined) {
+  const given = textIn(attributes, 'ce-tenant');
+  if (given === undefined || percentDecoded(given) === tenant) return tenant ?? undefined;
+  if (tenant !== null || percentDecoded(given) === given) return given;
+  throw invalid(
+    'The message attribute ce-tenant looks percent-encoded, so it can mean two tenants. Send it unencoded, or to a queue of its tenant.',
+  );
+}
+
 /** A message's payload and its type. @throws SqsError if a receive would return another body */
 function contentOf(body: Buffer, attributes: MessageAttributes | undefined) {
-  const type = textIn(attributes, 'ce-datacontenttype');
-  if (type === undefined)
+  const given = textIn(attributes, 'ce-datacontenttype');
+  if (given === undefined)
     return { type: CONTENT_TYPE, data: EventData.received(body, CONTENT_TYPE) };
+  const type = given.includes('/') ? given : percentDecoded(given);
   const base64 = textIn(attributes, TRANSFER_ENCODING) === 'base64' && body.toString();
   const data = EventData.received(base64 ? Buffer.from(base64, 'base64') : body, type);
   const fits = data.kind === 'bytes' ? data.bytes.toString('base64') === base64 : !base64;
@@ -176,7 +193,7 @@ export function outgoingMessage(queue: Queue, input: MessageInput, id: string): 
     datacontenttype: content.type,
     partitionkey: input.MessageGroupId,
     // A tenant's key sees only its tenant's queues, and those refuse another tenant below.
-    tenant: textIn(attributes, 'ce-tenant') ?? subscription.tenant ?? undefined,
+    tenant: tenantOf(queue, attributes),
     extensions,
     data: content.data,
   };
@@ -234,7 +251,10 @@ function messageAttributesOf(message: LeasedMessage, id: string): MessageAttribu
   // Workers rely on the tenant and on Millrace's own sources, so a sender's claim does not count.
   show('tenant');
   const claim = own['ce-source'];
-  if (claim && (claim.StringValue === undefined || isReservedSource(claim.StringValue)))
+  if (
+    claim &&
+    (claim.StringValue === undefined || isReservedSource(percentDecoded(claim.StringValue)))
+  )
     show('source');
   if (message.encoding === 'base64') set(TRANSFER_ENCODING, 'base64');
   if (isFromSqs(message)) {
