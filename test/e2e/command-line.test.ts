@@ -477,6 +477,7 @@ sources:
       () => must(`deliveries list ${hook.id} --event-id a1 --limit 1`),
       (text) => /^AT [^\n]+\n[^\n]+ told +a1 +0 +0 +delivered +200\n$/.test(text),
     );
+    expect((await start(`deliveries list ${hook.id}`).ended).stderr).toContain('may be missing');
     await eventually(
       () => must(`deliveries show ${hook.id} 0 0`),
       (text) => /answered 500[^]+webhook-signature: \[hidden\][^]+"data":"a1"/.test(text),

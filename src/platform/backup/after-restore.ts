@@ -11,7 +11,7 @@ export const RESTORED = 'restored';
 
 /** What the operator must know and do after any restore. */
 export const RESTORE_WARNING =
-  'A restore undoes later revocations and deletions: revoked keys work again, and deleted tenants and webhooks get events again. Revoke and delete them again before you run the modules webhooks and batches. Earlier portal links, sessions and read tokens no longer work.';
+  'A restore undoes later revocations and deletions: revoked keys work again, and deleted tenants and webhooks get events again. Revoke and delete them again. To send nothing until then, leave webhooks and batches out of MILLRACE_MODULES. Earlier portal links, sessions and read tokens no longer work.';
 
 /** Whether no start has completed the directory's restore yet. */
 export const isRestored = (dataDir: string): boolean => existsSync(join(dataDir, RESTORED));

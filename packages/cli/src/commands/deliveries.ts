@@ -60,6 +60,12 @@ export function addDeliveries(program: Command, session: () => Session): void {
 const resultOf = ({ error, responseStatus, file }: Attempt) =>
   error?.message ?? responseStatus ?? file;
 
+/** Says on standard error if the log may lack attempts from the time `since` on. */
+function noteHoles(session: Session, completeSince: string | null, since = ''): void {
+  if (completeSince === null) session.note('The attempt log is switched off.');
+  else if (completeSince > since) session.note(`Attempts before ${completeSince} may be missing.`);
+}
+
 function list(session: Session, id: string | undefined, options: ListOptions) {
   const { limit, last, ...filter } = options;
   const since =
@@ -68,9 +74,10 @@ function list(session: Session, id: string | undefined, options: ListOptions) {
   return session.list(
     async (page) => {
       const query = { ...filter, ...page, since, limit: Math.min(page.limit, missing) };
-      const { data, nextCursor } = await (id === undefined
+      const { data, nextCursor, completeSince } = await (id === undefined
         ? session.request('GET', '/v1/activity/attempts', { query })
         : session.request('GET', '/v1/subscriptions/{id}/attempts', { params: { id }, query }));
+      if (page.cursor === undefined) noteHoles(session, completeSince, since);
       missing -= data.length;
       return { data, nextCursor: missing > 0 ? nextCursor : null };
     },
