@@ -15,35 +15,44 @@ const partial = <Whole>(members: Partial<Record<keyof Whole, unknown>>) =>
   members as unknown as Whole;
 
 describe('the keeper of leases', () => {
-  it('wakes the readers that have waited for a check, when a silent database fails it', async () => {
-    let nowMs = 0;
-    const clock = partial<Clock>({ monotonicMs: () => nowMs });
-    const proof = new LeaseProof(clock);
-    const [asked, askedAgain, response] = [pDefer(), pDefer(), pDefer()];
-    const beats = [asked, askedAgain];
-    const heartbeat = () => {
-      beats.shift()?.resolve();
-      return response.promise;
-    };
-    const keeper = new LeaseKeeper(
-      partial<InstanceStore>({ heartbeat, leave: async () => {} }),
-      partial<LeaseStore>({ coordinate: async () => ({ generation: 1, grants: [], moved: [] }) }),
-      partial<TopicWatch>({}),
-      proof,
-      clock,
-      { ...defaultStreamLimits, tickMs: 1 },
-    );
-    const staleAtWakes: boolean[] = [];
-    const wake = () => staleAtWakes.push(proof.stale);
-    const reader = partial<Reader>({ id: 'a', subscription: { uid: 's', topic: 't' }, wake });
-    await keeper.join(reader, partial<TopicDescription>({ partitions: [] }), false);
+  it.each(['fails', 'succeeds'])(
+    'wakes the readers that have waited for a slow check that %s',
+    async (end) => {
+      let nowMs = 0;
+      const clock = partial<Clock>({ monotonicMs: () => nowMs });
+      const proof = new LeaseProof(clock);
+      const [asked, askedAgain, response] = [pDefer(), pDefer(), pDefer()];
+      const beats = [asked, askedAgain];
+      const heartbeat = () => {
+        beats.shift()?.resolve();
+        return response.promise;
+      };
+      const keeper = new LeaseKeeper(
+        partial<InstanceStore>({ heartbeat, leave: async () => {}, evictExpired: async () => {} }),
+        partial<LeaseStore>({
+          coordinate: async () => ({ generation: 1, grants: [], moved: [] }),
+          generations: async () => [],
+        }),
+        partial<TopicWatch>({}),
+        proof,
+        clock,
+        { ...defaultStreamLimits, tickMs: 1 },
+      );
+      const staleAtWakes: boolean[] = [];
+      const wake = () => staleAtWakes.push(proof.stale);
+      const reader = partial<Reader>({ id: 'a', subscription: { uid: 's', topic: 't' }, wake });
+      await keeper.join(reader, partial<TopicDescription>({ partitions: [] }), false);
 
-    await asked.promise;
-    nowMs += INSTANCE_TTL_SECONDS * 1000;
-    expect(proof.stale).toBe(true);
-    response.reject(new Error('Query read timeout'));
-    await askedAgain.promise;
-    await keeper.stop();
-    expect(staleAtWakes).toEqual([false]);
-  });
+      // The proof runs out during the check.
+      nowMs += INSTANCE_TTL_SECONDS * 500;
+      await asked.promise;
+      nowMs += INSTANCE_TTL_SECONDS * 500;
+      expect(proof.stale).toBe(true);
+      if (end === 'fails') response.reject(new Error('Query read timeout'));
+      else response.resolve({ reborn: false });
+      await askedAgain.promise;
+      await keeper.stop();
+      expect(staleAtWakes).toEqual([false]);
+    },
+  );
 });

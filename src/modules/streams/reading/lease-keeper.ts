@@ -206,21 +206,20 @@ export class LeaseKeeper {
 
   private async tick(): Promise<void> {
     const since = this.clock.monotonicMs();
-    let wasStale = this.proof.stale;
     try {
       await this.beat();
       await this.askChanged();
       this.steady = true;
     } catch (error) {
       if (this.steady) this.logger.warn(`Leases cannot be checked now: ${String(error)}`);
-      // The proof may have run out while a silent database kept this tick waiting.
-      wasStale ||= this.proof.stale;
-      this.rest();
+      this.steady = false;
     }
-    if (this.steady) {
+    if (this.steady)
       await Promise.all([...this.groups.values()].map((group) => this.settle(group)));
-      this.proof.renew(since);
-    }
+    // The proof may have run out while a slow database kept this tick waiting.
+    const wasStale = this.proof.stale;
+    if (this.steady) this.proof.renew(since);
+    else this.proof.waive();
     if (wasStale) for (const group of this.groups.values()) group.wakeReaders();
     // Not awaited: leases must be renewed even while Kafka hangs.
     this.growing ??= this.askWhereTopicsGrew().finally(() => (this.growing = undefined));
