@@ -45,7 +45,10 @@ describe('librdkafka producer', () => {
     const compressing = await RdProducer.open(config);
     await compressing.send(topic, ...numbers(500));
     expect(compressing.reports.filter(({ error }) => error)).toEqual([]);
-    expect(compressing.reports.map(({ offset }) => offset)).toEqual(numbers(500).map((_, i) => i));
+    // `flush` and the timer both collect reports, so only the log shows the order.
+    expect(compressing.reports.map(({ offset }) => offset).sort((a, b) => a - b)).toEqual(
+      numbers(500).map((_, i) => i),
+    );
     await compressing.close();
     expect(values(await read(topic, 500))).toEqual(numbers(500));
   });
