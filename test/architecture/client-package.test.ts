@@ -17,12 +17,12 @@ const MINIFY = `
 `;
 
 describe('@millrace/client', () => {
-  it('has less than 37.5 kB of minified code', () => {
+  it('has less than 38 kB of minified code', () => {
     const code = execFileSync(process.execPath, ['--input-type=module', '-e', MINIFY], {
       cwd: root,
     });
     expect(code.includes('CLIENT.BUFFER_FULL')).toBe(true);
-    expect(code.length).toBeLessThan(37_500);
+    expect(code.length).toBeLessThan(38_000);
   });
 
   it('has at most two dependencies', () => {

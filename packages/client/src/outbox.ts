@@ -51,7 +51,7 @@ export function outbox(
   // Earlier versions ignored TypeORM's schema. To follow it unasked would leave their rows behind.
   requireThat(
     schema ? !/["'$\\]/.test(schema) : !(database as { options?: TableOptions }).options?.schema,
-    'Pass a valid { schema }.',
+    'Pass { schema } if the data source has one. Its name must have no quote, $ or backslash.',
   );
   const sql = statementsFor(schema);
   return {
