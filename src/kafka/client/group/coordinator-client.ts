@@ -13,6 +13,7 @@ import { CONSUMER_PROTOCOL } from '@millrace/kafka-protocol/messages/constants.j
 import { topicErrorOf } from '../admin/topic-errors.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { OffsetToCommit } from '../event-log.js';
+import { LogUnavailable } from '../log.errors.js';
 import type { BrokerConnection } from '../network/broker-connection.js';
 import { CoordinatorFinder } from './coordinator-finder.js';
 import type { GroupTimes } from './group-times.js';
@@ -59,6 +60,7 @@ export class CoordinatorClient {
   private joinConnection:
     | { readonly broker: number; readonly connection: BrokerConnection }
     | undefined;
+  private isClosed = false;
 
   constructor(
     private readonly cluster: Cluster,
@@ -183,6 +185,12 @@ export class CoordinatorClient {
     this.joinConnection = undefined;
   }
 
+  /** Like `disconnect`, but also cancels a join that still looks for the coordinator. */
+  close(): void {
+    this.isClosed = true;
+    this.disconnect();
+  }
+
   private async ask<Arguments extends unknown[], Answer>(
     purpose: 'join' | 'group' | 'commit',
     api: API<Arguments, Answer>,
@@ -201,6 +209,7 @@ export class CoordinatorClient {
   }
 
   private connectToJoin(broker: number): BrokerConnection {
+    if (this.isClosed) throw new LogUnavailable('This process has left the group.');
     if (this.joinConnection?.broker !== broker) {
       this.disconnect();
       this.joinConnection = { broker, connection: this.cluster.open(broker) };

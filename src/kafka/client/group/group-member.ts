@@ -22,7 +22,7 @@ import { keyOf, partitionSet } from './partition-set.js';
 /** The requests of a member to its coordinator. */
 export type GroupRequests = Pick<
   CoordinatorClient,
-  'join' | 'sync' | 'heartbeat' | 'commit' | 'leave' | 'disconnect'
+  'join' | 'sync' | 'heartbeat' | 'commit' | 'leave' | 'disconnect' | 'close'
 >;
 
 /** Part of the rebalance timeout. A longer hand-over would cost the membership. */
@@ -123,7 +123,7 @@ export class GroupMember implements PartitionGroup {
     this.isJoining = false;
     await this.withdraw();
     this.ended.abort();
-    this.requests.disconnect();
+    this.requests.close();
   }
 
   private async round(): Promise<void> {

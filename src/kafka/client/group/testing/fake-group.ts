@@ -91,6 +91,10 @@ export class FakeGroup implements GroupRequests {
     this.breakOff(new LogUnavailable('hung up'));
   }
 
+  close(): void {
+    this.disconnect();
+  }
+
   private assertNotSilent(): void {
     if (this.silent) throw new LogUnavailable('silent');
   }
