@@ -9,7 +9,7 @@ import type { PlatformLog } from '../supervised-process.js';
 /** This file is in a restored data directory until its first start. */
 export const RESTORED = 'restored';
 
-/** What the operator must know and do after any restore. */
+/** Warns the operator after any restore, and names the next steps. */
 export const RESTORE_WARNING =
   'A restore undoes later revocations and deletions: revoked keys work again, and deleted tenants and webhooks get events again. Revoke and delete them again. To send nothing until then, leave webhooks and batches out of MILLRACE_MODULES. Earlier portal links, sessions and read tokens no longer work.';
 

@@ -30,7 +30,7 @@ export interface Request extends Watch {
 /** The result of a command. */
 export interface Outcome extends Backup, Partial<Inventory> {
   readonly dataDir?: string;
-  /** What the archive lacks, and what a restore undoes. */
+  /** Warnings about data that the archive lacks, and changes that a restore undoes. */
   readonly warnings: readonly string[];
 }
 

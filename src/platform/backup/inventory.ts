@@ -8,7 +8,7 @@ import { openForChild } from '../postgres/reachable-directory.js';
 import { runnableBinaries } from '../postgres/runnable-binaries.js';
 import { BackupFailed } from './backup.errors.js';
 
-/** Who has access or gets events after a restore, as sorted ids. */
+/** The sorted ids of the keys and tenants that a restore brings back. */
 export interface Inventory {
   readonly keys: readonly string[];
   /** The registered ones, and those that a key or a subscription only names. */

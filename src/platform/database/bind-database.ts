@@ -28,7 +28,7 @@ interface Schema {
   readonly hasMigrations: boolean;
 }
 
-/** What the application needs from `bindDatabase`. */
+/** The result of `bindDatabase`, which the application needs for its start. */
 export interface Binding {
   /** The size of each module's pool. */
   readonly poolSizes: Readonly<Record<string, number>>;

@@ -39,7 +39,7 @@ const DAY_MS = 24 * HOUR_MS;
 const MIB = 1024 * 1024;
 /** The default limit of Kafka's clients and brokers. */
 const USUAL_BYTES = 1_048_588;
-/** What a partition of requests or replies keeps. Its readers are seldom a second behind. */
+/** The size limit of a partition of requests or replies. Its readers are seldom a second behind. */
 const PASSING_BYTES = 64 * MIB;
 
 /**

@@ -28,7 +28,7 @@ const CREDENTIALS =
 const IDENTIFIERS =
   /idempoten(?:cy|ce)[-_]token$|(?:idempoten(?:cy|ce)|dedup[a-z]*|event|message|topic|partition|ordering|routing|correlation|object|entity|issue)[-_]key$/;
 
-/** What to say if a provider requires an option that is not set. */
+/** The error message for each required option that is missing. */
 const NEEDED: Partial<Record<keyof ProviderOptions, string>> = {
   hmac: 'needs "hmac", with at least the header of the signature',
   publicUrl: 'signs the URL that it calls: set publicUrl to it',

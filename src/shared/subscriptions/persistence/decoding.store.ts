@@ -57,7 +57,7 @@ export class DecodingStore {
     });
   }
 
-  /** What the check of health needs, by uid. Subscriptions without a problem may be missing. */
+  /** Returns the facts for the health check, by uid. Subscriptions without a problem may be missing. */
   async facts(uids: readonly string[]): Promise<ReadonlyMap<string, DecodingFacts>> {
     if (uids.length === 0) return new Map();
     const rows = await this.dataSource.query<DecodingFacts[]>(
