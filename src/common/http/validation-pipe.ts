@@ -15,6 +15,8 @@ function faultsOf(errors: readonly ValidationError[], parent = ''): FieldFault[]
     // A missing field breaks all its rules, and the first one may say that it is too long.
     if (error.value === undefined && own.length > 1)
       return [{ path, message: `${error.property} is required.` }];
+    // So does a value that should be an array.
+    if (error.constraints?.isArray) return [{ path, message: error.constraints.isArray }];
     return [...own, ...faultsOf(error.children ?? [], path)];
   });
 }
