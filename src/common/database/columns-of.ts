@@ -2,6 +2,16 @@
 export const columnsOf = <Row>(rows: readonly Row[], ...fields: (keyof Row)[]): unknown[][] =>
   fields.map((field) => rows.map((row) => row[field]));
 
+/**
+ * Writes a column as an array of Postgres, much faster than pg does. Without escapes, its items
+ * look the same as in JSON. `unnest` fills an empty column with nulls.
+ */
+export function arrayOf(column: readonly unknown[]): unknown {
+  if (column.every((value) => value === null || value === undefined)) return '{}';
+  const json = JSON.stringify(column);
+  return json.includes('\\') ? column : `{${json.slice(1, -1)}}`;
+}
+
 /** Keeps only the last item of each key, because an upsert accepts each row once. */
 export const lastOfEach = <T>(items: readonly T[], keyOf: (item: T) => string): readonly T[] => [
   ...new Map(items.map((item) => [keyOf(item), item])).values(),

@@ -5,7 +5,7 @@ import { DataSource } from 'typeorm';
 import { isAhead } from '#common/database/deadlines.js';
 import { GroupCommit } from '#common/async/group-commit.js';
 import { TaskRunner } from '#common/async/task-runner.js';
-import { columnsOf } from '#common/database/columns-of.js';
+import { arrayOf, columnsOf } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { Place } from '../domain/deduplication.js';
@@ -121,9 +121,6 @@ interface ReservationRequest {
   readonly reservations: readonly Reservation[];
 }
 
-/** An array of values that need no quotes. The driver would escape each of them. */
-const arrayOf = (values: readonly (string | number)[]): string => `{${values.join(',')}}`;
-
 function parametersOf(requests: readonly ReservationRequest[]): unknown[] {
   // `flatMap` is slow in V8.
   const reservations: Reservation[] = [];
@@ -142,7 +139,7 @@ function parametersOf(requests: readonly ReservationRequest[]): unknown[] {
     arrayOf(reservations.map(({ identity }) => identity.windowSeconds)),
     arrayOf(reservations.map(({ partition }) => partition)),
     arrayOf(reservations.map(({ index }) => index)),
-    arrayOf(reservations.map(({ identity }) => identity.fingerprint ?? 'NULL')),
+    arrayOf(reservations.map(({ identity }) => identity.fingerprint)),
     reservations.map(({ identity }) => identity.eventId),
   ];
 }
@@ -197,11 +194,7 @@ export class PostgresReservationStore implements ReservationStore {
     );
   });
   private readonly releasing = new GroupCommit((calls: readonly (readonly ReservationId[])[]) => {
-    const reservations = calls.flat();
-    const columns = [
-      reservations.map(({ key }) => key),
-      reservations.map(({ attempt }) => attempt),
-    ];
+    const columns = columnsOf(calls.flat(), 'key', 'attempt');
     return this.dataSource.query<unknown>(RELEASE, columns.map(arrayOf));
   });
   /** By attempt. In an outage, nothing is reserved, so this does not grow. */

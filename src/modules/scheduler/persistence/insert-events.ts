@@ -1,6 +1,7 @@
 /** The one statement that inserts scheduled events. Accepting them spends most of its time here. */
 import type { EntityManager } from 'typeorm';
 
+import { arrayOf } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
@@ -99,16 +100,6 @@ export const rowOf = (given: NewScheduledEvent) => ({
 });
 
 type Row = ReturnType<typeof rowOf>;
-
-/**
- * Writes a column as an array of Postgres, much faster than pg does. Without escapes, its items
- * look the same as in JSON. `unnest` fills an empty column with nulls.
- */
-function arrayOf(column: readonly unknown[]): unknown {
-  if (column.every((value) => value === null || value === undefined)) return '{}';
-  const json = JSON.stringify(column);
-  return json.includes('\\') ? column : `{${json.slice(1, -1)}}`;
-}
 
 /** All content shares one binary parameter, which needs no escaping. Each column is an array. */
 function parametersOf(rows: readonly Row[]): unknown[] {
