@@ -5,12 +5,13 @@
  * `node floor-server.mjs PORT DATABASE_URL`; without arguments, it is that second process.
  */
 import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { Pool } from 'pg';
+import { gathering } from './gathering.mjs';
 
+const ROUND_EVENTS = 4_000;
 const TABLES = `
   CREATE TABLE acks (id int PRIMARY KEY, count int);
   CREATE TABLE keys (hash uuid PRIMARY KEY);
@@ -21,15 +22,53 @@ const STATEMENTS = {
   keys: 'INSERT INTO keys SELECT md5(unnest($1::text[]))::uuid ON CONFLICT DO NOTHING',
   later: `INSERT INTO later SELECT gen_random_uuid(), at, data
     FROM json_to_recordset($1) AS job (at timestamptz, data json)`,
+  due: `DELETE FROM later WHERE ctid = ANY(ARRAY(
+    SELECT ctid FROM later WHERE at <= now() ORDER BY at LIMIT $1 FOR UPDATE SKIP LOCKED))
+    RETURNING id, data::text`,
 };
 
 function keepLog() {
   const file = openSync('log', 'a');
-  process.on('message', (text) => {
+  process.on('message', ({ text, isRead }) => {
     writeSync(file, text);
     fdatasyncSync(file);
-    process.send('synced');
+    process.send(isRead ? text : 'null');
   });
+}
+
+/** The actions of one SQS queue. Concurrent calls share a request to its owner, and a reply. */
+function sqsQueue({ store, hop, query }) {
+  const ready = [];
+  let wake;
+  const send = gathering(async (calls) => {
+    ready.push(...(await store(calls.flat())));
+    wake?.();
+  });
+  const lease = gathering(async (polls) => {
+    if (ready.length === 0) await new Promise((resolve) => setTimeout((wake = resolve), 100));
+    const max = await hop(polls.reduce((sum, poll) => sum + poll));
+    return hop(ready.splice(0, max));
+  });
+  const settle = gathering(async (calls) => {
+    await query('ack', (await hop(calls)).length);
+    await hop(null);
+  });
+  return {
+    SendMessage: send,
+    SendMessageBatch: ({ Entries }) => send(Entries),
+    async ReceiveMessage({ MaxNumberOfMessages: max, WaitTimeSeconds }) {
+      const until = performance.now() + WaitTimeSeconds * 1000;
+      let taken = [];
+      while (taken.length === 0 && performance.now() < until)
+        taken = (await lease(max)).splice(0, max);
+      return {
+        Messages: taken.map(({ MessageBody }) => ({ Body: MessageBody, ReceiptHandle: 'r' })),
+      };
+    },
+    DeleteMessage: settle,
+    DeleteMessageBatch: settle,
+    DeleteQueue() {},
+  };
 }
 
 async function serve(port, connectionString) {
@@ -37,10 +76,32 @@ async function serve(port, connectionString) {
   const database = new Pool({ connectionString });
   await database.query(TABLES);
   const query = (name, value) => database.query({ name, text: STATEMENTS[name], values: [value] });
-  /** The only client has one request under way, so the next message is the answer. */
-  async function append(jobs) {
-    log.send(JSON.stringify(jobs));
-    await once(log, 'message');
+  /** The log answers in order. */
+  const waiting = [];
+  log.on('message', (text) => waiting.shift()(JSON.parse(text)));
+  function append(jobs, isRead) {
+    log.send({ text: JSON.stringify(jobs), isRead });
+    return new Promise((resolve) => waiting.push(resolve));
+  }
+  const appendAndRead = gathering((records) => append(records, true));
+  /** A record from one module to another: synced with its concurrent ones, and read back. */
+  const hop = async (record) => (await appendAndRead(record)).shift();
+  async function publishDue(left) {
+    const client = await database.connect();
+    while (left.count > 0) {
+      await client.query('BEGIN');
+      const { rows } = await client.query(STATEMENTS.due, [ROUND_EVENTS]);
+      left.count -= rows.length;
+      // Stands for the commit that marks a round as taken.
+      await query('ack', rows.length);
+      const events = await hop(rows);
+      const ids = events.map(({ id }) => id);
+      await query('keys', ids);
+      await append(events);
+      await hop(ids);
+      await client.query('COMMIT');
+    }
+    client.release();
   }
   const ready = [];
   let wake;
@@ -66,9 +127,18 @@ async function serve(port, connectionString) {
       return ready.splice(-max);
     },
     '/wake': () => wake?.(),
+    /** Two loops, so that Postgres works while a round is on its way. */
+    '/due': (left) => Promise.all([publishDue(left), publishDue(left)]),
+    CreateQueue({ QueueName }) {
+      const toOwner = QueueName === 'direct' ? (record) => record : hop;
+      Object.assign(routes, sqsQueue({ store: hop, hop: toOwner, query }));
+    },
   };
+  // Waits for the log, so that its start does not count as time at rest.
+  await append([]);
   createServer(async (request, response) => {
-    const result = await routes[request.url](await json(request));
+    const route = request.headers['x-amz-target']?.replace('AmazonSQS.', '') ?? request.url;
+    const result = await routes[route](await json(request));
     response.end(JSON.stringify(result ?? {}));
   }).listen(Number(port), '127.0.0.1', () => console.log('listening'));
 }

@@ -1,27 +1,9 @@
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { startServer, startSyncedPostgres } from '../queues/servers.mjs';
 import { freePort } from '../support/free-port.mjs';
-
-/** Returns a function for single jobs. It passes all that came during one `send` to the next. */
-function gathering(send) {
-  let sent = Promise.resolve();
-  let next;
-  return (job) => {
-    if (next === undefined) {
-      next = [];
-      sent = sent.then(nextTurn).then(() => {
-        const jobs = next;
-        next = undefined;
-        return send(jobs);
-      });
-    }
-    next.push(job);
-    return sent;
-  };
-}
+import { gathering } from './gathering.mjs';
 
 /** `floor-server.mjs`, with the smallest client on `node:http`. */
 export const floor = {
@@ -61,6 +43,7 @@ export const floor = {
         const waking = setInterval(() => signal.aborted && post('/wake', {}), 200);
         await receiving.finally(() => clearInterval(waking));
       },
+      finishDue: (count) => post('/due', { count }),
       remove() {},
     };
   },

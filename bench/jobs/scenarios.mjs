@@ -9,8 +9,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Contender } from '../queues/contender.mjs';
 import { cpuSecondsByName, processesUnder } from '../queues/processes.mjs';
-import { millrace } from '../queues/systems/millrace.mjs';
 import { sendOpenLoop, setUpWebhooks } from './cold-start.mjs';
+import { systems } from './systems.mjs';
 
 const BUILDS = ['millrace', 'before'];
 const TEN = { senders: 16, perSend: 10, receivers: 16, perReceive: 10 };
@@ -28,13 +28,13 @@ const backlog = (concurrency) => (entrant, scale) =>
 
 /** Measures a new installation of the entrant's build, right after its start. */
 const afterStart = (measure) => async (entrant, scale) => {
-  const server = await millrace.start({ root: entrant.server.target.root });
+  const server = await systems[entrant.system].start({ root: entrant.server.target.root });
   return measure({ ...entrant, server }, scale).finally(server.stop);
 };
 
 async function atRest({ server: { platform, processes } }, scale) {
-  await platform.call('PUT', '/v1/topics/jobs', {});
-  await platform.call('PUT', '/v1/subscriptions/jobs', { topic: 'jobs', kind: 'queue' });
+  await platform?.call('PUT', '/v1/topics/jobs', {});
+  await platform?.call('PUT', '/v1/subscriptions/jobs', { topic: 'jobs', kind: 'queue' });
   const seconds = 60 * scale;
   const before = cpuSecondsByName(processes);
   await pause(seconds * 1000);
@@ -60,7 +60,8 @@ async function underTraffic({ server: { target } }, scale) {
 /** Sends, receives and deletes in three calls: through the SQS front, and then over REST. */
 async function throughSqs(entrant, scale) {
   const from = import.meta.resolve('../sqs/systems.mjs');
-  entrant.fronts ??= ['sqs', 'rest'].map((name) => new Contender(name, entrant.server, from));
+  const names = entrant.system === 'floor' ? ['floor-sqs', 'floor-rest'] : ['sqs', 'rest'];
+  entrant.fronts ??= names.map((name) => new Contender(name, entrant.server, from));
   const rates = [];
   for (const front of entrant.fronts)
     rates.push((await front.measure(TEN, { messages: Infinity, seconds: 3 * scale })).perSecond);
@@ -106,13 +107,13 @@ export const scenarios = {
     rows: [rate('schedule(), each for another time', { bullmq: 0.5, graphile: 3 })],
   },
   sqs: {
-    systems: BUILDS,
+    systems: [...BUILDS, 'floor'],
     measure: throughSqs,
     warmUps: 3,
     rows: [{ ...rate('SQS, ten messages a call', { rest: 0.6 }), own: { rest: 'REST' } }],
   },
   due: {
-    systems: ['millrace', 'pg-boss'],
+    systems: ['millrace', 'pg-boss', 'floor'],
     measure: (entrant, scale) => run(entrant, 'due', { count: thousands(100_000 * scale) }),
     warmUps: 0,
     rows: [rate('100,000 events due at one moment', { 'pg-boss': 1 })],
@@ -133,7 +134,7 @@ export const scenarios = {
     ],
   },
   rest: {
-    systems: BUILDS,
+    systems: [...BUILDS, 'floor'],
     measure: afterStart(atRest),
     warmUps: 0,
     atOnce: true,

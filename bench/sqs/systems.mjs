@@ -1,3 +1,4 @@
+import { floor } from '../jobs/floor.mjs';
 import { JsonClient } from '../queues/clients.mjs';
 import { millrace } from '../queues/systems/millrace.mjs';
 import { openSqsQueue } from './open-queue.mjs';
@@ -12,6 +13,11 @@ async function withKey({ origin, authorization }) {
   return { origin, credentials };
 }
 
+const floorQueue = (name, credentials) => ({
+  start: floor.start,
+  open: ({ host, port }) => openSqsQueue({ origin: `http://${host}:${port}`, credentials }, name),
+});
+
 /** @type {Record<string, import('../queues/systems/index.mjs').System>} */
 export const systems = {
   sqs: {
@@ -22,4 +28,7 @@ export const systems = {
     start: millrace.start,
     open: (target, name) => millrace.open(target, name, { partitions: 1, separateAcks: true }),
   },
+  // The floor checks no signature, but the client pays for it as it does with Millrace.
+  'floor-sqs': floorQueue('hops', { accessKeyId: 'floor', secretAccessKey: 'floor' }),
+  'floor-rest': floorQueue('direct'),
 };
