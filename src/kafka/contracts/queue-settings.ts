@@ -1,6 +1,7 @@
 /** The settings in a queue's definition. This is no contract. */
 import * as s from '#common/json/schema.js';
 import { TOPIC_NAME } from './catalog.contracts.js';
+import { flowFields } from './flow-settings.js';
 
 /** `key`: only one message of each key is out at a time, in the order of the topic. */
 export const queueOrderings = ['none', 'key'] as const;
@@ -17,6 +18,7 @@ export const queueLimits = {
   backoffEntries: { minimum: 0, maximum: 32 },
   maxOutstanding: { minimum: 1, maximum: 100_000 },
   maxPerSecond: { minimum: 0.01, maximum: 10_000 },
+  resultSeconds: { minimum: 1, maximum: SEVEN_DAYS },
   messages: { minimum: 1, maximum: 1_000 },
   waitSeconds: { minimum: 0, maximum: 20 },
   reasonLength: 1_000,
@@ -25,8 +27,8 @@ export const queueLimits = {
 /** What a worker gets if it asks for nothing else. */
 export const receiveDefaults = { max: 1, waitSeconds: 1 } as const;
 
-/** The settings of a queue. With the defaults, a message outlasts an outage of about 19 minutes. */
-export const queueSettingsSchema = s.named('QueueView', {
+/** A queue's plain settings. With the defaults, a message outlasts an outage of about 19 minutes. */
+export const queueFields = {
   leaseSeconds: s.defaulted(
     s.integer({
       ...queueLimits.leaseSeconds,
@@ -80,5 +82,19 @@ export const queueSettingsSchema = s.named('QueueView', {
     ),
     null,
   ),
+  resultSeconds: s.defaulted(
+    s.nullable(
+      s.integer(queueLimits.resultSeconds),
+      'How long the result of an acknowledged message is kept. Null: results are not kept.',
+    ),
+    null,
+  ),
+};
+
+/** The settings of a queue. An older state record lacks the optional ones, which means null. */
+export const queueSettingsSchema = s.named('QueueView', {
+  ...queueFields,
+  resultSeconds: s.optional(queueFields.resultSeconds),
+  ...flowFields,
 });
 export type QueueSettings = s.Infer<typeof queueSettingsSchema>;

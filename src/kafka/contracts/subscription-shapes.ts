@@ -2,8 +2,9 @@
 import * as s from '#common/json/schema.js';
 import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from './batch-settings.js';
 import { filterSchema, startSchema } from './event-shapes.js';
+import { flowInputFields, flowOf } from './flow-settings.js';
 import { healthSchema, healthStates } from './health.contracts.js';
-import { queueSettingsSchema } from './queue-settings.js';
+import { queueFields, queueSettingsSchema } from './queue-settings.js';
 import * as sample from './samples.js';
 import { optionFields, optionInputFields } from './subscription-options.js';
 import { subscriptionKinds, subscriptionStatuses } from './subscriptions.contracts.js';
@@ -50,11 +51,12 @@ const group = <Of extends s.Fields>(fields: Of, description?: string) =>
   s.optional(s.nullable(s.closed(fields), description));
 
 const kindFields = {
-  queue: group(s.settings(queueSettingsSchema.properties), 'For kind `queue`.'),
+  queue: group({ ...s.settings(queueFields), ...flowInputFields }, 'For kind `queue`.'),
   webhook: group(
     {
       url: s.optional(s.string({ format: 'uri', description: 'Required, except in a patch.' })),
       ...s.settings(webhookFields),
+      ...flowInputFields,
       retry: group(s.settings(webhookRetrySchema.properties)),
       batch: group(s.settings(webhookBatchSchema.properties), 'Null: one by one.'),
       headers: s.optional(webhookInputFields.headers),
@@ -168,6 +170,7 @@ export const subscriptionExample: SubscriptionView = {
   webhook: {
     ...webhook,
     ...s.withDefaults(webhookFields, webhook),
+    ...flowOf({}),
     batch: null,
     headers: {},
     oauth2: null,

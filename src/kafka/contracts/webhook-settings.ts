@@ -1,5 +1,6 @@
 /** The delivery settings in a webhook subscription's definition. This is no contract. */
 import * as s from '#common/json/schema.js';
+import { flowFields } from './flow-settings.js';
 import { storedUrlSchema, type StoredUrl } from './stored-url.js';
 import { credentialFields, storedCredentialFields } from './webhook-credentials.js';
 
@@ -110,6 +111,7 @@ export const webhookFields = {
 /** The settings that responses show as they are stored. */
 export const openWebhookFields = {
   ...webhookFields,
+  ...flowFields,
   retry: webhookRetrySchema,
   batch: s.nullable(webhookBatchSchema, 'Null: one by one.'),
 };

@@ -43,6 +43,7 @@ import { AddClearedSubscriptions1798243440002 } from './persistence/migrations/1
 import { AddAllTenants1798243450001 } from './persistence/migrations/1798243450001-add-all-tenants.js';
 import { AddRaw1798243530001 } from './persistence/migrations/1798243530001-add-raw.js';
 import { StoreOptionsAsJson1798243610001 } from './persistence/migrations/1798243610001-store-options-as-json.js';
+import { AddFlowControl1798244030000 } from './persistence/migrations/1798244030000-add-flow-control.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
@@ -102,6 +103,7 @@ const fromSettings: Provider[] = [
         AddAllTenants1798243450001,
         AddRaw1798243530001,
         StoreOptionsAsJson1798243610001,
+        AddFlowControl1798244030000,
       ],
     }),
     TransportModule.forModule({ module: 'subscriptions', sendsRequests: true }),

@@ -1,6 +1,7 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { delayProblem, ownDelayOf } from '#common/events/delay.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import { flowOf } from '#kafka/contracts/flow-settings.js';
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
@@ -40,6 +41,7 @@ export function queuePolicy(
   return {
     ordered: settings.ordering === 'key',
     maxPerSecond: settings.maxPerSecond,
+    ...flowOf(settings),
     schedule: {
       pausesMs: settings.backoffSeconds.map((seconds) => seconds * 1_000),
       jitter: JITTER,

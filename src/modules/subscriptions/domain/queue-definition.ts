@@ -2,27 +2,24 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { delayProblem } from '#common/events/delay.js';
 import * as s from '#common/json/schema.js';
-import {
-  queueLimits,
-  queueSettingsSchema,
-  type QueueSettings,
-} from '#kafka/contracts/queue-settings.js';
+import { queueFields, queueLimits, type QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
+import { designFlow } from './flow-definition.js';
 import { requirePauses } from './pauses.js';
 import { QueueBackoffInvalid, QueueDelayInvalid } from './subscription.errors.js';
 
 /** The default settings. */
-export const queueDefaults: QueueSettings = s.defaultsOf(queueSettingsSchema.properties);
+export const queueDefaults: QueueSettings = designQueue(null);
 
 /**
  * Completes a definition with the defaults. `maxDeliveries: null` stays, and means no limit.
- * @throws QueueBackoffInvalid
+ * @throws QueueBackoffInvalid, FlowControlInvalid
  */
 export function designQueue(input: SubscriptionInput['queue']): QueueSettings {
-  const settings = s.withDefaults(queueSettingsSchema.properties, input);
+  const settings = s.withDefaults(queueFields, input);
   const { backoffEntries, delaySeconds } = queueLimits;
   requirePauses(settings.backoffSeconds, backoffEntries.maximum, delaySeconds, QueueBackoffInvalid);
-  return settings;
+  return { ...settings, ...designFlow(input ?? {}) };
 }
 
 /**

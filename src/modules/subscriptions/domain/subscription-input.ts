@@ -24,11 +24,19 @@ export function applyPatch(present: SubscriptionView, patch: SubscriptionPatch):
     ...patch,
     start,
     filter: filter === undefined ? present.filter : mergePatch(present.filter, filter),
-    // `mergePatch` would remove `maxDeliveries: null`, and so bring the default limit back.
-    queue: queue === undefined ? present.queue : queue && { ...present.queue, ...queue },
+    queue: queue === undefined ? present.queue : queue && patchQueue(present.queue, queue),
     webhook: patchWebhook(present.webhook, webhook),
     batch: patchBatch(present.batch, batch),
   } as SubscriptionInput;
+}
+
+function patchQueue(
+  present: SubscriptionView['queue'],
+  patch: NonNullable<SubscriptionPatch['queue']>,
+): object {
+  // `mergePatch` removes `maxDeliveries: null`, which would bring the default limit back.
+  const { maxDeliveries = present?.maxDeliveries } = patch;
+  return { ...(mergePatch(present, patch) as object), maxDeliveries };
 }
 
 /** @throws UnknownKind */

@@ -124,6 +124,12 @@ export class QueueBackoffInvalid extends errorClass(
 /** A queue's delay, or a pause of its backoff, outlasts the topic's retention. */
 export class QueueDelayInvalid extends errorClass('SUBSCRIPTIONS.QUEUE_DELAY_INVALID', 'invalid') {}
 
+/** Limits or a debounce are incomplete, or contradict another setting. */
+export class FlowControlInvalid extends errorClass(
+  'SUBSCRIPTIONS.FLOW_CONTROL_INVALID',
+  'invalid',
+) {}
+
 /** A queue's dead-letter topic is its own, or could drop dead letters. */
 export class DeadLetterTopicUnfit extends errorClass(
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID',

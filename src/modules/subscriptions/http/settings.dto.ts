@@ -3,7 +3,13 @@ import { IsOptional } from 'class-validator';
 import { Field, OptionalField, OptionalObject, settingsBodyOf } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { batchFields } from '#kafka/contracts/batch-settings.js';
-import { queueSettingsSchema } from '#kafka/contracts/queue-settings.js';
+import {
+  debounceSchema,
+  flowFields,
+  flowInputFields,
+  groupLimitSchema,
+} from '#kafka/contracts/flow-settings.js';
+import { queueFields } from '#kafka/contracts/queue-settings.js';
 import {
   clientCertificateSchema,
   credentialFields,
@@ -37,8 +43,20 @@ export class WebhookClientCertificateBody extends settingsBodyOf(
   clientCertificateSchema.properties,
 ) {}
 
+/** The limits of each tenant, or of each key. */
+export class GroupLimitBody extends settingsBodyOf(groupLimitSchema.properties) {}
+
+/** When the newest event of a key is delivered. The domain reports missing fields. */
+export class DebounceBody extends settingsBodyOf(debounceSchema.properties) {}
+
+const flowBodies = {
+  perTenant: OptionalObject(GroupLimitBody, flowFields.perTenant.description),
+  perKey: OptionalObject(GroupLimitBody, flowFields.perKey.description),
+  debounce: OptionalObject(DebounceBody, flowFields.debounce.description),
+};
+
 /** How to send events; null: the default. */
-class WebhookOptions extends settingsBodyOf(webhookFields) {
+class WebhookOptions extends settingsBodyOf({ ...webhookFields, ...flowInputFields }, flowBodies) {
   @OptionalObject(RetryBody)
   readonly retry?: RetryBody | null;
 
@@ -75,9 +93,10 @@ export class WebhookPatchBody extends WebhookOptions {
 }
 
 /** The field `queue` of a subscription; null: the default. The domain checks the pauses. */
-export class QueueBody extends settingsBodyOf(queueSettingsSchema.properties, {
-  backoffSeconds: s.array(s.number()),
-}) {}
+export class QueueBody extends settingsBodyOf(
+  { ...queueFields, ...flowInputFields },
+  { ...flowBodies, backoffSeconds: s.array(s.number()) },
+) {}
 
 /** The domain checks the ranges, because that error has a code of its own. */
 const checked = { maxEvents: s.integer(), maxBytes: s.integer(), maxSeconds: s.integer() };

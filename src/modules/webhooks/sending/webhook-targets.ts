@@ -5,6 +5,7 @@ import { MillraceError } from '#common/errors/millrace-error.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { flowOf } from '#kafka/contracts/flow-settings.js';
 import { decryptUrl, hideUrl } from '#kafka/contracts/stored-url.js';
 import type {
   SubscriptionOf,
@@ -52,6 +53,7 @@ const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
       webhook.maxInFlight ?? (webhook.batch ? FIRST_IN_FLIGHT : webhookLimits.maxInFlight.maximum),
   },
   maxPerSecond: webhook.maxPerSecond,
+  ...flowOf(webhook),
   schedule: {
     pausesMs: retry.scheduleSeconds.map((seconds) => seconds * 1_000),
     jitter: retry.jitter,

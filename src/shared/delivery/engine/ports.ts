@@ -1,6 +1,7 @@
 /** A delivery kind provides these interfaces to the engine. */
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { RecordHeader } from '#kafka/client/event-log.js';
+import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
@@ -8,7 +9,7 @@ import type { PendingRecord } from '../core/checkpoint.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 
 /** When a subscription's events are delivered. */
-export interface DeliveryPolicy {
+export interface DeliveryPolicy extends FlowSettings {
   /** Whether events of one key are delivered one after the other. */
   readonly ordered: boolean;
   /** Attempts that start per second, over all processes; null: no limit. */

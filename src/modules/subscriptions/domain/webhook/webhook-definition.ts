@@ -6,6 +6,7 @@ import {
   webhookRetrySchema,
   type webhookDefinitionSchema,
 } from '#kafka/contracts/webhook-settings.js';
+import { designFlow } from '../flow-definition.js';
 import { mergePatch } from '../merge-patch.js';
 import { requirePauses } from '../pauses.js';
 import { SettingsMissing } from '../subscription.errors.js';
@@ -55,7 +56,7 @@ function requireNoConflict(definition: WebhookDefinition): WebhookDefinition {
 /**
  * Completes a definition with the defaults.
  * @throws SettingsMissing, WebhookUrlInvalid, WebhookHeadersInvalid, WebhookScheduleInvalid,
- *   WebhookBatchInvalid, WebhookBatchConflict, WebhookCredentialsInvalid
+ *   WebhookBatchInvalid, WebhookBatchConflict, WebhookCredentialsInvalid, FlowControlInvalid
  */
 export function designWebhook(input: WebhookInput | null): WebhookDefinition {
   if (input === null) throw new SettingsMissing('webhook', 'webhook.url');
@@ -63,6 +64,7 @@ export function designWebhook(input: WebhookInput | null): WebhookDefinition {
   return requireNoConflict({
     url: requireWebhookUrl(input.url),
     ...plain,
+    ...designFlow(input),
     retry: designRetry(input.retry),
     batch: designWebhookBatch(input.batch ?? null, plain.ordering),
     headers: requireHeaders(input.headers ?? {}),

@@ -1,0 +1,56 @@
+import * as s from '#common/json/schema.js';
+import {
+  debounceRange,
+  groupLimitSchema,
+  type Debounce,
+  type FlowInput,
+  type FlowSettings,
+  type GroupLimit,
+} from '#kafka/contracts/flow-settings.js';
+import { FlowControlInvalid } from './subscription.errors.js';
+
+/** By default, a key that is never quiet waits this many times `debounce.seconds`. */
+const QUIET_PERIODS = 10;
+
+function designLimit(name: string, input: FlowInput['perKey']): GroupLimit | null {
+  if (!input) return null;
+  const limit = s.withDefaults(groupLimitSchema.properties, input);
+  if (limit.concurrency !== null || limit.maxPerSecond !== null) return limit;
+  throw new FlowControlInvalid(
+    `\`${name}\` needs \`concurrency\` or \`maxPerSecond\`. For no limit, set \`${name}\` to null.`,
+  );
+}
+
+function designDebounce(input: FlowInput['debounce']): Debounce | null {
+  if (!input) return null;
+  const { seconds } = input;
+  if (seconds == null)
+    throw new FlowControlInvalid('`debounce` needs `seconds`. To turn it off, set it to null.');
+  const maxSeconds = input.maxSeconds ?? Math.min(seconds * QUIET_PERIODS, debounceRange.maximum);
+  if (maxSeconds >= seconds) return { seconds, maxSeconds };
+  throw new FlowControlInvalid(
+    `\`debounce.maxSeconds\` is ${maxSeconds}, so no key could wait the ${seconds} s of \`debounce.seconds\`. Raise it, or set it to null for the default.`,
+  );
+}
+
+/**
+ * Completes the limits and the debounce of a queue or a webhook with the defaults.
+ * @throws FlowControlInvalid if they are incomplete, or contradict each other or the ordering
+ */
+export function designFlow(
+  input: FlowInput & { readonly ordering?: string | null },
+): Required<FlowSettings> {
+  const perTenant = designLimit('perTenant', input.perTenant);
+  const perKey = designLimit('perKey', input.perKey);
+  const debounce = designDebounce(input.debounce);
+  if ((perKey?.concurrency ?? 1) > 1 && (debounce || input.ordering === 'key'))
+    throw new FlowControlInvalid(
+      `\`${debounce ? 'debounce' : 'ordering: key'}\` delivers one event of a key at a time, so \`perKey.concurrency\` cannot be above 1.`,
+    );
+  for (const name of ['concurrency', 'maxPerSecond'] as const)
+    if ((perKey?.[name] ?? 0) > (perTenant?.[name] ?? Infinity))
+      throw new FlowControlInvalid(
+        `\`perKey.${name}\` is above \`perTenant.${name}\`. A key belongs to one tenant, so it could never reach its limit.`,
+      );
+  return { perTenant, perKey, debounce };
+}
