@@ -12991,7 +12991,7 @@ export interface operations {
                              * @description `delivered`, `committed` and `written` are successes. `passed`: the subscription is past the event, and the outcome is no longer known. `unavailable`: its module has not replied.
                              * @enum {string}
                              */
-                            state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "dead-letter-removed" | "gap" | "passed" | "not-matched" | "unavailable";
+                            state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed" | "not-matched" | "unavailable";
                             /** @description Nothing more happens to the event unless a user asks for it. */
                             finished: boolean;
                             /** @description Null: nothing more happens, or that is not known. */
@@ -13018,6 +13018,8 @@ export interface operations {
                             deadLetterId?: string;
                             /** @description The earlier event of the same key and partition. */
                             waitsForOffset?: number;
+                            /** @description The later event of the same key and partition. */
+                            supersededByOffset?: number;
                             file?: {
                                 url: string;
                                 /** Format: date-time */

@@ -22,6 +22,8 @@ export const offsetStates = [
   'pending',
   ...successStates,
   'skipped',
+  'superseded',
+  'cancelled',
   'dead-letter-removed',
   'gap',
   'passed',
@@ -48,6 +50,8 @@ export interface DeliveryStatus {
   readonly deadLetterId?: string;
   /** For `parked`: the earlier event of its key, in the same partition. */
   readonly waitsForOffset?: number;
+  /** For `superseded`: the later event of its key that took its place, in the same partition. */
+  readonly supersededByOffset?: number;
   readonly file?: { readonly url: string; readonly writtenAt: string };
   readonly gapReason?: GapReason;
   /** When the log was found truncated at or before the offset. Earlier attempts sent other events. */

@@ -79,6 +79,7 @@ const subscriptionFate = s.object({
   error: s.optional(attemptFaultSchema),
   deadLetterId: s.optional(s.string()),
   waitsForOffset: s.optional(s.integer('The earlier event of the same key and partition.')),
+  supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),
   file: s.optional(s.object({ url: s.string(), writtenAt: s.time() })),
   gapReason: s.optional(s.choice(['expired', 'unreadable'])),
 });

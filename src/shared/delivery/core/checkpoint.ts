@@ -110,6 +110,14 @@ export interface PendingEnd extends PendingName {
   readonly covered: boolean;
 }
 
+/** Why an event ends without a success. A number is the offset of the event that supersedes it. */
+export type EarlyCause = 'cancelled' | number;
+
+/** An event that is settled on purpose, although it was not delivered. */
+export interface EarlyEnd extends PendingName {
+  readonly cause: EarlyCause;
+}
+
 /** A subscription's position in a partition. It exists once the engine knows the subscription. */
 export interface LaneRow {
   readonly subscriptionUid: string;
@@ -188,6 +196,7 @@ export interface PartitionCheckpoint extends PartitionName {
   readonly lanes: readonly LaneRow[];
   readonly writes: readonly PendingWrite[];
   readonly ends: readonly PendingEnd[];
+  readonly earlyEnds?: readonly EarlyEnd[];
   /** Applied after `writes` and `ends`. */
   readonly freedKeys?: readonly FreedKey[];
   /** Delays all retries of these subscriptions in this partition. Applied before `writes`. */

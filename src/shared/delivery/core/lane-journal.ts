@@ -3,6 +3,8 @@ import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import type {
   CountedOnce,
+  EarlyCause,
+  EarlyEnd,
   PendingEnd,
   PendingWrite,
   LaneGap,
@@ -19,6 +21,7 @@ export interface LaneChanges {
   readonly row: LaneRow | undefined;
   readonly writes: readonly PendingWrite[];
   readonly ends: readonly PendingEnd[];
+  readonly earlyEnds: readonly EarlyEnd[];
   readonly freedKeys?: readonly FreedKey[];
   readonly shifts: readonly (RetryShift & CountedOnce)[];
   readonly gaps: readonly LaneGap[];
@@ -78,6 +81,7 @@ export class LaneJournal {
   unsaved: number[] = [];
   private readonly dirty = new Set<Delivery>();
   private ended: Position[] = [];
+  private earlyEnds: EarlyEnd[] = [];
   /** Rows in the state `done`, kept until the stored floor has passed them. */
   private readonly done = new Map<string, Position>();
   private shifts: (RetryShift & Partial<CountedOnce>)[] = [];
@@ -145,6 +149,12 @@ export class LaneJournal {
     if (delivery.rowState !== 'none') this.ended.push(delivery);
   }
 
+  /** Records why an event was not delivered. The lane's row stores that it is settled. */
+  endedEarly({ topicId, offset }: Position, cause: EarlyCause): void {
+    this.earlyEnds.push({ subscriptionUid: this.options.subscriptionUid, topicId, offset, cause });
+    this.rowMoved();
+  }
+
   /** The key of a delivery that has ended waits until that is stored. */
   keyWaits(delivery: Delivery): void {
     this.waitingKeys.push(delivery);
@@ -192,6 +202,7 @@ export class LaneJournal {
       row: this.rowChanged ? row() : undefined,
       writes: written.map((delivery) => this.writeOf(delivery, inFlightDue)),
       ends: this.takeEnds(coveredBelow, topicId),
+      earlyEnds: this.earlyEnds.splice(0),
       shifts: this.shifts.map((shift) => ({ since, ...shift })),
       gaps: this.gaps.map((gap) => ({ subscriptionUid: this.options.subscriptionUid, gap })),
       operations: this.operations.map((step) => ({ since, ...step })),
@@ -216,6 +227,7 @@ export class LaneJournal {
     for (const delivery of changes.written) if (delivery.state !== 'finished') this.write(delivery);
     this.waitingKeys = [...changes.ended, ...this.waitingKeys];
     this.ended = [...changes.ends, ...this.ended];
+    this.earlyEnds = [...changes.earlyEnds, ...this.earlyEnds];
     this.shifts = [...changes.shifts, ...this.shifts];
     this.gaps = [...changes.gaps.map(({ gap }) => gap), ...this.gaps];
     this.operations = [...changes.operations, ...this.operations];

@@ -1,5 +1,5 @@
 import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
-import { OF_LANE } from './checkpoint.js';
+import { OF_LANE, type EarlyCause } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal } from './lane-journal.js';
@@ -26,6 +26,15 @@ export class LaneOutcomes {
     if (delivery.state === 'finished') return;
     const { operationId } = delivery;
     if (operationId !== null) this.journal.step({ operationId, delivered: 1, failed: 0 });
+    this.contents.close(delivery);
+  }
+
+  /** Ends a withdrawn delivery that is cancelled or superseded. */
+  endEarly(delivery: Delivery, cause: EarlyCause): void {
+    if (delivery.state === 'finished') return;
+    this.journal.endedEarly(delivery, cause);
+    this.endRequestedRetries([delivery]);
+    this.countFailure(delivery);
     this.contents.close(delivery);
   }
 

@@ -484,6 +484,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       lanes: changes.flatMap(({ row }) => row ?? []),
       writes: changes.flatMap(({ writes }) => writes),
       ends: changes.flatMap(({ ends }) => ends),
+      earlyEnds: changes.flatMap(({ earlyEnds }) => earlyEnds),
       freedKeys: changes.flatMap(({ freedKeys }) => freedKeys ?? []),
       shifts: parts.flatMap(([{ lane }, { shifts }]) =>
         shifts.map((shift) => ({ ...shift, subscriptionUid: lane.subscriptionUid })),

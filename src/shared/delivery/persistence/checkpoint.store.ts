@@ -19,6 +19,7 @@ import {
   type StoredSeek,
 } from '../core/checkpoint.js';
 import { unblockFirstRows } from './delayed.store.js';
+import { storeEarlyEnds } from './early-ends.js';
 import { raiseEpochs, type StoredBefore } from './floors.js';
 import { keptRecords } from './kept-records.js';
 import { lanesOf, storeFloorsAndLanes } from './lanes.js';
@@ -140,6 +141,7 @@ const movesOnlyPositions = (checkpoint: PartitionCheckpoint): boolean =>
   [
     checkpoint.writes,
     checkpoint.ends,
+    checkpoint.earlyEnds ?? [],
     checkpoint.freedKeys ?? [],
     checkpoint.shifts,
     checkpoint.gaps,
@@ -161,6 +163,7 @@ async function writeAll(
   await recordGaps(manager, held);
   await shiftRetries(manager, held);
   await storePending(manager, held);
+  await storeEarlyEnds(manager, held);
   await endPending(manager, held);
   await unblockFirstRows(manager, held);
   const retried = await endRequestedRetries(manager, held);

@@ -15,6 +15,7 @@ import type {
   PendingRecord,
 } from '../core/checkpoint.js';
 import type { DelayedCounts, DelayedRows, DueRows } from '../engine/ports.js';
+import { EARLY_ENDS_OF_FLOOR, expireEarlyEnds, removeEarlyEnds } from './early-ends.js';
 import { lockFloor } from './floors.js';
 import { COLUMNS, pendingRecordOf, type PendingRow } from './pending-records.js';
 import { failRequestedRetries } from './requested-retries.js';
@@ -138,6 +139,7 @@ export class DelayedStore implements DelayedRows {
           ORDER BY e."offset" LIMIT 1)
          UNION ALL SELECT FROM pending_records e
          WHERE e.topic = f.topic AND e.partition = f.partition AND ${RELIES_ON_LOG}
+         UNION ALL SELECT FROM ${EARLY_ENDS_OF_FLOOR}
          LIMIT 1) AS first`,
     );
   }
@@ -163,6 +165,7 @@ export class DelayedStore implements DelayedRows {
   /** Turns the rows of events that the log no longer has into gaps, a part per transaction. */
   async expire(partition: DelayedPartition, startOffset: number): Promise<void> {
     while (await this.dataSource.transaction((each) => expirePart(each, partition, startOffset)));
+    await expireEarlyEnds(this.dataSource.manager, partition, startOffset);
   }
 
   /** Deletes the rows that the deletion of their subscriptions has left. */
@@ -170,10 +173,14 @@ export class DelayedStore implements DelayedRows {
     if (!(await mayHaveRows(this.dataSource, 'deleted_subscriptions'))) return;
     const deleted = await this.dataSource.query<{ uid: string }[]>(
       `SELECT uid FROM deleted_subscriptions d, LATERAL (
-         SELECT FROM pending_records WHERE subscription_uid = d.uid AND state = 'delayed'
-         ORDER BY blocked, due LIMIT 1) AS first`,
+         (SELECT FROM pending_records WHERE subscription_uid = d.uid AND state = 'delayed'
+         ORDER BY blocked, due LIMIT 1)
+         UNION ALL SELECT FROM early_ends WHERE subscription_uid = d.uid LIMIT 1) AS first`,
     );
-    for (const { uid } of deleted) while (await removeDelayed(this.dataSource.manager, uid));
+    for (const { uid } of deleted) {
+      while (await removeDelayed(this.dataSource.manager, uid));
+      while (await removeEarlyEnds(this.dataSource.manager, uid));
+    }
   }
 }
 

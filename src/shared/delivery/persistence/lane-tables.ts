@@ -4,6 +4,7 @@ import { isRecent } from '#common/database/deadlines.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { removeDelayed } from './delayed.store.js';
+import { EARLY_END, removeEarlyEnds } from './early-ends.js';
 import { containsOffset } from './packed-offsets.js';
 
 const REMOVED_AT_ONCE = 1_000;
@@ -88,7 +89,7 @@ const LOWEST_DELAYED = `(
 
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
 export const laneTables: KindTables = {
-  status: { columns: `${LANE}, ${PENDING}`, joins: JOINS },
+  status: { columns: `${LANE}, ${PENDING}, ${EARLY_END} AS "earlyEnd"`, joins: JOINS },
 
   backlogs: (manager, uids) =>
     manager.query(
@@ -123,6 +124,7 @@ export const laneTables: KindTables = {
     while (removed === REMOVED_AT_ONCE) removed = await removePending(manager, uid);
     // All checkpoints wait for this transaction, so a sweep deletes any further ones.
     await removeDelayed(manager, uid);
+    await removeEarlyEnds(manager, uid);
     await deleteFrom(manager, SMALL_TABLES, uid);
   },
 };

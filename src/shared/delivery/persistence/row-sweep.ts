@@ -6,6 +6,7 @@ import {
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
 import { removeDelayed } from './delayed.store.js';
+import { removeEarlyEnds } from './early-ends.js';
 import { laneTables } from './lane-tables.js';
 import { failedStep } from './seeks.js';
 
@@ -111,6 +112,7 @@ export class RowSweep {
   /** Deletes all rows of a missing subscription. */
   async removeRows(uid: string): Promise<void> {
     while (await removeDelayed(this.dataSource.manager, uid));
+    while (await removeEarlyEnds(this.dataSource.manager, uid));
     await this.dataSource.transaction((manager) => deleteRows(manager, laneTables, uid));
   }
 

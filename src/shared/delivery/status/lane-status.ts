@@ -8,6 +8,7 @@ import {
   type StatusRow,
 } from '#shared/subscriptions/domain/delivery-status.js';
 import { rematchOffset } from '#shared/subscriptions/domain/subscription-matcher.js';
+import type { EarlyCause } from '../core/checkpoint.js';
 import { nextAttemptOf, type ScheduledRecord, type SchedulingPolicy } from './next-attempt.js';
 
 /** A pending record of the event in question. */
@@ -34,6 +35,7 @@ export interface LaneStatusRow extends StatusRow {
     /** Whether the event is among the settled ones beyond `offset`. */
     readonly hasSettled: boolean;
   } | null;
+  readonly earlyEnd?: EarlyCause | null;
   /** Newest first. */
   readonly pending: readonly EventPendingRecord[];
 }
@@ -85,6 +87,8 @@ function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   const heldBy = lane?.reason ? holdsByReason[lane.reason] : undefined;
   // A requested seek skips nothing yet, because a running attempt may still succeed.
   if (position.offset >= (requestedSeek ?? Infinity)) return { state: 'pending', heldBy };
+  if (row.earlyEnd === 'cancelled') return { state: 'cancelled' };
+  if (row.earlyEnd != null) return { state: 'superseded', supersededByOffset: row.earlyEnd };
   if (isBeforeStart(subscription, position, row)) return { state: 'skipped' };
   if (lane === null || !hasPassed(question, lane, row)) return { state: 'pending', heldBy };
   const { filterRevision, leaderEpoch } = lane;

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
+import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { SeekStore } from '#shared/delivery/persistence/seeks.js';
 import {
@@ -50,6 +51,7 @@ async function subscribe() {
   };
   return {
     uid,
+    at,
     states: async (...offsets: number[]) => (await Promise.all(offsets.map(stateAt))).join(' '),
     reach: (floor: number, more?: Partial<PartitionCheckpoint>) =>
       store.write([checkpoint(at, ownerEpoch, { floor, lanes: [lane(uid)], ...more })]),
@@ -90,6 +92,36 @@ describe('the outcome of a passed event', () => {
     await seek(4, 3);
     await reach(4);
     expect(await states(1, 2, 3)).toBe('delivered dead-letter-removed delivered');
+  });
+
+  it('is an early end until a resend, a truncation or a replay, and expires with the log', async () => {
+    const { uid, at, reach, seek, states } = await subscribe();
+    const early = (offset: number, cause: 'cancelled' | number = 99) => ({
+      subscriptionUid: uid,
+      topicId: TOPIC_ID,
+      offset,
+      cause,
+    });
+    await reach(2, { earlyEnds: [early(1, 'cancelled')] });
+    await reach(99, { earlyEnds: [2, 3, 70, 71, 72].map((offset) => early(offset)) });
+    expect(await states(1, 2, 4, 72)).toBe('cancelled superseded delivered superseded');
+
+    await reach(99, { writes: [retry(uid, 2, { operationId: 'resend' })] });
+    const operations = [{ operationId: 'resend', delivered: 1, failed: 0, since: Infinity }];
+    await reach(99, { ends: [end(uid, 2, true)], operations });
+    await reach(72, { retire: { fromOffset: 72, as: 'former' } });
+    expect(await states(2, 3, 71, 72)).toBe('delivered superseded superseded pending');
+
+    await seek(72, 71);
+    await reach(72, { lanes: [lane(uid, { seek: 1 })] });
+    expect(await states(70, 71)).toBe('superseded delivered');
+
+    const sweep = new DelayedStore(schema.dataSource);
+    expect(await sweep.partitions()).toContainEqual(at);
+    await sweep.expire(at, 70);
+    expect(await schema.dataSource.query('SELECT block::int FROM early_ends')).toEqual([
+      { block: 1 },
+    ]);
   });
 
   it('does not pass to the new events of a truncated log', async () => {

@@ -47,6 +47,7 @@ describe("delivery's tables", () => {
   const tables = [
     'dead_letter_announcements',
     'deleted_subscriptions',
+    'early_ends',
     'endpoints',
     'gaps',
     'health',

@@ -13,10 +13,19 @@ const canResend = ({ subscription: { kind, status }, match, state }: Subscriptio
   (kind === 'webhook' || kind === 'queue') &&
   status !== 'broken' &&
   !['unknown', 'other-tenant'].includes(match.result) &&
-  ['delivered', 'passed', 'skipped', 'dead-letter-removed', 'gap', 'not-matched'].includes(state);
+  [
+    'delivered',
+    'passed',
+    'skipped',
+    'superseded',
+    'cancelled',
+    'dead-letter-removed',
+    'gap',
+    'not-matched',
+  ].includes(state);
 
 function Causes({ row, position }: { row: SubscriptionFate; position: EventPosition }) {
-  const { state, deadLetterId, waitsForOffset, hasEarlierAttempts } = row;
+  const { state, deadLetterId, waitsForOffset, supersededByOffset, hasEarlierAttempts } = row;
   const params = { id: row.subscription.id };
   const event = { partition: String(position.partition), offset: String(position.offset) };
   return (
@@ -33,6 +42,11 @@ function Causes({ row, position }: { row: SubscriptionFate; position: EventPosit
       {waitsForOffset !== undefined && (
         <EventLink position={{ ...position, offset: waitsForOffset }} subscription={params.id}>
           Open the earlier event
+        </EventLink>
+      )}
+      {supersededByOffset !== undefined && (
+        <EventLink position={{ ...position, offset: supersededByOffset }} subscription={params.id}>
+          Open the later event
         </EventLink>
       )}
       {state === 'retrying' && (

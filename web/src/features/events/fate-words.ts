@@ -21,6 +21,8 @@ export const STATES: Words<
   'dead-letter': ['Dead letter', 'bad'],
   gap: ['Gap', 'bad', 'The event expired or became unreadable before the subscription read it.'],
   skipped: ['Skipped', 'warn', 'A seek or purge moved the subscription past the event.'],
+  superseded: ['Superseded', 'neutral', 'A later event of its key took its place.'],
+  cancelled: ['Cancelled', 'neutral', 'A user cancelled the message.'],
   'dead-letter-removed': [
     'Dead letter removed',
     'bad',

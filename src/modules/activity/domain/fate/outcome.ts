@@ -62,7 +62,7 @@ function stateOf({ match, deliveryStatus, succeeded }: Evidence): FateState {
     return succeeded ? 'delivered' : 'not-matched';
   if (deliveryStatus === undefined) return 'unavailable';
   const { state } = deliveryStatus;
-  if (state === 'pending') return state;
+  if (state === 'pending' || state === 'superseded' || state === 'cancelled') return state;
   const isSuccess = successStates.some((each) => each === state);
   if (succeeded) return isSuccess ? state : 'delivered';
   if (match === 'before-start' && state === 'skipped') return 'not-matched';

@@ -1,0 +1,114 @@
+/**
+ * The table `early_ends` lists the events that were superseded or cancelled. Without it, they would
+ * look delivered. A row maps the offsets of one block to their causes, and stays as long as the log
+ * has these events. It also has the number of the lane's seek, because a replay decides anew.
+ */
+import type { EntityManager } from 'typeorm';
+
+import { columnsOf } from '#common/database/columns-of.js';
+import type { PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
+
+/** Offsets per row. A change needs a migration. */
+const BLOCK = 64;
+const REMOVED_AT_ONCE = 5_000;
+const NAME = ['subscriptionUid', 'topicId', 'partition', 'offset'] as const;
+
+/** SQL: the `EarlyCause` of the event `asked`, with its lane `l` and its `history`; null: none. */
+export const EARLY_END = `(
+  SELECT x.causes -> asked."offset"::text FROM early_ends x
+  WHERE x.subscription_uid = asked.uid AND x.topic_id = asked.topic_id
+    AND x.partition = asked.partition AND x.block = asked."offset" / ${BLOCK}
+    AND x.causes ? asked."offset"::text
+    AND (x.seek = l.seek OR asked."offset" < history.sought_offset)
+  ORDER BY x.seek DESC LIMIT 1)`;
+
+/** SQL: the early ends `x` in the partition of a floor `f`. */
+export const EARLY_ENDS_OF_FLOOR = `lanes l JOIN early_ends x USING (subscription_uid, partition)
+  WHERE l.topic = f.topic AND l.partition = f.partition AND x.topic_id = f.topic_id`;
+
+/** Applies checkpoints. Call it after their lanes are stored, and before their rows end. */
+export async function storeEarlyEnds(
+  manager: EntityManager,
+  checkpoints: readonly PartitionCheckpoint[],
+): Promise<void> {
+  for (const checkpoint of checkpoints) {
+    await forgetTruncated(manager, checkpoint);
+    await forgetResent(manager, checkpoint);
+  }
+  const ends = checkpoints.flatMap(({ partition, earlyEnds = [] }) =>
+    earlyEnds.map((end) => ({ ...end, partition })),
+  );
+  if (ends.length === 0) return;
+  await manager.query(
+    `INSERT INTO early_ends AS x
+     SELECT subscription_uid, topic_id, partition, "offset" / ${BLOCK}, seek,
+       jsonb_object_agg("offset", cause)
+     FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::jsonb[])
+       AS n (subscription_uid, topic_id, partition, "offset", cause)
+       JOIN lanes USING (subscription_uid, partition) GROUP BY 1, 2, 3, 4, 5
+     ON CONFLICT ON CONSTRAINT early_ends_pkey DO UPDATE SET causes = x.causes || excluded.causes`,
+    [...columnsOf(ends, ...NAME), ends.map(({ cause }) => JSON.stringify(cause))],
+  );
+}
+
+/** The offsets from the cut of a truncated log on name other events now. */
+async function forgetTruncated(
+  manager: EntityManager,
+  { topicId, partition, retire }: PartitionCheckpoint,
+): Promise<void> {
+  if (retire === null) return;
+  await manager.query(
+    `UPDATE early_ends SET causes = causes - ARRAY(
+       SELECT key FROM jsonb_object_keys(causes) AS key WHERE key::bigint >= $3::bigint)
+     WHERE topic_id = $1 AND partition = $2 AND block >= $3::bigint / ${BLOCK}`,
+    [topicId, partition, retire.fromOffset],
+  );
+}
+
+/** An event counts as delivered once its resend has succeeded. */
+async function forgetResent(
+  manager: EntityManager,
+  { partition, ends, operations }: PartitionCheckpoint,
+): Promise<void> {
+  if (!operations.some(({ delivered }) => delivered > 0)) return;
+  const named = ends.map((end) => ({ ...end, partition }));
+  await manager.query(
+    `UPDATE early_ends x SET causes = causes - r.offsets FROM (
+       SELECT subscription_uid, topic_id, partition, "offset" / ${BLOCK} AS block,
+         array_agg("offset"::text) AS offsets
+       FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[])
+         AS n (subscription_uid, topic_id, partition, "offset") NATURAL JOIN pending_records
+       WHERE operation_id IS NOT NULL GROUP BY 1, 2, 3, 4) AS r
+     WHERE (x.subscription_uid, x.topic_id, x.partition, x.block)
+       = (r.subscription_uid, r.topic_id, r.partition, r.block)`,
+    columnsOf(named, ...NAME),
+  );
+}
+
+async function removeSome(
+  manager: EntityManager,
+  rows: string,
+  parameters: unknown[],
+): Promise<boolean> {
+  const [, removed] = await manager.query<[unknown[], number]>(
+    `DELETE FROM early_ends WHERE ctid = ANY (ARRAY(
+       SELECT x.ctid FROM ${rows} LIMIT ${REMOVED_AT_ONCE} FOR UPDATE OF x SKIP LOCKED))`,
+    parameters,
+  );
+  return removed === REMOVED_AT_ONCE;
+}
+
+/** Deletes some rows of a subscription. @returns whether more may remain */
+export const removeEarlyEnds = (manager: EntityManager, uid: string): Promise<boolean> =>
+  removeSome(manager, `early_ends x WHERE subscription_uid = $1`, [uid]);
+
+/** Deletes the rows whose events lie before the start of the log. */
+export async function expireEarlyEnds(
+  manager: EntityManager,
+  { topic, partition }: PartitionName,
+  startOffset: number,
+): Promise<void> {
+  const rows = `partition_floors f, ${EARLY_ENDS_OF_FLOOR}
+    AND f.topic = $1 AND f.partition = $2 AND x.block < $3::bigint / ${BLOCK}`;
+  while (await removeSome(manager, rows, [topic, partition, startOffset]));
+}
