@@ -229,7 +229,7 @@ describe('a queue that gets bad input', () => {
     ['a lease of more than 12 h', 'extend', { receipts: ['r'], leaseSeconds: 43_201 }],
     ['a lease of no time', 'extend', { receipts: ['r'], leaseSeconds: 0 }],
     ['a wait of 21 s', 'receive', { waitSeconds: 21 }],
-    ['no messages', 'receive', { max: 0 }],
+    ['fewer than no messages', 'receive', { max: -1 }],
     ['1,001 messages', 'receive', { max: 1_001 }],
   ])('rejects %s in %s', async (_, verb, json) => {
     expect(await given.worker.post(verb, json)).toMatchObject(problem(400, 'REQUEST.INVALID'));

@@ -26,3 +26,4 @@ export {
   type WorkHandler,
   type WorkOptions,
 } from './work/handler.js';
+export type { WorkQueue, WorkQueues } from './work/queue-list.js';

@@ -31,6 +31,7 @@ import { waitFor, type Finished, type StoredAt, type WaitOptions } from './wait-
 import { watch, type WatchOptions } from './watch.js';
 import { DEFINITION } from './work/ensure-queue.js';
 import type { WorkHandler, WorkOptions } from './work/handler.js';
+import type { WorkQueues } from './work/queue-list.js';
 import { Worker } from './work/worker.js';
 
 /** Settings of a client. */
@@ -155,15 +156,16 @@ export class Millrace<Events = AnyEvents> {
    * acknowledges the message when the handler returns, and returns it with the error's text when
    * the handler throws or takes too long. With `topic`, it first creates the queue and the topic if
    * they are missing.
+   * @param queues a queue's id, or a list of queues that share `concurrency`, the most urgent first
    * @throws MillraceError that a retry cannot cure
    */
   work<Type extends Expected<Events> = Expected<Events>>(
-    id: string,
+    queues: WorkQueues,
     handler: (message: QueueMessageOf<Events, Type>, lease: Parameters<WorkHandler>[1]) => unknown,
     options: WorkOptions = {},
   ): Promise<void> {
     known(options, ...WORK, ...DEFINITION);
-    return new Worker(this.connection, id, handler as WorkHandler, options).run();
+    return new Worker(this.connection, queues, handler as WorkHandler, options).run();
   }
 
   /**

@@ -71,7 +71,11 @@ export const countMessages = defineQuery({
 
 /** The fields of a worker's request for messages. */
 export const receiveFields = {
-  max: optionalInteger(queueLimits.messages, 'The most messages to lease.', receiveDefaults.max),
+  max: optionalInteger(
+    { ...queueLimits.messages, minimum: 0 },
+    'The most messages to lease. With 0, the request only waits until one is ready, for `waitSeconds` but at least 1 s.',
+    receiveDefaults.max,
+  ),
   waitSeconds: optionalInteger(
     queueLimits.waitSeconds,
     'How long to wait for the first message.',
@@ -123,6 +127,9 @@ export const receivedSchema = s.object({
     s.integer(
       'With messages: how long a worker may collect their acks without holding up other messages.',
     ),
+  ),
+  ready: s.optional(
+    s.confirmed('For `max: 0`: a message is ready. Another worker may take it first.'),
   ),
   status: s.optional(s.choice(['paused', 'disabled', 'stalled'], 'Why there are none.')),
   reason: s.optional(

@@ -138,6 +138,17 @@ describe.each([
     expect(body).toMatchObject({ messages: [{ event: { id: 'b' } }], results, ackDelayMs: 40 });
   });
 
+  it('waits for a message without using its delivery or the rate', async () => {
+    const queue = await create({ maxPerSecond: 1 });
+    const watch = () => app().ask<Received>(queue, 'receive', { max: 0, waitSeconds: 20 });
+    const watching = watch();
+    await owner.publish(queue, 'a');
+    for (const { body } of [await watching, await watch()])
+      expect(body).toEqual({ messages: [], ready: true });
+    const { body } = await app().ask<Received>(queue, 'receive', { waitSeconds: 0 });
+    expect(body.messages).toMatchObject([{ deliveryCount: 1 }]);
+  });
+
   it('gets no message after it has gone', async () => {
     const queue = await create();
     const leaving = new AbortController();

@@ -17,7 +17,11 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
 /** Handles one message. The signal aborts when its lease is lost, or its time is up. */
 export type WorkHandler<Data = unknown> = (
   message: QueueMessage<Data>,
-  lease: { readonly signal: AbortSignal },
+  lease: {
+    readonly signal: AbortSignal;
+    /** The id of the message's queue. */
+    readonly queue: string;
+  },
 ) => unknown;
 
 /** Options of `work`. */
@@ -36,7 +40,7 @@ export interface WorkOptions extends Partial<QueueDefinition> {
   /** Gets the errors of handlers, leases and results; throw to stop. Default: `console.error`. */
   readonly onError?: (error: unknown, message: QueueMessage) => void;
   /** Called when the queue has stalled, or its reason changes; throw to stop. Default: a warning. */
-  readonly onStall?: (stall: QueueStall) => void;
+  readonly onStall?: (stall: QueueStall, queue: string) => void;
 }
 
 /** Why a queue hands out nothing although messages wait. */

@@ -144,9 +144,11 @@ export class HandlerContext {
     },
   };
   declare readonly signal: AbortSignal;
+  readonly queue: string;
   readonly #lease: Lease;
 
-  constructor(lease: Lease) {
+  constructor(lease: Lease, queue: string) {
+    this.queue = queue;
     this.#lease = lease;
     Object.defineProperty(this, 'signal', HandlerContext.#signal);
   }

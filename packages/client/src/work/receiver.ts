@@ -2,6 +2,7 @@ import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
 import { Alarm } from './alarm.js';
 import type { QueueMessage, QueueStall } from './handler.js';
+import type { WorkQueue } from './queue-list.js';
 import { conclude, MAX_MESSAGES, type Pending, type Result, type Settler } from './settler.js';
 
 /** A stopping worker waits for its poll, because a cancelled response may contain leases. */
@@ -13,11 +14,15 @@ const PATIENCE_MS = 500;
 /** After a delay that no message has used, acks leave at once for this long. */
 const NO_DELAY_MS = 1_000;
 
+const WAIT = { waitSeconds: WAIT_SECONDS };
+const WAIT_WITH_ACKS = { waitSeconds: WAIT_WITH_ACKS_SECONDS, waitAfterAck: true };
+
 /** The response to `receive`. */
 export type Received<Data> = {
   messages: QueueMessage<Data>[];
   results?: Result[];
   ackDelayMs?: number;
+  ready?: true;
 } & (({ status: 'stalled' } & QueueStall) | { status?: 'paused' | 'disabled' });
 
 /**
@@ -25,9 +30,9 @@ export type Received<Data> = {
  * `receive` carries them if it leaves in time. Otherwise they take their own route.
  */
 export class Receiver<Data> {
+  readonly queue: WorkQueue;
+  readonly settler: Settler;
   readonly #connection: Connection;
-  readonly #settler: Settler;
-  readonly #id: string;
   readonly #leaseSeconds: number | undefined;
   readonly #alarm = new Alarm(() => this.#endDelay());
   readonly #kept: Pending[] = [];
@@ -45,12 +50,12 @@ export class Receiver<Data> {
   constructor(
     connection: Connection,
     settler: Settler,
-    id: string,
+    queue: WorkQueue,
     leaseSeconds: number | undefined,
   ) {
     this.#connection = connection;
-    this.#settler = settler;
-    this.#id = id;
+    this.settler = settler;
+    this.queue = queue;
     this.#leaseSeconds = leaseSeconds;
   }
 
@@ -63,7 +68,7 @@ export class Receiver<Data> {
   ack(pending: Pending): void {
     const mayWait = this.#isKeeping || this.#delayMs > 0;
     if (!mayWait || this.#kept.length === MAX_MESSAGES)
-      return this.#settler.send({ verb: 'ack' }, pending);
+      return this.settler.send({ verb: 'ack' }, pending);
     if (this.#kept.push(pending) === 1) this.#keptSince = performance.now();
     if (!this.#isKeeping) this.#alarm.setBy(this.#keptSince + this.#delayMs);
   }
@@ -91,7 +96,7 @@ export class Receiver<Data> {
     const patienceMs = PATIENCE_MS + (waits ? WAIT_WITH_ACKS_SECONDS * 1000 : 0);
     const patience = carries ? setTimeout(() => this.flush(acks), patienceMs) : undefined;
     try {
-      const received = await this.#request(max, acks, waits);
+      const received = await this.#request(max, acks, waits ? WAIT_WITH_ACKS : WAIT);
       this.#note(received, max);
       const unanswered = acks.filter(({ isOpen }) => isOpen);
       if (unanswered.length > 0) this.flush(unanswered);
@@ -104,6 +109,34 @@ export class Receiver<Data> {
     } finally {
       clearTimeout(patience);
     }
+  }
+
+  /** Makes one attempt that carries the kept acks and does not wait. @throws MillraceError */
+  async take(max: number): Promise<Received<Data>> {
+    const acks = this.#takeKept();
+    const sendOpen = (): void => {
+      for (const pending of acks) if (pending.isOpen) this.settler.send({ verb: 'ack' }, pending);
+    };
+    const patience = setTimeout(sendOpen, PATIENCE_MS);
+    // A request with acks does not wait anyway, and 0 would cost Millrace a request to Kafka.
+    const wait = acks.length > 0 ? WAIT : { waitSeconds: 0 };
+    try {
+      return await this.#request(Math.min(MAX_MESSAGES, max), acks, wait);
+    } finally {
+      clearTimeout(patience);
+      sendOpen();
+    }
+  }
+
+  /** Sends the kept acks, and lets the following ones wait a moment for `take`. */
+  keepNextAcks(): void {
+    this.flush();
+    this.#delayMs = PATIENCE_MS / 5;
+  }
+
+  /** Makes one long poll that leases nothing. @throws MillraceError, or the signal's reason */
+  watch(signal: AbortSignal): Promise<Received<Data>> {
+    return this.#request(0, [], WAIT, signal);
   }
 
   /** Acks stay behind if a later request may still come in time, and enough places are free. */
@@ -141,17 +174,20 @@ export class Receiver<Data> {
       this.#delayMs = ackDelayMs;
   }
 
-  async #request(max: number, acks: Pending[], waits: boolean): Promise<Received<Data>> {
+  async #request(
+    max: number,
+    acks: Pending[],
+    wait: object,
+    signal?: AbortSignal,
+  ): Promise<Received<Data>> {
     const sentAt = performance.now();
     const leaseSeconds = this.#leaseSeconds;
     const ack = acks.length > 0 ? acks.map(({ receipt }) => receipt) : undefined;
-    const wait = waits
-      ? { waitSeconds: WAIT_WITH_ACKS_SECONDS, waitAfterAck: true }
-      : { waitSeconds: WAIT_SECONDS };
     const received = await this.#connection.attempt<Received<Data>>({
       method: 'POST',
       path: '/v1/queues/{id}/receive',
-      params: { id: this.#id },
+      params: { id: this.queue.id },
+      signal,
       body: JSON.stringify({ max, ...wait, leaseSeconds, ack }),
     });
     if (received.results?.length === acks.length) conclude(acks, received.results, sentAt);

@@ -74,7 +74,7 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
         });
       const alone = ready[0]?.endsWith('!');
       const given = ready.splice(0, alone ? 1 : max);
-      const messages = given.map((receipt) => ({ receipt, leaseSeconds, alone }));
+      const messages = given.map((receipt) => ({ receipt, key: receipt[0], leaseSeconds, alone }));
       return respond({ messages, results });
     }
     const results = resultsOf(verb, receipts);
@@ -317,6 +317,23 @@ describe('a worker', () => {
     expect(worker.errors).toMatchObject([{ code: 'CLIENT.HANDLER_TIMEOUT' }]);
     expect(worker.settlements.at(-1)).toBe('nack a');
     expect(worker.bodies.at(-1)!['reason']).toContain(`within ${seconds} s`);
+  });
+
+  it.each<[string, WorkOptions]>([
+    ['timeout', { timeoutSeconds: 5 }],
+    ['lease', {}],
+  ])('warns while a handler that has outlived its %s runs beside its key', async (_, options) => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    const worker = start(['a1'], ({ receipt }) => receipt === 'a1' && sleep(20_000), options);
+    worker.statuses.set('extend a1', 409);
+    for (const next of ['b1', 'a2', 'b2', 'a3']) {
+      await pass(6);
+      worker.ready.push(next);
+    }
+    await pass(3);
+    await worker.drain();
+    expect(worker.settlements).toContain('ack a3');
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('the key "a" still runs')]]);
   });
 
   it('runs nothing beside a message that is marked alone', async () => {

@@ -3,11 +3,14 @@ import { logError, MillraceError, requireThat, warn } from '../errors.js';
 import { nextTurn, onAbort } from '../signals.js';
 import { inTraceOf } from '../trace.js';
 import { Alarm } from './alarm.js';
-import { DEFINITION, ensureQueue } from './ensure-queue.js';
+import { ensureQueue } from './ensure-queue.js';
 import { settlementFor } from './failure.js';
-import type { QueueMessage, QueueStall, WorkHandler, WorkOptions } from './handler.js';
+import type { QueueMessage, WorkHandler, WorkOptions } from './handler.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
-import { Receiver, WAIT_WITH_ACKS_SECONDS } from './receiver.js';
+import { OverdueHandlers } from './overdue-handlers.js';
+import { Priorities } from './priorities.js';
+import { definitionIn, listOf, type WorkQueue, type WorkQueues } from './queue-list.js';
+import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { Settler, type Pending, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
@@ -24,17 +27,27 @@ const timedOut = (seconds: number): MillraceError =>
 /** A message from its arrival until its result is saved. It takes one place of `concurrency`. */
 interface Job<Data> {
   readonly message: QueueMessage<Data>;
+  readonly receiver: Receiver<Data>;
   readonly lease: Lease;
+  /** Whether its handler has started, and has not ended. */
+  isRunning: boolean;
+  /** Set if its handler has outlived its lease or its time. */
+  endOverdue?: () => void;
   /** When the worker gives up its handler or, after that, its result. */
   giveUpAt: number;
   /** Its result, once it has one. */
   result?: Pending;
 }
 
+function handlerEnded(job: Job<unknown>): void {
+  job.isRunning = false;
+  job.endOverdue?.();
+}
+
 /** One call of `Millrace.work`. */
 export class Worker<Data> {
   readonly #connection: Connection;
-  readonly #id: string;
+  readonly #queues: WorkQueues;
   readonly #handler: WorkHandler<Data>;
   readonly #options: WorkOptions;
   readonly #jobs = new Set<Job<Data>>();
@@ -42,35 +55,24 @@ export class Worker<Data> {
   readonly #stopped = new AbortController();
   readonly #alarm = new Alarm(() => this.#checkDeadlines());
   readonly #failures: unknown[] = [];
-  readonly #settler: Settler;
-  readonly #receiver: Receiver<Data>;
-  readonly #holder: LeaseHolder;
+  readonly #overdue = new OverdueHandlers();
+  readonly #stallReasons = new Map<string, string | undefined>();
+  /** One for each queue. */
+  #receivers: Receiver<Data>[] = [];
   #isStopping = false;
-  #stallReason: string | undefined;
   /** Lets `until` check its condition again. */
   #wake = (): void => {};
 
   constructor(
     connection: Connection,
-    id: string,
+    queues: WorkQueues,
     handler: WorkHandler<Data>,
     options: WorkOptions,
   ) {
     this.#connection = connection;
-    this.#id = id;
+    this.#queues = queues;
     this.#handler = handler;
     this.#options = options;
-    const { signal } = this.#stopped;
-    this.#settler = new Settler(connection, { params: { id }, signal });
-    this.#receiver = new Receiver(connection, this.#settler, id, options.leaseSeconds);
-    this.#holder = {
-      settler: this.#settler,
-      onChange: (lease) => {
-        this.#alarm.setBy(lease.dueAt);
-        this.#wake();
-      },
-      onRevoked: (reason, message) => this.#notify(reason, message),
-    };
   }
 
   /** Works until the signal or a lasting error, and then finishes its messages. */
@@ -84,10 +86,13 @@ export class Worker<Data> {
       timeoutSeconds === Infinity || (timeoutSeconds > 0 && timeoutSeconds <= MAX_TIMEOUT_SECONDS),
       `Set timeoutSeconds above 0 and up to ${MAX_TIMEOUT_SECONDS}, or to Infinity.`,
     );
-    if (DEFINITION.some((name) => this.#options[name] !== undefined)) await this.#ensureQueue();
+    const queues = listOf(this.#queues, this.#options);
+    if (queues.some(definitionIn)) await Promise.all(queues.map((each) => this.#ensureQueue(each)));
+    this.#receivers = queues.map((queue) => this.#receiverOf(queue));
     const cancel = onAbort(signal, () => this.#stop());
-    await this.#poll(concurrency).catch((error) => this.#fail(error));
-    this.#receiver.flush();
+    const polling = queues.length > 1 ? this.#pollSeveral(concurrency) : this.#poll(concurrency);
+    await polling.catch((error) => this.#fail(error));
+    this.#flush();
     await this.#until(() => this.#jobs.size === 0);
     cancel();
     this.#alarm.clear();
@@ -96,19 +101,30 @@ export class Worker<Data> {
   }
 
   /** Only at the start: a queue that came back after its deletion would repeat every event. */
-  async #ensureQueue(): Promise<void> {
-    const { topic = '', start, filter, queue, tenant, allTenants, signal } = this.#options;
-    const options = { topic, start, filter, queue, tenant, allTenants, signal };
-    await ensureQueue(this.#connection, this.#id, options).catch((error) => {
+  async #ensureQueue(queue: WorkQueue): Promise<void> {
+    const definition = definitionIn(queue);
+    if (!definition) return;
+    const { signal } = this.#options;
+    await ensureQueue(this.#connection, queue.id, { ...definition, signal }).catch((error) => {
       if (!signal?.aborted || error !== signal.reason) throw error;
     });
+  }
+
+  #receiverOf(queue: WorkQueue): Receiver<Data> {
+    const call = { params: { id: queue.id }, signal: this.#stopped.signal };
+    const settler = new Settler(this.#connection, call);
+    return new Receiver(this.#connection, settler, queue, this.#options.leaseSeconds);
+  }
+
+  #flush(): void {
+    for (const receiver of this.#receivers) receiver.flush();
   }
 
   #stop(): void {
     if (this.#isStopping) return;
     this.#isStopping = true;
     this.#stopping.abort();
-    this.#receiver.flush();
+    this.#flush();
     for (const job of this.#jobs) if (job.result) this.#limitSaving(job);
     this.#wake();
   }
@@ -124,10 +140,11 @@ export class Worker<Data> {
   }
 
   async #poll(concurrency: number): Promise<void> {
-    const room = (): number => concurrency - this.#jobs.size + this.#receiver.keptAcks;
+    const receiver = this.#receivers[0]!;
+    const room = (): number => concurrency - this.#jobs.size + receiver.keptAcks;
     for (let failures = 0; !this.#isStopping;) {
       try {
-        if (room() > 0) await this.#receive(concurrency - this.#jobs.size);
+        if (room() > 0) await this.#receive(receiver, concurrency - this.#jobs.size);
         else await this.#until(() => room() > 0 || this.#isStopping);
         failures = 0;
         // Meanwhile handlers that finish together make room for one request, and a stop that
@@ -139,30 +156,80 @@ export class Worker<Data> {
     }
   }
 
-  async #receive(free: number): Promise<void> {
+  async #receive(receiver: Receiver<Data>, free: number): Promise<void> {
     const askedAt = performance.now();
-    const isWorking = this.#jobs.size > this.#receiver.keptAcks;
-    const { messages, ...why } = await this.#receiver.receive(free, isWorking);
-    this.#noteStall(why.status === 'stalled' ? why : undefined);
-    const receivedAt = performance.now();
-    const jobs = messages.map((message) => this.#accept(message, askedAt, receivedAt));
-    if (messages[0]?.alone) return this.#startAlone(jobs);
-    await this.#startInTurn(jobs);
+    const received = await receiver.receive(free, this.#jobs.size > receiver.keptAcks);
+    await this.#startAll(this.#acceptAll(receiver, received, askedAt));
   }
 
-  #accept(message: QueueMessage<Data>, askedAt: number, receivedAt: number): Job<Data> {
-    // During an upgrade, an older Millrace may respond, which does not name the length.
-    (message as { leaseSeconds?: number }).leaseSeconds ??= this.#options.leaseSeconds ?? 30;
-    const lease = new Lease(this.#holder, message, askedAt, receivedAt);
-    const job = { message, lease, giveUpAt: Infinity, result: undefined };
-    this.#jobs.add(job);
+  /** Here an unsaved result takes no place. Otherwise an unreachable queue could keep them all. */
+  async #pollSeveral(concurrency: number): Promise<void> {
+    const priorities = new Priorities(this.#connection, this.#receivers, {
+      stopping: this.#stopping.signal,
+      onError: (error) => this.#fail(error),
+      onResponse: (receiver, received) => {
+        for (const job of this.#acceptAll(receiver, received, performance.now()))
+          this.#finish(job, { verb: 'release' });
+        this.#wake();
+      },
+    });
+    while (!this.#isStopping) {
+      let free = concurrency;
+      for (const { result } of this.#jobs) if (!result) free -= 1;
+      if (free > 0 && priorities.hasNext) {
+        const askedAt = performance.now();
+        const turn = await priorities.next(free);
+        if (turn) await this.#startAll(this.#acceptAll(...turn, askedAt));
+      } else await new Promise<void>((resolve) => (this.#wake = resolve));
+      await nextTurn();
+    }
+    await priorities.end();
+  }
+
+  #acceptAll(receiver: Receiver<Data>, received: Received<Data>, askedAt: number): Job<Data>[] {
+    this.#noteStall(receiver.queue.id, received);
+    const receivedAt = performance.now();
+    const holder: LeaseHolder = {
+      settler: receiver.settler,
+      onChange: this.#onLeaseChange,
+      onRevoked: this.#onRevoked,
+    };
+    return received.messages.map((message) => {
+      // During an upgrade, an older Millrace may respond, which does not name the length.
+      (message as { leaseSeconds?: number }).leaseSeconds ??= this.#options.leaseSeconds ?? 30;
+      const lease = new Lease(holder, message, askedAt, receivedAt);
+      const job = {
+        message,
+        receiver,
+        lease,
+        isRunning: false,
+        giveUpAt: Infinity,
+        result: undefined,
+      };
+      this.#jobs.add(job);
+      this.#alarm.setBy(lease.dueAt);
+      return job;
+    });
+  }
+
+  readonly #onLeaseChange = (lease: Lease): void => {
     this.#alarm.setBy(lease.dueAt);
-    return job;
+    this.#wake();
+  };
+
+  readonly #onRevoked = (reason: MillraceError, message: QueueMessage): void => {
+    const job = [...this.#jobs].find((each) => each.message === message);
+    if (job?.isRunning) job.endOverdue ??= this.#overdue.add(job.receiver.queue.id, message);
+    this.#notify(reason, message);
+  };
+
+  #startAll(jobs: Job<Data>[]): Promise<void> {
+    return jobs[0]?.message.alone ? this.#startAlone(jobs) : this.#startInTurn(jobs);
   }
 
   /** It may end the process, so the results of the others must be saved first. A stop releases it. */
   async #startAlone(jobs: Job<Data>[]): Promise<void> {
-    this.#receiver.flush();
+    this.#flush();
     await this.#until(() => this.#jobs.size === jobs.length || this.#isStopping);
     await this.#startInTurn(jobs);
     await this.#until(() => this.#jobs.size === 0);
@@ -178,7 +245,7 @@ export class Worker<Data> {
       if (job.lease.extendIfDue(now)) {
         // The alarm is late, and the next handler may block it again.
         for (const { lease } of this.#jobs) lease.extendIfDue(now);
-        this.#receiver.flush();
+        this.#flush();
         await this.#until(() => !job.lease.extendIfDue(now) || this.#isStopping);
       }
       // In a callback of its own, so that no handler inherits the asynchronous context of another.
@@ -190,15 +257,22 @@ export class Worker<Data> {
     const { message, lease } = job;
     if (lease.isLost || this.#isStopping) return this.#finish(job, { verb: 'release' });
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
+    const queue = job.receiver.queue.id;
+    this.#overdue.check(queue, message);
+    job.isRunning = true;
     const failed = (error: unknown): void => {
+      handlerEnded(job);
       if (job.result || !this.#jobs.has(job)) return;
       if (error === undefined || error !== lease.revokedBy) this.#notify(error, message);
       this.#finish(job, settlementFor(error));
     };
-    const context = new HandlerContext(lease);
+    const context = new HandlerContext(lease, queue);
     try {
       const work = Promise.resolve(inTraceOf(message, () => this.#handler(message, context)));
-      work.then(() => this.#finish(job, { verb: 'ack' }), failed);
+      work.then(() => {
+        handlerEnded(job);
+        return this.#finish(job, { verb: 'ack' });
+      }, failed);
     } catch (error) {
       failed(error);
     }
@@ -229,8 +303,8 @@ export class Worker<Data> {
         else this.#remove(job);
       },
     };
-    if (settlement.verb === 'ack') this.#receiver.ack(job.result);
-    else this.#settler.send(settlement, job.result);
+    if (settlement.verb === 'ack') job.receiver.ack(job.result);
+    else job.receiver.settler.send(settlement, job.result);
     this.#wake();
   }
 
@@ -276,14 +350,15 @@ export class Worker<Data> {
     job.lease.revoke(error);
   }
 
-  #noteStall(stall: QueueStall | undefined): void {
-    const isNew = stall !== undefined && stall.reason !== this.#stallReason;
-    this.#stallReason = stall?.reason;
+  #noteStall(queue: string, received: Received<Data>): void {
+    const stall = received.status === 'stalled' ? received : undefined;
+    const isNew = stall !== undefined && stall.reason !== this.#stallReasons.get(queue);
+    this.#stallReasons.set(queue, stall?.reason);
     if (!isNew) return;
     const { reason, message } = stall;
     try {
-      if (this.#options.onStall) this.#options.onStall({ reason, message });
-      else warn(`The queue ${this.#id} is stalled. ${message}`);
+      if (this.#options.onStall) this.#options.onStall({ reason, message }, queue);
+      else warn(`The queue ${queue} is stalled. ${message}`);
     } catch (thrown) {
       this.#fail(thrown);
     }

@@ -1,4 +1,10 @@
-import { Millrace, MillraceError, type WorkHandler } from '@millrace/client';
+import {
+  Millrace,
+  MillraceError,
+  type QueueDefinition,
+  type WorkHandler,
+  type WorkQueue,
+} from '@millrace/client';
 import {
   Inject,
   Injectable,
@@ -13,7 +19,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { explain, misconfigured, stackOf } from '../errors.js';
 import type { Marked } from '../marks.js';
 import { OPTIONS, type MillraceModuleOptions } from '../options.js';
-import { workerMarks, type QueueWorkerOptions, type WorkerMark } from './queue-worker.decorator.js';
+import { workerMarks, type WorkerMark } from './queue-worker.decorator.js';
 
 type Worker = Marked<WorkerMark>;
 
@@ -21,26 +27,30 @@ type Worker = Marked<WorkerMark>;
 export interface WorkerFailure {
   /** `Class.method` */
   readonly worker: string;
+  /** The queue's id. Commas separate several. */
   readonly queue: string;
   readonly error: unknown;
 }
 
 const MAX_PAUSE_SECONDS = 30;
 
-const titleOf = ({ name, mark }: Worker): string => `The worker ${name} of "${mark.queue}"`;
-
-/** Separates the options that define a queue from those of its worker. */
-function split({
-  topic,
-  start,
-  filter,
-  queue,
-  tenant,
-  allTenants,
-  ...working
-}: QueueWorkerOptions) {
+/** Separates the fields that define a queue from the others. */
+function split<Fields extends Partial<QueueDefinition>>(fields: Fields) {
+  const { topic, start, filter, queue, tenant, allTenants, ...working } = fields;
   return { definition: topic && { topic, start, filter, queue, tenant, allTenants }, working };
 }
+
+const queuesOf = ({ mark: { queues, options } }: Worker): WorkQueue[] =>
+  Array.isArray(queues)
+    ? queues.map((each) => (typeof each === 'string' ? { id: each } : each))
+    : [{ id: queues as string, ...split(options).definition }];
+
+const idsOf = (worker: Worker): string =>
+  queuesOf(worker)
+    .map(({ id }) => id)
+    .join(', ');
+
+const titleOf = (worker: Worker): string => `The worker ${worker.name} of "${idsOf(worker)}"`;
 
 /** Starts and drains the application's `@QueueWorker` methods. */
 @Injectable()
@@ -63,9 +73,9 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
 
   /** The workers that lost their key or queue after the start, for a health check. */
   failures(): WorkerFailure[] {
-    return [...this.failed].map(([{ name, mark }, error]) => ({
-      worker: name,
-      queue: mark.queue,
+    return [...this.failed].map(([worker, error]) => ({
+      worker: worker.name,
+      queue: idsOf(worker),
       error,
     }));
   }
@@ -100,7 +110,7 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
       if (!worker.isSingleton)
         throw misconfigured('Its class and all that it injects must have the default scope.');
       // A worker that is stopped from the start only checks its options.
-      await this.work(worker, worker.mark.options, AbortSignal.abort());
+      await this.work(worker, worker.mark, AbortSignal.abort());
       await this.prepare(worker, limit);
     } catch (error) {
       if (error instanceof MillraceError) {
@@ -120,7 +130,8 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
         if (failures > 0 || !this.prepared.has(worker)) await this.prepare(worker, signal);
         this.failed.delete(worker);
         this.logger.log(`${titleOf(worker)} has started.`);
-        await this.work(worker, split(worker.mark.options).working, signal);
+        const queues = queuesOf(worker).map((queue) => split(queue).working);
+        await this.work(worker, { queues, options: split(worker.mark.options).working }, signal);
       } catch (error) {
         if (signal.aborted && error === signal.reason) return;
         this.failed.set(worker, error);
@@ -134,31 +145,38 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
 
   /** It creates a queue only once: one that came back after its deletion would repeat every event. */
   private async prepare(worker: Worker, signal: AbortSignal): Promise<void> {
-    const { definition } = split(worker.mark.options);
-    if (definition && !this.prepared.has(worker))
-      await this.millrace.subscriptions.ensureQueue(worker.mark.queue, { ...definition, signal });
-    else await this.peek(worker, signal);
+    const preparing = queuesOf(worker).map((queue) => {
+      const { definition } = split(queue);
+      return definition && !this.prepared.has(worker)
+        ? this.millrace.subscriptions.ensureQueue(queue.id, { ...definition, signal })
+        : this.peek(queue.id, signal);
+    });
+    await Promise.all(preparing);
     this.prepared.add(worker);
   }
 
   /** Needs the same rights as receiving, but leases nothing and does not wait for a message. */
-  private async peek({ mark }: Worker, signal: AbortSignal): Promise<void> {
-    const request = { params: { id: mark.queue }, query: { limit: 1 }, signal };
+  private async peek(id: string, signal: AbortSignal): Promise<void> {
+    const request = { params: { id }, query: { limit: 1 }, signal };
     await this.millrace.request('GET', '/v1/queues/{id}/peek', request);
   }
 
-  private work(worker: Worker, options: QueueWorkerOptions, signal: AbortSignal): Promise<void> {
-    const { instance, method, mark } = worker;
+  private work(
+    worker: Worker,
+    { queues, options }: WorkerMark,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { instance, method } = worker;
     // It looks the method up for each message, so a test can spy on it.
     const handler: WorkHandler = (...args) => Reflect.get(instance, method).apply(instance, args);
-    return this.millrace.work(mark.queue, handler, {
+    return this.millrace.work(queues, handler, {
       onError: (error, { messageId }) =>
         this.logger.error(
           `${titleOf(worker)} failed at ${messageId}: ${explain(error)}`,
           ...stackOf(error),
         ),
-      onStall: ({ message }) =>
-        this.logger.warn(`The queue "${mark.queue}" is stalled. ${message}`),
+      onStall: ({ message }, queue) =>
+        this.logger.warn(`The queue "${queue}" is stalled. ${message}`),
       ...options,
       signal,
     });

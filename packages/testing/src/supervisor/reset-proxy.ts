@@ -48,6 +48,8 @@ export class ResetProxy {
   private readonly busy = new Map<string, string>();
   /** When a peek last missed a queue. A worker peeks before it creates its queue. */
   private readonly missedAt = new Map<string, number>();
+  /** The queues of workers that have several. Such a worker leaves a queue alone until its turn. */
+  private readonly watched = new Set<string>();
   private isInGrace = false;
   private held: Promise<unknown> | undefined;
 
@@ -78,9 +80,14 @@ export class ResetProxy {
    */
   async hold(work: (isRead: (id: string) => boolean) => Promise<void>): Promise<void> {
     while (this.held) await this.held;
-    const working = this.endReads().then((ids) =>
-      work((id) => ids.includes(id) || this.calls(...READING).some((call) => call.id === id)),
-    );
+    const working = this.endReads().then((ids) => {
+      const isRead = (id: string) =>
+        ids.includes(id) || this.calls(...READING).some((call) => call.id === id);
+      return work((id) => {
+        if (![...this.watched].some(isRead)) this.watched.clear();
+        return isRead(id) || this.watched.has(id);
+      });
+    });
     this.held = Promise.allSettled([working]).then(() => (this.held = undefined));
     await working;
   }
@@ -121,7 +128,7 @@ export class ResetProxy {
     if (response.headersSent) return;
     if (body) this.busy.delete(id);
     call.receipts = `${body ?? ''}`.split('"').filter((text) => this.busy.delete(text));
-    if (verb === 'receive') this.missedAt.delete(id);
+    if (verb === 'receive') this.noteReceive(call, body!);
     if (verb === 'receive' && this.isInGrace && call.receipts.length > 0) this.endPoll(call);
     // If a handler's publish waited, its event would arrive in the next test.
     const passes = isSettling || (this.isInGrace && !READING.includes(verb));
@@ -139,6 +146,14 @@ export class ResetProxy {
     response.once('close', () => response.writableFinished || upstream.destroy());
     if (body) upstream.end(body);
     else request.pipe(upstream);
+  }
+
+  private noteReceive({ id, response }: Call, body: Buffer): void {
+    this.missedAt.delete(id);
+    if (!body.includes('{"max":0,')) return;
+    this.watched.add(id);
+    // A worker that stops cancels this request.
+    response.once('close', () => response.writableEnded || this.watched.delete(id));
   }
 
   /** Notes the work that a response gives to a worker or a reader. */

@@ -38,6 +38,10 @@ const empty = (members: object): Received => ({
   undo: async () => {},
 });
 
+/** A worker that waits for the results of its acks gets only what is ready. */
+const waitMsOf = ({ ack = [], waitAfterAck, waitSeconds }: ReceiveRequest): number =>
+  ack.length > 0 && !waitAfterAck ? 0 : (waitSeconds ?? receiveDefaults.waitSeconds) * 1_000;
+
 /** Leases messages to a worker. Saves the request's acks first. */
 @Injectable()
 export class ReceiveMessages {
@@ -64,6 +68,7 @@ export class ReceiveMessages {
     if (leave === undefined) throw new ShareUsedUp('readers');
     const maxBytes = worker.maxBytes - ack.length * MAX_RESULT_BYTES;
     try {
+      if (request.max === 0) return await this.watch(principal, queue, request, worker, acked);
       return await this.lease(principal, queue, request, { gone: worker.gone, maxBytes }, acked);
     } catch (error) {
       // The queue or the key may end during the wait. The worker must learn that its acks count,
@@ -115,6 +120,37 @@ export class ReceiveMessages {
       return { json, undo: () => this.release(queue, leases) };
     }
     await this.release(queue, leases);
+    return this.explain(principal, queue, worker, acked);
+  }
+
+  /** Waits for a message without leasing it, so that a worker can wait for several queues. */
+  private async watch(
+    principal: Principal,
+    queue: SubscriptionState,
+    request: ReceiveRequest,
+    worker: Worker,
+    acked: SettleReply | undefined,
+  ): Promise<Received> {
+    for (let leftMs = waitMsOf(request); ;) {
+      const ready = await this.owners.with(queue.uid, (owner) => {
+        this.access.requireStill(principal, queue);
+        return owner.watch(CHECK_EVERY_MS);
+      });
+      this.access.requireStill(principal, queue);
+      if (ready) return empty({ ready, ...acked });
+      leftMs -= CHECK_EVERY_MS;
+      if (leftMs <= 0 || worker.gone.aborted || this.owners.isEnding)
+        return this.explain(principal, queue, worker, acked);
+    }
+  }
+
+  /** The response without messages, with the reason if some wait. */
+  private async explain(
+    principal: Principal,
+    queue: SubscriptionState,
+    worker: Worker,
+    acked: SettleReply | undefined,
+  ): Promise<Received> {
     const { status } = this.access.requireStill(principal, queue);
     const isAsked = !worker.gone.aborted && !this.owners.isEnding;
     const hold = isAsked && status === 'active' ? await this.holdOf(principal, queue) : null;
@@ -124,13 +160,11 @@ export class ReceiveMessages {
   private async poll(
     principal: Principal,
     queue: SubscriptionState,
-    { max, waitSeconds, leaseSeconds, ack = [], waitAfterAck }: ReceiveRequest,
+    request: ReceiveRequest,
     { gone, maxBytes }: Worker,
   ): Promise<LeasedMessages> {
-    // A worker that waits for the results of its acks gets only what is ready.
-    const seconds =
-      ack.length > 0 && !waitAfterAck ? 0 : (waitSeconds ?? receiveDefaults.waitSeconds);
-    const until = performance.now() + seconds * 1_000;
+    const { max, waitSeconds, leaseSeconds } = request;
+    const until = performance.now() + waitMsOf(request);
     const maxEvents = max ?? receiveDefaults.max;
     const leaseMs = millisecondsOf(leaseSeconds);
     const isShortPoll = waitSeconds === 0;

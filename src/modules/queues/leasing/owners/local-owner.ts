@@ -63,9 +63,8 @@ export class LocalOwner implements QueueOwner {
     return messages;
   }
 
-  /** Waits up to 2 s until `receive` would have an answer. Leases nothing. */
-  async watch(): Promise<boolean> {
-    return !this.subscriber.saves || this.subscriber.whenReady(WATCH_MS);
+  async watch(waitMs = WATCH_MS): Promise<boolean> {
+    return !this.subscriber.saves || this.subscriber.whenReady(waitMs);
   }
 
   async settle(

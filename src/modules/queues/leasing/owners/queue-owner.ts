@@ -15,6 +15,8 @@ import type { LeasedMessages } from '../../domain/message-list.js';
 export interface QueueOwner {
   /** Leases messages. May return none before the demand's time is over. @throws ResultsNotSaved */
   receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages>;
+  /** Waits until `receive` would have an answer. Leases nothing. @returns false after `waitMs` */
+  watch(waitMs: number): Promise<boolean>;
   /** @returns a result for each offset, in the same order */
   settle(
     leases: readonly LeasedOffsets[],

@@ -19,12 +19,15 @@ export interface SentMessages extends Omit<LeasedMessages, 'list'> {
   readonly text: string;
 }
 
+type Woken = { readonly error?: unknown };
+
 /**
  * Another process as the owner of a queue. Polls wait in this process, so the owner leases nothing to
  * a process that has died. One request for all of them asks the owner when there are messages.
  */
 export class RemoteOwner implements QueueOwner {
-  private readonly polls = new WaitQueue<null, { readonly error?: unknown }>();
+  private readonly polls = new WaitQueue<null, Woken>();
+  private readonly watchers = new WaitQueue<null, Woken>();
   private watches = false;
 
   constructor(private readonly send: SendCall) {}
@@ -34,11 +37,12 @@ export class RemoteOwner implements QueueOwner {
       const messages = await this.take(demand);
       if (messages.count > 0 || demand.waitMs === 0) return messages;
     }
-    const waiting = this.polls.wait(null, demand.waitMs, signal);
-    if (!this.watches) void this.watch();
-    const woken = await waiting;
-    if (woken?.error !== undefined) throw woken.error;
-    return woken === undefined ? noMessages() : this.take(demand);
+    const isReady = await this.whenWoken(this.polls.wait(null, demand.waitMs, signal));
+    return isReady ? this.take(demand) : noMessages();
+  }
+
+  watch(waitMs: number): Promise<boolean> {
+    return this.whenWoken(this.watchers.wait(null, waitMs));
   }
 
   settle(
@@ -72,16 +76,26 @@ export class RemoteOwner implements QueueOwner {
     return { count, leases, list };
   }
 
-  private async watch(): Promise<void> {
+  private async whenWoken(waiting: Promise<Woken | undefined>): Promise<boolean> {
+    if (!this.watches) void this.keepWatching();
+    const woken = await waiting;
+    if (woken?.error !== undefined) throw woken.error;
+    return woken !== undefined;
+  }
+
+  private async keepWatching(): Promise<void> {
     this.watches = true;
     try {
-      while (this.polls.size > 0) {
-        if (await this.send<boolean>({ name: 'watch' })) this.wake(1);
+      while (this.polls.size + this.watchers.size > 0) {
+        if (await this.send<boolean>({ name: 'watch' })) {
+          this.wake(1);
+          this.watchers.serve(() => ({}));
+        }
         // The woken poll asks first, or the owner would announce the same message again.
         await nextTurn();
       }
     } catch (error) {
-      this.polls.serve(() => ({ error }));
+      for (const waiting of [this.polls, this.watchers]) waiting.serve(() => ({ error }));
     } finally {
       this.watches = false;
     }

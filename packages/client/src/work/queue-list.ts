@@ -1,0 +1,39 @@
+import { requireThat } from '../errors.js';
+import { known } from '../options.js';
+import { DEFINITION, type QueueDefinition } from './ensure-queue.js';
+
+/** One of a worker's queues. With `topic`, the worker creates it if it is missing. */
+export interface WorkQueue extends Partial<QueueDefinition> {
+  readonly id: string;
+  /** Its share of the messages that the worker starts, among the queues that have messages. */
+  readonly weight?: number;
+}
+
+/** A queue's id, or several queues. Without weights, an earlier queue always goes first. */
+export type WorkQueues = string | readonly (string | WorkQueue)[];
+
+/** The fields that define a queue; undefined: none is set. */
+export function definitionIn(fields: Partial<QueueDefinition>): QueueDefinition | undefined {
+  if (DEFINITION.every((name) => fields[name] === undefined)) return undefined;
+  const { topic = '', start, filter, queue, tenant, allTenants } = fields;
+  return { topic, start, filter, queue, tenant, allTenants };
+}
+
+/** The queues in the arguments of `work`. @throws MillraceError CLIENT.ARGUMENT_INVALID */
+export function listOf(queues: WorkQueues, options: Partial<QueueDefinition>): WorkQueue[] {
+  const definition = definitionIn(options);
+  if (typeof queues === 'string') return [{ id: queues, ...definition }];
+  requireThat(Array.isArray(queues) && queues.length > 0, 'Pass a queue id, or a list of queues.');
+  // Queues with the same definition would each deliver every event.
+  requireThat(!definition, 'Define each queue in the list, as in [{ id, topic }, { id, topic }].');
+  const list = queues.map((each): WorkQueue =>
+    typeof each === 'string' ? { id: each } : known(each, 'id', 'weight', ...DEFINITION),
+  );
+  requireThat(new Set(list.map(({ id }) => id)).size === list.length, 'Name each queue once.');
+  requireThat(
+    list.every(({ weight }) => weight === undefined) ||
+      list.every(({ weight }) => Number.isFinite(weight) && weight! > 0),
+    'Give every queue a weight above 0, or give none a weight.',
+  );
+  return list;
+}
