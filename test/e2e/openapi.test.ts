@@ -69,6 +69,8 @@ const ROUTES = [
   'POST /v1/queues/{id}/extend',
   'POST /v1/queues/{id}/reject',
   'POST /v1/queues/{id}/purge',
+  'GET /v1/queues/{id}/messages/{eventId}',
+  'POST /v1/queues/{id}/messages/{eventId}/tokens',
   'GET /v1/queues/{id}/peek',
   'GET /v1/queues/{id}/stats',
   ...['', '/topics', '/partitions', '/groups', '/groups/{group}', '/groups/{group}/partitions'].map(

@@ -11,6 +11,7 @@ import { addDev } from './commands/dev.js';
 import { addDoctor } from './commands/doctor.js';
 import { addEncryption } from './commands/encryption.js';
 import { addExport } from './commands/export.js';
+import { addJobs } from './commands/jobs.js';
 import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
 import { addPublish } from './commands/publish.js';
@@ -41,6 +42,7 @@ const commands = [
   addSchedules,
   addSources,
   addApply,
+  addJobs,
   addDeliveries,
   addDeadLetters,
   addSeek,

@@ -9,6 +9,14 @@ import type {
   StoredMessageOf,
 } from './event-map.js';
 import type { Published } from './events.js';
+import {
+  addressOf,
+  followJob,
+  JOB,
+  type FollowOptions,
+  type JobRef,
+  type JobState,
+} from './jobs.js';
 import { managementOf, type Management } from './management.js';
 import type { components } from './openapi.generated.js';
 import { known } from './options.js';
@@ -166,6 +174,40 @@ export class Millrace<Events = AnyEvents> {
   ): Promise<void> {
     known(options, ...WORK, ...DEFINITION);
     return new Worker(this.connection, queues, handler as WorkHandler, options).run();
+  }
+
+  /**
+   * Returns a job's state in a queue, with its progress, and its result or last error.
+   * @throws MillraceError QUEUES.MESSAGE_NOT_FOUND, or the signal's reason
+   */
+  job(queue: string, job: JobRef, options: Pick<FollowOptions, 'signal'> = {}): Promise<JobState> {
+    return this.request('GET', JOB, { ...addressOf(queue, job), ...known(options, 'signal') });
+  }
+
+  /**
+   * Yields a job's state now and after changes, until it is finished or the signal aborts.
+   * @throws MillraceError that a retry cannot cure
+   */
+  followJob(
+    queue: string,
+    job: JobRef,
+    options: FollowOptions = {},
+  ): AsyncGenerator<JobState, void> {
+    return followJob(this.connection, addressOf(queue, job), known(options, 'token', 'signal'));
+  }
+
+  /**
+   * Creates a token for `followJob` in a browser. It shows only this job's state, progress and
+   * result, by default for 300 s.
+   * @throws MillraceError QUEUES.MESSAGE_NOT_FOUND, or the signal's reason
+   */
+  async jobToken(
+    queue: string,
+    job: JobRef,
+    { signal, ...body }: Readonly<{ expiresInSeconds?: number; signal?: AbortSignal }> = {},
+  ): Promise<string> {
+    const options = { ...addressOf(queue, job), body, signal, retry: true };
+    return (await this.request('POST', `${JOB}/tokens`, options)).token;
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: e335751c4d2ce583fbf6d2bf759e288db398626d1e0b5a30c2d17ced47d54d06
+ * Source: 5243789fd8f4c2a3c35c78a5e1939ee361acbbdd9cb597000ac66bab53fdcb92
  */
 export interface paths {
     "/livez": {
@@ -2155,6 +2155,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/queues/{id}/messages/{eventId}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show a message's state
+         * @description Finds the newest event with this id, and can wait for a change. A token sees neither the last error nor the position.
+         */
+        get: operations["MessagesController_state"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/messages/{eventId}/tokens": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Create a token for one message
+         * @description The token lets a browser read this message's state, progress and result with `?access_token=` until it expires.
+         */
+        post: operations["MessagesController_token"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/queues/{id}/purge": {
         parameters: {
             query?: never;
@@ -2720,6 +2760,24 @@ export interface components {
             /** @description How the sender signs. Required for the provider `hmac`. */
             hmac?: components["schemas"]["HmacBody"] | null;
         };
+        GroupLimitBody: {
+            /**
+             * @description Deliveries that run at the same time. Null: no limit.
+             * @default null
+             */
+            concurrency?: number | null;
+            /**
+             * @description Deliveries that start per second, retries included. Null: no limit.
+             * @default null
+             */
+            maxPerSecond?: number | null;
+        };
+        DebounceBody: {
+            /** @description How long a key must be quiet. Required, except in a patch. */
+            seconds?: number | null;
+            /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+            maxSeconds?: number | null;
+        };
         QueueBody: {
             /**
              * @description How long a worker has a message, unless it asks for another time.
@@ -2769,6 +2827,17 @@ export interface components {
              * @default null
              */
             deadLetterTopic?: string | null;
+            /**
+             * @description How long the result of an acknowledged message is kept. Null: results are not kept.
+             * @default null
+             */
+            resultSeconds?: number | null;
+            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+            perTenant?: components["schemas"]["GroupLimitBody"] | null;
+            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+            perKey?: components["schemas"]["GroupLimitBody"] | null;
+            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+            debounce?: components["schemas"]["DebounceBody"] | null;
         };
         RetryBody: {
             /**
@@ -2879,6 +2948,12 @@ export interface components {
              * @default null
              */
             traceHeaders?: boolean | null;
+            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+            perTenant?: components["schemas"]["GroupLimitBody"] | null;
+            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+            perKey?: components["schemas"]["GroupLimitBody"] | null;
+            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+            debounce?: components["schemas"]["DebounceBody"] | null;
             retry?: components["schemas"]["RetryBody"] | null;
             /** @description Sends many events in one request, whatever `payload` says. Null: one by one. */
             batch?: components["schemas"]["WebhookBatchBody"] | null;
@@ -3096,6 +3171,12 @@ export interface components {
              * @default null
              */
             traceHeaders?: boolean | null;
+            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+            perTenant?: components["schemas"]["GroupLimitBody"] | null;
+            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+            perKey?: components["schemas"]["GroupLimitBody"] | null;
+            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+            debounce?: components["schemas"]["DebounceBody"] | null;
             retry?: components["schemas"]["RetryBody"] | null;
             /** @description Sends many events in one request, whatever `payload` says. Null: one by one. */
             batch?: components["schemas"]["WebhookBatchBody"] | null;
@@ -4042,6 +4123,18 @@ export interface components {
             data: components["schemas"]["RefusalView"][];
             nextCursor: string | null;
         };
+        GroupLimitView: {
+            /** @description Deliveries that run at the same time. Null: no limit. */
+            concurrency: number | null;
+            /** @description Deliveries that start per second, retries included. Null: no limit. */
+            maxPerSecond: number | null;
+        };
+        DebounceView: {
+            /** @description How long a key must be quiet. Required, except in a patch. */
+            seconds: number;
+            /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+            maxSeconds: number;
+        };
         QueueView: {
             /** @description How long a worker has a message, unless it asks for another time. */
             leaseSeconds: number;
@@ -4059,6 +4152,14 @@ export interface components {
             maxPerSecond: number | null;
             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
             deadLetterTopic: string | null;
+            /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
+            resultSeconds?: number | null;
+            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+            perTenant?: components["schemas"]["GroupLimitView"] | null;
+            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+            perKey?: components["schemas"]["GroupLimitView"] | null;
+            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+            debounce?: components["schemas"]["DebounceView"] | null;
         };
         RetryView: {
             /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
@@ -4125,6 +4226,12 @@ export interface components {
             payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
             /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
             traceHeaders: boolean | null;
+            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+            perTenant?: components["schemas"]["GroupLimitView"] | null;
+            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+            perKey?: components["schemas"]["GroupLimitView"] | null;
+            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+            debounce?: components["schemas"]["DebounceView"] | null;
             retry: components["schemas"]["RetryView"];
             /** @description Null: one by one. */
             batch: components["schemas"]["WebhookBatchView"] | null;
@@ -4491,7 +4598,7 @@ export interface components {
         };
         ReadTokenView: {
             /**
-             * @description For `?access_token=` of the stream.
+             * @description For `?access_token=`.
              * @example mrt_…
              */
             token: string;
@@ -4870,6 +4977,23 @@ export interface components {
         DeadLetterPageView: {
             data: components["schemas"]["DeadLetterView"][];
             nextCursor: string | null;
+        };
+        MessageState: {
+            /**
+             * @description As in an event's fate. `leased`: it runs. `delivered`: it has succeeded. `dead-letter`: it has failed for good.
+             * @enum {string}
+             */
+            state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "dead-letter-removed" | "gap" | "passed";
+            /** @description Nothing more happens to the message unless a user asks for it. */
+            finished: boolean;
+            error?: {
+                code: string;
+                message: string;
+            };
+            partition?: number;
+            offset?: number;
+            /** @description Changes with the other fields. Send it as `after` to wait for a change. */
+            version: string;
         };
         JobView: {
             id: string;
@@ -8786,6 +8910,9 @@ export interface operations {
                      *             "maxPerSecond": null,
                      *             "payload": "standard",
                      *             "traceHeaders": null,
+                     *             "perTenant": null,
+                     *             "perKey": null,
+                     *             "debounce": null,
                      *             "batch": null,
                      *             "headers": {},
                      *             "oauth2": null,
@@ -8908,6 +9035,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -8973,6 +9103,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -9061,6 +9194,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -9181,6 +9317,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -9247,6 +9386,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -9386,6 +9528,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -9474,6 +9619,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -9562,6 +9710,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -9650,6 +9801,9 @@ export interface operations {
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
+                     *         "perTenant": null,
+                     *         "perKey": null,
+                     *         "debounce": null,
                      *         "batch": null,
                      *         "headers": {},
                      *         "oauth2": null,
@@ -14863,6 +15017,118 @@ export interface operations {
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MessagesController_state: {
+        parameters: {
+            query?: {
+                /** @description The event's source. Default: /topics/{topic}. */
+                source?: string;
+                /** @description The event's tenant. Default: that of the queue, or none. */
+                tenant?: string;
+                /** @description See `offset`. */
+                partition?: number;
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                offset?: number;
+                /** @description Waits for the end. */
+                waitSeconds?: number;
+                /** @description The `version` of the last response. Any change then ends the wait. */
+                after?: string;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+                /** @example order-1042 */
+                eventId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "state": "leased",
+                     *       "finished": false,
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "version": "5d41402abc4b2a76"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["MessageState"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MessagesController_token: {
+        parameters: {
+            query?: {
+                /** @description The event's source. Default: /topics/{topic}. */
+                source?: string;
+                /** @description The event's tenant. Default: that of the queue, or none. */
+                tenant?: string;
+                /** @description See `offset`. */
+                partition?: number;
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                offset?: number;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+                /** @example order-1042 */
+                eventId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "expiresInSeconds": 30
+                 *     }
+                 */
+                "application/json": components["schemas"]["ReadTokenBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "token": "mrt_…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ReadTokenView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

@@ -13,13 +13,19 @@ export interface WatchOptions extends ReadOptions {
   readonly from?: string | Date;
 }
 
-async function tokenOf({ token, signal }: WatchOptions): Promise<string> {
+/** @throws MillraceError CLIENT.TOKEN_FAILED, which is transient, or CLIENT.ARGUMENT_INVALID */
+export async function tokenOf({ token, signal }: WatchOptions): Promise<string> {
+  let text: unknown;
   try {
-    return await abortable(Promise.resolve(token()), signal);
+    text = await abortable(Promise.resolve(token()), signal);
   } catch (cause) {
     const message = `Getting a read token failed: ${messageOf(cause)}.`;
     throw new MillraceError('CLIENT.TOKEN_FAILED', message, { cause, transient: true });
   }
+  // Without a token the request would use the key, and take partitions from other readers.
+  if (!text || typeof text !== 'string')
+    throw new MillraceError('CLIENT.ARGUMENT_INVALID', '"token" must return the token as text.');
+  return text;
 }
 
 /** See `Millrace.watch`. */
@@ -32,9 +38,6 @@ export async function* watch<Data>(
   let cursor: string | undefined;
   const call = async (): Promise<Call> => {
     const token = await tokenOf(options);
-    // Without a token the request would use the key, and take partitions from other readers.
-    if (!token || typeof token !== 'string')
-      throw new MillraceError('CLIENT.ARGUMENT_INVALID', '"token" must return the token as text.');
     const query = cursor ? { cursor } : { from };
     return { path: '/v1/streams/{id}/events', params: { id }, query, token };
   };

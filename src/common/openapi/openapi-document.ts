@@ -33,7 +33,7 @@ const frame = () =>
         type: 'apiKey',
         in: 'query',
         name: 'access_token',
-        description: 'A read token for one stream, for browsers: `mrt_…`',
+        description: 'A read token for one stream or message, for browsers: `mrt_…`',
       },
       'token',
     )

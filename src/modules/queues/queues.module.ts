@@ -16,6 +16,7 @@ import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { queuePolicy, type PullPolicy } from './domain/queue-policy.js';
 import { Receipts } from './domain/receipt.js';
+import { MessagesController } from './http/messages.controller.js';
 import { PurgeController } from './http/purge.controller.js';
 import { QueuesController } from './http/queues.controller.js';
 import { OwnerHandlers } from './kafka/owner.handlers.js';
@@ -25,6 +26,9 @@ import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
 import { StallStore } from './persistence/stall.store.js';
 import { CountMessages } from './use-cases/count-messages.js';
+import { FindMessage } from './use-cases/find-message.js';
+import { FollowMessage } from './use-cases/follow-message.js';
+import { IssueMessageToken } from './use-cases/issue-message-token.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
@@ -62,7 +66,13 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       awaitsSeeks: true,
       reportsStalls: true,
       hasDelays: true,
-      controllers: [QueuesController, PurgeController, QueuesHandlers, OwnerHandlers],
+      controllers: [
+        QueuesController,
+        MessagesController,
+        PurgeController,
+        QueuesHandlers,
+        OwnerHandlers,
+      ],
       providers: [
         {
           provide: Receipts,
@@ -71,6 +81,9 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         },
         ...ingestClientFor('queues'),
         storeOf(StallStore, 'queues'),
+        FindMessage,
+        FollowMessage,
+        IssueMessageToken,
         LeaseForModule,
         MoveDeadLetters,
         PullDelivery,

@@ -1,11 +1,13 @@
 import { scopes, type KeyState, type Scope } from '#kafka/contracts/access.contracts.js';
 
-/** The stream that a read token gives access to, and its expiry. */
+/** The stream or message that a read token gives access to, and its expiry. */
 export interface ReadGrant {
   /** The key that issued the token. Revoking it also ends the token. */
   readonly keyUid: string;
   /** The only subscription that the token can read. */
   readonly subscriptionUid: string;
+  /** For a queue: the only message whose state the token can read. */
+  readonly message?: Readonly<{ partition: number; offset: number; messageId: string }>;
   readonly expiresAt: Date;
 }
 

@@ -29,19 +29,24 @@ export class ReadTokens {
   }
 
   /** Creates a token that needs no escaping in a URL. */
-  issue({ keyUid, subscriptionUid, expiresAt }: ReadGrant): string {
-    return this.tokens.issue(keyUid, subscriptionUid, expiresAt);
+  issue({ keyUid, subscriptionUid, message, expiresAt }: ReadGrant): string {
+    const part = message ? `.${message.partition}.${message.offset}.${message.messageId}` : '';
+    return this.tokens.issue(keyUid, subscriptionUid + part, expiresAt);
   }
 
   /**
-   * The principal of the token's key, limited to reading one stream.
+   * The principal of the token's key, limited to reading one stream, or one message of a queue.
    * @throws TokenInvalid, TransportUnavailable
    */
   async verify(token: unknown): Promise<Principal> {
     const content = await this.tokens.read(token);
     if (content === undefined) throw new TokenInvalid();
-    const { holder, subjectUid: subscriptionUid, expiresAt } = content;
-    const grant = { keyUid: holder.keyUid, subscriptionUid, expiresAt };
+    const { holder, subjectUid, expiresAt } = content;
+    const [subscriptionUid = '', partition, offset, messageId] = subjectUid.split('.');
+    const message = messageId
+      ? { partition: Number(partition), offset: Number(offset), messageId }
+      : undefined;
+    const grant = { keyUid: holder.keyUid, subscriptionUid, message, expiresAt };
     return { ...holder, scopes: new Set(['consume']), grant };
   }
 }

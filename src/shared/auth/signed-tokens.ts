@@ -21,12 +21,14 @@ export interface TokenKind {
 export interface TokenContent {
   /** The key that issued the token. */
   readonly holder: Principal;
+  /** Words after dots can name a part of the subject. */
   readonly subjectUid: string;
   readonly expiresAt: Date;
 }
 
 /** Prefix, uid of the key, uid of the subject, expiry in milliseconds (base 36), signature. */
-const TOKEN = /^[a-z]+_(admin|[0-9a-f-]{36})~([0-9a-f-]{36})~([0-9a-z]{1,11})~([\w-]{43})$/;
+const TOKEN =
+  /^[a-z]+_(admin|[0-9a-f-]{36})~([0-9a-f-]{36}[\w.]{0,64})~([0-9a-z]{1,11})~([\w-]{43})$/;
 
 /**
  * Short-lived tokens that stand for a key without containing it. All processes of an installation

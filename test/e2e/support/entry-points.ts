@@ -19,6 +19,7 @@ const EXAMPLES = {
   partition: '0',
   offset: '0',
   deadLetterId: '1',
+  eventId: 'none',
   deliveryId: 'none',
   messageId: `msg_${'a'.repeat(26)}`,
 };

@@ -7,6 +7,25 @@ export class ReceiptInvalid extends errorClass('QUEUES.RECEIPT_INVALID', 'invali
   }
 }
 
+/** The queue's topic has no such event, or the queue does not get it. */
+export class MessageNotFound extends errorClass('QUEUES.MESSAGE_NOT_FOUND', 'not-found') {
+  constructor(searched?: { readonly source?: string; readonly tenant?: string }) {
+    const tenant = searched?.tenant ? `the tenant ${searched.tenant}` : 'no tenant';
+    super(
+      searched
+        ? `The queue has no event with this id, the source ${searched.source} and ${tenant}. Give the source and tenant that you published it with.`
+        : 'The queue has no such event at this position. It may have expired.',
+    );
+  }
+}
+
+/** One request was too short to search the whole topic. */
+export class SearchUnfinished extends errorClass('QUEUES.SEARCH_UNFINISHED', 'unavailable') {
+  constructor() {
+    super('The search for this id is not finished. Repeat the request to continue it.');
+  }
+}
+
 /** A nack asks for a pause that outlasts the topic's retention. */
 export class DelayInvalid extends errorClass('QUEUES.DELAY_INVALID', 'invalid') {}
 

@@ -5,14 +5,14 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { IssueReadToken } from '../use-cases/issue-read-token.js';
 import {
   DEFAULT_TOKEN_SECONDS,
   ReadTokenBody,
   readTokenSchema,
   type ReadTokenView,
-} from './streams.dto.js';
+} from '#shared/auth/read-token.dto.js';
+import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { IssueReadToken } from '../use-cases/issue-read-token.js';
 
 /** Creates tokens for browsers, which cannot send a key with a stream. */
 @ApiTags('streams')

@@ -101,22 +101,6 @@ export class BrowseQueryParameters extends PageQuery {
   readonly raw?: boolean;
 }
 
-/** How long a read token lasts, unless the request says so. */
-export const DEFAULT_TOKEN_SECONDS = 300;
-
-/** Body of POST /v1/streams/{id}/tokens. It is optional. */
-export class ReadTokenBody {
-  @OptionalField(s.integer({ minimum: 1, maximum: 3_600, default: DEFAULT_TOKEN_SECONDS }))
-  readonly expiresInSeconds?: number;
-}
-
-/** A read token. No other response contains it. */
-export const readTokenSchema = s.named('ReadTokenView', {
-  token: s.string({ example: 'mrt_…', description: 'For `?access_token=` of the stream.' }),
-  expiresAt: s.time(),
-});
-export type ReadTokenView = s.Infer<typeof readTokenSchema>;
-
 /** Body of POST /v1/topics/{topic}/try-filter. */
 export class TryFilterBody {
   @OptionalField(s.nullable(filterSchema))

@@ -1,0 +1,39 @@
+import { hash } from 'node:crypto';
+
+import * as s from '#common/json/schema.js';
+import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import {
+  isUnfinished,
+  offsetStates,
+  pendingRecordStates,
+  type DeliveryStatus,
+} from '#kafka/contracts/delivery-status.js';
+
+/** The state of one message of a queue. */
+export const messageStateSchema = s.named('MessageState', {
+  state: s.choice(
+    [...pendingRecordStates, ...offsetStates],
+    "As in an event's fate. `leased`: it runs. `delivered`: it has succeeded. `dead-letter`: it has failed for good.",
+  ),
+  finished: s.boolean('Nothing more happens to the message unless a user asks for it.'),
+  error: s.optional(s.object({ code: s.string(), message: s.string() })),
+  partition: s.optional(s.integer()),
+  offset: s.optional(s.integer()),
+  version: s.string('Changes with the other fields. Send it as `after` to wait for a change.'),
+});
+export type MessageState = s.Infer<typeof messageStateSchema>;
+
+/** What a caller sees of a message. A token sees no error, because its text can contain anything. */
+export function messageState(
+  { state, error }: DeliveryStatus,
+  { partition, offset }: ChosenEvent,
+  caller: 'key' | 'token',
+): MessageState {
+  const forKeys = {
+    error: error && { code: error.code, message: error.message },
+    partition,
+    offset,
+  };
+  const shown = { state, finished: !isUnfinished(state), ...(caller === 'key' && forKeys) };
+  return { ...shown, version: hash('sha256', JSON.stringify(shown)).slice(0, 16) };
+}

@@ -1,0 +1,195 @@
+import { jest } from '@jest/globals';
+
+import { BoundedScan } from '#kafka/client/bounded-scan.js';
+import { NewestRecordSearch } from '#kafka/client/newest-record-search.js';
+import type { MessageState } from '#modules/queues/domain/message-state.js';
+import { ReadTokens } from '#shared/auth/read-tokens.js';
+import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
+import { eventually } from '../../support/eventually.js';
+import { testBed, type TestBed } from '../../support/module-app.js';
+import { openTransaction } from '../../support/open-transaction.js';
+import { QueuesApp, type Queue } from './queues-app.js';
+
+const NOT_FOUND = { code: 'QUEUES.MESSAGE_NOT_FOUND' };
+const UNFINISHED = 'QUEUES.SEARCH_UNFINISHED';
+
+let bed: TestBed;
+let owner: QueuesApp;
+let other: QueuesApp;
+let queue: Queue;
+
+const know = (state: Queue) => (queue = other.know(owner.know(state)));
+const publish: (ids: Iterable<string>, more?: object) => Promise<void> = (ids, more) =>
+  owner.publish(queue, ids, { source: `/topics/${queue.topic}`, ...more });
+const get = async (path: string, key?: string | null) =>
+  (
+    await other.client.call<MessageState & { code?: string }>(
+      'GET',
+      `/v1/queues/${queue.id}/messages/${path}`,
+      { key },
+    )
+  ).body;
+const tokenFor = async (id: string, key?: string) =>
+  (await other.ask<{ token: string }>(queue, `messages/${id}/tokens`, {}, key)).body.token;
+
+/** Makes a change while a request waits, and returns its response. */
+async function during(change: () => unknown, path: string, key?: null) {
+  const reads = jest.spyOn(InspectSubscriptions.prototype, 'deliveryStatuses').mockClear();
+  const response = get(`${path}&waitSeconds=30`, key);
+  await eventually(() => reads.mock.calls.length > 1, Boolean);
+  await change();
+  return response;
+}
+
+/** Replaces the time limit of each search. */
+function limitSearches(timeUp: () => AbortSignal): void {
+  const { run } = NewestRecordSearch.prototype;
+  jest.spyOn(NewestRecordSearch.prototype, 'run').mockImplementation(function (
+    this: NewestRecordSearch,
+    _,
+    earlier,
+  ) {
+    return run.call(this, timeUp(), earlier);
+  });
+}
+
+/** Lists the records that searches read from now on. The scans of health checks have no `step`. */
+function searchedRecords(onRead?: (count: number) => unknown): string[] {
+  const { take } = BoundedScan.prototype;
+  const read: string[] = [];
+  jest.spyOn(BoundedScan.prototype, 'take').mockImplementation(function (this: BoundedScan) {
+    if ('step' in this['range']) {
+      read.push(`${this.partition}/${this.position}`);
+      onRead?.(read.length);
+    }
+    take.call(this);
+  });
+  return read;
+}
+
+beforeAll(async () => {
+  bed = await testBed();
+  owner = await QueuesApp.start(bed);
+  queue = await owner.createQueue((await owner.createUnregisteredTopic({ partitions: 3 })).name);
+  await eventually(() => owner.owns(queue), Boolean);
+  other = await QueuesApp.start(bed);
+  other.know(queue);
+});
+beforeEach(async () => void know(await owner.createQueue(queue.topic)));
+afterEach(() => void jest.restoreAllMocks());
+afterAll(async () => {
+  await Promise.all([owner.stop(), other.stop()]);
+  await bed.database.drop();
+});
+
+describe("a message's state, through a process that does not own its queue", () => {
+  it('is there at once after publishing, and follows the message to its end', async () => {
+    expect(await get('a%2F1')).toMatchObject(NOT_FOUND);
+    await publish(['a/1']);
+    expect(await get('a%2F1')).toMatchObject({ state: 'pending', finished: false });
+    const read = searchedRecords();
+    const leased = await owner.receive(queue, 1);
+    const end = await during(() => owner.settle(queue, 'ack', leased), 'a%2F1?');
+    expect(end).toMatchObject({ state: 'delivered', finished: true });
+    expect(read).toEqual([]);
+  });
+
+  it('tells sources and tenants apart, and takes the newest copy of any partition', async () => {
+    const offsetOf = async (path: string) => (await get(path)).offset;
+    for (const more of [{}, { source: 'shop' }, { tenant: 'acme' }]) await publish('b', more);
+    const { offset = 0, partition } = await get('b');
+    expect(await offsetOf('b?source=shop')).toBe(offset + 1);
+    expect(await offsetOf('b?tenant=acme')).toBe(offset + 2);
+    expect(await offsetOf(`b?partition=${partition}&offset=${offset + 2}`)).toBe(offset + 2);
+    for (const wrong of [`${offset}&tenant=acme`, offset + 3])
+      expect(await get(`b?partition=${partition}&offset=${wrong}`)).toMatchObject(NOT_FOUND);
+    await owner.receive(queue, 3);
+    for (const partitionkey of 'wxyz') {
+      await publish('b', { partitionkey });
+      const [copy] = await owner.receive(queue, 1);
+      expect(await get('b')).toMatchObject({ partition: copy!.partition, offset: copy!.offset });
+    }
+  });
+
+  it("hides events that the queue's tenant or filter excludes", async () => {
+    await publish('c', { tenant: 'rival' });
+    await publish('d', { tenant: 'acme', type: 'other' });
+    await publish('e', { tenant: 'acme' });
+    const { partition, offset } = await get('c?tenant=rival');
+    const filters = [{ number: 1, from: {}, filter: { exact: { type: 'test' } } }];
+    know({ ...queue, tenant: 'acme', filters });
+    const { key } = other.createKey({ scopes: ['consume'], tenant: 'acme', topics: [queue.topic] });
+    expect(await get('e', key)).toMatchObject({ state: 'pending' });
+    for (const path of ['c', 'd', `c?partition=${partition}&offset=${offset}`])
+      expect(await get(path, key)).toMatchObject(NOT_FOUND);
+    expect(await get('c?tenant=rival')).toMatchObject(NOT_FOUND);
+  });
+
+  it('continues a long search in the next request, and reads no event twice', async () => {
+    await publish(Array.from({ length: 5_000 }, (_, index) => `n${index}`));
+    let limit: AbortController;
+    limitSearches(() => (limit = new AbortController()).signal);
+    const read = searchedRecords((count) => count % 2_000 === 0 && limit.abort());
+    const responses = [await get('n0'), await get('n0'), await get('n0')];
+    expect(responses.map(({ code, state }) => code ?? state)).toEqual([
+      UNFINISHED,
+      UNFINISHED,
+      'pending',
+    ]);
+    expect(new Set(read).size).toBe(read.splice(0).length);
+    expect(await get('n4999')).toMatchObject({ state: 'pending' });
+    expect(read.length).toBeLessThanOrEqual(3 * 128);
+  });
+
+  it("is not missing behind another producer's open transaction", async () => {
+    await publish('f');
+    const transaction = await openTransaction(queue.topic, (await get('f')).partition);
+    await publish('g');
+    limitSearches(() => AbortSignal.timeout(200));
+    const { code } = await get('g');
+    jest.restoreAllMocks();
+    await transaction.commit();
+    expect([code, (await get('g')).state]).toEqual([UNFINISHED, 'pending']);
+  });
+});
+
+describe('the token of a message', () => {
+  it('shows no error, no other message and no other route', async () => {
+    await publish('hi');
+    const query = `?access_token=${await tokenFor('h')}`;
+    await owner.settle(queue, 'reject', await owner.receive(queue, 2), { reason: 'secret' });
+    const { error, partition, offset } = await get('i');
+    expect(error).toEqual({ code: 'QUEUES.REJECTED', message: 'secret' });
+    await publish('h');
+    expect(await get(`h${query}&tenant=guess`, null)).toEqual({
+      state: 'dead-letter',
+      finished: true,
+      version: expect.any(String),
+    });
+    expect(await get(`i${query}&partition=${partition}&offset=${offset}`, null)).toMatchObject(
+      NOT_FOUND,
+    );
+    const forged = query.replace(/\d+\.msg_/, `${offset}.msg_`);
+    expect((await get(`i${forged}`, null)).code).toBe('AUTH.TOKEN_INVALID');
+    expect((await get(`../peek${query}`, null)).code).toBe('AUTH.KEY_MISSING');
+    know(await owner.createQueue(queue.topic));
+    expect((await get(`h${query}`, null)).code).toBe('SUBSCRIPTIONS.NOT_FOUND');
+  });
+
+  it('does not show another event that has taken its offset', async () => {
+    await publish('j');
+    await publish('j', { tenant: 'rival' });
+    const tokens = other.app.get(ReadTokens, { strict: false });
+    const { message, ...grant } = (await tokens.verify(await tokenFor('j'))).grant!;
+    const token = tokens.issue({ ...grant, message: { ...message!, offset: message!.offset + 1 } });
+    expect(await get(`j?access_token=${token}`, null)).toMatchObject(NOT_FOUND);
+  });
+
+  it('ends with its key, also during a wait', async () => {
+    await publish('k');
+    const { key, revoke } = other.createKey({ scopes: ['consume'] });
+    const path = `k?access_token=${await tokenFor('k', key)}`;
+    expect((await during(revoke, path, null)).code).toBe('AUTH.KEY_INVALID');
+    expect((await get(path, null)).code).toBe('AUTH.TOKEN_INVALID');
+  });
+});
