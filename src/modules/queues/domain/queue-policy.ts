@@ -27,8 +27,15 @@ const ACK_DELAY_MS = 40;
 const MANY_OUTSTANDING = 1_000;
 
 /** How long a worker may collect acks, so that they share a commit. 0: messages may wait for them. */
-export const ackDelayMsOf = ({ ordering, maxOutstanding }: QueueSettings): number =>
-  ordering === 'none' && maxOutstanding >= MANY_OUTSTANDING ? ACK_DELAY_MS : 0;
+export const ackDelayMsOf = ({
+  ordering,
+  maxOutstanding,
+  perTenant,
+  perKey,
+}: QueueSettings): number =>
+  ordering === 'none' && !perTenant && !perKey && maxOutstanding >= MANY_OUTSTANDING
+    ? ACK_DELAY_MS
+    : 0;
 
 /**
  * How workers receive the messages of a queue with these settings.

@@ -77,11 +77,20 @@ export interface EndedLease {
   readonly expiredLeases: number;
 }
 
+/** First leases without pending records, which began and end together. */
+export interface PackedLeases {
+  readonly lease: LeaseId;
+  readonly since: number;
+  readonly until: number;
+  readonly events: [offset: number, orderKey: string | null, tenant?: string][];
+}
+
 /** The new state of a pending record. */
 export interface PendingWrite extends PendingName {
   readonly state: PendingState;
   /** Tenant and key, see order-key.ts; null: the delivery waits for no other event. */
   readonly orderKey: Buffer | null;
+  readonly tenant?: string | undefined;
   /** Set for a `delayed` row that keeps the order of its key: see `slotOf` and `FreedKey`. */
   readonly keySlot?: number | undefined;
   readonly attempts: number;
@@ -141,6 +150,8 @@ export interface LaneRow {
   readonly putEpoch?: number | undefined;
   /** Its unfinished batches; undefined: none. */
   readonly batches?: readonly StoredBatch[] | undefined;
+  /** The young leases of a queue with limits; undefined: none. */
+  readonly leases?: readonly PackedLeases[] | undefined;
   /** The number of its `delayed` rows in each key slot. Only an acquisition sets it. */
   readonly keySlots?: readonly (readonly [slot: number, rows: number])[] | undefined;
 }
@@ -212,6 +223,9 @@ export interface PendingRecord extends PendingName {
   readonly partition: number;
   readonly topic: string;
   readonly state: PendingState;
+  /** Whether this acquisition made it from `PackedLeases`, so that it has no summary yet. */
+  readonly wasPacked?: boolean;
+  readonly tenant?: string | undefined;
   readonly orderKey: Buffer | null;
   readonly keySlot?: number | undefined;
   readonly attempts: number;

@@ -2,6 +2,7 @@ import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shape
 import type { Batch } from './batch.js';
 import type { EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
+import type { Claim, LimitName, Scope } from './limit-group.js';
 import type { RetryPause } from './retry-schedule.js';
 
 /** The states of a delivery. docs/design/engine.md draws them, and a test compares the names. */
@@ -62,6 +63,8 @@ export interface DeliveryOrigin {
   readonly recordKey: string | null;
   /** Whose turn it waits for; default: that of all deliveries without a tenant. */
   readonly tenant?: string | undefined;
+  /** Whether it waits for the turn of deliveries without a tenant anyway; default false. */
+  readonly sharesTurn?: boolean;
   /** Whether deliveries of its key are sent one after the other. */
   readonly ordered: boolean;
   /** Monotonic milliseconds. */
@@ -85,6 +88,7 @@ export class Delivery implements Keyed {
   /** The key whose order it keeps; null: it waits for no other delivery. */
   readonly orderKey: string | null;
   readonly tenant: string | undefined;
+  readonly sharesTurn: boolean;
   readonly readAt: number;
   readonly ofFormerTopic: boolean;
   /** Undefined: the record is only in the row or in the log. */
@@ -110,6 +114,8 @@ export class Delivery implements Keyed {
   error: AttemptFault | null = null;
   /** Maintained by ProbeSearch: how many events were accepted before its first failure. */
   acceptedBefore = 0;
+  /** Maintained by LaneLimiter: its places under `perTenant` and `perKey`. */
+  claim: Claim<Delivery> | undefined;
 
   // What survives a crash: the floor waits for the event, or a pending record stores it.
   holdsFloor = false;
@@ -162,6 +168,7 @@ export class Delivery implements Keyed {
     this.recordKey = recordKey;
     this.orderKey = ordered ? recordKey : null;
     this.tenant = origin.tenant;
+    this.sharesTurn = origin.sharesTurn === true;
     this.readAt = readAt;
     this.loadedAt = readAt;
     this.ofFormerTopic = ofFormerTopic;
@@ -197,6 +204,11 @@ export class Delivery implements Keyed {
   /** Whether it must follow the earlier events of its key in the log. */
   get keepsOrder(): boolean {
     return this.orderKey !== null && this.operationId === null && !this.ofFormerTopic;
+  }
+
+  /** The limit that it waits for, although it is `ready` or due; undefined: none. */
+  get waitsFor(): { readonly scope: Scope; readonly limit: LimitName } | undefined {
+    return this.claim?.waitsIn;
   }
 
   private get hasFailed(): boolean {

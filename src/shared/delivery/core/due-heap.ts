@@ -26,6 +26,11 @@ export class DueHeap<Item> {
     return this.heap[0]?.item;
   }
 
+  /** All items, in the order in which they were added. */
+  get items(): Iterable<Item> {
+    return this.dues.keys();
+  }
+
   /** Adds an item, or changes its due time. */
   set(item: Item, due: number): void {
     if (this.dues.get(item) === due) return;

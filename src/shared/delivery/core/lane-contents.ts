@@ -90,10 +90,10 @@ export class LaneContents {
     const wantsOrder = this.options.ordered() || (redriven && !this.kind.redrivesFollowPolicy);
     const ordered = (stored.state !== 'delayed' || stored.keySlot !== undefined) && wantsOrder;
     const ofFormerTopic = topicId !== this.options.topicId;
-    // Redriven events keep the order of their offsets, whatever their tenants.
-    const tenant = !redriven && this.options.takesTurns?.() ? tenantOf(recordKey) : undefined;
+    const tenant = this.options.takesTurns?.() ? (stored.tenant ?? tenantOf(recordKey)) : undefined;
     const origin = { topicId, offset, recordKey, tenant, ordered, readAt, ofFormerTopic };
-    const delivery = new Delivery(origin);
+    // Redriven events keep the order of their offsets, whatever their tenants.
+    const delivery = new Delivery({ ...origin, sharesTurn: redriven });
     delivery.rowState = 'stored';
     delivery.rowHasRecord = this.kind.reliesOnLog ? redriven : stored.state !== 'parked';
     delivery.attempts = stored.attempts;
@@ -131,6 +131,7 @@ export class LaneContents {
     // A row that is not confirmed may not exist, and then its end stores nothing.
     if (delivery.rowState !== 'stored') this.journal.unsaved.push(delivery.offset);
     this.rows.end(delivery);
+    this.order.limits.release(delivery);
     delivery.state = 'finished';
     this.release(delivery);
     const { topicId, offset } = delivery;

@@ -262,6 +262,7 @@ export class LaneJournal {
       ...delivery.nameFor(subscriptionUid),
       state,
       orderKey: storedOrderKey(delivery.recordKey),
+      tenant: delivery.tenant,
       keySlot: state === 'delayed' && orderKey !== null ? slotOf(orderKey) : undefined,
       attempts: delivery.attempts,
       due: state === 'retry' || state === 'delayed' ? (delivery.due ?? inFlightDue) : null,

@@ -1,6 +1,7 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { KeptRecord, LaneRow, PendingRecord } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
+import type { GroupLimits } from './group-limits.js';
 import type { LaneChanges, Summarise } from './lane-journal.js';
 import type { PendingShare } from './pending-budget.js';
 import type { RetrySchedule } from './retry-schedule.js';
@@ -50,6 +51,8 @@ export interface LaneOptions {
   /** The current retry schedule. */
   readonly schedule: () => RetrySchedule;
   readonly budget: PendingShare;
+  /** The subscription's limits for each tenant and key; default: none. */
+  readonly groups?: GroupLimits;
   readonly limits: LaneLimits;
   readonly summarise: Summarise;
   /** The stored row; undefined: the engine does not know the subscription yet. */
@@ -103,6 +106,8 @@ export interface LaneKind {
 
   // The lane calls these, so that the kind can keep its own state in step.
   onEnter?(delivery: Delivery): void;
+  /** A delivery is due, but must wait for a limit. It no longer counts as scheduled. */
+  onLimited?(delivery: Delivery): void;
   onFailure?(delivery: Delivery): void;
   onForget?(delivery: Delivery): void;
   onDropped?(): void;

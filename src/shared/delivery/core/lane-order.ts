@@ -1,7 +1,9 @@
 import type { Delivery } from './delivery.js';
 import { DueHeap } from './due-heap.js';
+import type { GroupLimits } from './group-limits.js';
 import { HeldKeys } from './held-keys.js';
 import { KeyTable } from './key-table.js';
+import { LaneLimiter } from './lane-limiter.js';
 import { TenantTurns } from './tenant-turns.js';
 
 /** Unix milliseconds: earlier than every scheduled time. */
@@ -11,17 +13,13 @@ const AT_ONCE = 0;
 export const isWaiting = ({ state }: Delivery): boolean =>
   state === 'ready' || state === 'blocked' || state === 'retrying';
 
-function start(delivery: Delivery): void {
-  delivery.state = 'in-flight';
-  if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
-}
-
 const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
 
 /**
  * Decides which delivery of a lane may go next, for webhooks and queues. A key has one delivery at
  * a time, by offset, whether it was read live, caught up with or redriven. Tenants take turns, and
- * retries wait until they are due. Pure.
+ * retries wait until they are due. Under `perKey` and `perTenant`, a delivery whose turn has come
+ * also needs its places. Until it has them, it is in none of the lists here. Pure.
  *
  * A delivery's "row" is its pending record in Postgres. When the subscription has used up its
  * budget of rows, a ready delivery goes only if it has a row, because a failure would need one.
@@ -31,6 +29,7 @@ export class LaneOrder {
    * These deliveries wait because a changed filter may still match earlier events of their keys.
    */
   readonly held = new HeldKeys();
+  readonly limits: LaneLimiter;
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
   private readonly dues = new DueHeap<Delivery>();
@@ -40,12 +39,22 @@ export class LaneOrder {
   constructor(
     private readonly budget: { readonly exhausted: boolean },
     private readonly position: { readonly fromOffset: number | null },
-    private readonly kind: { readonly isSearching?: boolean; readonly hasUnknownKeys?: boolean },
-  ) {}
+    private readonly kind: {
+      readonly isSearching?: boolean;
+      readonly hasUnknownKeys?: boolean;
+      onLimited?(delivery: Delivery): void;
+    },
+    groups?: GroupLimits,
+  ) {
+    this.limits = new LaneLimiter(groups, (delivery) => {
+      if (delivery.state === 'ready') this.ready.put(delivery);
+      else this.dues.set(delivery, AT_ONCE);
+    });
+  }
 
   /** Bytes of the records that are ready or blocked. */
   get bytes(): number {
-    return this.ready.bytes + this.blockedBytes;
+    return this.ready.bytes + this.blockedBytes + this.limits.bytes;
   }
 
   /** Deliveries that are ready. */
@@ -70,7 +79,8 @@ export class LaneOrder {
 
   /** The delivery that became ready last, unless there is no room for its row. */
   get newest(): Delivery | undefined {
-    return this.budget.exhausted ? undefined : this.ready.last;
+    const { last } = this.ready;
+    return this.budget.exhausted || last?.claim?.mayStart === false ? undefined : last;
   }
 
   /** The ready deliveries, oldest first within each tenant. */
@@ -101,10 +111,17 @@ export class LaneOrder {
     for (const delivery of deliveries) this.held.add(delivery, true);
   }
 
+  /** Counts the lane's deliveries against limits that were just switched on. */
+  applyLimits(deliveries: Iterable<Delivery>): void {
+    for (const each of deliveries) if (each.state === 'in-flight') this.limits.occupy(each);
+    this.ready.prune((each) => each.claim !== undefined || this.limits.reserve(each));
+  }
+
   /** Removes the delivery's record from memory. */
   unload(delivery: Delivery): void {
     const { record, bytes } = delivery;
     if (delivery.state === 'blocked') this.blockedBytes -= bytes;
+    if (delivery.state === 'ready' && delivery.waitsFor) this.limits.bytes -= bytes;
     if (record !== undefined)
       delivery.formerRecord = { bytes: delivery.bytesInKafka, timestamp: record.timestamp };
     delivery.record = undefined;
@@ -130,6 +147,7 @@ export class LaneOrder {
   hasNext(now: number, onlyScheduled: boolean): boolean {
     this.releaseHeld();
     if (this.kind.hasUnknownKeys) return false;
+    this.limitDue(now);
     if ((this.nextDue ?? Infinity) <= now) return true;
     const { first } = this;
     return !onlyScheduled && first !== undefined && (hasRow(first) || !this.budget.exhausted);
@@ -145,11 +163,13 @@ export class LaneOrder {
   putFirst(delivery: Delivery): void {
     if (this.held.has(delivery)) return this.giveWay(delivery);
     delivery.state = 'ready';
-    this.ready.putFirst(delivery);
+    this.limits.stop(delivery);
+    if (this.limits.reserve(delivery)) this.ready.putFirst(delivery);
   }
 
   /** Waits until `due`, unless a user requested a retry. Other deliveries of the key wait too. */
   wait(delivery: Delivery, due: number): void {
+    this.limits.release(delivery);
     delivery.due = due;
     if (this.held.has(delivery)) return this.giveWay(delivery);
     delivery.state = 'retrying';
@@ -161,7 +181,9 @@ export class LaneOrder {
    * still wait for it.
    */
   withdraw(delivery: Delivery): void {
-    if (delivery.state === 'ready') this.ready.prune((each) => each !== delivery);
+    if (delivery.state === 'ready' && !delivery.waitsFor)
+      this.ready.prune((each) => each !== delivery);
+    if (delivery.state !== 'in-flight') this.limits.release(delivery);
     if (delivery.state === 'blocked') {
       this.keys.withdraw(delivery);
       this.blockedBytes -= delivery.bytes;
@@ -197,6 +219,7 @@ export class LaneOrder {
 
   /** Removes a finished delivery. @returns the next one of its key, which waits no more */
   leave(delivery: Delivery): Delivery | undefined {
+    this.limits.release(delivery);
     this.dues.delete(delivery);
     this.held.delete(delivery);
     const next = this.keys.leave(delivery);
@@ -206,6 +229,7 @@ export class LaneOrder {
 
   /** Drops deliveries that wait. The caller sets their state to `finished`. */
   drop(dropped: ReadonlySet<Delivery>): void {
+    this.limits.releaseAll(dropped);
     const promoted = this.keys.drop((delivery) => dropped.has(delivery));
     this.ready.prune((delivery) => !dropped.has(delivery));
     for (const delivery of dropped) {
@@ -220,7 +244,7 @@ export class LaneOrder {
   takeAll(deliveries: readonly Delivery[]): void {
     for (const delivery of deliveries) {
       this.dues.delete(delivery);
-      start(delivery);
+      this.start(delivery);
     }
     this.ready.prune(({ state }) => state === 'ready');
   }
@@ -230,11 +254,36 @@ export class LaneOrder {
     this.releaseHeld();
     if (this.kind.hasUnknownKeys) return undefined;
     this.retryTurn = !this.retryTurn;
-    const delivery = this.retryTurn
-      ? (this.dues.take(now) ?? waiting())
-      : (waiting() ?? this.dues.take(now));
-    if (delivery !== undefined) start(delivery);
-    return delivery;
+    for (;;) {
+      const delivery = this.retryTurn
+        ? (this.dues.take(now) ?? waiting())
+        : (waiting() ?? this.dues.take(now));
+      if (delivery === undefined) return undefined;
+      if (!this.reserve(delivery)) continue;
+      this.start(delivery);
+      return delivery;
+    }
+  }
+
+  private start(delivery: Delivery): void {
+    delivery.state = 'in-flight';
+    this.limits.start(delivery);
+    if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
+  }
+
+  private reserve(delivery: Delivery): boolean {
+    if (this.limits.reserve(delivery)) return true;
+    if (delivery.state === 'retrying') this.kind.onLimited?.(delivery);
+    return false;
+  }
+
+  /** Lets due deliveries wait for their limits, up to the first that may go. */
+  private limitDue(now: number): void {
+    while (this.limits.isOn && (this.nextDue ?? Infinity) <= now) {
+      const delivery = this.dues.first!;
+      if (this.reserve(delivery)) return;
+      this.dues.delete(delivery);
+    }
   }
 
   /** A probe may be any ready delivery, because the receiver may never accept the first. */
@@ -272,6 +321,6 @@ export class LaneOrder {
     if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
     if (delivery.due !== null) return this.wait(delivery, delivery.due);
     delivery.state = 'ready';
-    this.ready.put(delivery);
+    if (this.limits.reserve(delivery)) this.ready.put(delivery);
   }
 }

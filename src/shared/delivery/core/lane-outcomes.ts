@@ -75,6 +75,7 @@ export class LaneOutcomes {
     delivery.error = error;
     delivery.due = null;
     delivery.state = 'dead-lettering';
+    this.order.limits.release(delivery);
     this.countFailure(delivery);
     this.rows.keep(delivery);
   }

@@ -106,8 +106,9 @@ export class LaneReading {
    */
   canRejoin(liveOffset: number, readBefore: number): boolean {
     if (!this.hasCaughtUp(liveOffset)) return false;
+    const isOutOfOrder = this.contents.hasTenants || this.order.limits.isOn;
     // Otherwise the next review would leave live again.
-    if (this.contents.hasTenants && this.overflows) return false;
+    if (isOutOfOrder && this.overflows) return false;
     const oldest = this.order.first;
     if (oldest?.rowState === 'none' && oldest.readAt < readBefore) return false;
     const { mayPark } = this.options.budget;
@@ -116,7 +117,7 @@ export class LaneReading {
       if (getsNoRow && !this.rows.has(delivery)) return false;
       // The next in turn may not be the oldest.
       const isOld = delivery.state === 'ready' && delivery.readAt < readBefore;
-      if (isOld && this.contents.hasTenants && !this.rows.has(delivery)) return false;
+      if (isOld && isOutOfOrder && !this.rows.has(delivery)) return false;
     }
     return true;
   }

@@ -41,7 +41,7 @@ export class Lane {
     this.subscriptionUid = subscriptionUid;
     this.position = new LanePosition(from, row?.reason ?? 'start', liveOffset, putEpoch);
     if (row?.settled != null) this.position.formerlySettled = new FormerlySettled(row.settled);
-    this.order = new LaneOrder(budget, this.position, kind);
+    this.order = new LaneOrder(budget, this.position, kind, options.groups);
     this.journal = new LaneJournal({ subscriptionUid, summarise, keepsRecords });
     this.rows = new LaneRows(this.journal, this.order, budget);
     const basics = [this.position, this.order, this.journal] as const;

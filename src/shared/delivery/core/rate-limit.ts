@@ -12,19 +12,24 @@ const BURST_MS = 100;
 export class RateLimit {
   /** Null: no limit. */
   private perMs: number | null = null;
-  /** Attempts that could start at once at the time `at`. */
-  private tokens = 0;
 
+  /** @param tokens attempts that could start at once at the time `at` */
   constructor(
     private at: number,
     private readonly burstMs = BURST_MS,
+    private tokens = 0,
   ) {}
 
   /** When the next attempt may start. Only `started` and `setRate` change it. */
   get nextAt(): number {
+    return this.hasTokensAt(1);
+  }
+
+  /** When this many attempts may start together; Infinity: the bucket is too small. */
+  hasTokensAt(count: number): number {
     if (this.perMs === null) return -Infinity;
-    if (this.tokens >= 1) return this.at;
-    return this.at + (1 - this.tokens) / this.perMs;
+    if (count > 1 + this.perMs * this.burstMs) return Infinity;
+    return this.tokens >= count ? this.at : this.at + (count - this.tokens) / this.perMs;
   }
 
   /** @param perSecond null: no limit */
@@ -36,11 +41,11 @@ export class RateLimit {
     this.perMs = perMs;
   }
 
-  /** An attempt starts, at `nextAt` or later. */
-  started(now: number): void {
+  /** An attempt starts, at `nextAt` or later. @param tokens -1 takes a start back */
+  started(now: number, tokens = 1): void {
     if (this.perMs === null) return;
     this.fill(now, this.perMs);
-    this.tokens -= 1;
+    this.tokens -= tokens;
   }
 
   private fill(now: number, perMs: number): void {

@@ -99,10 +99,10 @@ export class TenantTurns {
   }
 
   /** Counts a new delivery. @returns the turn of its tenant */
-  private admit({ tenant, bytes }: Delivery): Turn {
+  private admit({ tenant, sharesTurn, bytes }: Delivery): Turn {
     this.count += 1;
     this.heldBytes += bytes;
-    if (tenant === undefined) return this.common;
+    if (tenant === undefined || sharesTurn) return this.common;
     let turn = this.byTenant.get(tenant);
     if (turn === undefined) this.byTenant.set(tenant, (turn = turnFor(tenant)));
     return turn;

@@ -11,6 +11,7 @@ import {
   type PartitionCheckpoint,
   type PartitionName,
 } from '../core/checkpoint.js';
+import { unpackLeases } from '../core/packed-leases.js';
 import { reconcileWithLog, type LogBounds, type ReconciledState } from '../core/reconcile.js';
 import { FIRST_SEQUENCE, type Ownership } from './partition-owner.js';
 
@@ -59,8 +60,9 @@ async function acquireGroup(
   const ownerships = acquired.flatMap((each): Ownership[] => {
     const log = boundsByName.get(nameOf(each));
     if (log === undefined) return [];
-    const { topic, partition, ownerEpoch, counts } = each;
-    const reconciled = leaveBehind(reconcileWithLog(each, log), knows);
+    const unpacked = unpackLeases(each);
+    const { topic, partition, ownerEpoch, counts } = unpacked;
+    const reconciled = leaveBehind(reconcileWithLog(unpacked, log), knows);
     return [{ name: { topic, partition }, topicId: log.topicId, ownerEpoch, reconciled, counts }];
   });
   if (ownerships.length === 0) return [];
@@ -99,7 +101,7 @@ const firstCheckpoint = ({
   name,
   topicId,
   ownerEpoch,
-  reconciled: { floor, leaderEpoch, lanes, gaps, retire },
+  reconciled: { floor, leaderEpoch, lanes, gaps, retire, pending },
 }: Ownership): PartitionCheckpoint => ({
   ...name,
   topicId,
@@ -110,7 +112,9 @@ const firstCheckpoint = ({
   lanes,
   gaps,
   retire,
-  writes: [],
+  writes: pending
+    .filter(({ wasPacked }) => wasPacked)
+    .map((one) => ({ ...one, record: null, summary: null, error: null })),
   ends: [],
   shifts: [],
   operations: [],

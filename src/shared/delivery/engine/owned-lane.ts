@@ -45,6 +45,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       mayLookAhead: () => this.mayLookAhead,
       schedule: () => subscriber.schedule,
       budget: this.budget,
+      groups: subscriber.groups,
       limits: owner.services.laneLimits,
       summarise: (delivery) => this.eventOf(delivery).summary,
       row: stored.row,

@@ -3,6 +3,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
+import { GroupLimits } from '../core/group-limits.js';
 import type { LaneOptions } from '../core/lane-options.js';
 import { Lane } from '../core/lane.js';
 import { PendingBudget } from '../core/pending-budget.js';
@@ -62,6 +63,7 @@ const LONGEST_SLEEP_MS = 60_000;
 export abstract class Subscriber {
   readonly budget: PendingBudget;
   readonly decoding: SubscriptionDecoding;
+  readonly groups: GroupLimits;
   protected readonly lanes = new Set<SubscriberLane>();
   protected readonly rate: RateLimit;
   /** The partitions of the topic, including those of other processes. */
@@ -79,6 +81,9 @@ export abstract class Subscriber {
     this.decoding = new SubscriptionDecoding(this, services);
     this.matcher = new SubscriptionMatcher(current, services.decodingListener);
     this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
+    const now = (): number => services.clock.monotonicMs();
+    const wakeAt = (at: number): void => this.wake(at, now());
+    this.groups = new GroupLimits({ tenant: current.tenant, burstMs, now, wakeAt });
   }
 
   protected abstract get policy(): DeliveryPolicy;
@@ -163,6 +168,7 @@ export abstract class Subscriber {
 
   detach(lane: SubscriberLane): void {
     this.lanes.delete(lane);
+    lane.lane.order.limits.close(lane.lane.contents.deliveries);
   }
 
   /** Applies a change of the subscription. */
@@ -170,6 +176,7 @@ export abstract class Subscriber {
     this.current = state;
     if (state.raw) this.decoding.goOn();
     this.matcher = new SubscriptionMatcher(state, this.services.decodingListener);
+    this.useLimits();
     for (const lane of this.lanes) lane.subscriptionChanged();
     this.pump();
   }
@@ -179,18 +186,29 @@ export abstract class Subscriber {
     clearTimeout(this.wakeTimer);
   }
 
+  /** Applies the policy's `perTenant` and `perKey`. */
+  protected useLimits(): void {
+    const { isOn, storesLeases } = this.groups;
+    this.groups.configure(this.policy);
+    for (const { lane } of this.lanes) {
+      if (this.groups.isOn && !isOn) lane.order.applyLimits(lane.contents.deliveries);
+      if (this.groups.storesLeases !== storesLeases) lane.journal.rowMoved();
+    }
+  }
+
+  /** The share of the topic's partitions whose lanes it has; 0: their number is not known yet. */
+  protected get share(): number {
+    this.partitionCount = this.services.partitionCount(this.current.topic) ?? this.partitionCount;
+    return Math.min(1, this.lanes.size / this.partitionCount);
+  }
+
   /**
    * When the rate limit allows the next attempt. Each process has a part of the rate: the share of
    * the topic's partitions that it owns. So all processes together never exceed the rate.
    */
   protected nextOfRate(now: number): number {
     const { maxPerSecond } = this.policy;
-    if (maxPerSecond === null) this.rate.setRate(null, now);
-    else {
-      this.partitionCount = this.services.partitionCount(this.current.topic) ?? this.partitionCount;
-      const share = Math.min(1, this.lanes.size / this.partitionCount);
-      this.rate.setRate(maxPerSecond * share, now);
-    }
+    this.rate.setRate(maxPerSecond === null ? null : maxPerSecond * this.share, now);
     return this.rate.nextAt;
   }
 

@@ -9,6 +9,7 @@ import { TimeFailingEndpoints1798243470000 } from './migrations/1798243470000-ti
 import { TimeFirstDeliveries1798243560000 } from './migrations/1798243560000-time-first-deliveries.js';
 import { AddEndedLeasesAndMoves1798243560001 } from './migrations/1798243560001-add-ended-leases-and-moves.js';
 import { DeferOrderedMessages1798243720000 } from './migrations/1798243720000-defer-ordered-messages.js';
+import { AddGroupLimits1798244000000 } from './migrations/1798244000000-add-group-limits.js';
 import { AddEarlyEnds1798244020000 } from './migrations/1798244020000-add-early-ends.js';
 
 /** The migrations of the engine's tables. */
@@ -24,5 +25,6 @@ export const deliveryMigrations = [
   TimeFirstDeliveries1798243560000,
   AddEndedLeasesAndMoves1798243560001,
   DeferOrderedMessages1798243720000,
+  AddGroupLimits1798244000000,
   AddEarlyEnds1798244020000,
 ];

@@ -27,6 +27,7 @@ const COLUMNS = {
   put_at: 'bigint',
   batches: 'json',
   put_epoch: 'int',
+  leases: 'text',
 };
 const LANE_ROWS = `${rowsOfArrays(Object.values(COLUMNS))} AS w (${Object.keys(COLUMNS).join()})`;
 
@@ -70,9 +71,9 @@ function upsertOf(
   return {
     sql: `INSERT INTO lanes
        (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-         settled_until, unsettled, seek, put_at, batches, put_epoch)
+         settled_until, unsettled, seek, put_at, batches, put_epoch, leases)
      SELECT subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-       settled_until, unsettled::bigint[], seek, put_at, batches, put_epoch
+       settled_until, unsettled::bigint[], seek, put_at, batches, put_epoch, leases
      FROM ${LANE_ROWS}
      WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
      ON CONFLICT (subscription_uid, partition) DO UPDATE
@@ -80,7 +81,7 @@ function upsertOf(
        halted_at = excluded.halted_at, filter_revision = excluded.filter_revision,
        settled_until = excluded.settled_until, unsettled = excluded.unsettled,
        seek = excluded.seek, put_at = excluded.put_at, put_epoch = excluded.put_epoch,
-       batches = excluded.batches, updated_at = clock_timestamp()`,
+       batches = excluded.batches, leases = excluded.leases, updated_at = clock_timestamp()`,
     parameters: [
       ...columnsOf(lanes, 'topic', 'partition', 'subscriptionUid', 'fromOffset', 'reason'),
       lanes.map(({ haltedAt }) => (haltedAt === null ? null : new Date(haltedAt))),
@@ -92,6 +93,7 @@ function upsertOf(
       lanes.map(({ putAt }) => putAt),
       lanes.map(({ batches = [] }) => (batches.length === 0 ? null : JSON.stringify(batches))),
       lanes.map(({ putEpoch }) => putEpoch ?? null),
+      lanes.map(({ leases = [] }) => (leases.length === 0 ? null : JSON.stringify(leases))),
     ],
   };
 }
@@ -113,6 +115,7 @@ export async function lanesOf(
        json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
+       'leases', leases::json,
        'keySlots', (SELECT json_agg(json_build_array(key_slot, count)) FROM (
          SELECT key_slot, count(*) FROM pending_records e
          WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
@@ -128,6 +131,7 @@ export async function lanesOf(
       ...lane,
       settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
       keySlots: lane.keySlots ?? undefined,
+      leases: lane.leases ?? undefined,
       batches: batches ?? undefined,
       putEpoch: putEpoch ?? undefined,
     },

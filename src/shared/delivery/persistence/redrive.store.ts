@@ -18,6 +18,7 @@ import {
   statementParts,
   type RecordColumns,
 } from './kept-records.js';
+import { tenantsOf } from './pending-records.js';
 
 /** A subscription keeps the dead letters of this many dry runs. */
 export const KEPT_COUNTS = 16;
@@ -89,6 +90,7 @@ export type DeadLetterSelection = readonly string[] | DeadLetterPredicate | null
 export interface ChosenRecord extends RecordPosition {
   /** The record's key; null: the delivery waits for no other event. */
   readonly orderKey: Buffer | null;
+  readonly tenant?: string | undefined;
   readonly record: KeptRecord;
   readonly summary: EventSummary;
 }
@@ -257,17 +259,18 @@ async function insertRedriven(
   const rows = await manager.query<unknown[]>(
     `INSERT INTO pending_records AS e
        (topic, partition, topic_id, "offset", order_key, summary, record_key, record_headers,
-        record_timestamp, record_value, subscription_uid, operation_id, due, state, attempts, taken)
+        record_timestamp, record_value, tenant, subscription_uid, operation_id, due, state, attempts,
+        taken)
      SELECT topic, partition, topic_id, "offset", order_key, summary, record_key, record_headers,
-       record_timestamp, substring($12::bytea FROM value_start FOR value_size),
+       record_timestamp, substring($12::bytea FROM value_start FOR value_size), tenant,
        $13::uuid, $14, $15::timestamptz, 'redrive', 0, false
      FROM unnest($1::text[], $2::int[], $3::text[], $4::bigint[], $5::bytea[], $6::json[],
-         $7::bytea[], $8::json[], $9::bigint[], $10::int[], $11::int[])
+         $7::bytea[], $8::json[], $9::bigint[], $10::int[], $11::int[], $16::bytea[])
        AS w (topic, partition, topic_id, "offset", order_key, summary, record_key, record_headers,
-         record_timestamp, value_start, value_size)
+         record_timestamp, value_start, value_size, tenant)
      ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
      SET state = 'redrive', taken = false, attempts = 0, due = excluded.due,
-       order_key = excluded.order_key, record_key = excluded.record_key,
+       order_key = excluded.order_key, record_key = excluded.record_key, tenant = excluded.tenant,
        summary = coalesce(e.summary, excluded.summary),
        record_value = excluded.record_value, record_headers = excluded.record_headers,
        record_timestamp = excluded.record_timestamp, operation_id = excluded.operation_id,
@@ -281,6 +284,7 @@ async function insertRedriven(
       subscriptionUid,
       id,
       new Date(),
+      tenantsOf(records),
     ],
   );
   return rows.length;

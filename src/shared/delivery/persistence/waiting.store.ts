@@ -81,7 +81,7 @@ export class WaitingStore {
 const LIST = `
   WITH page AS (
     SELECT * FROM pending_records
-    WHERE subscription_uid = $1 AND ${IS_WAITING}
+    WHERE subscription_uid = $1 AND ${IS_WAITING} AND summary IS NOT NULL
       AND (partition, "offset", id) > ($3::bigint, $4::bigint, $5::bigint)
     ORDER BY partition, "offset", id LIMIT $2
   ), heads AS (

@@ -154,7 +154,7 @@ export class DeliverAgain {
         const at = { topic: topic.name, topicId: topic.id, ...chosen };
         const orderKey = storedOrderKey(read.orderKey);
         const { summary } = await asDelivered(this.decoder, subscription, read);
-        found.push({ ...at, orderKey, record: read, summary });
+        found.push({ ...at, orderKey, tenant: read.event.tenant, record: read, summary });
       }
     }
     return found;

@@ -25,6 +25,8 @@ export class LaneDelays {
   /** Scheduled deliveries that have stayed in memory. */
   private readonly kept = new Set<Delivery>();
   private readonly recalled = new Set<Delivery>();
+  /** Recalled deliveries that have had to wait for a limit. */
+  private readonly limited = new Set<Delivery>();
 
   constructor(
     private readonly lane: Lane,
@@ -41,7 +43,7 @@ export class LaneDelays {
 
   /** How many recalled deliveries wait for a worker. */
   get recalledCount(): number {
-    return this.recalled.size;
+    return this.recalled.size + this.limited.size;
   }
 
   /** Looks at a delivery that was read or restored, and defers it if it is distant. */
@@ -50,7 +52,7 @@ export class LaneDelays {
     if (attempts > 0 || operationId !== null || this.recalled.has(delivery)) return;
     const isDistant = (due ?? 0) > this.keeper.nearUntil;
     if (isDistant && orderKey !== null) this.distant.add(delivery);
-    if (state !== 'retrying') return;
+    if (state !== 'retrying' || delivery.waitsFor) return;
     if (!isDistant || orderKey !== null) return void this.kept.add(delivery);
     this.lane.order.withdraw(delivery);
     this.defer(delivery);
@@ -115,10 +117,17 @@ export class LaneDelays {
     return delivery.state === 'retrying';
   }
 
+  /** A due delivery waits for a limit, so the lane no longer counts it as scheduled. */
+  limit(delivery: Delivery): void {
+    this.kept.delete(delivery);
+    if (this.recalled.delete(delivery)) this.limited.add(delivery);
+  }
+
   /** Ends the special treatment of a delivery: a worker or a user has it now. */
   dismiss(delivery: Delivery): void {
     if (delivery.state === 'deferring') this.lane.rows.count(1);
     this.kept.delete(delivery);
+    this.limited.delete(delivery);
     this.recalled.delete(delivery);
     this.distant.delete(delivery);
   }
@@ -126,7 +135,7 @@ export class LaneDelays {
   /** Forgets the deliveries that the lane has dropped, and stops counting those that it holds. */
   prune(): void {
     for (const each of this.distant) if (each.state === 'finished') this.distant.delete(each);
-    for (const scheduled of [this.kept, this.recalled])
+    for (const scheduled of [this.kept, this.recalled, this.limited])
       for (const each of scheduled) if (each.state !== 'retrying') scheduled.delete(each);
   }
 }

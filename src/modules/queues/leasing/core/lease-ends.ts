@@ -19,6 +19,14 @@ export class LeaseEnds {
     return this.groups.nextDue;
   }
 
+  /** The leased deliveries for which `fits` returns true. */
+  filter(fits: (delivery: Delivery) => boolean): Delivery[] {
+    const found: Delivery[] = [];
+    for (const { members } of this.groups.items)
+      for (const each of members) if (each !== undefined && fits(each)) found.push(each);
+    return found;
+  }
+
   /** Adds a lease, or changes its end. */
   set(delivery: Delivery, until: number): void {
     this.delete(delivery);

@@ -8,6 +8,7 @@ import { postpone } from '#shared/delivery/core/retry-schedule.js';
 import { LaneDelays, type DelayKeeper } from './lane-delays.js';
 import { LeaseEnds } from './lease-ends.js';
 import type { MessageState } from './message-counts.js';
+import { YoungLeases } from './young-leases.js';
 
 /** Larger records do not stay in memory while they are leased or delayed. */
 const SMALL_BYTES = 2_048;
@@ -32,6 +33,7 @@ export class LeasingLane implements LaneKind {
   isSearching = false;
   readonly delays: LaneDelays;
   readonly leases = new LeaseEnds();
+  private readonly young: YoungLeases;
   /** Events that workers finished before the lane read them, until that is stored. */
   private readonly acknowledged = new Set<Delivery>();
   private reviewedBefore = -Infinity;
@@ -56,6 +58,7 @@ export class LeasingLane implements LaneKind {
   ) {
     this.base = new Lane(options, this);
     this.delays = new LaneDelays(this.base, options, keeper);
+    this.young = new YoungLeases(this.base, options);
   }
 
   /** A paused lane reads too, so users can count its events and look at them. */
@@ -128,6 +131,8 @@ export class LeasingLane implements LaneKind {
     delivery.pause = null;
     delivery.due = until;
     this.leases.set(delivery, until);
+    this.base.order.limits.occupy(delivery);
+    this.young.started(delivery);
     this.unloadLarge(delivery);
     if (this.base.rows.has(delivery)) this.base.rows.keep(delivery);
   }
@@ -135,7 +140,9 @@ export class LeasingLane implements LaneKind {
   /** Returns a delivery whose lease has run out. The caller decides what becomes of it. */
   takeExpired(now: number): Delivery | undefined {
     const delivery = this.leases.take(now);
-    if (delivery !== undefined) delivery.lease = null;
+    if (delivery === undefined) return undefined;
+    delivery.lease = null;
+    this.young.ended();
     return delivery;
   }
 
@@ -160,6 +167,7 @@ export class LeasingLane implements LaneKind {
   /** Ends the lease or the wait of a delivery. The caller decides what becomes of it. */
   withdraw(delivery: Delivery): void {
     this.leases.delete(delivery);
+    this.young.ended();
     if (delivery.lease === null) this.delays.dismiss(delivery);
     delivery.lease = null;
     this.base.order.withdraw(delivery);
@@ -203,6 +211,7 @@ export class LeasingLane implements LaneKind {
     if (delivery.state !== 'in-flight') return;
     delivery.due = null;
     delivery.pause = null;
+    this.base.order.limits.stop(delivery, true);
     this.base.outcomes.putBack(delivery, due);
     if (this.base.rows.has(delivery)) this.base.rows.keep(delivery);
   }
@@ -255,15 +264,20 @@ export class LeasingLane implements LaneKind {
     this.delays.prune();
   }
 
+  onLimited(delivery: Delivery): void {
+    this.delays.limit(delivery);
+  }
+
   onForget(delivery: Delivery): void {
     this.delays.keys.forget(delivery);
   }
 
   onCollected(changes: LaneChanges): LaneChanges {
-    return this.delays.keys.collect(changes);
+    return this.delays.keys.collect(this.young.collect(changes, this.leases));
   }
 
   offer(offer: Offer, readAt: number): void {
+    this.young.readAgain(offer);
     if (offer.fault !== undefined) return this.refuse(offer, offer.fault, readAt);
     const { keys } = this.delays;
     if (offer.due == null && !keys.mayHave(offer.recordKey))
@@ -292,14 +306,18 @@ export class LeasingLane implements LaneKind {
       delivery.lastLease = REDRIVEN;
       delivery.endedLease = null;
     }
+    // The row of a resend must learn of a lease that is running.
+    if (state === 'redrive' && delivery?.lease) this.base.rows.keep(delivery);
     if (state !== 'retry' || delivery === undefined) return;
     if (lease === undefined) return this.delays.admit(delivery);
+    if (stored.wasPacked) this.young.unpacked(delivery);
     if (delivery.state !== 'retrying') return;
     if (lease.seek !== this.base.reading.seek) return this.base.order.wait(delivery, 0);
     this.base.order.withdraw(delivery);
     delivery.lease = lease;
     delivery.lastLease = lease;
     this.leases.set(delivery, due ?? 0);
+    this.base.order.limits.occupy(delivery);
   }
 
   /** Ends a delay or a pause. A lease goes on, and its worker may still choose a pause. */

@@ -126,6 +126,8 @@ export class LaneLeases {
   private readonly deadLettering = new Set<Delivery>();
   /** Records load one after the other: they may be large, and neighbours come from the cache. */
   private loading: Promise<unknown> = Promise.resolve();
+  /** The numbers of leases that wait to be stored. No worker knows of them yet. */
+  readonly unanswered = new Set<number>();
   private lastNumber = 0;
   private readonly ownedSince: number;
 
@@ -204,7 +206,7 @@ export class LaneLeases {
       this.lane.noteEnd(ended, 'expiry');
       // A worker that could not settle must not cost its message a delivery.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
-      if (wasOwned && this.services.saves()) {
+      if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves()) {
         const error = comesAlone(ended, this.policy()) ? EXPIRED_ALONE : EXPIRED;
         ended.expiredLeases += 1;
         void this.fail(ended, error, null, moment);
@@ -348,6 +350,8 @@ export class LaneLeases {
     const ended = delivery.endedLease;
     if (ended?.id.seek !== lease.seek || compare(ended.id, lease) !== 0) return 'ended';
     if (!maySettleLate(delivery, ended, settlement, moment.now)) return 'ended';
+    if (settlement.verb === 'extend' && !this.lane.base.order.limits.mayResume(delivery))
+      return 'ended';
     const isLogged = delivery.attempts > ended.attempts;
     this.lane.undoEnd(delivery, ended);
     return this.apply(delivery, ended.id, settlement, moment, isLogged);

@@ -309,6 +309,27 @@ describe('a queue', () => {
     ).resolves.toBeUndefined();
   });
 
+  it('never exceeds the concurrency of a tenant or a key, and forgets no lease in a crash', async () => {
+    const limit = fc.record({
+      concurrency: fc.constantFrom(1, 2),
+      maxPerSecond: fc.constantFrom(null, null, 0.5),
+    });
+    const options = fc.record({
+      ordered: fc.boolean(),
+      maxOutstanding: fc.constantFrom(1_000, 1_000, 1, 3),
+      perTenant: fc.option(limit, { freq: 3 }),
+      perKey: fc.option(limit, { freq: 3 }),
+    });
+    const scripts = fc.commands(commands, { maxCommands: 60, size: 'max' });
+    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
+      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
+    );
+    const numRuns = Number(process.env['RUNS'] ?? cases(150));
+    await expect(
+      fc.assert(property, { numRuns, includeErrorInReport: true }),
+    ).resolves.toBeUndefined();
+  });
+
   it('answers like a plain queue in memory, over crashes, hand-overs, seeks, new filters and outages of the registry', async () => {
     const options = fc.record({
       ordered: fc.boolean(),

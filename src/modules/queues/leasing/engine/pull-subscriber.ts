@@ -112,6 +112,7 @@ export class PullSubscriber extends Subscriber {
   ) {
     super(state, services, BURST_MS);
     this.usePolicyOf(state);
+    this.useLimits();
     const { budget, partitions } = this;
     const queue = { uid: state.uid, budget, partitions, pump: () => void this.pump() };
     this.delayed = new DelayedMessages(queue, services);
@@ -175,6 +176,8 @@ export class PullSubscriber extends Subscriber {
 
   override detach(owned: SubscriberLane): void {
     super.detach(owned);
+    // A seek ends the lane's leases. Otherwise its successor restores them.
+    owned.lane.order.limits.releaseAll(owned.lane.contents.deliveries);
     this.partitions.delete(owned.owner.name.partition);
   }
 
@@ -226,7 +229,11 @@ export class PullSubscriber extends Subscriber {
     runs: readonly LeasedOffsets[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
-    const lanes = runs.map(({ lease }) => this.partitions.get(lease.partition));
+    // A late extension takes a place, which a lease of a missing lane may have.
+    const mustWait = settlement.verb === 'extend' && this.lacksLeases;
+    const lanes = runs.map(({ lease }) =>
+      mustWait ? undefined : this.partitions.get(lease.partition),
+    );
     const moment = momentOf(this.services.clock);
     const applied = mapInOrderOf(
       settlement,
@@ -321,6 +328,7 @@ export class PullSubscriber extends Subscriber {
     const { now, mono } = moment;
     for (const leases of this.partitions.values()) leases.expire(moment);
     if (mono >= (this.readsUntil ?? Infinity)) this.stopReading();
+    this.groups.refill(mono);
     this.polls.serve((demand) => this.take(demand, now, mono));
     this.watchers.serve(() => this.canTake(now, mono) || undefined);
     if (this.readsOn) this.delayed.recall(now);
@@ -405,8 +413,13 @@ export class PullSubscriber extends Subscriber {
     return [...this.partitions.values()].some((leases) => leases.catchesUp);
   }
 
+  /** Whether a lane is missing whose leases count against the limits of tenants or keys. */
+  private get lacksLeases(): boolean {
+    return this.groups.isOn && this.share < 1;
+  }
+
   private mayGive(mono: number): boolean {
-    if (this.halted || !this.saves) return false;
+    if (this.halted || !this.saves || this.lacksLeases) return false;
     return this.busy < this.policy.maxOutstanding && mono >= this.nextOfRate(mono);
   }
 
@@ -507,7 +520,31 @@ export class PullSubscriber extends Subscriber {
     for (const { leases } of taken) leases.owned.deliveryEnded();
     this.pump();
     if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
-    return given;
+    return this.groups.storesLeases && given.length > 0 ? this.whenStored(given) : given;
+  }
+
+  /**
+   * Returns new leases once they are stored, together with the ends that freed their places. If a
+   * lane was fenced meanwhile, one of these ends may be missing, so the leases are released.
+   */
+  private async whenStored(runs: readonly LeasedRun[]): Promise<readonly LeasedRun[]> {
+    const lanes = new Map(this.partitions);
+    const wasComplete = !this.lacksLeases;
+    for (const { name } of runs) lanes.get(name.partition)?.unanswered.add(name.number);
+    const isSaved = await this.save();
+    const isKept = [...lanes].every(([at, leases]) => this.partitions.get(at) === leases);
+    const moment = momentOf(this.services.clock);
+    const answered = runs.filter(({ name, events, endsAt, leaseMs }) => {
+      const leases = lanes.get(name.partition);
+      leases?.unanswered.delete(name.number);
+      if (wasComplete && isSaved && isKept && (leaseMs === 0 || endsAt > moment.now)) return true;
+      const offsets = events.map(({ offset }) => offset);
+      void leases?.settle({ lease: name, offsets, marks: [] }, { verb: 'release' }, moment);
+      leases?.owned.deliveryEnded();
+      return false;
+    });
+    if (answered.length < runs.length) this.pump();
+    return answered;
   }
 
   /** Sets a timer if only time delays the next step. All other changes call `pump`. */
@@ -519,7 +556,8 @@ export class PullSubscriber extends Subscriber {
     };
     if (this.readsOn) consider(this.delayed.recallAt - now);
     const rateMs = this.nextOfRate(mono) - mono;
-    if (isAsked) consider(rateMs === Infinity || !this.saves ? RECHECK_MS : rateMs);
+    if (isAsked)
+      consider(rateMs === Infinity || !this.saves || this.lacksLeases ? RECHECK_MS : rateMs);
     for (const { lane, owned } of this.partitions.values()) {
       consider((lane.leases.next ?? Infinity) - now);
       if (isAsked) consider(owned.mayDeliver ? (lane.base.nextDue ?? Infinity) - now : RECHECK_MS);

@@ -15,7 +15,8 @@ class RandomFaults {
   private readonly hanging: ((status: number) => void)[] = [];
 
   readonly steps = {
-    publish: (count: number) => this.simulation.add(count + 1, { schema: count % 4 }),
+    publish: (count: number) =>
+      this.simulation.add(count + 1, { schema: count % 4, tenant: count % 3 ? undefined : 'a' }),
     wait: (steps: number) => this.simulation.pass(steps * steps * 200),
     fail: (kind: number) => void (this.status = [200, 413, 500, 503][kind % 4]!),
     hang: (kind: number) => {
@@ -29,6 +30,13 @@ class RandomFaults {
     limit: (maxEvents: number) => {
       this.simulation.batch =
         maxEvents < 2 ? undefined : { maxEvents, maxBytes: 950, maxWaitMs: 3_000 };
+      this.simulation.policy = { ...this.simulation.policy, perTenant: null };
+      return this.simulation.change();
+    },
+    limitTenants: (kind: number) => {
+      const perTenant = { concurrency: 1 + (kind % 2), maxPerSecond: kind < 8 ? null : 2 };
+      this.simulation.batch = undefined;
+      this.simulation.policy = { ...this.simulation.policy, perTenant };
       return this.simulation.change();
     },
     registry: (kind: number) => {
@@ -73,7 +81,17 @@ class RandomFaults {
 
 const name = fc.oneof(
   fc.constantFrom('publish', 'wait'),
-  fc.constantFrom('fail', 'hang', 'store', 'pause', 'limit', 'crash', 'registry', 'decode'),
+  fc.constantFrom(
+    'fail',
+    'hang',
+    'store',
+    'pause',
+    'limit',
+    'limitTenants',
+    'crash',
+    'registry',
+    'decode',
+  ),
 );
 
 const DECODING_CHANGES_WHILE_LOADING: [keyof RandomFaults['steps'], number][] = [

@@ -87,6 +87,7 @@ export class PushSubscriber extends Subscriber {
     this.holder = ownedBy(state.tenant, `subscription ${state.id}`);
     this.target = services.targets.prepare(state);
     this.limit = new ConcurrencyLimit(this.target.policy.inFlight);
+    this.useLimits();
   }
 
   protected get policy(): PushPolicy {
@@ -141,6 +142,7 @@ export class PushSubscriber extends Subscriber {
     const now = this.services.clock.now().getTime();
     // The loop and `planWake` use the same time, so nothing becomes due unnoticed between them.
     const mono = this.services.clock.monotonicMs();
+    this.groups.refill(mono);
     let sends = false;
     while (this.mayStart(mono)) {
       const found = this.nextOf(now);
@@ -299,6 +301,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   private cancelAttempt(owned: SubscriberLane, delivery: Delivery): void {
+    owned.lane.order.limits.stop(delivery, true);
     this.abandon(delivery);
     this.putBack(owned, delivery, delivery.due ?? this.services.clock.now().getTime());
   }
@@ -470,6 +473,7 @@ export class PushSubscriber extends Subscriber {
       const { id } = this.state;
       this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`);
     }
+    owned.lane.order.limits.stop(delivery, true);
     this.putBack(owned, delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
     this.loadAgainAt = mono + LOAD_AGAIN_MS / 10;
   }

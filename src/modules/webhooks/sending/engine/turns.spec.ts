@@ -39,6 +39,28 @@ describe('the tenants of a webhook', () => {
     ).toEqual(range(0, 30));
   });
 
+  it('keep to their own concurrency and rate, also with retries', async () => {
+    const simulation = new BatchSimulation();
+    simulation.batch = undefined;
+    simulation.policy = { ...simulation.policy, perTenant: { concurrency: 1, maxPerSecond: 0.1 } };
+    let respond!: (status: number) => void;
+    const response = new Promise<number>((resolve) => (respond = resolve));
+    simulation.reply = ([offset]) => (offset === 1 ? response : offset === 0 ? 500 : 200);
+    await simulation.takeOver();
+    await simulation.add(3, { tenant: 'a' });
+    await simulation.pass(3_000);
+    await simulation.add(1, { tenant: 'b' });
+    expect(simulation.requests.flat()).toEqual([0, 3]);
+    await simulation.pass(10_000, 4);
+    expect(simulation.requests.flat()).toEqual([0, 3, 1]);
+    respond(200);
+    await simulation.pass(0);
+    expect(simulation.requests.flat()).toEqual([0, 3, 1, 0]);
+    await simulation.pass(10_000);
+    await simulation.kill();
+    expect(simulation.accepted).toEqual([1, 2, 3]);
+  });
+
   it('take turns', async () => {
     const simulation = new BatchSimulation(1_000, { catchUpBytes: 8_000 });
     simulation.batch = undefined;

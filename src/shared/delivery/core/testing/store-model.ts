@@ -241,6 +241,7 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   offset,
   state: row.state,
   orderKey: row.orderKey,
+  tenant: row.tenant,
   keySlot: row.keySlot,
   attempts: row.attempts,
   due: row.due,

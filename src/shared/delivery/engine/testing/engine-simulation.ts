@@ -55,6 +55,8 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     since: new Date(0).toISOString(),
     filters: [{ number: 1, from: {}, filter: null }],
   } as unknown as SubscriptionState;
+  /** With more than 1, the other partitions are never acquired. */
+  partitionCount = 1;
   announce = ignore;
   owner!: SimulatedProcess<Kind>;
   private readonly appends = new EventEmitter();
@@ -142,7 +144,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
           new Map([[0, at === 'latest' ? this.records.length : 0]]),
         epochEnd: async () => undefined,
       },
-      partitionCount: () => 1,
+      partitionCount: () => this.partitionCount,
       read: ({ offset }: { offset: number }) => this.readerAt(offset),
       joinGroup: () => ({
         lastHeartbeatAt: Infinity,

@@ -1,5 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
+import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 import { promise } from '#shared/delivery/core/testing/ledger.js';
 import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
@@ -16,7 +17,7 @@ const LEASE_MS = 3_000;
 const ACK = { verb: 'ack' } as const;
 
 /** The settings of the queue. */
-export interface RunOptions {
+export interface RunOptions extends Pick<FlowSettings, 'perTenant' | 'perKey'> {
   readonly ordered: boolean;
   readonly maxOutstanding: number;
   /** The rows that it may have beyond `maxOutstanding`; default: as in production. */
@@ -75,6 +76,7 @@ export class QueueRun {
     for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
     const { length } = this.model.messages.filter(({ lease }) => lease && !lease.isResumed);
     promise(length <= this.options.maxOutstanding, `${length} messages are leased`);
+    this.checkConcurrency();
     return given;
   }
 
@@ -93,6 +95,7 @@ export class QueueRun {
     promise(results.length === many.length, `${many.length} receipts got ${results.join()}`);
     for (const [index, leased] of many.entries())
       this.model.settled(leased, settlement, results[index], this.simulation.now);
+    this.checkConcurrency();
   }
 
   /** An ack waits for a slow store. Another worker must not get the key's next message meanwhile. */
@@ -106,7 +109,9 @@ export class QueueRun {
     const acking = owner.subscriber.settle(runsOf([leased]), ACK);
     await turn();
     // The ack has freed its slot among the outstanding messages.
-    if (this.options.maxOutstanding > 100) await this.receive(1, AbortSignal.timeout(2));
+    // With limits, a lease would wait for the store too.
+    if (this.options.maxOutstanding > 100 && !owner.subscriber.groups.storesLeases)
+      await this.receive(1, AbortSignal.timeout(2));
     respond(outcome);
     const [result] = await acking;
     store.outcome = 'stored';
@@ -219,6 +224,23 @@ export class QueueRun {
     }
   }
 
+  private checkConcurrency(): void {
+    const { perTenant, perKey } = this.options;
+    const leased = this.model.messages.filter(({ lease }) => lease !== undefined);
+    for (const { tenant, key } of leased) {
+      const ofTenant = leased.filter((other) => other.tenant === tenant);
+      const ofKey = ofTenant.filter((other) => other.key === key);
+      promise(
+        !tenant || ofTenant.length <= (perTenant?.concurrency ?? Infinity),
+        `the tenant ${tenant} has ${ofTenant.length} leases`,
+      );
+      promise(
+        !key || ofKey.length <= (perKey?.concurrency ?? Infinity),
+        `the key ${key} has ${ofKey.length} leases`,
+      );
+    }
+  }
+
   private receiptOf(age: number): LeasedEvent | undefined {
     return this.model.receipts.at(-1 - (age % this.model.receipts.length));
   }
@@ -230,7 +252,8 @@ export class QueueRun {
     }
     await this.simulation.takeOver();
     this.knowsFilter = true;
-    this.model.crash(storedBefore, ({ name, offset }) => {
+    const storesAll = this.simulation.owner.subscriber.groups.storesLeases;
+    this.model.crash(storesAll ? Infinity : storedBefore, ({ name, offset }) => {
       const row = stored.row(TOPIC_ID, offset);
       return row?.lease?.number === name.number && row.lease.ownerEpoch === name.ownerEpoch;
     });

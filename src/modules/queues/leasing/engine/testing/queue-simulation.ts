@@ -19,7 +19,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
   };
 
   constructor(
-    readonly policy: Omit<PullPolicy, 'delayMsOf'>,
+    public policy: Omit<PullPolicy, 'delayMsOf'>,
     maxPending = pullLimits.maxPending,
   ) {
     // Small windows make lanes leave and rejoin the live reader often.
@@ -29,13 +29,13 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
   }
 
   protected createSubscriber(state: SubscriptionState, shared: SubscriberServices): PullSubscriber {
-    const policy: PullPolicy = {
+    const policyOf = (): PullPolicy => ({
       ...this.policy,
       delayMsOf: ({ extensions: { delay } }) => (Number(delay) < 0 ? DELAY_FAULT : Number(delay)),
-    };
+    });
     return new PullSubscriber(state, {
       ...shared,
-      policies: { policyOf: () => policy },
+      policies: { policyOf },
       delayedRows: this.store,
       deadLetters: this.store,
       admin: this,

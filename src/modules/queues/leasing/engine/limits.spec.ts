@@ -1,0 +1,95 @@
+import { setImmediate as turn } from 'node:timers/promises';
+
+import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
+import type { WriteOutcome } from '#shared/delivery/engine/testing/memory-store.js';
+import { QueueRun, type RunOptions } from './testing/queue-run.js';
+
+const JOB = { tenant: 'a', key: undefined, type: 't', delayMs: 0, bytes: 100 };
+const ONE = { concurrency: 1, maxPerSecond: null };
+
+describe('a queue with limits for each tenant', () => {
+  let run: QueueRun;
+  const received = async (signal?: AbortSignal) =>
+    (await run.receive(9, signal)).map(({ offset }) => offset);
+  async function start(perTenant: RunOptions['perTenant']): Promise<void> {
+    run = new QueueRun({ ordered: false, maxOutstanding: 1_000, perTenant });
+    await run.simulation.takeOver();
+    await run.publish([JOB, JOB]);
+  }
+  afterEach(() => run.simulation.kill());
+
+  it('writes no row for a young lease, but keeps it through crashes until it expires', async () => {
+    await start(ONE);
+    const { model } = run.simulation.store;
+    expect([await received(), model.rows.size]).toEqual([[0], 0]);
+    await run.crash();
+    expect(await received()).toEqual([]);
+    await run.wait(0, null);
+    expect(model.row(TOPIC_ID, 0)?.summary).toMatchObject({ eventId: '0' });
+    await run.crash();
+    expect(await received()).toEqual([]);
+    await run.wait(3_000, null);
+    expect(await received()).toEqual([1]);
+    // The model fails if the late extension makes a second lease.
+    await run.settle(1, { verb: 'extend', leaseMs: 5_000 });
+  });
+
+  it.each([
+    ['failed', 0],
+    ['lost', 0],
+    ['stored', 4_000],
+  ] as const)(
+    'uses up no delivery and no token if the write of a lease is %s after %i ms',
+    async (outcome, ms) => {
+      await start({ concurrency: 1, maxPerSecond: 0.001 });
+      const { store, owner } = run.simulation;
+      let respond!: (outcome: WriteOutcome) => void;
+      store.outcome = new Promise((resolve) => (respond = resolve));
+      const receiving = received();
+      while (owner.subscriber.busy === 0) await turn();
+      await turn();
+      run.simulation.now += ms;
+      owner.subscriber.pump();
+      respond(outcome);
+      expect(await receiving).toEqual([]);
+      store.outcome = 'stored';
+      await owner.save();
+      expect(await run.receive(9)).toMatchObject([{ deliveryCount: 1 }]);
+    },
+  );
+
+  it('leases nothing while a partition is missing', async () => {
+    await start(ONE);
+    await run.simulation.owner.subscriber.counts();
+    run.simulation.partitionCount = 2;
+    expect(await received(AbortSignal.timeout(2))).toEqual([]);
+    run.simulation.partitionCount = 1;
+    expect(await received()).toEqual([0]);
+  });
+
+  it('counts and stores the leases that run when the limit is switched on', async () => {
+    await start(null);
+    await run.receive(1);
+    const { simulation } = run;
+    simulation.policy = { ...simulation.policy, perTenant: ONE };
+    simulation.state = { ...simulation.state };
+    simulation.announce();
+    expect(await received()).toEqual([]);
+    await run.wait(0, null);
+    await run.crash();
+    expect(await received()).toEqual([]);
+  });
+
+  it('counts a redriven message that has no key', async () => {
+    await start(ONE);
+    await received();
+    await run.settle(0, { verb: 'reject', reason: 'no' });
+    expect(await received()).toEqual([1]);
+    const { model } = run.simulation.store;
+    model.redrive(model.row(TOPIC_ID, 0)!, 'operation', run.simulation.now);
+    await run.simulation.kill();
+    await run.simulation.takeOver();
+    expect(await received()).toEqual([]);
+    expect(run.simulation.owner.subscriber.groups.waitingIn('perTenant', 'a')).toBe(1);
+  });
+});

@@ -1,0 +1,181 @@
+import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import { DueHeap } from './due-heap.js';
+import { Group, type Claim, type LimitName, type Scope } from './limit-group.js';
+
+/** Of each scope, this many groups without deliveries remember that their bucket is empty. */
+const MOST_RESTING = 100_000;
+const SCOPES = ['perKey', 'perTenant'] as const;
+
+/** A tenant or a key whose deliveries wait for a limit. */
+export interface WaitingGroup {
+  readonly scope: Scope;
+  /** The tenant, or the order key. */
+  readonly name: string;
+  readonly limit: LimitName;
+  readonly running: number;
+  readonly waiting: number;
+}
+
+/** Dependencies of `GroupLimits`. Times are monotonic milliseconds. */
+export interface GroupLimitsOptions {
+  /** The subscription's own tenant, to which all its events belong; null: it has none. */
+  readonly tenant: string | null;
+  /** See `RateLimit`. */
+  readonly burstMs?: number | undefined;
+  readonly now: () => number;
+  /** Asks the subscriber to call `refill` and to look for deliveries, at this time or earlier. */
+  readonly wakeAt: (at: number) => void;
+}
+
+/**
+ * Enforces `perTenant` and `perKey` for all lanes of a subscription. It is the only state of these
+ * limits that spans partitions. A delivery claims a place of its key, and then one of its tenant.
+ * Where none is free, it waits in that group's line. Pure.
+ */
+export class GroupLimits {
+  settings: Pick<FlowSettings, Scope> = {};
+  isOn = false;
+  /** Whether a queue must store each lease before it answers. Debounce needs that too. */
+  storesLeases = false;
+  private readonly groups = {
+    perKey: new Map<string, Group>(),
+    perTenant: new Map<string, Group>(),
+  };
+  /** Groups whose line waits for a token. */
+  private readonly refilling = new DueHeap<Group>();
+  /** Groups without claims, until their bucket has a token again, as that of a new group has. */
+  private readonly resting = { perKey: new DueHeap<Group>(), perTenant: new DueHeap<Group>() };
+
+  constructor(private readonly options: GroupLimitsOptions) {}
+
+  /** Applies new settings. Running attempts go on, and count. */
+  configure({ perTenant, perKey, debounce }: FlowSettings): void {
+    this.settings = { perTenant, perKey };
+    this.isOn = perTenant != null || perKey != null;
+    this.storesLeases = this.isOn || debounce != null;
+    const groups = SCOPES.flatMap((scope) => [...this.groups[scope].values()]);
+    for (const group of groups) group.configure(this.settings[group.scope]);
+    for (const group of groups) this.serve(group);
+  }
+
+  /** How many deliveries wait in the line of a tenant, or of an order key. */
+  waitingIn(scope: Scope, name: string): number {
+    return this.groups[scope].get(name)?.waiting ?? 0;
+  }
+
+  /** The groups that have a line. */
+  *waiting(): IterableIterator<WaitingGroup> {
+    for (const scope of SCOPES) {
+      for (const { name, limit, running, waiting } of this.groups[scope].values())
+        if (waiting > 0) yield { scope, name, limit, running, waiting };
+    }
+  }
+
+  /** Reserves the places that a claim lacks. @returns false if it waits in a line instead */
+  reserve(claim: Claim): boolean {
+    for (const scope of SCOPES) {
+      const group = claim[scope] === undefined ? this.groupOf(claim, scope) : undefined;
+      if (group === undefined) continue;
+      if (group.waiting === 0 && group.hasPlace) group.admit(claim);
+      else {
+        group.enqueue(claim);
+        this.plan(group);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Gives a claim its places even if none is free, because its attempt runs already. */
+  force(claim: Claim): void {
+    for (const scope of SCOPES) this.groupOf(claim, scope)?.admit(claim);
+  }
+
+  /** Whether one more attempt of these groups may run, if it goes before all reservations. */
+  hasRoomFor(delivery: Claim['delivery']): boolean {
+    return SCOPES.every((scope) => {
+      const name = this.nameOf(delivery, scope);
+      return name === null || !this.groups[scope].get(name)?.isFull;
+    });
+  }
+
+  /** Starts or stops a claim's attempt. @param tokens taken from its buckets; -1 returns one */
+  setRunning(claim: Claim, isRunning: boolean, tokens: number): void {
+    claim.isRunning = isRunning;
+    for (const scope of SCOPES) {
+      const group = claim[scope];
+      if (group === undefined) continue;
+      group.count(isRunning ? 1 : -1, tokens);
+      this.plan(group);
+    }
+  }
+
+  /** Ends a claim. Its places go to the next in line. */
+  release(claim: Claim): void {
+    const { perKey, perTenant, waitsIn } = claim;
+    waitsIn?.dequeue(claim);
+    perKey?.dismiss(claim);
+    perTenant?.dismiss(claim);
+    if (waitsIn !== undefined) this.plan(waitsIn);
+    if (perTenant !== undefined) this.serve(perTenant);
+    if (perKey !== undefined) this.serve(perKey);
+  }
+
+  /** Serves the lines whose tokens have come, and forgets the groups that have rested. */
+  refill(now: number): void {
+    if (!this.isOn) return;
+    for (let group; (group = this.refilling.take(now));) this.serve(group);
+    for (const scope of SCOPES) {
+      const resting = this.resting[scope];
+      for (let group; (group = resting.take(resting.size > MOST_RESTING ? Infinity : now));)
+        this.groups[scope].delete(group.name);
+    }
+    this.options.wakeAt(this.refilling.nextDue ?? Infinity);
+  }
+
+  /** Tells the subscriber that a delivery may go that could not before. */
+  wake(): void {
+    this.options.wakeAt(0);
+  }
+
+  private nameOf({ recordKey, tenant }: Claim['delivery'], scope: Scope): string | null {
+    return scope === 'perKey' ? recordKey : (this.options.tenant ?? tenant ?? null);
+  }
+
+  /** A scope without a limit has groups too, so that a later limit knows what runs. */
+  private groupOf({ delivery }: Claim, scope: Scope): Group | undefined {
+    const name = this.nameOf(delivery, scope);
+    if (name === null) return undefined;
+    let group = this.groups[scope].get(name);
+    if (group === undefined) {
+      group = new Group(scope, name, this.options);
+      group.configure(this.settings[scope]);
+      this.groups[scope].set(name, group);
+    } else if (group.isIdle) this.resting[scope].delete(group);
+    return group;
+  }
+
+  private serve(group: Group): void {
+    while (group.waiting > 0 && group.hasPlace) {
+      const claim = group.admitNext();
+      if (!this.reserve(claim)) continue;
+      claim.lane.granted(claim);
+      this.wake();
+    }
+    this.plan(group);
+  }
+
+  /** Notes when time alone changes a group. */
+  private plan(group: Group): void {
+    const { scope, placeAt } = group;
+    if (group.waiting > 0 && placeAt < Infinity) {
+      this.refilling.set(group, placeAt);
+      return this.options.wakeAt(placeAt);
+    }
+    if (this.refilling.size > 0) this.refilling.delete(group);
+    if (!group.isIdle) return;
+    if (!group.hasPlace) return this.resting[scope].set(group, placeAt);
+    if (this.resting[scope].size > 0) this.resting[scope].delete(group);
+    this.groups[scope].delete(group.name);
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * A queue with limits stores each lease before it answers. A pending record for each would cost
+ * two writes per message, so the lane's row lists the young leases instead. Pure.
+ */
+import type { AcquiredPartition, PackedLeases, PendingRecord } from './checkpoint.js';
+import type { Delivery } from './delivery.js';
+import { storedOrderKey, tenantOf } from './order-key.js';
+
+/** Packs leased deliveries. Neighbours that were leased together share an entry. */
+export function packLeases(deliveries: Iterable<Delivery>): PackedLeases[] {
+  const packed: PackedLeases[] = [];
+  let run: PackedLeases | undefined;
+  for (const { lease, due, firstDeliveredAt, offset, recordKey, tenant } of deliveries) {
+    if (run?.lease !== lease || run.until !== due)
+      packed.push((run = { lease: lease!, until: due!, since: firstDeliveredAt!, events: [] }));
+    const needsTenant = recordKey === null && tenant !== undefined;
+    run.events.push(needsTenant ? [offset, null, tenant] : [offset, recordKey]);
+  }
+  return packed;
+}
+
+/** Turns the packed leases of a former owner into pending records. The caller must store them. */
+export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
+  const { topic, partition, stored, lanes } = acquired;
+  if (stored === undefined || !lanes.some(({ leases }) => leases?.length)) return acquired;
+  const { topicId } = stored;
+  const pending = [...acquired.pending];
+  const counts = new Map(acquired.counts);
+  for (const { subscriptionUid, leases = [] } of lanes) {
+    const rows = new Map<number, number>();
+    for (const [at, row] of leases.length > 0 ? pending.entries() : [])
+      if (row.subscriptionUid === subscriptionUid && row.topicId === topicId)
+        rows.set(row.offset, at);
+    for (const { lease, until: due, since: firstDeliveredAt, events } of leases) {
+      for (const [offset, key, tenant = tenantOf(key)] of events) {
+        const at = rows.get(offset) ?? pending.length;
+        const row: PendingRecord | undefined = pending[at];
+        // A row is newer than the list. Only that of a user's resend knows nothing of the lease.
+        if (row !== undefined && row.state !== 'redrive') continue;
+        if (row === undefined) counts.set(subscriptionUid, (counts.get(subscriptionUid) ?? 0) + 1);
+        const name = { subscriptionUid, topic, partition, topicId, offset };
+        const event = {
+          orderKey: storedOrderKey(key),
+          tenant,
+          operationId: row?.operationId ?? null,
+        };
+        const attempt = { attempts: 0, pause: null, lease, due, firstDeliveredAt };
+        pending[at] = { ...name, ...event, ...attempt, state: 'retry', wasPacked: true };
+      }
+    }
+  }
+  const emptied = lanes.map((lane) => ({ ...lane, leases: undefined }));
+  return { ...acquired, lanes: emptied, pending, counts };
+}
