@@ -54,6 +54,44 @@ describe('a queue', () => {
     await deadLetters(worker, 0);
   });
 
+  it('shows the worker and the stack of each attempt to the operator, and not to a tenant', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const tenant = uniqueName('tenant');
+    const id = await millrace().createQueue(topic, { tenant, queue: { backoffSeconds: [] } });
+    const scopes = ['publish', 'consume', 'manage', 'read'];
+    const customer = millrace().as(await millrace().createKey({ tenant, topics: [topic], scopes }));
+    await publishLabels(customer, topic, 'k1');
+    const worker = new QueueWorker(millrace(), id);
+    await worker.lease(1, { worker: 'inner-1', leaseSeconds: 1 });
+    await worker.settle('nack', await worker.lease(1, { worker: 'inner-2' }), { stack: 'inner\0' });
+    const stack = 'inner'.repeat(1_000);
+    await worker.settle('reject', await worker.lease(1, { worker: 'inner-3' }), { stack });
+
+    const last = { debug: { worker: 'inner-3', stack: `${stack.slice(0, 4_000)}…` } };
+    const attempts = [
+      { debug: { worker: 'inner-1' }, error: { code: 'QUEUES.LEASE_EXPIRED' } },
+      { debug: { worker: 'inner-2', stack: 'inner\0' } },
+      last,
+    ];
+    const path = `/v1/subscriptions/${id}`;
+    await eventually(
+      () => millrace().must<{ data: object[] }>('GET', `${path}/attempts`),
+      ({ data }) => data.length === 3,
+    );
+    const [letter] = await deadLetters(worker, 1);
+    for (const [route, shown] of Object.entries({
+      [`${path}/attempts`]: { data: attempts.toReversed() },
+      [`${path}/dead-letters`]: { data: [letter] },
+      [`${path}/dead-letters/${letter!.id}`]: last,
+      [`/v1/topics/${topic}/events/0/0/fate`]: { data: [{ attempts }] },
+    })) {
+      expect(await millrace().must('GET', route)).toMatchObject(shown);
+      const text = JSON.stringify(await customer.must('GET', route));
+      expect(text).toContain('QUEUES.REJECTED');
+      expect(text).not.toContain('inner');
+    }
+  });
+
   it('loses all messages in a purge, except dead letters and later ones', async () => {
     const { topic, consumer, worker, leased } = await leasedQueue(5);
     await worker.settle('reject', leased.slice(0, 2));

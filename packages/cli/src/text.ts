@@ -1,6 +1,9 @@
 /** Replaces control characters, so that the content of an event cannot steer a terminal. */
 export const printable = (text: string): string => text.replaceAll(/\p{Cc}/gu, ' ');
 
+/** Like `printable`, but keeps the line breaks. */
+export const printableLines = (text: string): string => text.split('\n').map(printable).join('\n');
+
 function cell(value: unknown): string {
   if (value === null || value === undefined) return '-';
   return printable(typeof value === 'object' ? JSON.stringify(value) : String(value));

@@ -63,6 +63,7 @@ const WORK = [
   'signal',
   'onError',
   'onStall',
+  'workerName',
 ] as const;
 const READ = ['signal', 'onGap'] as const;
 const TAIL = [

@@ -3375,6 +3375,8 @@ export interface components {
             ack?: string[];
             /** @description Wait for messages also with `ack`. The acks count at once, but their results come with the response. */
             waitAfterAck?: boolean;
+            /** @description The worker's name. Attempts and dead letters show it to the operator. */
+            worker?: string;
         };
         ReceiptsBody: {
             receipts: string[];
@@ -3385,6 +3387,8 @@ export interface components {
             delaySeconds?: number;
             /** @description For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it. */
             reason?: string;
+            /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
+            stack?: string;
         };
         ExtendBody: {
             receipts: string[];
@@ -3395,6 +3399,8 @@ export interface components {
             receipts: string[];
             /** @description For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it. */
             reason?: string;
+            /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
+            stack?: string;
         };
         CreateJobBody: {
             topic: string;
@@ -4492,6 +4498,12 @@ export interface components {
             data: components["schemas"]["DeadLetterSummaryView"][];
             nextCursor: string | null;
         };
+        DebugInfoView: {
+            /** @description The name of the worker that had the message. */
+            worker?: string;
+            /** @description The stack trace of the worker's error. */
+            stack?: string;
+        };
         RecordHeaderView: {
             name: string;
             value?: string;
@@ -4523,6 +4535,8 @@ export interface components {
             error: components["schemas"]["AttemptFaultView"];
             /** @description Why the last move to the queue's `deadLetterTopic` failed. */
             moveError?: components["schemas"]["AttemptFaultView"];
+            /** @description Only for queues, and only for a key without a tenant. */
+            debug?: components["schemas"]["DebugInfoView"];
             /** @description Headers of the Kafka record that are not attributes of the event. */
             headers: components["schemas"]["RecordHeaderView"][];
             /** @description The event in CloudEvents JSON format. */
@@ -4651,6 +4665,8 @@ export interface components {
             /** @description The receiver's HTTP status. */
             responseStatus: number | null;
             error: components["schemas"]["AttemptFaultView"] | null;
+            /** @description Only for queues, and only for a key without a tenant. */
+            debug?: components["schemas"]["DebugInfoView"];
             /** @description The URL of the file. */
             file: string | null;
         };
@@ -4718,6 +4734,8 @@ export interface components {
             /** @description The receiver's HTTP status. */
             responseStatus: number | null;
             error: components["schemas"]["AttemptFaultView"] | null;
+            /** @description Only for queues, and only for a key without a tenant. */
+            debug?: components["schemas"]["DebugInfoView"];
             /** @description The URL of the file. */
             file: string | null;
         };

@@ -1,6 +1,6 @@
 import * as s from '#common/json/schema.js';
 import { defineReport } from './contract.js';
-import { attemptFaultSchema } from './delivery-shapes.js';
+import { attemptFaultSchema, debugInfoSchema } from './delivery-shapes.js';
 
 /**
  * How an attempt ended. `dead-lettered`: it failed, and the event became a dead letter. `released`:
@@ -27,6 +27,7 @@ const attemptFields = {
   number: s.optional(count('1 + the attempts that the event had used up. Files have none.')),
   responseStatus: s.optional(count("The HTTP status of the receiver's response.")),
   error: s.optional(attemptFaultSchema),
+  ...debugInfoSchema.properties,
   messageId: s.optional(s.string('Only of a single event that failed.')),
   file: s.optional(s.string('The URL of the file.')),
 };

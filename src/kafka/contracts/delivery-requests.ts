@@ -258,7 +258,12 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       'dead-letter.get',
       `One dead letter of a ${kind} subscription with its event.`,
       deadLetterRequest,
-      s.object({ deadLetter: s.anyObject(), event: s.anyObject(), headers: anyList }),
+      s.object({
+        deadLetter: s.anyObject(),
+        event: s.anyObject(),
+        headers: anyList,
+        debug: s.optional(s.anyObject()),
+      }),
     ),
     deleteDeadLetter: request<DeadLetterDeletion, { readonly deleted: true }>(
       'dead-letter.delete',

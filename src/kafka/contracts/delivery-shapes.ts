@@ -25,6 +25,23 @@ export const attemptFaultSchema = s.named('AttemptFaultView', {
 });
 export type AttemptFault = s.Infer<typeof attemptFaultSchema>;
 
+/** Where an attempt of a queue ran and failed. It is no part of the error, which tenants see too. */
+export const debugInfoSchema = s.named('DebugInfoView', {
+  worker: s.optional(s.string('The name of the worker that had the message.')),
+  stack: s.optional(s.string("The stack trace of the worker's error.")),
+});
+export type DebugInfo = s.Infer<typeof debugInfoSchema>;
+
+/** Undefined: the worker has told neither its name nor a stack. */
+export const debugInfoOf = ({ worker, stack }: DebugInfo): DebugInfo | undefined =>
+  worker || stack ? { worker, stack } : undefined;
+
+/** The member `debug` of a response. */
+export const debugField = s.optional({
+  ...debugInfoSchema,
+  description: 'Only for queues, and only for a key without a tenant.',
+});
+
 /** Whether an endpoint accepts events. */
 export const healthFields = {
   failingSince: s.nullable(s.time('Time of the first failure since the last success; null: none.')),
@@ -103,6 +120,7 @@ export interface DeadLetterWithEvent {
   readonly deadLetter: DeadLetterSummary;
   readonly event: JsonCloudEvent;
   readonly headers: readonly RecordHeaderView[];
+  readonly debug?: DebugInfo | undefined;
 }
 
 /** The events of a batch that the receiver has not accepted with the others. */

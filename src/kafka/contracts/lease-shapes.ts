@@ -86,6 +86,8 @@ export interface Demand {
   readonly isShortPoll?: boolean;
   /** Null: as the subscription says. */
   readonly leaseMs: number | null;
+  /** The worker's name. */
+  readonly worker?: string | undefined;
 }
 
 /**
@@ -96,9 +98,14 @@ export interface Demand {
  */
 export type Settlement =
   | { readonly verb: 'ack' | 'release' }
-  | { readonly verb: 'nack'; readonly delayMs: number | null; readonly reason?: string | undefined }
+  | {
+      readonly verb: 'nack';
+      readonly delayMs: number | null;
+      readonly reason?: string | undefined;
+      readonly stack?: string | undefined;
+    }
   | { readonly verb: 'extend'; readonly leaseMs: number | null }
-  | { readonly verb: 'reject'; readonly reason: string };
+  | { readonly verb: 'reject'; readonly reason: string; readonly stack?: string | undefined };
 
 /**
  * Whether a settlement counts. `done`: it does, and that is saved. `dead`: it is a

@@ -22,6 +22,8 @@ export const queueLimits = {
   messages: { minimum: 1, maximum: 1_000 },
   waitSeconds: { minimum: 0, maximum: 20 },
   reasonLength: 1_000,
+  stackLength: 4_000,
+  workerLength: 200,
 } as const;
 
 /** What a worker gets if it asks for nothing else. */

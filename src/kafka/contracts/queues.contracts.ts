@@ -97,6 +97,12 @@ export const receiveFields = {
       'Wait for messages also with `ack`. The acks count at once, but their results come with the response.',
     ),
   ),
+  worker: s.optional(
+    s.string({
+      maxLength: queueLimits.workerLength,
+      description: "The worker's name. Attempts and dead letters show it to the operator.",
+    }),
+  ),
 };
 export type ReceiveRequest = s.ObjectOf<typeof receiveFields>;
 
@@ -198,6 +204,11 @@ export const settleFields = {
         'For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it.',
     }),
   ),
+  stack: s.optional(
+    s.string(
+      `For \`nack\` and \`reject\`: the error's stack trace. Attempts and dead letters show its first ${queueLimits.stackLength} characters to the operator.`,
+    ),
+  ),
 };
 
 /** What a worker says about its messages; null and undefined: the default. */
@@ -207,6 +218,7 @@ export interface SettleRequest {
   readonly delaySeconds?: number | null;
   readonly leaseSeconds?: number | null;
   readonly reason?: string | null;
+  readonly stack?: string | null;
 }
 
 /** The result for each receipt, in the order of the request. */

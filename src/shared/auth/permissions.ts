@@ -84,6 +84,12 @@ export const seesTenant = (principal: Principal, tenant: string | null): boolean
 /** Whether a key may see counts of offsets, such as lag: they include all tenants' events (ADR 185). */
 export const seesTopicFigures = ({ tenant }: Principal): boolean => tenant === null;
 
+/** Removes stacks and the names of workers, unless the caller has one of the operator's keys. */
+export const withVisibleDebugInfo = <Shown extends { readonly debug?: unknown }>(
+  { tenant, grant }: Principal,
+  shown: Shown,
+): Shown => (tenant === null && grant === undefined ? shown : { ...shown, debug: undefined });
+
 /** Whether a key may use a subscription. If not, respond as if it did not exist. */
 export const seesSubscription = (
   principal: Principal,

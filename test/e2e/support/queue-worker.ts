@@ -24,17 +24,22 @@ export class QueueWorker {
   }
 
   /** Asks once, and does not wait for messages. */
-  async receive(max = 100): Promise<{ messages: Message[]; status?: string }> {
-    const { status, body } = await this.post('receive', { max, waitSeconds: 0, leaseSeconds: 600 });
+  async receive(max = 100, more: object = {}): Promise<{ messages: Message[]; status?: string }> {
+    const { status, body } = await this.post('receive', {
+      max,
+      waitSeconds: 0,
+      leaseSeconds: 600,
+      ...more,
+    });
     if (status !== 200) throw new Error(`receive: ${JSON.stringify(body)}`);
     return body as { messages: Message[] };
   }
 
   /** Asks until it has this many messages. */
-  async lease(count: number): Promise<readonly Message[]> {
+  async lease(count: number, more: object = {}): Promise<readonly Message[]> {
     const leased: Message[] = [];
     await eventually(
-      async () => leased.push(...(await this.receive(count - leased.length)).messages),
+      async () => leased.push(...(await this.receive(count - leased.length, more)).messages),
       (length) => length === count,
     );
     return leased;

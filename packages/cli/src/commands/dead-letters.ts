@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { finish } from '../operation.js';
 import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
-import { examples } from '../text.js';
+import { examples, facts, printableLines } from '../text.js';
 
 const PATH = '/v1/subscriptions/{id}/dead-letters';
 
@@ -20,6 +20,10 @@ export function addDeadLetters(program: Command, session: () => Session): void {
     .command('list <subscription>')
     .description('list them with their last errors')
     .action((id) => list(session(), id));
+  deadLetters
+    .command('show <subscription> <id>')
+    .description("show one with its event, and a queue's worker and stack trace")
+    .action((id, deadLetterId) => show(session(), { id, deadLetterId }));
   deadLetters
     .command('redrive <subscription> [ids...]')
     .description('send all or the named ones again')
@@ -41,6 +45,13 @@ const list = (session: Session, subscription: string) =>
       error: moveError ? `${error.message} (Not moved: ${moveError.message})` : error.message,
     }),
   );
+
+async function show(session: Session, params: { id: string; deadLetterId: string }) {
+  const letter = await session.request('GET', `${PATH}/{deadLetterId}`, { params });
+  const { deadAt, attempts, error, debug, event } = letter;
+  const text = facts({ deadAt, attempts, error: error.message, worker: debug?.worker, event });
+  await session.show(letter, debug?.stack ? `${text}\n\n${printableLines(debug.stack)}` : text);
+}
 
 interface RedriveOptions {
   readonly wait?: boolean;

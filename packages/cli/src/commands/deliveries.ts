@@ -2,7 +2,7 @@ import type { components } from '@millrace/client';
 import { Option, type Command } from 'commander';
 
 import type { Session } from '../session.js';
-import { examples, facts, printable } from '../text.js';
+import { examples, facts, printable, printableLines } from '../text.js';
 import { atLeast, duration } from '../values.js';
 
 type Attempt = components['schemas']['AttemptView'];
@@ -53,7 +53,7 @@ export function addDeliveries(program: Command, session: () => Session): void {
     .argument('<subscription>')
     .argument('<partition>', 'as in the list', atLeast(0))
     .argument('<offset>', 'as in the list', atLeast(0))
-    .description("show an event's request to a webhook, and its attempts")
+    .description("show an event's attempts, with a webhook's request or a queue's stack traces")
     .action((id, partition, offset) => show(session(), { id, partition, offset }));
 }
 
@@ -97,7 +97,23 @@ function list(session: Session, id: string | undefined, options: ListOptions) {
   );
 }
 
-async function show(session: Session, params: { id: string; partition: number; offset: number }) {
+type Place = { id: string; partition: number; offset: number };
+
+async function showOfQueue(session: Session, { id, ...query }: Place) {
+  const path = '/v1/subscriptions/{id}/attempts';
+  const page = await session.request('GET', path, { params: { id }, query });
+  const texts = page.data.toReversed().map(({ at, status, durationMs: ms, error, debug }) => {
+    const text = facts({ at, status, ms, worker: debug?.worker, error: error?.message });
+    return debug?.stack ? `${text}\n${printableLines(debug.stack)}` : text;
+  });
+  await session.show(page, texts.join('\n\n') || 'The log has no attempt of this message.');
+}
+
+async function show(session: Session, params: Place) {
+  const { kind } = await session.request('GET', '/v1/subscriptions/{id}', {
+    params: { id: params.id },
+  });
+  if (kind === 'queue') return showOfQueue(session, params);
   const path = '/v1/subscriptions/{id}/deliveries/{partition}/{offset}';
   const found = await session.request('GET', path, { params });
   const { type, eventId, messageId, expired, request } = found;

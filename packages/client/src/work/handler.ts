@@ -35,6 +35,8 @@ export interface WorkOptions extends Partial<QueueDefinition> {
    * longer. Infinity: no limit.
    */
   readonly timeoutSeconds?: number;
+  /** Attempts and dead letters show it to the operator. Default: `host:pid`. */
+  readonly workerName?: string;
   /** Stops the worker after its running handlers. */
   readonly signal?: AbortSignal;
   /** Gets the errors of handlers, leases and results; throw to stop. Default: `console.error`. */

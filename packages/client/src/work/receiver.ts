@@ -1,7 +1,7 @@
 import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
 import { Alarm } from './alarm.js';
-import type { QueueMessage, QueueStall } from './handler.js';
+import type { QueueMessage, QueueStall, WorkOptions } from './handler.js';
 import type { WorkQueue } from './queue-list.js';
 import { conclude, MAX_MESSAGES, type Pending, type Result, type Settler } from './settler.js';
 
@@ -16,6 +16,12 @@ const NO_DELAY_MS = 1_000;
 
 const WAIT = { waitSeconds: WAIT_SECONDS };
 const WAIT_WITH_ACKS = { waitSeconds: WAIT_WITH_ACKS_SECONDS, waitAfterAck: true };
+
+/** Browsers and edge runtimes have no host name. */
+function hostAndPid(): string | undefined {
+  const host = globalThis.process?.getBuiltinModule?.('os')?.hostname();
+  return host && `${host.slice(0, 180)}:${process.pid}`;
+}
 
 /** The response to `receive`. */
 export type Received<Data> = {
@@ -36,6 +42,7 @@ export class Receiver<Data> {
   readonly #leaseSeconds: number | undefined;
   readonly #alarm = new Alarm(() => this.#endDelay());
   readonly #kept: Pending[] = [];
+  #workerName: string | undefined;
   #keptSince = 0;
   /** Whether the next `receive` follows soon, so that acks can wait for it. */
   #isKeeping = false;
@@ -51,12 +58,13 @@ export class Receiver<Data> {
     connection: Connection,
     settler: Settler,
     queue: WorkQueue,
-    leaseSeconds: number | undefined,
+    { leaseSeconds, workerName = hostAndPid() }: WorkOptions,
   ) {
     this.#connection = connection;
     this.settler = settler;
     this.queue = queue;
     this.#leaseSeconds = leaseSeconds;
+    this.#workerName = workerName;
   }
 
   /** The number of acks that wait for the next `receive`. */
@@ -103,6 +111,11 @@ export class Receiver<Data> {
       return received;
     } catch (error) {
       this.flush(acks);
+      if (this.#workerName && (error as MillraceError).code === 'REQUEST.UNKNOWN_FIELD') {
+        // An older Millrace refuses the name.
+        this.#workerName = undefined;
+        return { messages: [] };
+      }
       // During an upgrade, an older Millrace may refuse `ack`. The next request has none.
       if (carries && (error as MillraceError).status === 400) return { messages: [] };
       throw error;
@@ -188,7 +201,7 @@ export class Receiver<Data> {
       path: '/v1/queues/{id}/receive',
       params: { id: this.queue.id },
       signal,
-      body: JSON.stringify({ max, ...wait, leaseSeconds, ack }),
+      body: JSON.stringify({ max, ...wait, leaseSeconds, ack, worker: this.#workerName }),
     });
     if (received.results?.length === acks.length) conclude(acks, received.results, sentAt);
     return received;

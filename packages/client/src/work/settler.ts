@@ -8,9 +8,9 @@ export const MAX_MESSAGES = 1_000;
 /** A route for receipts, with the other fields of its body. */
 export type Settlement =
   | { verb: 'ack' | 'release' }
-  | { verb: 'nack'; reason: string; delaySeconds?: number }
+  | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number }
   | { verb: 'extend'; leaseSeconds: number }
-  | { verb: 'reject'; reason: string };
+  | { verb: 'reject'; reason: string; stack?: string };
 
 /** A receipt that waits for its result. */
 export interface Pending {

@@ -57,6 +57,8 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
     requests.push([verb, max, ack ?? receipts].filter(Boolean).join(' '));
     if (verb !== 'receive') bodies.push(body);
     if (body.delaySeconds > 604_800) return respond(problem(400), 400);
+    if (body.worker === 'too new')
+      return respond({ ...problem(400), code: 'REQUEST.UNKNOWN_FIELD' }, 400);
     if (statuses.has(verb)) return respond(problem(statuses.get(verb)!), statuses.get(verb));
     if (verb === 'receive') {
       const fault = ack && (statuses.get('carry') ?? statuses.get('ack'));
@@ -186,6 +188,14 @@ describe('a worker', () => {
     expect(inherited).toEqual(Array(4).fill(undefined));
   });
 
+  it('works without its name if an older Millrace refuses that', async () => {
+    const worker = start(['a'], () => {}, { workerName: 'too new' });
+    await pass(1);
+    await worker.drain();
+    expect(worker.requests.slice(0, 2)).toEqual(['receive 2', 'receive 2']);
+    expect(worker.settlements).toEqual(['ack a']);
+  });
+
   it('reports a stall once, and again if it returns or has another reason', async () => {
     const stalls: string[] = [];
     const responses = ['too-many-a', 'too-many-a', 'too-many-b', 'm!', 'too-many-b'];
@@ -294,7 +304,8 @@ describe('a worker', () => {
     await pass(1);
     await worker.drain();
     expect(worker.settlements).toEqual(['nack a']);
-    expect(worker.bodies).toEqual([{ ...fields, receipts: ['a'] }]);
+    const stack = thrown instanceof Error ? expect.stringContaining('worker.spec.ts') : undefined;
+    expect(worker.bodies).toEqual([{ ...fields, stack, receipts: ['a'] }]);
   });
 
   it('reports a delay that Millrace refuses, and returns the message without it', async () => {

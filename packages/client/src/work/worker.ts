@@ -113,7 +113,7 @@ export class Worker<Data> {
   #receiverOf(queue: WorkQueue): Receiver<Data> {
     const call = { params: { id: queue.id }, signal: this.#stopped.signal };
     const settler = new Settler(this.#connection, call);
-    return new Receiver(this.#connection, settler, queue, this.#options.leaseSeconds);
+    return new Receiver(this.#connection, settler, queue, this.#options);
   }
 
   #flush(): void {
@@ -297,9 +297,9 @@ export class Worker<Data> {
       resolve: () => this.#remove(job),
       reject: (error) => {
         this.#notify(error, job.message);
-        // Millrace refuses this delay. Without a nack, the lease would expire as after a crash.
-        if ((error as MillraceError | undefined)?.status === 400 && 'delaySeconds' in settlement)
-          this.#settle(job, { verb: 'nack', reason: settlement.reason });
+        // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
+        if ((error as MillraceError | undefined)?.status === 400 && 'stack' in settlement)
+          this.#settle(job, { verb: settlement.verb, reason: settlement.reason });
         else this.#remove(job);
       },
     };
@@ -346,7 +346,8 @@ export class Worker<Data> {
       return job.result.reject(leaseLost());
     }
     const error = timedOut(this.#timeoutSecondsOf(job.message));
-    this.#finish(job, settlementFor(error));
+    // The stack of this error shows only the worker's timer.
+    this.#finish(job, settlementFor(error.message));
     job.lease.revoke(error);
   }
 

@@ -314,6 +314,8 @@ export interface components {
                     readonly ack?: readonly string[];
                     /** @description Wait for messages also with `ack`. The acks count at once, but their results come with the response. */
                     readonly waitAfterAck?: boolean;
+                    /** @description The worker's name. Attempts and dead letters show it to the operator. */
+                    readonly worker?: string;
                 };
                 readonly reply: {
                     readonly messages: readonly {
@@ -393,6 +395,8 @@ export interface components {
                     readonly leaseSeconds?: number;
                     /** @description For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it. */
                     readonly reason?: string;
+                    /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
+                    readonly stack?: string;
                 };
                 readonly reply: {
                     readonly results: readonly {
@@ -652,6 +656,29 @@ export interface components {
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                             readonly deadLetterTopic?: string | null;
+                            /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
+                            readonly resultSeconds?: number | null;
+                            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+                            readonly perTenant?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+                            readonly perKey?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+                            readonly debounce?: {
+                                /** @description How long a key must be quiet. Required, except in a patch. */
+                                readonly seconds?: number | null;
+                                /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
@@ -671,6 +698,27 @@ export interface components {
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
                             /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
+                            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+                            readonly perTenant?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+                            readonly perKey?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+                            readonly debounce?: {
+                                /** @description How long a key must be quiet. Required, except in a patch. */
+                                readonly seconds?: number | null;
+                                /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
                             readonly retry?: {
                                 /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
                                 readonly scheduleSeconds?: readonly number[] | null;
@@ -836,6 +884,38 @@ export interface components {
                         readonly maxPerSecond: number | null;
                         /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                         readonly deadLetterTopic: string | null;
+                        /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
+                        readonly resultSeconds?: number | null;
+                        /**
+                         * GroupLimitView
+                         * @description Limits for each tenant. They do not apply to events without a tenant. Null: none.
+                         */
+                        readonly perTenant?: {
+                            /** @description Deliveries that run at the same time. Null: no limit. */
+                            readonly concurrency: number | null;
+                            /** @description Deliveries that start per second, retries included. Null: no limit. */
+                            readonly maxPerSecond: number | null;
+                        } | null;
+                        /**
+                         * GroupLimitView
+                         * @description Limits for each key of a tenant. They do not apply to events without a key. Null: none.
+                         */
+                        readonly perKey?: {
+                            /** @description Deliveries that run at the same time. Null: no limit. */
+                            readonly concurrency: number | null;
+                            /** @description Deliveries that start per second, retries included. Null: no limit. */
+                            readonly maxPerSecond: number | null;
+                        } | null;
+                        /**
+                         * DebounceView
+                         * @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off.
+                         */
+                        readonly debounce?: {
+                            /** @description How long a key must be quiet. Required, except in a patch. */
+                            readonly seconds: number;
+                            /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                            readonly maxSeconds: number;
+                        } | null;
                     } | null;
                     /**
                      * WebhookView
@@ -854,6 +934,36 @@ export interface components {
                         readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
                         /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
                         readonly traceHeaders: boolean | null;
+                        /**
+                         * GroupLimitView
+                         * @description Limits for each tenant. They do not apply to events without a tenant. Null: none.
+                         */
+                        readonly perTenant?: {
+                            /** @description Deliveries that run at the same time. Null: no limit. */
+                            readonly concurrency: number | null;
+                            /** @description Deliveries that start per second, retries included. Null: no limit. */
+                            readonly maxPerSecond: number | null;
+                        } | null;
+                        /**
+                         * GroupLimitView
+                         * @description Limits for each key of a tenant. They do not apply to events without a key. Null: none.
+                         */
+                        readonly perKey?: {
+                            /** @description Deliveries that run at the same time. Null: no limit. */
+                            readonly concurrency: number | null;
+                            /** @description Deliveries that start per second, retries included. Null: no limit. */
+                            readonly maxPerSecond: number | null;
+                        } | null;
+                        /**
+                         * DebounceView
+                         * @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off.
+                         */
+                        readonly debounce?: {
+                            /** @description How long a key must be quiet. Required, except in a patch. */
+                            readonly seconds: number;
+                            /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                            readonly maxSeconds: number;
+                        } | null;
                         /** RetryView */
                         readonly retry: {
                             /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
@@ -1123,6 +1233,38 @@ export interface components {
                             readonly maxPerSecond: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                             readonly deadLetterTopic: string | null;
+                            /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
+                            readonly resultSeconds?: number | null;
+                            /**
+                             * GroupLimitView
+                             * @description Limits for each tenant. They do not apply to events without a tenant. Null: none.
+                             */
+                            readonly perTenant?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond: number | null;
+                            } | null;
+                            /**
+                             * GroupLimitView
+                             * @description Limits for each key of a tenant. They do not apply to events without a key. Null: none.
+                             */
+                            readonly perKey?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond: number | null;
+                            } | null;
+                            /**
+                             * DebounceView
+                             * @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off.
+                             */
+                            readonly debounce?: {
+                                /** @description How long a key must be quiet. Required, except in a patch. */
+                                readonly seconds: number;
+                                /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                                readonly maxSeconds: number;
+                            } | null;
                         } | null;
                         /**
                          * WebhookView
@@ -1141,6 +1283,36 @@ export interface components {
                             readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
                             /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders: boolean | null;
+                            /**
+                             * GroupLimitView
+                             * @description Limits for each tenant. They do not apply to events without a tenant. Null: none.
+                             */
+                            readonly perTenant?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond: number | null;
+                            } | null;
+                            /**
+                             * GroupLimitView
+                             * @description Limits for each key of a tenant. They do not apply to events without a key. Null: none.
+                             */
+                            readonly perKey?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond: number | null;
+                            } | null;
+                            /**
+                             * DebounceView
+                             * @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off.
+                             */
+                            readonly debounce?: {
+                                /** @description How long a key must be quiet. Required, except in a patch. */
+                                readonly seconds: number;
+                                /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                                readonly maxSeconds: number;
+                            } | null;
                             /** RetryView */
                             readonly retry: {
                                 /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
@@ -1376,6 +1548,29 @@ export interface components {
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                             readonly deadLetterTopic?: string | null;
+                            /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
+                            readonly resultSeconds?: number | null;
+                            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+                            readonly perTenant?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+                            readonly perKey?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+                            readonly debounce?: {
+                                /** @description How long a key must be quiet. Required, except in a patch. */
+                                readonly seconds?: number | null;
+                                /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
@@ -1395,6 +1590,27 @@ export interface components {
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
                             /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
+                            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+                            readonly perTenant?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+                            readonly perKey?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+                            readonly debounce?: {
+                                /** @description How long a key must be quiet. Required, except in a patch. */
+                                readonly seconds?: number | null;
+                                /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
                             readonly retry?: {
                                 /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
                                 readonly scheduleSeconds?: readonly number[] | null;
@@ -1593,6 +1809,29 @@ export interface components {
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                             readonly deadLetterTopic?: string | null;
+                            /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
+                            readonly resultSeconds?: number | null;
+                            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+                            readonly perTenant?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+                            readonly perKey?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+                            readonly debounce?: {
+                                /** @description How long a key must be quiet. Required, except in a patch. */
+                                readonly seconds?: number | null;
+                                /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
@@ -1612,6 +1851,27 @@ export interface components {
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
                             /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
+                            /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+                            readonly perTenant?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+                            readonly perKey?: {
+                                /** @description Deliveries that run at the same time. Null: no limit. */
+                                readonly concurrency?: number | null;
+                                /** @description Deliveries that start per second, retries included. Null: no limit. */
+                                readonly maxPerSecond?: number | null;
+                            } | null;
+                            /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+                            readonly debounce?: {
+                                /** @description How long a key must be quiet. Required, except in a patch. */
+                                readonly seconds?: number | null;
+                                /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
                             readonly retry?: {
                                 /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
                                 readonly scheduleSeconds?: readonly number[] | null;

@@ -12,8 +12,17 @@ export const WIDTHS: readonly number[] = [1, 16, 256, 4_096, PACK_LIMITS.offsets
 
 function rowOf(group: AttemptGroup) {
   const { subscriptionUid: uid, topicId, partition, status, ranges } = group;
-  const { trigger, number, responseStatus, error, messageId, file } = group;
-  const facts = JSON.stringify({ trigger, number, responseStatus, error, messageId, file });
+  const { trigger, number, responseStatus, error, messageId, file, worker, stack } = group;
+  const facts = JSON.stringify({
+    trigger,
+    number,
+    responseStatus,
+    error,
+    messageId,
+    file,
+    worker,
+    stack,
+  });
   let [first, last, firstAt, lastAt] = [Infinity, -Infinity, Infinity, -Infinity];
   for (const { offset, count, at } of unpackRanges(Buffer.from(ranges, 'base64'))) {
     first = Math.min(first, offset);

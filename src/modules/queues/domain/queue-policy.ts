@@ -1,9 +1,10 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { delayProblem, ownDelayOf } from '#common/events/delay.js';
+import { shortened } from '#common/text/shortened.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { flowOf } from '#kafka/contracts/flow-settings.js';
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
-import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
+import { queueLimits, type QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
 import type { DeliveryPolicy } from '#shared/delivery/engine/ports.js';
 import type { RedeliveryRules } from '../leasing/core/redelivery.js';
@@ -95,16 +96,27 @@ export function pauseProblem(
 export const millisecondsOf = (seconds: number | null | undefined): number | null =>
   seconds == null ? null : seconds * 1_000;
 
+/** A long stack is cut, because refusing it would lose the worker's verdict. */
+const keptStack = (stack: SettleRequest['stack']): string | undefined =>
+  stack ? shortened(stack, queueLimits.stackLength) : undefined;
+
 /** What a worker's request says about each of its leases. */
 export function settlementOf({
   verb,
   delaySeconds,
   leaseSeconds,
   reason,
+  stack,
 }: SettleRequest): Settlement {
   if (verb === 'nack')
-    return { verb, delayMs: millisecondsOf(delaySeconds), reason: reason ?? undefined };
+    return {
+      verb,
+      delayMs: millisecondsOf(delaySeconds),
+      reason: reason ?? undefined,
+      stack: keptStack(stack),
+    };
   if (verb === 'extend') return { verb, leaseMs: millisecondsOf(leaseSeconds) };
-  if (verb === 'reject') return { verb, reason: reason ?? 'The worker rejected the message.' };
+  if (verb === 'reject')
+    return { verb, reason: reason ?? 'The worker rejected the message.', stack: keptStack(stack) };
   return { verb };
 }

@@ -30,7 +30,7 @@ export const settleResults: ApiResponseOptions = {
   schema: settleReplySchema,
 };
 
-const { receipts, delaySeconds, leaseSeconds, reason } = settleFields;
+const { receipts, delaySeconds, leaseSeconds, reason, stack } = settleFields;
 
 /** Body of POST /v1/queues/{id}/receive. */
 export class ReceiveBody extends bulkBodyOf(receiveFields) {}
@@ -39,13 +39,13 @@ export class ReceiveBody extends bulkBodyOf(receiveFields) {}
 export class ReceiptsBody extends bulkBodyOf({ receipts }) {}
 
 /** Body of POST /v1/queues/{id}/nack. */
-export class NackBody extends bulkBodyOf({ receipts, delaySeconds, reason }) {}
+export class NackBody extends bulkBodyOf({ receipts, delaySeconds, reason, stack }) {}
 
 /** Body of POST /v1/queues/{id}/extend. */
 export class ExtendBody extends bulkBodyOf({ receipts, leaseSeconds }) {}
 
 /** Body of POST /v1/queues/{id}/reject. */
-export class RejectBody extends bulkBodyOf({ receipts, reason }) {}
+export class RejectBody extends bulkBodyOf({ receipts, reason, stack }) {}
 
 /** Query of GET /v1/queues/{id}/peek. */
 export class PeekQuery {

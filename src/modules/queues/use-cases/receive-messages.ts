@@ -167,12 +167,14 @@ export class ReceiveMessages {
     const until = performance.now() + waitMsOf(request);
     const maxEvents = max ?? receiveDefaults.max;
     const leaseMs = millisecondsOf(leaseSeconds);
+    // Postgres cannot look into a stored lease whose JSON has a NUL or half a surrogate pair.
+    const worker = request.worker?.replaceAll(/[\p{Cc}\p{Cs}]/gu, '\uFFFD');
     const isShortPoll = waitSeconds === 0;
     for (;;) {
       const messages = await this.owners.with(queue.uid, (owner) => {
         this.access.requireStill(principal, queue);
         const waitMs = Math.min(Math.max(0, until - performance.now()), CHECK_EVERY_MS);
-        return owner.receive({ maxEvents, maxBytes, leaseMs, waitMs, isShortPoll }, gone);
+        return owner.receive({ maxEvents, maxBytes, leaseMs, waitMs, isShortPoll, worker }, gone);
       });
       const isOver = gone.aborted || this.owners.isEnding || performance.now() >= until;
       if (messages.count > 0 || isOver) return messages;

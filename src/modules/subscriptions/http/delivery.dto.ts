@@ -13,6 +13,7 @@ import { bodyOf, OptionalField } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import {
   deadLetterSchema,
+  debugField,
   offlineFields,
   progressSchema,
   recordHeaderSchema,
@@ -113,6 +114,7 @@ export const waitingPageSchema = s.page(waitingEventSchema, {
 /** A dead letter with its event. */
 export const deadLetterWithEventSchema = s.named('DeadLetterWithEventView', {
   ...deadLetterSchema.properties,
+  debug: debugField,
   headers: s.array(
     recordHeaderSchema,
     'Headers of the Kafka record that are not attributes of the event.',

@@ -8,6 +8,7 @@ import type {
   RedriveCount,
 } from '#kafka/contracts/delivery-shapes.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { auditEntry, operationEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
@@ -43,7 +44,8 @@ export class ManageDeadLetters {
     const request = { id: deadLetterId };
     const found = await this.askDelivery.execute(principal, id, 'deadLetter', request);
     // As for a topic's events, only the operator sees the headers that applications add.
-    return principal.tenant === null ? found : { ...found, headers: [] };
+    const headers = principal.tenant === null ? found.headers : [];
+    return { ...withVisibleDebugInfo(principal, found), headers };
   }
 
   /**

@@ -4,6 +4,7 @@ import type { Gap } from '#kafka/client/position.js';
 import type {
   AttemptFault,
   BehindReason,
+  DebugInfo,
   EventNames,
   EventSummary,
 } from '#kafka/contracts/delivery-shapes.js';
@@ -65,6 +66,8 @@ export interface LeaseId {
   readonly ownerEpoch: number;
   /** Rises with each lease of one owner epoch and seek. */
   readonly number: number;
+  /** The name of the worker that has it. */
+  readonly worker?: string | undefined;
 }
 
 /** The newest lease of an event that waits again. Its worker may still extend it, or nack. */
@@ -110,6 +113,8 @@ export interface PendingWrite extends PendingName {
   /** Null keeps the stored summary. The same applies to `error`. */
   readonly summary: EventSummary | null;
   readonly error: AttemptFault | null;
+  /** Only a queue's dead letter has it. */
+  readonly debug?: DebugInfo | undefined;
   readonly operationId: string | null;
 }
 

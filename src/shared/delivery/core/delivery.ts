@@ -1,4 +1,4 @@
-import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, DebugInfo, EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { Batch } from './batch.js';
 import type { EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
@@ -145,6 +145,8 @@ export class Delivery implements Keyed {
   expiredLeases = 0;
   /** When the first lease that counts began, in Unix milliseconds; null: unknown. */
   firstDeliveredAt: number | null = null;
+  /** The worker and the stack of the attempt that made it a dead letter. */
+  debug: DebugInfo | undefined;
   /** Maintained by LeaseEnds. */
   leaseGroup: LeaseGroup | undefined;
   indexInGroup = 0;

@@ -274,6 +274,7 @@ export class LaneJournal {
       record: isStored ? record : null,
       summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
       error: delivery.error,
+      debug: state === 'dead' ? delivery.debug : undefined,
       operationId: delivery.operationId,
     };
   }

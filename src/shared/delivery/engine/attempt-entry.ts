@@ -1,6 +1,6 @@
 /** Turns the ends of requests and leases into entries of the attempt log, and into metrics. */
 import type { AttemptStatus, AttemptTrigger } from '#kafka/contracts/activity.contracts.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, DebugInfo } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { AttemptRecorder, ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
@@ -8,7 +8,7 @@ import type { Delivery } from '../core/delivery.js';
 import type { SubscriberLane } from './subscriber.js';
 
 /** A request or a lease that has ended. */
-export interface AttemptEnd {
+export interface AttemptEnd extends DebugInfo {
   readonly recorder: AttemptRecorder;
   readonly subscription: ReportedSubscription;
   readonly owned: SubscriberLane;
@@ -62,7 +62,7 @@ export class AttemptEntry {
   /** If the event may become a dead letter, call it after that is decided. */
   record(status = this.status): void {
     const { delivery, trigger, number, responseStatus, error, names } = this;
-    const { recorder, subscription, owned, at, tookMs } = this.end;
+    const { recorder, subscription, owned, at, tookMs, worker, stack } = this.end;
     const { partition } = owned.owner.name;
     const topicId = topicIdOf(delivery);
     const durationMs = tookMs === Infinity ? -1 : Math.round(tookMs);
@@ -70,7 +70,18 @@ export class AttemptEntry {
     const messageId = error && names?.messageId;
     recorder.record(
       subscription,
-      { topicId, partition, status, trigger, number, responseStatus, error, messageId },
+      {
+        topicId,
+        partition,
+        status,
+        trigger,
+        number,
+        responseStatus,
+        error,
+        messageId,
+        worker,
+        stack,
+      },
       { offset: delivery.offset, count: 1, at, durationMs, names },
     );
   }

@@ -6,6 +6,7 @@ import type { RecordPosition } from '#kafka/client/read-record.js';
 import type {
   AttemptFault,
   DeadLetterSummary,
+  DebugInfo,
   EventSummary,
 } from '#kafka/contracts/delivery-shapes.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
@@ -28,6 +29,8 @@ export interface StoredDeadLetter {
   readonly summary: DeadLetterSummary;
   readonly position: RecordPosition;
   readonly record: KeptRecord;
+  /** Only `find` reads it. */
+  readonly debug?: DebugInfo | undefined;
 }
 
 /** A position in a list of dead letters: after this one. */
@@ -109,7 +112,7 @@ export class DeadLetterStore {
   async find(subscriptionUid: string, id: string): Promise<StoredDeadLetter | undefined> {
     if (!isRowId(id)) return undefined;
     const [row] = await this.dataSource.query<DeadLetterRow[]>(
-      `SELECT ${DEAD_COLUMNS}, e.topic, e.topic_id, ${RECORD_COLUMNS} FROM pending_records e
+      `SELECT ${DEAD_COLUMNS}, e.topic, e.topic_id, e.debug, ${RECORD_COLUMNS} FROM pending_records e
        WHERE e.subscription_uid = $1 AND e.state = 'dead' AND e.id = $2::bigint`,
       [subscriptionUid, id],
     );
@@ -196,6 +199,7 @@ interface SummaryRow {
 interface DeadLetterRow extends SummaryRow, Omit<RecordColumns, 'summary'> {
   readonly topic: string;
   readonly topic_id: string;
+  readonly debug?: DebugInfo | null;
 }
 
 const summaryOf = (row: SummaryRow): DeadLetterSummary => ({
@@ -211,7 +215,14 @@ const summaryOf = (row: SummaryRow): DeadLetterSummary => ({
 
 function letterOf(row: DeadLetterRow): StoredDeadLetter | undefined {
   const record = recordOf(row);
-  return record && { summary: summaryOf(row), position: positionOf(row), record };
+  return (
+    record && {
+      summary: summaryOf(row),
+      position: positionOf(row),
+      record,
+      debug: row.debug ?? undefined,
+    }
+  );
 }
 
 const positionOf = (row: DeadLetterRow): RecordPosition => ({

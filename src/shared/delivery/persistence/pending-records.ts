@@ -216,6 +216,7 @@ async function store(manager: EntityManager, writes: readonly PartitionWrite[]):
     writes.map(({ endedLease }) => jsonOf(endedLease ?? null)),
     writes.map(({ keySlot }) => keySlot ?? null),
     tenantsOf(writes),
+    writes.map(({ debug }) => jsonOf(debug ?? null)),
   ]);
 }
 
@@ -240,21 +241,21 @@ const STORE = `
     (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
      record_timestamp, record_value, lease, expired_leases, first_delivered_at, ended_lease,
-     key_slot, tenant, blocked, dead_at)
+     key_slot, tenant, debug, blocked, dead_at)
   SELECT topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
     record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease, expired_leases,
-    first_delivered_at, ended_lease, key_slot, tenant, key_slot IS NOT NULL,
+    first_delivered_at, ended_lease, key_slot, tenant, debug, key_slot IS NOT NULL,
     CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
   FROM unnest($1::text[], $2::int[], $3::uuid[], $4::text[], $5::bigint[], $6::text[], $7::bytea[],
       $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
       $13::timestamptz[], $14::timestamptz[], $15::bytea[], $16::json[], $17::bigint[], $18::int[],
       $19::int[], $21::json[], $22::int[], $23::timestamptz[], $24::json[], $25::int[],
-      $26::bytea[])
+      $26::bytea[], $27::json[])
     AS w (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
       summary, error, operation_id, waits_since, not_before, record_key, record_headers,
       record_timestamp, value_start, value_size, lease, expired_leases, first_delivered_at,
-      ended_lease, key_slot, tenant)
+      ended_lease, key_slot, tenant, debug)
   WHERE ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
   SET state = excluded.state, order_key = excluded.order_key, attempts = excluded.attempts,
@@ -264,7 +265,7 @@ const STORE = `
     lease = excluded.lease, expired_leases = excluded.expired_leases, updated_at = clock_timestamp(),
     first_delivered_at = excluded.first_delivered_at, ended_lease = excluded.ended_lease,
     key_slot = excluded.key_slot, blocked = excluded.blocked, move_error = NULL,
-    tenant = excluded.tenant,
+    tenant = excluded.tenant, debug = excluded.debug,
     dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END,
     ${KEPT_UNLESS_GIVEN}
   WHERE ${NOT_TO_BE_TAKEN}`;
@@ -273,7 +274,7 @@ const STORE = `
 export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_since = NULL,
   lease = NULL, not_before = NULL, record_key = NULL, record_value = NULL, record_headers = NULL,
   record_timestamp = NULL, summary = NULL, error = NULL, move_error = NULL,
-  key_slot = NULL, blocked = false, tenant = NULL,
+  key_slot = NULL, blocked = false, tenant = NULL, debug = NULL,
   operation_id = NULL, taken = true, dead_at = NULL, updated_at = clock_timestamp()`;
 
 type PartitionEnd = PendingEnd & PartitionName;

@@ -65,12 +65,12 @@ export class ManageDeadLetters {
   async find({ subscriptionUid, id }: DeadLetterRequest): Promise<DeadLetterWithEvent> {
     const found = await this.deadLetters.find(subscriptionUid, id);
     if (found === undefined) throw new DeliveryDeadLetterNotFound(id);
-    const { summary, position, record } = found;
+    const { summary, position, record, debug } = found;
     const read = await this.asDelivered(subscriptionUid, ReadEvent.at(record, position));
     const event = toJsonEvent(read.event);
     const headers = showHeaders(applicationHeaders(record));
     if (!fitsReply({ event, headers })) throw new DeadLetterTooLarge(id, position);
-    return { deadLetter: summary, event, headers };
+    return { deadLetter: summary, event, headers, debug };
   }
 
   /** An event in the form that its subscription gets. @throws SubscriptionNotFound, RegistryUnavailable */

@@ -38,6 +38,8 @@ const anyFacts = fc.oneof(
     { number: 2 },
     { responseStatus: 204 },
     { file: 'f' },
+    { worker: 'w' },
+    { stack: 's' },
     { messageId: 'm' },
     { error: { code: 'c', message: 'm' } },
   ),
@@ -151,4 +153,11 @@ describe('packs', () => {
     const many = Array.from({ length: 1_001 }, (_, offset) => single(offset));
     expect(packRanges(many).map((pack) => unpack(pack).length)).toEqual([1_000, 1]);
   });
+});
+
+it('needs one row for each worker, also if many take turns', () => {
+  const tally = new AttemptTally(true);
+  for (let offset = 0; offset < 500; offset += 1)
+    tally.record(subscription('a'), { ...success, worker: `w${offset % 50}` }, single(offset));
+  expect([...tally.take().attempts]).toHaveLength(50);
 });

@@ -32,6 +32,7 @@ const areSame = (one: AttemptFacts, other: AttemptFacts): boolean =>
   one.topicId === other.topicId &&
   one.file === other.file &&
   one.error === other.error &&
+  one.stack === other.stack &&
   one.messageId === other.messageId;
 
 function append({ numbers, names }: OpenGroup, range: AttemptRange): void {
@@ -63,12 +64,23 @@ function rangesOf({ numbers, names }: OpenGroup): readonly AttemptRange[] {
 
 /** The attempts of one subscription. */
 class SubscriptionTally {
-  /** By partition, with holes. */
-  readonly groups: OpenGroup[][] = [];
+  /** By the name of a queue's worker, and then by partition, with holes. */
+  private readonly open = new Map<string | undefined, OpenGroup[][]>();
   /** Deliveries without attempts. */
   streamed = 0;
 
   constructor(readonly subscription: ReportedSubscription) {}
+
+  get groups(): readonly OpenGroup[] {
+    return [...this.open.values()].flat(2);
+  }
+
+  /** The groups that an attempt may join. */
+  groupsFor({ worker, partition }: AttemptFacts): OpenGroup[] {
+    let partitions = this.open.get(worker);
+    if (partitions === undefined) this.open.set(worker, (partitions = []));
+    return (partitions[partition] ??= []);
+  }
 
   get counts(): SubscriptionCounts {
     const events: Record<AttemptStatus, number> = {
@@ -78,7 +90,7 @@ class SubscriptionTally {
       released: 0,
     };
     const durations: number[] = [];
-    for (const { facts, numbers } of this.groups.flat()) {
+    for (const { facts, numbers } of this.groups) {
       if (facts.status === 'released') continue;
       for (let index = 0; index < numbers.length; index += 4) {
         events[facts.status] += numbers[index + 1]!;
@@ -102,7 +114,7 @@ function countDuration(buckets: number[], durationMs: number, count: number): vo
 
 function* groupsOf(tallies: readonly SubscriptionTally[]): Iterable<AttemptGroup> {
   for (const { subscription, groups } of tallies) {
-    for (const group of groups.flat()) {
+    for (const group of groups) {
       for (const pack of packRanges(rangesOf(group))) {
         yield { subscriptionUid: subscription.uid, ...pack, ...group.facts };
       }
@@ -130,7 +142,7 @@ export class AttemptTally implements AttemptRecorder, ReportSource {
   }
 
   record(subscription: ReportedSubscription, facts: AttemptFacts, range: AttemptRange): void {
-    const groups = (this.tallyOf(subscription).groups[facts.partition] ??= []);
+    const groups = this.tallyOf(subscription).groupsFor(facts);
     append(this.groupOf(groups, facts), range);
     this.ranges += 1;
     this.length += lengthOfNames(range.names);

@@ -1,4 +1,5 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { shortened } from '#common/text/shortened.js';
 import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
 
 /** What the attempt log says about an event. */
@@ -8,9 +9,7 @@ export type EventNames = Pick<EventSummary, 'type' | 'eventId' | 'messageId'>;
 export const MAX_NAME_LENGTH = 256;
 
 /** A type or an id as the attempt log keeps it. A longer one is cut, and ends with `…`. */
-export const keptName = (name: string): string =>
-  // A slice alone would keep the whole text in memory.
-  name.length <= MAX_NAME_LENGTH ? name : `${Buffer.from(name.slice(0, MAX_NAME_LENGTH))}…`;
+export const keptName = (name: string): string => shortened(name, MAX_NAME_LENGTH);
 
 /** The names of an event, within MAX_NAME_LENGTH. */
 export const namesOf = (event: Pick<CloudEvent, 'type' | 'id'>, messageId: string): EventNames => ({

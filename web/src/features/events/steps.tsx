@@ -13,13 +13,15 @@ function AttemptStep({
   attempt: SubscriptionFate['attempts'][number];
   isLast: boolean;
 }) {
-  const { at, status, responseStatus, durationMs, trigger, error } = attempt;
+  const { at, status, responseStatus, durationMs, trigger, error, debug } = attempt;
   const [label, tone] = ATTEMPTS[status];
   const facts = [
     responseStatus && `HTTP ${responseStatus}`,
     durationMs !== null && formatSeconds(durationMs / 1000),
     TRIGGERS[trigger],
+    debug?.worker && `worker ${debug.worker}`,
   ];
+  const details = debug?.stack ?? error?.answer;
   return (
     <li className={`tone-${tone}`}>
       <div className="spread">
@@ -29,10 +31,13 @@ function AttemptStep({
         </span>
         <Time value={at} />
       </div>
-      {error?.answer ? (
+      {error && details ? (
         <details open={isLast}>
           <summary>{error.message}</summary>
-          <TextView text={error.answer} label="The start of the answer" />
+          <TextView
+            text={details}
+            label={debug?.stack ? 'Stack trace' : 'The start of the answer'}
+          />
         </details>
       ) : (
         error?.message

@@ -1,4 +1,5 @@
 import type { AttemptFacts } from '#kafka/contracts/activity.contracts.js';
+import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
 import { unpackRanges, type AttemptRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import type { EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { Attempt } from './attempt.js';
@@ -107,5 +108,6 @@ export const attemptOf = (
   durationMs: range.durationMs < 0 ? null : range.durationMs,
   responseStatus: pack.facts.responseStatus ?? null,
   error: pack.facts.error ?? null,
+  debug: debugInfoOf(pack.facts),
   file: pack.facts.file ?? null,
 });

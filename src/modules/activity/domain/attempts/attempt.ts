@@ -1,6 +1,10 @@
 import * as s from '#common/json/schema.js';
 import { attemptStatuses, attemptTriggers } from '#kafka/contracts/activity.contracts.js';
-import { attemptFaultSchema, positionFields } from '#kafka/contracts/delivery-shapes.js';
+import {
+  attemptFaultSchema,
+  debugField,
+  positionFields,
+} from '#kafka/contracts/delivery-shapes.js';
 
 /** One try to deliver one event to one subscription. AttemptView describes the fields. */
 export const attemptSchema = s.named('AttemptView', {
@@ -25,6 +29,7 @@ export const attemptSchema = s.named('AttemptView', {
   ),
   responseStatus: s.nullable(s.integer("The receiver's HTTP status.")),
   error: s.nullable(attemptFaultSchema),
+  debug: debugField,
   file: s.nullable(s.string('The URL of the file.')),
 });
 export type Attempt = s.Infer<typeof attemptSchema>;

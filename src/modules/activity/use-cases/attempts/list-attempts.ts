@@ -12,7 +12,7 @@ import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.c
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { keptName, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import { holderOf } from '#shared/auth/holder.js';
-import { tenantFor } from '#shared/auth/permissions.js';
+import { tenantFor, withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
   attemptOf,
@@ -163,7 +163,7 @@ export class ListAttempts {
     return {
       data: found.map((each) => ({
         subscription: each.subscription.id,
-        ...attemptOf(each, names?.get(each)),
+        ...withVisibleDebugInfo(caller.principal, attemptOf(each, names?.get(each))),
       })),
       nextCursor,
       completeSince: (await this.store.completeSince())?.toISOString() ?? null,

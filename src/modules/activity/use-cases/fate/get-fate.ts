@@ -10,7 +10,7 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { hasScope, seesSubscription } from '#shared/auth/permissions.js';
+import { hasScope, seesSubscription, withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { AttemptLog } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
@@ -69,7 +69,7 @@ export class GetFate {
       storedAt: (record && recordTime(record.timestamp)) ?? null,
       attemptsCompleteSince: completeSince?.toISOString() ?? null,
       ...page,
-      data: await this.fatesOf(page.data, stored, showsValues),
+      data: await this.fatesOf(principal, page.data, stored, showsValues),
     };
   }
 
@@ -91,6 +91,7 @@ export class GetFate {
   }
 
   private async fatesOf(
+    principal: Principal,
     subscriptions: readonly SubscriptionState[],
     located: LocatedEvent,
     showsValues: boolean,
@@ -111,7 +112,8 @@ export class GetFate {
       const { uid } = each.subscription;
       const status = statuses[uid];
       const checked = status && checkedStatus(each.subscription, located, each.match, status);
-      return subscriptionFate(each, checked, attempts.get(uid) ?? []);
+      const shown = attempts.get(uid)?.map((attempt) => withVisibleDebugInfo(principal, attempt));
+      return subscriptionFate(each, checked, shown ?? []);
     });
   }
 }

@@ -1,7 +1,7 @@
 import { markOf } from '#common/events/message-id.js';
 import type { Clock } from '#common/time/clock.js';
 import type { TopicOffsets } from '#kafka/client/event-log.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
 import type {
   LeasedOffsets,
   LeaseName,
@@ -18,6 +18,7 @@ import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js'
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
+import { EXPIRED, EXPIRED_ALONE, failureOf, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { backoffAfter, comesAlone } from '../core/redelivery.js';
 
@@ -45,30 +46,8 @@ export interface LeasedRun {
 /** The result of a settlement before it is saved. `settled`: the event was finished, or is only a row. */
 export type Verdict = SettleResult | 'settled';
 
-const EXPIRED: AttemptFault = {
-  code: 'QUEUES.LEASE_EXPIRED',
-  message:
-    'The worker did not settle the message before its lease ended. For long work, raise leaseSeconds.',
-};
-const EXPIRED_ALONE: AttemptFault = {
-  ...EXPIRED,
-  message:
-    'Its leases expired, also when the message ran alone. It may crash the worker, or need more than leaseSeconds.',
-};
-const NO_LEASE: AttemptFault = {
-  ...EXPIRED,
-  message: 'The worker asked for a lease of 0 seconds.',
-};
-const RETURNED: AttemptFault = {
-  code: 'QUEUES.RETURNED',
-  message: 'The worker returned the message.',
-};
-
 /** On a last delivery, a lease of no time lasts this long, because a dead letter takes no ack. */
 const LAST_LEASE_MS = 1_000;
-
-const returnedFor = (reason: string | undefined): AttemptFault =>
-  reason ? { ...RETURNED, message: reason } : RETURNED;
 
 /** Above 0: the first lease came later. */
 const compare = (one: LeaseId, other: LeaseId): number =>
@@ -175,11 +154,16 @@ export class LaneLeases {
   }
 
   /** Leases taken deliveries whose records are loaded. The runs keep their order. */
-  grant(deliveries: readonly Delivery[], now: number, leaseMs: number): LeasedRun[] {
+  grant(
+    deliveries: readonly Delivery[],
+    now: number,
+    leaseMs: number,
+    worker?: string,
+  ): LeasedRun[] {
     const runs: LeasedRun[] = [];
     for (let from = 0, to = 1; from < deliveries.length; to += 1) {
       if (to < deliveries.length && fitOneRun(deliveries[from]!, deliveries[to]!)) continue;
-      runs.push(this.grantRun(deliveries.slice(from, to), now, leaseMs));
+      runs.push(this.grantRun(deliveries.slice(from, to), now, leaseMs, worker));
       from = to;
     }
     return runs;
@@ -209,7 +193,7 @@ export class LaneLeases {
       if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves()) {
         const error = comesAlone(ended, this.policy()) ? EXPIRED_ALONE : EXPIRED;
         ended.expiredLeases += 1;
-        void this.fail(ended, error, null, moment);
+        void this.fail(ended, { error }, null, moment);
       } else this.release(ended, moment);
       this.owned.deliveryEnded();
     }
@@ -260,12 +244,18 @@ export class LaneLeases {
     return momentOf(this.services.clock);
   }
 
-  private grantRun(deliveries: readonly Delivery[], now: number, leaseMs: number): LeasedRun {
+  private grantRun(
+    deliveries: readonly Delivery[],
+    now: number,
+    leaseMs: number,
+    worker?: string,
+  ): LeasedRun {
     const endsAt = now + leaseMs;
     const { ownerEpoch, topicId: incarnation, name: partitionName } = this.owned.owner;
     const first = deliveries[0]!;
     const { topicId, attempts, rowHasRecord: isKept } = first;
     const id = { seek: this.lane.base.reading.seek, ownerEpoch, number: (this.lastNumber += 1) };
+    const lease = { ...id, worker };
     // First, because a lease takes a large record out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
@@ -274,12 +264,12 @@ export class LaneLeases {
     );
     for (const delivery of deliveries) {
       delivery.leaseBefore = delivery.lastLease;
-      this.lane.lease(delivery, id, endsAt);
+      this.lane.lease(delivery, lease, endsAt);
     }
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const alone = comesAlone(first, this.policy());
     const deliveryCount = attempts + 1;
-    if (leaseMs === 0) this.endAtOnce(deliveries, id);
+    if (leaseMs === 0) this.endAtOnce(deliveries, lease);
     return { name, events, deliveryCount, firstDeliveredAt, endsAt, leaseMs, alone, isKept };
   }
 
@@ -293,7 +283,7 @@ export class LaneLeases {
       }
       this.lane.withdraw(delivery);
       this.lane.noteEnd(delivery, 'receive');
-      void this.fail(delivery, NO_LEASE, 0, moment);
+      void this.fail(delivery, { error: NO_LEASE }, 0, moment);
     }
   }
 
@@ -321,21 +311,15 @@ export class LaneLeases {
     switch (settlement.verb) {
       case 'nack':
         this.lane.noteEnd(delivery, 'nack');
-        return this.fail(
-          delivery,
-          returnedFor(settlement.reason),
-          settlement.delayMs,
-          moment,
-          isLogged,
-        );
+        return this.fail(delivery, failureOf(settlement), settlement.delayMs, moment, isLogged);
       case 'reject':
-        return this.deadLetter(delivery, { code: 'QUEUES.REJECTED', message: settlement.reason });
+        return this.deadLetter(delivery, failureOf(settlement));
       case 'extend':
         this.lane.lease(delivery, id, moment.now + (settlement.leaseMs ?? this.policy().leaseMs));
         return 'done';
       case 'release':
-        delivery.lastLease = delivery.leaseBefore;
         this.release(delivery, moment);
+        delivery.lastLease = delivery.leaseBefore;
         return 'done';
     }
   }
@@ -408,29 +392,30 @@ export class LaneLeases {
    */
   private fail(
     delivery: Delivery,
-    error: AttemptFault,
+    failure: Failure,
     delayMs: number | null,
     moment: Moment,
     isLogged = false,
   ): Verdict | Promise<Verdict> {
     const pauseMs = backoffAfter(this.policy(), delivery.attempts + 1, Math.random());
-    if (pauseMs === undefined) return this.deadLetter(delivery, error);
+    if (pauseMs === undefined) return this.deadLetter(delivery, failure);
     if (!isLogged) {
       this.services.counts.failedAttempts += 1;
-      this.entryOf(delivery, moment, error)?.record();
+      this.entryOf(delivery, moment, failure)?.record();
     }
-    this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, error);
+    this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, failure.error);
     return 'done';
   }
 
   /** Makes the event a dead letter, which contains its record. */
-  private async deadLetter(delivery: Delivery, error: AttemptFault): Promise<Verdict> {
+  private async deadLetter(delivery: Delivery, failure: Failure): Promise<Verdict> {
     this.deadLettering.add(delivery);
     const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
     this.deadLettering.delete(delivery);
     const { moment } = this;
-    const entry = this.entryOf(delivery, moment, error);
-    if (isLoaded) this.lane.base.outcomes.deadLetter(delivery, error);
+    const entry = this.entryOf(delivery, moment, failure);
+    delivery.debug = debugInfoOf({ worker: delivery.lastLease?.worker, stack: failure.stack });
+    if (isLoaded) this.lane.base.outcomes.deadLetter(delivery, failure.error);
     else this.lane.putBack(delivery, moment.now);
     entry?.record();
     this.services.counts.failedAttempts += 1;
@@ -449,14 +434,24 @@ export class LaneLeases {
   private entryOf(
     delivery: Delivery,
     { now: at, mono }: Moment,
-    error?: AttemptFault,
+    failure?: Failure,
   ): AttemptEntry | undefined {
     const { recorder } = this.services;
     if (recorder === undefined) return undefined;
     const { subscription, owned } = this;
     const tookMs = mono - delivery.startedAt;
-    const end = { recorder, subscription, owned, at, tookMs, isProbe: false };
-    return new AttemptEntry(end, delivery, error);
+    const worker = delivery.lastLease?.worker;
+    const end = {
+      recorder,
+      subscription,
+      owned,
+      at,
+      tookMs,
+      isProbe: false,
+      worker,
+      stack: failure?.stack,
+    };
+    return new AttemptEntry(end, delivery, failure?.error);
   }
 
   private inTurn<Result>(load: () => Promise<Result>): Promise<Result> {

@@ -497,7 +497,7 @@ export class PullSubscriber extends Subscriber {
 
   private async give(
     taken: readonly Taken[],
-    { leaseMs, maxBytes }: Demand,
+    { leaseMs, maxBytes, worker }: Demand,
     signal?: AbortSignal,
   ): Promise<readonly LeasedRun[]> {
     const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
@@ -513,7 +513,7 @@ export class PullSubscriber extends Subscriber {
         if (mayGrant && leases.mayGrant(delivery)) continue;
         leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);
       }
-      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs);
+      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, worker);
     });
     this.taken -= count;
     if (given.length > 0) this.heldSince = undefined;

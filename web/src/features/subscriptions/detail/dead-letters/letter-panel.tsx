@@ -10,6 +10,7 @@ import {
   Menu,
   Section,
   SidePanel,
+  TextView,
   Time,
   type Closable,
 } from '../../../../components';
@@ -35,8 +36,13 @@ function Contents({ letter }: { letter: Letter }) {
       )}
       <Section title="Last error">
         <FaultView fault={letter.error} />
+        {letter.debug?.stack && <TextView label="Stack trace" text={letter.debug.stack} />}
         <Facts
-          facts={{ Attempts: letter.attempts, 'Dead since': <Time value={letter.deadAt} /> }}
+          facts={{
+            Worker: letter.debug?.worker,
+            Attempts: letter.attempts,
+            'Dead since': <Time value={letter.deadAt} />,
+          }}
         />
       </Section>
       <Section title="Details">

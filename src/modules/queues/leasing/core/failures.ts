@@ -1,0 +1,41 @@
+/** The ways in which a queue's delivery fails. Pure. */
+import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+
+/** A lease has run out. */
+export const EXPIRED: AttemptFault = {
+  code: 'QUEUES.LEASE_EXPIRED',
+  message:
+    'The worker did not settle the message before its lease ended. For long work, raise leaseSeconds.',
+};
+/** The lease of a message that came alone has run out. */
+export const EXPIRED_ALONE: AttemptFault = {
+  ...EXPIRED,
+  message:
+    'Its leases expired, also when the message ran alone. It may crash the worker, or need more than leaseSeconds.',
+};
+/** A lease has ended as it began. */
+export const NO_LEASE: AttemptFault = {
+  ...EXPIRED,
+  message: 'The worker asked for a lease of 0 seconds.',
+};
+const RETURNED: AttemptFault = {
+  code: 'QUEUES.RETURNED',
+  message: 'The worker returned the message.',
+};
+
+/** Why a delivery has failed. Only the operator may see the stack. */
+export interface Failure {
+  readonly error: AttemptFault;
+  readonly stack?: string | undefined;
+}
+
+/** The failure that a worker reports. */
+export const failureOf = ({
+  verb,
+  reason,
+  stack,
+}: Settlement & { verb: 'nack' | 'reject' }): Failure => {
+  if (verb === 'reject') return { error: { code: 'QUEUES.REJECTED', message: reason }, stack };
+  return { error: reason ? { ...RETURNED, message: reason } : RETURNED, stack };
+};
