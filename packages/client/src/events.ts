@@ -120,6 +120,7 @@ export interface EventOptions {
   readonly idempotencyKey?: string;
   readonly publishAt?: string;
   readonly delaySeconds?: number;
+  readonly replace?: true;
 }
 
 const isOption = (name: string): boolean => /^(publishAt|delaySeconds|idempotencyKey)$/.test(name);
@@ -140,7 +141,7 @@ export function encodeEvent(
     (extensions && Object.keys(extensions).find(isOption));
   if (unknown)
     throw eventInvalid(
-      isOption(unknown)
+      isOption(unknown) || unknown === 'replace'
         ? `"${unknown}" is an option of ${unknown === 'idempotencyKey' ? 'publish' : 'schedule'}(topic, event, options)`
         : `"${unknown}" is unknown. Put it into "data", or into "extensions" as "${unknown.toLowerCase()}"`,
     );

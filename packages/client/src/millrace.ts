@@ -152,11 +152,12 @@ export class Millrace<Events = AnyEvents> {
 
   /**
    * Resolves when Millrace has stored the event for later. It retries like `publish`, and a retry
-   * schedules nothing twice. Calls that come together share a request.
+   * schedules nothing twice. Calls that come together share a request. To use an id again, pass
+   * `replace`. Without it, a repeat schedules nothing, and its result has `duplicate`.
    * @throws PublishError
    */
   schedule(topic: string, event: NewEventOf<Events>, options: ScheduleOptions): Promise<Scheduled> {
-    known(options, ...PUBLISH, 'publishAt', 'delaySeconds');
+    known(options, ...PUBLISH, 'publishAt', 'delaySeconds', 'replace');
     return this.publisher.schedule(topic, event, options);
   }
 

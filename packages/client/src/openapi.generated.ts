@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 5243789fd8f4c2a3c35c78a5e1939ee361acbbdd9cb597000ac66bab53fdcb92
+ * Source: 4182fe55bb3c2dfe2578304e03cc26f9b59c137adf8b7007d5b5c8fcb21f8b65
  */
 export interface paths {
     "/livez": {
@@ -642,7 +642,7 @@ export interface paths {
         put?: never;
         /**
          * Publish one event or a batch later
-         * @description Takes what publishing takes, and either `publishAt` or `delaySeconds`. An event in JSON format may have either as a member, which replaces the query. Checks rights, size and schema now, and responds when Postgres has every event. At its time, each is published once. A repeat with the same id, content and time adds nothing.
+         * @description Takes what publishing takes, and either `publishAt` or `delaySeconds`. An event in JSON format may have either as a member, which replaces the query. Checks rights, size and schema now, and responds when Postgres has every event. At its time, each is published once. A repeat with the same id, content and time adds nothing, unless it has `replace`, which may also be a member.
          */
         post: operations["scheduleEvents"];
         delete?: never;
@@ -3360,7 +3360,7 @@ export interface components {
         };
         ReceiveBody: {
             /**
-             * @description The most messages to lease.
+             * @description The most messages to lease. With 0, the request only waits until one is ready, for `waitSeconds` but at least 1 s.
              * @default 1
              */
             max?: number;
@@ -3905,7 +3905,7 @@ export interface components {
             error: components["schemas"]["PortalFailureView"] | null;
         };
         ScheduledEventView: {
-            /** @description The event's CloudEvents id. */
+            /** @description The event's CloudEvents id, as the request had it. */
             id: string;
             source: string;
             type: string;
@@ -3913,6 +3913,8 @@ export interface components {
             key: string | null;
             tenant: string | null;
             topic: string;
+            /** @description With `replace`: its id in the topic, which is new each time. */
+            eventId?: string;
             /** @description Every delivery of the event will have this id. */
             messageId: string;
             /**
@@ -3936,6 +3938,13 @@ export interface components {
              * @enum {boolean}
              */
             duplicate?: true;
+            /** @description With `duplicate`: the event no longer waits, so this request causes no publication. */
+            warning?: string;
+            /**
+             * @description Only from POST: the status of the event that it has replaced. One that was `publishing` may still arrive.
+             * @enum {string}
+             */
+            replaced?: "waiting" | "publishing" | "published" | "failed";
             /** @description Only from GET by id, with the scope `consume`, until it is published: CloudEvents 1.0, JSON format. */
             event?: {
                 [key: string]: unknown;
@@ -5001,7 +5010,7 @@ export interface components {
              * @description As in an event's fate. `leased`: it runs. `delivered`: it has succeeded. `dead-letter`: it has failed for good.
              * @enum {string}
              */
-            state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "dead-letter-removed" | "gap" | "passed";
+            state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed";
             /** @description Nothing more happens to the message unless a user asks for it. */
             finished: boolean;
             error?: {
@@ -7529,6 +7538,8 @@ export interface operations {
                  * @example 604800
                  */
                 delaySeconds?: number;
+                /** @description Take the place of the event with the same id, also if that has been published. Only an idempotency key makes a repeat harmless. */
+                replace?: boolean;
             };
             header?: {
                 /** @description For 24 hours, a request with the same key, topic and tenant stores nothing, and gets the first response with `duplicate`. */
@@ -14549,6 +14560,11 @@ export interface operations {
                         }[];
                         /** @description With messages: how long a worker may collect their acks without holding up other messages. */
                         ackDelayMs?: number;
+                        /**
+                         * @description For `max: 0`: a message is ready. Another worker may take it first.
+                         * @enum {boolean}
+                         */
+                        ready?: true;
                         /**
                          * @description Why there are none.
                          * @enum {string}

@@ -340,3 +340,26 @@ describe('the trace of an event', () => {
     expect(sent.flat().map((event) => event['traceparent'])).toEqual(['request', undefined]);
   });
 });
+
+describe('scheduling an id again', () => {
+  afterEach(() => void jest.restoreAllMocks());
+  const lost: Answer = () => Promise.reject(new Error('reset'));
+
+  it('gives each replacement a key of its own, which its retry keeps', async () => {
+    const { millrace, sent } = setUp([lost]);
+    const options = { delaySeconds: 1, replace: true };
+    await finish([1, 2].map((data) => millrace.schedule('t', { id: 'a', data }, options)));
+    expect(sent[0]).toMatchObject([{ data: 1, replace: true }, { data: 2 }]);
+    expect(new Set(sent[0]!.map((event) => event['idempotencyKey'])).size).toBe(2);
+    expect(sent[1]).toEqual(sent[0]);
+    await expect(millrace.schedule('t', {}, options)).rejects.toThrow('"id"');
+  });
+
+  it('warns once of a dropped repeat, but not of its own retry', async () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    const answers = ['own', 'first', 'second'].map((warning) => items({ warning }));
+    const { millrace } = setUp([lost, ...answers]);
+    for (const id of 'abc') await finish([millrace.schedule('t', { id }, { delaySeconds: 1 })]);
+    expect(warn.mock.calls).toEqual([['Millrace: first']]);
+  });
+});

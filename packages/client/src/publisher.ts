@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js';
-import { messageOf, MillraceError, requireThat } from './errors.js';
+import { messageOf, MillraceError, requireThat, warn } from './errors.js';
 import { encodeEvent, type EventOptions, type NewEvent, type Published } from './events.js';
 import type { components } from './openapi.generated.js';
 import { onAbort } from './signals.js';
@@ -42,8 +42,10 @@ export interface PublishOptions {
 }
 
 /** Options of one call of `schedule`: either a time or a delay. */
-export type ScheduleOptions = PublishOptions &
-  (
+export type ScheduleOptions = PublishOptions & {
+  /** Takes the place of the event with the same `id`, also if that has been published. */
+  readonly replace?: boolean;
+} & (
     | { readonly publishAt: Date | string; readonly delaySeconds?: undefined }
     | { readonly delaySeconds: number; readonly publishAt?: undefined }
   );
@@ -73,6 +75,7 @@ export class Publisher {
   readonly #maxPendingBytes: number;
   readonly #senders = new Map<string, TopicSender>();
   #pendingBytes = 0;
+  #hasWarned = false;
 
   constructor(connection: Connection, maxPendingBytes = 64 * 1024 * 1024) {
     this.#connection = connection;
@@ -87,14 +90,20 @@ export class Publisher {
 
   /** @throws PublishError */
   async schedule(topic: string, event: NewEvent, options: ScheduleOptions): Promise<Scheduled> {
-    const { publishAt: at, delaySeconds, signal, idempotencyKey } = options;
+    const { publishAt: at, delaySeconds, signal, replace = false } = options;
     // An invalid Date gives null.
     const publishAt = typeof at === 'object' ? at?.toJSON() : at;
     requireThat(
       at === undefined ? Number.isFinite(delaySeconds) : publishAt && delaySeconds === undefined,
       'Pass either a time as "publishAt", or a number as "delaySeconds".',
     );
-    const sent = { idempotencyKey, publishAt, delaySeconds };
+    requireThat(
+      replace === false || (replace === true && event?.id),
+      '"replace" must be true or false, and needs an event with an "id".',
+    );
+    // Without a key, a late retry would fire a second time, or undo a newer call.
+    const { idempotencyKey = replace ? crypto.randomUUID() : undefined } = options;
+    const sent = { idempotencyKey, publishAt, delaySeconds, ...(replace && { replace }) };
     return this.#send('scheduled-events', topic, event, sent, signal);
   }
 
@@ -123,7 +132,7 @@ export class Publisher {
       const bytes = byteLength(json);
       if (this.#pendingBytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
       this.#pendingBytes += bytes + CALL_BYTES;
-      return await new Promise<Result>((resolve, reject) => {
+      const result = await new Promise<Result>((resolve, reject) => {
         const sender = this.#senderOf(route, topic);
         const { tenant } = event;
         pending = {
@@ -138,12 +147,22 @@ export class Publisher {
         sender.add(pending);
         if (signal) cancel = onAbort(signal, () => sender.fail(pending!, signal.reason));
       });
+      // After a retry, the duplicate may be this call's own event.
+      if (route === 'scheduled-events' && pending!.doubts === 1)
+        this.#warnOnce(result as Scheduled);
+      return result;
     } catch (error) {
       throw new PublishError(error, id, Boolean(pending?.doubts));
     } finally {
       cancel?.();
       if (pending) this.#pendingBytes -= pending.bytes + CALL_BYTES;
     }
+  }
+
+  #warnOnce({ warning }: Scheduled): void {
+    if (!warning || this.#hasWarned) return;
+    this.#hasWarned = true;
+    warn(warning);
   }
 
   /** Each route has its own senders, because one module may be down while the other works. */

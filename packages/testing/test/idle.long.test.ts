@@ -157,6 +157,24 @@ describe('idle, makeDue and receiver', () => {
     expect(mail.messages).toEqual([]);
   });
 
+  it('keep a queue through a reset while it waits for its turn in a worker', async () => {
+    const queues = ['urgent', 'bulk'].map((id) => ({ id, ...only(id) }));
+    const seen: string[] = [];
+    for (const type of ['bulk', 'urgent']) await publish(type);
+    await new Promise((resolve) => {
+      const handler: WorkHandler = async (_, { queue }) => {
+        if (seen.push(queue) === 1) resolve(await millrace.reset());
+      };
+      running.push(
+        millrace.client.work(queues, handler, { signal: stopping.signal, onError() {} }),
+      );
+    });
+    await publish('bulk');
+    await millrace.idle();
+
+    expect(seen).toEqual(['urgent', 'bulk']);
+  });
+
   it('record no request with a wrong signature', async () => {
     const before = mail.messages.length;
     const headers = {

@@ -16,14 +16,24 @@ export const timeFields = {
   ),
 };
 
+/** The option that lets a request use an id again. */
+export const replaceField = {
+  replace: s.optional(
+    s.boolean(
+      'Take the place of the event with the same id, also if that has been published. Only an idempotency key makes a repeat harmless.',
+    ),
+  ),
+};
+
 /** A scheduled event in a response. */
 export const scheduledEventSchema = s.named('ScheduledEventView', {
-  id: s.string("The event's CloudEvents id."),
+  id: s.string("The event's CloudEvents id, as the request had it."),
   source: s.string(),
   type: s.string(),
   key: s.nullable(s.string(), "The event's `partitionkey`."),
   tenant: s.nullable(s.string()),
   topic: s.string(),
+  eventId: s.optional(s.string('With `replace`: its id in the topic, which is new each time.')),
   messageId: s.string('Every delivery of the event will have this id.'),
   status: s.choice(scheduledEventStatuses, 'From `publishing` on, it is too late for a change.'),
   error: s.nullable(s.object({ code: s.string(), message: s.string() }), 'Why it has failed.'),
@@ -31,6 +41,15 @@ export const scheduledEventSchema = s.named('ScheduledEventView', {
   createdAt: s.time(),
   keyId: s.string('The API key that has scheduled it.'),
   duplicate: s.optional(s.confirmed('Only from POST: an earlier request has scheduled it.')),
+  warning: s.optional(
+    s.string('With `duplicate`: the event no longer waits, so this request causes no publication.'),
+  ),
+  replaced: s.optional(
+    s.choice(
+      scheduledEventStatuses,
+      'Only from POST: the status of the event that it has replaced. One that was `publishing` may still arrive.',
+    ),
+  ),
   event: s.optional(
     s.anyObject(
       'Only from GET by id, with the scope `consume`, until it is published: CloudEvents 1.0, JSON format.',

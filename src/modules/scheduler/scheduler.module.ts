@@ -19,6 +19,7 @@ import { CreateScheduler1798243400000 } from './persistence/migrations/179824340
 import { IndexTenants1798243440003 } from './persistence/migrations/1798243440003-index-tenants.js';
 import { NameDueLists1798243620001 } from './persistence/migrations/1798243620001-name-due-lists.js';
 import { BindToTopics1798243750000 } from './persistence/migrations/1798243750000-bind-to-topics.js';
+import { AddEventId1798244040000 } from './persistence/migrations/1798244040000-add-event-id.js';
 import { NotePlanningTime1798243750001 } from './persistence/migrations/1798243750001-note-planning-time.js';
 import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
@@ -52,6 +53,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
         NameDueLists1798243620001,
         BindToTopics1798243750000,
         NotePlanningTime1798243750001,
+        AddEventId1798244040000,
       ],
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),

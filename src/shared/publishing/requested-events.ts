@@ -35,10 +35,12 @@ export interface RequestedEvents extends ReceivedEvents {
   /** The members `idempotencyKey`, by the index in `events`. Empty if no event has one. */
   readonly keys: readonly (Idempotency | undefined)[];
   /**
-   * The members `publishAt` and `delaySeconds`, unchecked, by the index in `events`. They replace
-   * both parameters of the query. Empty if no event has one.
+   * The members `publishAt`, `delaySeconds` and `replace`, unchecked, by the index in `events`. The
+   * query has filled in a missing time or `replace`. Empty if no event has one.
    */
   readonly times: readonly (Query | undefined)[];
+  /** The ids of the events in JSON format that came without one. */
+  readonly generatedIds: ReadonlySet<string>;
   /** Whether this is a batch whose events fail alone. */
   readonly partial: boolean;
   /** With `partial`: why events could not be read, by their index in the request. */
@@ -80,7 +82,8 @@ class OptionReader {
 
   private readonly isOption = ({ name }: JsonMember): boolean =>
     name === 'idempotencyKey' ||
-    (this.rules.isScheduled && (name === 'publishAt' || name === 'delaySeconds'));
+    (this.rules.isScheduled &&
+      (name === 'publishAt' || name === 'delaySeconds' || name === 'replace'));
 
   private eventOf(members: readonly JsonMember[]): CloudEvent {
     const { hasHeader } = this.rules;
@@ -93,6 +96,7 @@ class OptionReader {
       else if (member.name === 'idempotencyKey') key = member.value ?? undefined;
       else if (member.value !== null) (time ??= {})[member.name] = member.value;
     }
+    if (time !== undefined) fillIn(time, this.query);
     const event = eventOf(attributes, hasHeader || key !== undefined ? this.newId : undefined);
     if (key !== undefined) {
       if (hasHeader)
@@ -108,13 +112,26 @@ class OptionReader {
   }
 }
 
+/** Gives an event's own options those of the query that they lack. */
+function fillIn(own: Record<string, unknown>, query: Query): void {
+  const hasTime = 'publishAt' in own || 'delaySeconds' in own;
+  for (const name of hasTime ? ['replace'] : ['publishAt', 'delaySeconds'])
+    if (query[name] !== undefined) own[name] ??= query[name];
+  if (typeof own['replace'] === 'boolean') own['replace'] = String(own['replace']);
+}
+
 /** A delay has the same fingerprint as a member and in the query, where it is text. */
 const asQuery = (time: Query): Query =>
   typeof time['delaySeconds'] === 'number'
     ? { ...time, delaySeconds: String(time['delaySeconds']) }
     : time;
 
-const withoutTime = ({ publishAt: _at, delaySeconds: _delay, ...others }: Query): Query => others;
+const withoutTime = ({
+  publishAt: _at,
+  delaySeconds: _delay,
+  replace: _replace,
+  ...others
+}: Query): Query => others;
 
 function isPartial(value: unknown, hasHeader: boolean): boolean {
   if (value === undefined || value === 'false') return false;
@@ -129,7 +146,7 @@ function isPartial(value: unknown, hasHeader: boolean): boolean {
 /**
  * Reads the events of a request, in any format that publishing takes. With an idempotency key, they
  * need no ids: a caller that remembers only its key could not send the same ones again.
- * @param isScheduled whether the query and the events may have `publishAt` and `delaySeconds`
+ * @param isScheduled whether the query and the events may have a time and `replace`
  * @throws BodyEmpty, BatchTooLarge, EventError
  */
 export function eventsOf(request: Request, { isScheduled = false } = {}): RequestedEvents {
@@ -159,7 +176,17 @@ export function eventsOf(request: Request, { isScheduled = false } = {}): Reques
   const idempotency = hasHeader
     ? idempotencyOf(key, { ...timing, events, generatedIds, isPlain })
     : undefined;
-  return { events, batch, isPlain, idempotency, keys, times, refused, partial: partial && batch };
+  return {
+    events,
+    batch,
+    isPlain,
+    idempotency,
+    keys,
+    times,
+    refused,
+    generatedIds,
+    partial: partial && batch,
+  };
 }
 
 /**

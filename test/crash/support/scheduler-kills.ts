@@ -22,17 +22,19 @@ const eventOf = (sequence: number) => {
     id,
     partitionkey: key,
     data: { key, sequence },
+    ...(key === 'k0' && { replace: true, idempotencyKey: id }),
   };
 };
 
 async function scheduleBatch({ url, adminKey }: RealMillrace, batch: number): Promise<number> {
+  const events = Array.from({ length: BATCH }, (_, at) => eventOf(batch * BATCH + at));
   const answer = await fetch(`${url}${PATH}?delaySeconds=0`, {
     method: 'POST',
     headers: {
       authorization: `Bearer ${adminKey}`,
       'content-type': 'application/cloudevents-batch+json',
     },
-    body: JSON.stringify(Array.from({ length: BATCH }, (_, at) => eventOf(batch * BATCH + at))),
+    body: JSON.stringify(events),
   });
   await answer.arrayBuffer();
   return answer.status;
@@ -62,6 +64,14 @@ export async function scheduledThroughKill(millrace: RealMillrace) {
     topic: TOPIC,
     event,
   });
+  // Each batch replaces one of these. If one stayed, the list below would never be empty.
+  for (let batch = 0; batch < batches; batch += 1)
+    await call(
+      millrace,
+      'POST',
+      `${PATH}?delaySeconds=86400&source=/shop&id=e${batch * BATCH}`,
+      {},
+    );
   for (let batch = 0; batch < batches; batch += 1)
     await eventually(
       () => scheduleBatch(millrace, batch),

@@ -45,6 +45,20 @@ export function describeCommands(app: () => SchedulerApp): void {
     });
     afterAll(() => program.stop());
 
+    it('keep the newer replacement when a crash repeats the older one', async () => {
+      const replace = (type: string) =>
+        program.command(scheduleEvents, {
+          topic,
+          events: [eventOf('a', { type })],
+          delaySeconds: 86_400,
+          replace: true,
+        });
+      const repeat = await repeatable(() => replace('old'));
+      await replace('new');
+      await repeat();
+      expect(await app().list(topic)).toMatchObject([{ type: 'new' }]);
+    });
+
     it('cancel an event whose own command is not finished yet', async () => {
       const [begun, released] = [pDefer(), pDefer()];
       jest.spyOn(RequestProcessor.prototype, 'process').mockImplementation(async function (

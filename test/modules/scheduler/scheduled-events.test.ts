@@ -19,6 +19,7 @@ import { eventually } from '../../support/eventually.js';
 import { describeBatches } from './batches.js';
 import { describeCommands } from './commands.js';
 import { describeDeletedTopics } from './deleted-topics.js';
+import { describeReplacing } from './replacing.js';
 import { eventOf, FAR, NOW, SchedulerApp } from './scheduler-app.js';
 import { describeTenantRates } from './tenant-rates.js';
 
@@ -493,6 +494,7 @@ describe('the dispatcher', () => {
 });
 
 describeBatches(() => app);
+describeReplacing(() => app, hold);
 describeCommands(() => app);
 describeTenantRates(() => app);
 describeDeletedTopics(() => app);

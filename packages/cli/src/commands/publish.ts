@@ -34,6 +34,10 @@ export function addPublish(program: Command, session: () => Session): void {
     .option('--idempotency-key <key>', 'a repeat with this key within 24 hours stores nothing')
     .addOption(atOption())
     .addOption(inOption())
+    .option(
+      '--replace',
+      'take the place of the scheduled event with this --id, even a published one',
+    )
     .option('--delay <duration>', 'publish it now, but let queues hold it back: 90s, 2h', duration)
     .option('--wait', 'wait until all matching subscriptions have finished it, and print how')
     .option('--wait-for <ids>', 'like --wait, for these subscriptions: mail,invoices')
@@ -48,9 +52,11 @@ export function addPublish(program: Command, session: () => Session): void {
       ),
     )
     .action((topic, json, { wait, waitFor, waitTimeout, ...options }) => {
-      const { delay, idempotencyKey, at, in: after, ...attributes } = options;
+      const { delay, idempotencyKey, replace, at, in: after, ...attributes } = options;
       const extensions = delay === undefined ? undefined : { delayseconds: delay };
       const timing = timingOf({ at, in: after });
+      if (replace && (timing === undefined || options.id === undefined))
+        throw new Failure('usage', '--replace needs --id, and --at or --in.');
       const event = { ...attributes, extensions };
       const waits = (wait ?? waitFor ?? waitTimeout) !== undefined;
       if (waits && (timing !== undefined || json === undefined))
@@ -58,7 +64,7 @@ export function addPublish(program: Command, session: () => Session): void {
       const waiting = waits
         ? { subscriptions: waitFor?.split(','), timeoutSeconds: waitTimeout }
         : undefined;
-      return publish(session(), json, { topic, event, idempotencyKey, timing, waiting });
+      return publish(session(), json, { topic, event, idempotencyKey, timing, replace, waiting });
     });
 }
 
@@ -68,6 +74,7 @@ interface Publication {
   readonly event: NewEvent;
   readonly idempotencyKey?: string;
   readonly timing: ReturnType<typeof timingOf>;
+  readonly replace?: boolean;
   readonly waiting?: WaitOptions;
 }
 
@@ -130,7 +137,7 @@ function describe(result: Published | Scheduled): string {
   const { id, messageId, topic, duplicate } = result;
   if ('publishAt' in result)
     return duplicate
-      ? `A duplicate: ${id} is already scheduled for ${result.publishAt} in ${topic}. Its status is ${result.status}.`
+      ? `A duplicate: ${id} is already scheduled for ${result.publishAt} in ${topic}. Its status is ${result.status}.${result.warning ? ' To schedule it anew, add --replace.' : ''}`
       : `Scheduled ${id} for ${result.publishAt} in ${topic}.`;
   const place = `in ${topic}, partition ${result.partition}, offset ${result.offset}.`;
   return duplicate
@@ -141,7 +148,7 @@ function describe(result: Published | Scheduled): string {
 function sendLine(
   { client, signal }: Session,
   { text }: Line,
-  { topic, event, idempotencyKey, timing }: Publication,
+  { topic, event, idempotencyKey, timing, replace }: Publication,
 ): Promise<Published | Scheduled> {
   // As bytes, so that long numbers keep their digits.
   const data = Uint8Array.from(Buffer.from(text));
@@ -152,7 +159,7 @@ function sendLine(
   ];
   return timing === undefined
     ? client.publish(topic, whole, options)
-    : client.schedule(topic, whole, { ...options, ...timing });
+    : client.schedule(topic, whole, { ...options, ...timing, replace });
 }
 
 /** Fails before the event is stored if the key may not wait, or if a name is wrong. */

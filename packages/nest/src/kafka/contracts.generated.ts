@@ -299,7 +299,7 @@ export interface components {
                     /** @description The queue's id. */
                     readonly id: string;
                     /**
-                     * @description The most messages to lease.
+                     * @description The most messages to lease. With 0, the request only waits until one is ready, for `waitSeconds` but at least 1 s.
                      * @default 1
                      */
                     readonly max?: number;
@@ -358,6 +358,11 @@ export interface components {
                     }[];
                     /** @description With messages: how long a worker may collect their acks without holding up other messages. */
                     readonly ackDelayMs?: number;
+                    /**
+                     * @description For `max: 0`: a message is ready. Another worker may take it first.
+                     * @enum {boolean}
+                     */
+                    readonly ready?: true;
                     /**
                      * @description Why there are none.
                      * @enum {string}
@@ -440,10 +445,12 @@ export interface components {
                     readonly publishAt?: string;
                     /** @description From now. */
                     readonly delaySeconds?: number;
+                    /** @description Take the place of the event with the same id, also if that has been published. Only an idempotency key makes a repeat harmless. */
+                    readonly replace?: boolean;
                 };
                 readonly reply: {
                     readonly events: readonly {
-                        /** @description The event's CloudEvents id. */
+                        /** @description The event's CloudEvents id, as the request had it. */
                         readonly id: string;
                         readonly source: string;
                         readonly type: string;
@@ -451,6 +458,8 @@ export interface components {
                         readonly key: string | null;
                         readonly tenant: string | null;
                         readonly topic: string;
+                        /** @description With `replace`: its id in the topic, which is new each time. */
+                        readonly eventId?: string;
                         /** @description Every delivery of the event will have this id. */
                         readonly messageId: string;
                         /**
@@ -474,6 +483,13 @@ export interface components {
                          * @enum {boolean}
                          */
                         readonly duplicate?: true;
+                        /** @description With `duplicate`: the event no longer waits, so this request causes no publication. */
+                        readonly warning?: string;
+                        /**
+                         * @description Only from POST: the status of the event that it has replaced. One that was `publishing` may still arrive.
+                         * @enum {string}
+                         */
+                        readonly replaced?: "waiting" | "publishing" | "published" | "failed";
                         /** @description Only from GET by id, with the scope `consume`, until it is published: CloudEvents 1.0, JSON format. */
                         readonly event?: {
                             readonly [key: string]: unknown;

@@ -103,6 +103,24 @@ describe('@QueueWorker', () => {
     expect(server.waiting).toEqual(['2']);
   });
 
+  it('checks each of several queues, and tells the method its queue', async () => {
+    @Injectable()
+    class Mail {
+      @QueueWorker([
+        { id: 'urgent', weight: 2 },
+        { id: 'bulk', weight: 1 },
+      ])
+      send(_: QueueMessage, { queue }: { queue: string }): void {
+        steps.push(queue);
+      }
+    }
+    server.waiting.push(...'123456');
+    await start([Mail]);
+    expect(server.requests.slice(0, 2)).toEqual(['urgent peek', 'bulk peek']);
+    await until(() => server.acked.length === 6);
+    expect(new Set(steps)).toEqual(new Set(['urgent', 'bulk']));
+  });
+
   it('acknowledges a backlog with its receives', async () => {
     server.waiting.push('1', '2', '3');
     await start([Payments]);

@@ -4,7 +4,12 @@ import { plainEvent, type CloudEvent, type PlainEvent } from '#common/events/clo
 import { EventData } from '#common/events/event-data.js';
 import { AttributeInvalid } from '#common/events/event.errors.js';
 import type { scheduledEventStatuses } from '#kafka/contracts/scheduler-shapes.js';
-import { IdAmbiguous, ScheduledEventNotFound, TooLate } from './scheduler.errors.js';
+import {
+  IdAmbiguous,
+  ReplaceInvalid,
+  ScheduledEventNotFound,
+  TooLate,
+} from './scheduler.errors.js';
 import type { Timing } from './timing.js';
 
 /** Why `ingest` has refused an event when it was due. */
@@ -22,6 +27,9 @@ export interface ScheduledEvent {
   readonly tenant: string | null;
   readonly topic: string;
   readonly topicUid: string | null;
+  /** Its id in the topic, if it was scheduled with `replace`. */
+  readonly eventId?: string | null;
+  /** The hash of its name. Its deliveries have another one if `eventId` is set. */
   readonly messageId: string;
   readonly uid: string;
   readonly version: number;
@@ -94,6 +102,24 @@ export function requireUsableNames(event: CloudEvent): void {
         `Attribute "${attribute}" of a scheduled event may have at most ${MAX_NAME_BYTES} bytes.`,
         { attribute },
       );
+}
+
+/** Reads `replace`, which is text in a query. @throws ReplaceInvalid */
+export function isReplacing(replace: unknown, event: CloudEvent, hasOwnId: boolean): boolean {
+  if (event.extensions['replace'] !== undefined)
+    throw new ReplaceInvalid('`replace` is no extension. Put it into the query or the command.');
+  if (replace === undefined || replace === false || replace === 'false') return false;
+  if (replace !== true && replace !== 'true')
+    throw new ReplaceInvalid('`replace` must be true or false.');
+  if (!hasOwnId) throw new ReplaceInvalid('`replace` needs the `id` of the event.');
+  return true;
+}
+
+/** The event as its topic gets it. A replacement must not look like a repeat there (ADR 240). */
+export function asPublished(event: CloudEvent, eventId: string | undefined): CloudEvent {
+  if (eventId === undefined) return event;
+  const extensions = { ...event.extensions, scheduledid: event.id };
+  return { ...plainEvent(event), id: eventId, extensions };
 }
 
 /** Neighbouring events mostly share their due list, which saves a hash. */

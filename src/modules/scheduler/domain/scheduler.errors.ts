@@ -4,6 +4,9 @@ import { eventErrorClass } from '#common/events/event.errors.js';
 /** `publishAt` or `delaySeconds` is missing, malformed or out of range. */
 export class TimeInvalid extends eventErrorClass('SCHEDULER.TIME_INVALID', 'invalid') {}
 
+/** `replace` is no boolean, stands in the wrong place, or has no id to replace. */
+export class ReplaceInvalid extends eventErrorClass('SCHEDULER.REPLACE_INVALID', 'invalid') {}
+
 /** The id belongs to a scheduled event with other content or another time. */
 export class IdTaken extends eventErrorClass('SCHEDULER.ID_TAKEN', 'conflict') {}
 

@@ -12,6 +12,8 @@ export type Timing = { readonly publishAt: Date } | { readonly delaySeconds: num
 export interface RequestedTime {
   readonly publishAt?: unknown;
   readonly delaySeconds?: unknown;
+  /** Whether the event takes the place of an earlier one with its id. */
+  readonly replace?: unknown;
 }
 
 const SECONDS = /^\d+(\.\d+)?$/;

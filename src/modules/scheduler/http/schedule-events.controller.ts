@@ -6,6 +6,7 @@ import * as s from '#common/json/schema.js';
 import { explanation } from '#common/openapi/explain.decorator.js';
 import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
 import {
+  replaceField,
   scheduledEventExample,
   scheduledEventSchema,
   timeFields,
@@ -22,14 +23,16 @@ import { eventsOf, inRequestOrder, responseItemsOf } from '#shared/publishing/re
 import { ScheduleEvents } from '../use-cases/schedule-events.js';
 import { scheduledEventView } from './scheduled-event.dto.js';
 
-const timeParameters = Object.entries(timeFields).map(([name, { description, ...schema }]) => ({
-  name,
-  in: 'query',
-  required: false,
-  description,
-  schema,
-  example: name === 'delaySeconds' ? 604_800 : undefined,
-}));
+const timeParameters = Object.entries({ ...timeFields, ...replaceField }).map(
+  ([name, { description, ...schema }]) => ({
+    name,
+    in: 'query',
+    required: false,
+    description,
+    schema,
+    example: name === 'delaySeconds' ? 604_800 : undefined,
+  }),
+);
 
 const operation = {
   tags: ['scheduler'],
@@ -38,7 +41,7 @@ const operation = {
   ...explanation({
     summary: 'Publish one event or a batch later',
     description:
-      'Takes what publishing takes, and either `publishAt` or `delaySeconds`. An event in JSON format may have either as a member, which replaces the query. Checks rights, size and schema now, and responds when Postgres has every event. At its time, each is published once. A repeat with the same id, content and time adds nothing.',
+      'Takes what publishing takes, and either `publishAt` or `delaySeconds`. An event in JSON format may have either as a member, which replaces the query. Checks rights, size and schema now, and responds when Postgres has every event. At its time, each is published once. A repeat with the same id, content and time adds nothing, unless it has `replace`, which may also be a member.',
     ...eventsExamples,
     response: scheduledEventExample,
   }),
@@ -85,7 +88,7 @@ export class ScheduleEventsRoute implements OnModuleInit {
     reply: FastifyReply,
     principal: Principal,
   ): Promise<FastifyReply> {
-    const { publishAt, delaySeconds, ...query } = request.query;
+    const { publishAt, delaySeconds, replace, ...query } = request.query;
     const requested = eventsOf(request, { isScheduled: true });
     const { events, batch, isPlain, idempotency, keys, times, partial } = requested;
     // Without a time, an event gets that of its publication, not that of this request.
@@ -97,7 +100,11 @@ export class ScheduleEventsRoute implements OnModuleInit {
         : events,
       batch,
       principal,
-      time: { publishAt, delaySeconds },
+      time: { publishAt, delaySeconds, replace },
+      generatedIds:
+        isPlain && query['id'] === undefined
+          ? new Set(events.map(({ id }) => id))
+          : requested.generatedIds,
       times,
       idempotency,
       keys,

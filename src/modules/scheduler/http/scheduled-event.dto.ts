@@ -1,8 +1,9 @@
+import { messageId } from '#common/events/message-id.js';
 import { bodyOf, OptionalField, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { scheduledEventSchema, timeFields } from '#kafka/contracts/scheduler-shapes.js';
-import type { ScheduledEvent } from '../domain/scheduled-event.js';
+import type { Accepted } from '../use-cases/store-scheduled-events.js';
 
 /** The body of PATCH. The domain checks the values. */
 export class RescheduleBody extends bodyOf(timeFields, { publishAt: {}, delaySeconds: {} }) {}
@@ -28,21 +29,30 @@ export class ScheduledEventsQuery extends PageQuery {
 /** A scheduled event in a response. */
 export type ScheduledEventView = s.Infer<typeof scheduledEventSchema>;
 
+const deliveredIdOf = ({ eventId: id, topic, tenant, source, messageId: own }: Accepted): string =>
+  id ? messageId(topic, { id, source, tenant: tenant ?? undefined }) : own;
+
+const warningOf = ({ duplicate, status, id }: Accepted): string | undefined =>
+  duplicate && status !== 'waiting'
+    ? `Nothing was scheduled, because the event "${id}" already has the status ${status}. To schedule it anew, set \`replace\`.`
+    : undefined;
+
 /** Shows a scheduled event. It names each field, because a batch has a thousand of them. */
-export const scheduledEventView = (
-  event: ScheduledEvent & { readonly duplicate?: true },
-): ScheduledEventView => ({
+export const scheduledEventView = (event: Accepted): ScheduledEventView => ({
   id: event.id,
   source: event.source,
   type: event.type,
   key: event.key,
   tenant: event.tenant,
   topic: event.topic,
-  messageId: event.messageId,
+  eventId: event.eventId ?? undefined,
+  messageId: deliveredIdOf(event),
   status: event.status,
   error: event.error,
   publishAt: event.publishAt.toISOString(),
   createdAt: event.createdAt.toISOString(),
   keyId: event.keyId,
   duplicate: event.duplicate,
+  warning: warningOf(event),
+  replaced: event.replaced,
 });

@@ -18,7 +18,8 @@ import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { JsonReply } from '#kafka/transport/server/special-replies.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
-import { DeadlinePassed } from '#kafka/transport/transport.errors.js';
+import { DeadlinePassed, ReplyAddressInvalid } from '#kafka/transport/transport.errors.js';
+import { headerNames } from '#kafka/transport/wire/headers.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -49,17 +50,20 @@ export class SchedulerHandlers {
   @RequireScope('publish')
   @HandlesRequest(scheduleEvents)
   async schedule(
-    @Payload() { topic, publishAt, delaySeconds }: RequestOf<typeof scheduleEvents>,
+    @Payload() { topic, publishAt, delaySeconds, replace }: RequestOf<typeof scheduleEvents>,
     @Payload('events') batch: Buffer,
     @CurrentPrincipal() principal: Principal,
     @Ctx() { headers, recordId, deadline }: MessageContext,
   ): Promise<ReplyOf<typeof scheduleEvents>> {
+    // Commands run side by side, so only a sender that waits knows which replacement is the last.
+    if (replace && headers[headerNames.replyTopic] === undefined)
+      throw new ReplyAddressInvalid(`\`replace\` needs the header ${headerNames.replyTopic}.`);
     const accepted = await this.scheduling.execute({
       topic,
       events: parseJsonBatchBytes(batch).map((event) => withTrace(event, headers)),
       batch: true,
       principal,
-      time: { publishAt, delaySeconds },
+      time: { publishAt, delaySeconds, replace },
       // A record never changes, so it needs no fingerprint.
       idempotency: { key: recordId!, fingerprint: '' },
       deadline,

@@ -7,6 +7,7 @@ import { newUid } from '#common/entities/ids.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { messageId } from '#common/events/message-id.js';
 import {
+  asPublished,
   dueListOf,
   fingerprintOf,
   REMEMBER_SECONDS,
@@ -22,6 +23,8 @@ export interface NewScheduledEvent {
   readonly topicUid: string | null;
   /** The caller has set `event.tenant`. The store does not derive it from the API key. */
   readonly event: CloudEvent;
+  /** If set, it replaces the owner of its id, and has this id in the topic. */
+  readonly eventId?: string | undefined;
   readonly timing: Timing;
   /** The id of the API key that scheduled the event. */
   readonly keyId: string;
@@ -40,6 +43,7 @@ export const timeOf = (publishAt: string, delaySeconds: string): string =>
 /**
  * Inserts the events whose ids are free, and locks the owners of the other ids. It scans no table,
  * so one plan fits all sizes. `IS TRUE` makes Postgres use a hash table, whatever it estimates.
+ * It also locks the due lists of replacements, because locking them later would break the lock order.
  */
 const ADD = prepared(
   'add-scheduled-events',
@@ -55,12 +59,12 @@ const ADD = prepared(
       unnest($14::text[]) AS fingerprint, unnest($15::text[]) AS key_id,
       unnest($16::float8[]) AS at_ms, unnest($17::float8[]) AS delay_seconds,
       unnest($18::integer[]) AS start, unnest($19::integer[]) AS attribute_bytes,
-      unnest($20::integer[]) AS data_bytes) AS columns
+      unnest($20::integer[]) AS data_bytes, unnest($21::text[]) AS event_id) AS columns
   ), named AS (
     INSERT INTO scheduled_events (message_id, seq, uid, topic, topic_uid, tenant, source, id,
-      type, key, fingerprint, key_id, publish_at, sweep_at)
+      type, key, fingerprint, key_id, publish_at, sweep_at, event_id)
     SELECT DISTINCT ON (message_id) message_id, seq, uid, topic, topic_uid, tenant, source, id,
-      type, key, fingerprint, key_id, at, at + ${REMEMBER}
+      type, key, fingerprint, key_id, at, at + ${REMEMBER}, event_id
     FROM given ORDER BY message_id, seq
     ON CONFLICT (message_id) DO UPDATE SET version = 0 WHERE false
     RETURNING seq
@@ -76,8 +80,10 @@ const ADD = prepared(
     FROM fresh
   ), counted AS (
     INSERT INTO due_lists AS l (list, topic, tenant, waiting, bytes, first_at)
-    SELECT list, topic, tenant, count(*), sum(bytes), min(at)
-    FROM fresh GROUP BY list, topic, tenant ORDER BY list
+    SELECT list, topic, tenant, count(at), sum(bytes), min(at)
+    FROM (SELECT list, topic, tenant, bytes, at FROM fresh
+      UNION ALL SELECT list, topic, tenant, 0, NULL FROM given WHERE event_id IS NOT NULL) AS touched
+    GROUP BY list, topic, tenant ORDER BY list
     ON CONFLICT (list) DO UPDATE SET waiting = l.waiting + excluded.waiting,
       bytes = l.bytes + excluded.bytes, first_at = least(l.first_at, excluded.first_at)
   )
@@ -99,15 +105,16 @@ export const rowOf = (given: NewScheduledEvent) => ({
   fingerprint: fingerprintOf(given.event, given.timing, given.topicUid),
 });
 
-type Row = ReturnType<typeof rowOf>;
+/** An event with its identities. */
+export type Row = ReturnType<typeof rowOf>;
 
 /** All content shares one binary parameter, which needs no escaping. Each column is an array. */
 function parametersOf(rows: readonly Row[]): unknown[] {
   const content: Buffer[] = [];
   let end = 1;
   const table = rows.map((row) => {
-    const { topic, topicUid, scheduleUid, scheduleId, keyId, event, timing } = row.given;
-    const { attributes, data } = toKept(event);
+    const { topic, topicUid, scheduleUid, scheduleId, keyId, event, eventId, timing } = row.given;
+    const { attributes, data } = toKept(asPublished(event, eventId));
     const [start, text] = [end, Buffer.from(attributes)];
     content.push(text);
     if (data !== null) content.push(data);
@@ -132,6 +139,7 @@ function parametersOf(rows: readonly Row[]): unknown[] {
       start,
       text.length,
       data?.length,
+      eventId,
     ];
   });
   return [
@@ -149,26 +157,40 @@ export async function insertEvents(
   const [{ createdAt, added }] = await manager.query<[Inserted]>(ADD, parametersOf(rows));
   return (added ?? [])
     .sort((one, other) => one[0] - other[0])
-    .map(([index, seq, publishAtMs]) => {
-      const row = rows[index]!;
-      const { event, topic, topicUid, keyId } = row.given;
-      return {
-        id: event.id,
-        source: event.source,
-        type: event.type,
-        key: event.partitionkey ?? null,
-        tenant: event.tenant || null,
-        topic,
-        topicUid,
-        messageId: row.messageId,
-        uid: row.uid,
-        version: 1,
-        seq,
-        error: null,
-        status: 'waiting',
-        publishAt: new Date(publishAtMs),
-        createdAt,
-        keyId,
-      };
-    });
+    .map(([index, seq, publishAtMs]) => waitingEventOf(rows[index]!, seq, publishAtMs, createdAt));
+}
+
+/** Describes an event that a later one of its transaction has replaced, so that it has no row. */
+export function replacedAtOnce(row: Row, { seq, createdAt }: ScheduledEvent): ScheduledEvent {
+  const { timing } = row.given;
+  const at = 'publishAt' in timing ? +timing.publishAt : +createdAt + timing.delaySeconds * 1_000;
+  return waitingEventOf(row, seq, Math.max(at, +createdAt), createdAt);
+}
+
+function waitingEventOf(
+  row: Row,
+  seq: number,
+  publishAtMs: number,
+  createdAt: Date,
+): ScheduledEvent {
+  const { event, eventId, topic, topicUid, keyId } = row.given;
+  return {
+    id: event.id,
+    source: event.source,
+    type: event.type,
+    key: event.partitionkey ?? null,
+    tenant: event.tenant || null,
+    topic,
+    topicUid,
+    eventId,
+    messageId: row.messageId,
+    uid: row.uid,
+    version: 1,
+    seq,
+    error: null,
+    status: 'waiting',
+    publishAt: new Date(publishAtMs),
+    createdAt,
+    keyId,
+  };
 }

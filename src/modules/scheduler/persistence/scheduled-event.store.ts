@@ -13,7 +13,15 @@ import {
 } from '../domain/scheduled-event.js';
 import type { Timing } from '../domain/timing.js';
 import { lockDueLists, preferIndexes, removeUnpublished, updateDueLists } from './due-lists.js';
-import { insertEvents, REMEMBER, rowOf, timeOf, type NewScheduledEvent } from './insert-events.js';
+import {
+  insertEvents,
+  REMEMBER,
+  replacedAtOnce,
+  rowOf,
+  timeOf,
+  type NewScheduledEvent,
+  type Row,
+} from './insert-events.js';
 import { KnownTopics, type OfTopic } from './known-topics.js';
 
 /** What `add` has done with an event. */
@@ -22,7 +30,12 @@ export interface Addition {
   readonly outcome: 'added' | 'duplicate' | 'taken';
   /** The event that has the id now. */
   readonly scheduled: ScheduledEvent;
+  /** The status of the event whose place it has taken. */
+  readonly replaced?: ScheduledEvent['status'] | undefined;
 }
+
+/** The event that has an id. */
+type Owner = ScheduledEvent & { readonly fingerprint: string };
 
 /** A position in a list: whether the event waits (1) or has failed (0), its time and its `seq`. */
 export type ListPosition = readonly [waiting: number, publishAtMs: number, seq: number];
@@ -48,7 +61,8 @@ const FIELDS = `s.id, s.source, s.type, s.key, nullif(s.tenant, '') AS tenant, s
   s.topic_uid AS "topicUid", s.message_id AS "messageId", s.uid, s.version, s.seq::float8, e.error,
   CASE WHEN e.seq IS NULL THEN 'published' WHEN NOT e.waiting THEN 'failed'
     WHEN l.sending @> e.seq THEN 'publishing' ELSE 'waiting' END AS status,
-  s.publish_at AS "publishAt", s.created_at AS "createdAt", s.key_id AS "keyId"`;
+  s.publish_at AS "publishAt", s.created_at AS "createdAt", s.key_id AS "keyId",
+  s.event_id AS "eventId"`;
 const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.seq
   LEFT JOIN due_lists l ON l.list = e.list`;
 const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)
@@ -117,6 +131,29 @@ async function removeAll(manager: EntityManager, events: readonly ScheduledEvent
   await removeUnpublished(manager, events);
 }
 
+/**
+ * Answers the rows as if each had come alone, in their order.
+ * @param owners by message id, before the first row; it follows the rows
+ * @param stored by message id, after the last row
+ */
+function additionsOf(
+  rows: readonly Row[],
+  owners: Map<string, Owner>,
+  stored: ReadonlyMap<string, Owner>,
+): Addition[] {
+  return rows.map((row) => {
+    const owner = owners.get(row.messageId);
+    if (owner !== undefined && row.given.eventId === undefined) {
+      const { fingerprint, ...scheduled } = owner;
+      return { outcome: fingerprint === row.fingerprint ? 'duplicate' : 'taken', scheduled };
+    }
+    const { fingerprint: _, ...last } = stored.get(row.messageId)!;
+    const scheduled = last.uid === row.uid ? last : replacedAtOnce(row, last);
+    owners.set(row.messageId, { ...scheduled, fingerprint: row.fingerprint });
+    return { outcome: 'added', scheduled, replaced: owner?.status };
+  });
+}
+
 /** Keeps scheduled events, and hides those of deleted topics. The clock of Postgres decides all times. */
 @Injectable()
 export class ScheduledEventStore {
@@ -126,8 +163,8 @@ export class ScheduledEventStore {
   ) {}
 
   /**
-   * Adds the events whose ids are free, in their order. It locks their due lists, so call it once
-   * in a transaction, near its end. After the commit, wake the dispatcher.
+   * Adds the replacements and the events whose ids are free, in their order. It locks their due
+   * lists, so call it once in a transaction, near its end. After the commit, wake the dispatcher.
    */
   async add(manager: EntityManager, events: readonly NewScheduledEvent[]): Promise<Addition[]> {
     const rows = events.map(rowOf);
@@ -136,7 +173,7 @@ export class ScheduledEventStore {
       return added.map((scheduled) => ({ outcome: 'added', scheduled }));
     await preferIndexes(manager);
     const findOwners = async () => {
-      const owners = await manager.query<(ScheduledEvent & { fingerprint: string })[]>(
+      const owners = await manager.query<Owner[]>(
         `SELECT ${FIELDS}, s.fingerprint FROM ${EVENTS} WHERE s.message_id = ANY($1)`,
         [rows.map((row) => row.messageId)],
       );
@@ -147,18 +184,21 @@ export class ScheduledEventStore {
       const owner = owners.get(messageId)!;
       return this.topics.sawDeletion(owner) || isOfFormerTopic(owner, given) ? owner : [];
     });
+    const before = new Map(owners);
     // The events of a deleted topic wait for the next sweep, but their ids are free at once.
-    if (obsolete.length > 0) {
+    for (const { messageId } of [...obsolete, ...added]) before.delete(messageId);
+    const lastReplacements = new Map(
+      rows.filter(({ given }) => given.eventId !== undefined).map((row) => [row.messageId, row]),
+    );
+    if (obsolete.length + lastReplacements.size > 0) {
+      const replaced = [...lastReplacements.keys()].map((id) => owners.get(id)!);
       // The new events are inserted again too, so that all keep their order.
-      await removeAll(manager, [...obsolete, ...added]);
-      await insertEvents(manager, rows);
+      await removeAll(manager, [...obsolete, ...replaced, ...added]);
+      const staying = rows.filter((row) => (lastReplacements.get(row.messageId) ?? row) === row);
+      await insertEvents(manager, staying);
       owners = await findOwners();
     }
-    return rows.map((row) => {
-      const { fingerprint, ...scheduled } = owners.get(row.messageId)!;
-      if (scheduled.uid === row.uid) return { outcome: 'added', scheduled };
-      return { outcome: fingerprint === row.fingerprint ? 'duplicate' : 'taken', scheduled };
-    });
+    return additionsOf(rows, before, owners);
   }
 
   /** How many unpublished events a tenant has in all topics, and their size. */
@@ -203,7 +243,9 @@ export class ScheduledEventStore {
       `SELECT uid FROM scheduled_events s WHERE ${NAMED} ORDER BY message_id LIMIT 2 FOR UPDATE`,
       this.parametersOf(name),
     );
-    if (locked.length === 0) return [];
+    // A replacement may have deleted the row while this statement waited for it.
+    if (locked.length === 0)
+      return (await this.find(name, manager)).length > 0 ? this.lock(manager, name) : [];
     await lockDueLists(manager, [dueListOf(name.topic, name.tenant)]);
     return this.find(name, manager);
   }

@@ -2,6 +2,7 @@ import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import { GroupCommit } from '#common/async/group-commit.js';
 import { translateDatabaseError } from '#common/database/database.errors.js';
+import { newUid } from '#common/entities/ids.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { EventError } from '#common/events/event.errors.js';
@@ -16,7 +17,12 @@ import { acceptEvent, requireBatchSize } from '#shared/publishing/domain/accept-
 import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idempotency-key.js';
 import { TopicCreator } from '#shared/publishing/topic-creator.js';
 import { TopicRules } from '#shared/publishing/topic-rules.js';
-import { dueListOf, requireUsableNames } from '../domain/scheduled-event.js';
+import {
+  asPublished,
+  dueListOf,
+  isReplacing,
+  requireUsableNames,
+} from '../domain/scheduled-event.js';
 import { TenantFull } from '../domain/scheduler.errors.js';
 import { timingOf, type RequestedTime } from '../domain/timing.js';
 import type { NewScheduledEvent } from '../persistence/insert-events.js';
@@ -40,6 +46,8 @@ export interface Scheduling {
   readonly time: RequestedTime;
   /** The events' own times, by index. */
   readonly times?: readonly (RequestedTime | undefined)[];
+  /** The ids of the events that came without one. */
+  readonly generatedIds?: ReadonlySet<string>;
   /** The key of the whole request. It excludes `keys` and `partial`. */
   readonly idempotency?: Idempotency | undefined;
   /** The events' own idempotency keys, by index. */
@@ -149,10 +157,13 @@ export class ScheduleEvents {
         const timing = times[index] || !usual ? timingOf(times[index] ?? {}, now) : usual;
         requireUsableNames(given);
         requireUnreserved(given);
-        acceptEvent(given, admission);
+        const { replace } = times[index] ?? time;
+        const replaces = isReplacing(replace, given, !request.generatedIds?.has(given.id));
+        const eventId = replaces ? `${given.id}~${newUid()}` : undefined;
+        acceptEvent(asPublished(given, eventId), admission);
         const event = { ...plainEvent(given), tenant: principal.tenant ?? given.tenant };
         return entryOf(
-          [{ topic, topicUid: state.uid, event, timing, keyId: principal.keyId }],
+          [{ topic, topicUid: state.uid, event, eventId, timing, keyId: principal.keyId }],
           keys?.[index],
         );
       } catch (error) {

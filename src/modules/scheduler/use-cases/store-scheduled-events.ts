@@ -16,7 +16,7 @@ import {
 } from '../persistence/scheduled-event.store.js';
 
 /** A stored event. `duplicate` says that an earlier request had scheduled it already. */
-export type Accepted = ScheduledEvent & { readonly duplicate?: true };
+export type Accepted = ScheduledEvent & Pick<Addition, 'replaced'> & { readonly duplicate?: true };
 
 /** A stored event, or why it was refused. */
 export type Outcome = Accepted | MillraceError;
@@ -44,13 +44,12 @@ export const isAccepted = (outcome: Outcome): outcome is Accepted => !(outcome i
 const asDuplicate = (outcome: Outcome): Outcome =>
   isAccepted(outcome) ? { ...outcome, duplicate: true } : outcome;
 
-function outcomeOf({ outcome, scheduled }: Addition): Outcome {
-  if (outcome === 'added') return scheduled;
+function outcomeOf({ outcome, scheduled, replaced }: Addition): Outcome {
+  if (outcome === 'added') return replaced ? { ...scheduled, replaced } : scheduled;
   if (outcome === 'duplicate') return asDuplicate(scheduled);
   const { id, status, publishAt } = scheduled;
-  const advice = status === 'waiting' || status === 'failed' ? 'Cancel that one, or use' : 'Use';
   return new IdTaken(
-    `This id belongs to a scheduled event with other content or another time (${status}). ${advice} another id.`,
+    `This id belongs to a scheduled event with other content or another time (${status}). Set \`replace\`, or use another id.`,
     { id, status, publishAt },
   );
 }
