@@ -65,6 +65,20 @@ describe("the client's management", () => {
     ]);
   });
 
+  it('warns of a limit that a queue lacks, also with only the scope consume', async () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    const queue = { perTenant: { concurrency: 2 }, debounce: { seconds: 5 } };
+    const other = { perTenant: { concurrency: 3 }, perKey: { concurrency: 1 } };
+    for (const { subscriptions } of [client, await withKey({ scopes: ['consume'] })]) {
+      warn.mockClear();
+      await subscriptions.ensureQueue(id, { topic, queue });
+      await subscriptions.ensureQueue(id, { topic, queue: other });
+      expect(warn.mock.calls.flat().filter((text) => text.includes('keeps'))).toEqual([
+        expect.stringContaining('keeps perTenant.concurrency 2, not 3, and perKey null, not'),
+      ]);
+    }
+  });
+
   it('refuses an id of another kind, topic or tenant, and creates nothing', async () => {
     const conflict = { code: 'CLIENT.QUEUE_CONFLICT' };
     const other = uniqueName('topic');

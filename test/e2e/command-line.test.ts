@@ -495,6 +495,8 @@ sources:
     );
     expect(await must(`subscriptions show ${hook.id}`)).toContain('[3600]');
     hook.respond(() => ({ status: 200 }));
+    await must(`subscriptions update ${hook.id} --settings {"perTenant":{"concurrency":2}}`);
+    expect(await must(`subscriptions show ${hook.id}`)).toContain('"perTenant":{"concurrency":2,');
     await must(`subscriptions retry-now ${hook.id}`);
     expect(await hook.takes(1)).toEqual(['a1']);
   });

@@ -294,6 +294,10 @@ const defaults = {
   maxOutstanding: 20_000,
   maxPerSecond: null,
   deadLetterTopic: null,
+  resultSeconds: null,
+  perTenant: null,
+  perKey: null,
+  debounce: null,
 };
 const utmost = {
   leaseSeconds: 43_200,
@@ -304,6 +308,10 @@ const utmost = {
   maxOutstanding: 100_000,
   maxPerSecond: 0.01,
   deadLetterTopic: null,
+  resultSeconds: 604_800,
+  perTenant: { concurrency: 2, maxPerSecond: 0.5 },
+  perKey: { concurrency: 1, maxPerSecond: null },
+  debounce: { seconds: 0.5, maxSeconds: 60 },
 };
 
 describe('a delay that cannot be obeyed', () => {
@@ -327,7 +335,11 @@ describe('a delay that cannot be obeyed', () => {
     const topic = await createTopic();
     const id = await millrace().createQueue(topic, { queue: { delaySeconds: 3_600 } });
     const refused = problem(400, 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID');
-    for (const queue of [{ delaySeconds: 3_601 }, { backoffSeconds: [1, 3_601] }]) {
+    for (const queue of [
+      { delaySeconds: 3_601 },
+      { backoffSeconds: [1, 3_601] },
+      { debounce: { seconds: 3_601 } },
+    ]) {
       const json = { topic, kind: 'queue', queue };
       for (const each of [id, uniqueName('queue')])
         expect(await millrace().call('PUT', `/v1/subscriptions/${each}`, { json })).toMatchObject(

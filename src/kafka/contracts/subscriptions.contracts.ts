@@ -1,6 +1,7 @@
 import * as s from '#common/json/schema.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import { defineEvent, defineRequest, defineState, type JsonSchema } from './contract.js';
+import type { FlowSettings } from './flow-settings.js';
 import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
 import * as sample from './samples.js';
 import { optionFields } from './subscription-options.js';
@@ -30,6 +31,10 @@ const settingsSchemas: Readonly<Record<SubscriptionKind, JsonSchema>> = {
 export type KindAndSettings = {
   [Kind in SubscriptionKind]: { readonly kind: Kind; readonly settings: SettingsByKind[Kind] };
 }[SubscriptionKind];
+
+/** The limits and the debounce of a subscription of any kind. */
+export const flowSettingsOf = ({ kind, settings }: KindAndSettings): FlowSettings =>
+  kind === 'queue' || kind === 'webhook' ? settings : {};
 
 /** `broken`: its topic was deleted; `disabled`: its receiver said that it is gone. */
 export const subscriptionStatuses = ['active', 'paused', 'disabled', 'broken'] as const;

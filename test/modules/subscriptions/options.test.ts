@@ -7,6 +7,7 @@ import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
 import { StoreOptionsAsJson1798243610001 } from '#modules/subscriptions/persistence/migrations/1798243610001-store-options-as-json.js';
+import { AddFlowControl1798244030000 } from '#modules/subscriptions/persistence/migrations/1798244030000-add-flow-control.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { uniqueName } from '../../support/client.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
@@ -104,6 +105,59 @@ describe('the migration of the options', () => {
       await migration.down(manager.queryRunner!);
       await manager.query(`UPDATE subscriptions SET settings = settings - 'deadLetterTopic'`);
       await migration.up(manager.queryRunner!);
+    });
+    expect(await call('GET', before.id)).toEqual(before);
+  });
+});
+
+describe.each([
+  ['queue', {}],
+  ['webhook', { url: 'https://93.184.216.34/hook' }],
+] as const)('the limits and the debounce of a %s', (kind, required) => {
+  const definition = (settings: object) => ({
+    ...queue,
+    kind,
+    [kind]: { ...required, ...settings },
+  });
+
+  it('are merged by a patch, and outlast a patch of other settings', async () => {
+    const perTenant = { concurrency: 2, maxPerSecond: 0.5 };
+    const first = {
+      perTenant: { concurrency: 2 },
+      perKey: { concurrency: 1 },
+      debounce: { seconds: 5 },
+    };
+    const { id } = await call('PUT', uniqueName('limited'), definition(first));
+    await call('PATCH', id, { [kind]: { perTenant: { maxPerSecond: 0.5 }, perKey: null } });
+    expect((await call('PATCH', id, { [kind]: { maxPerSecond: 9 } }))[kind]).toMatchObject({
+      perTenant,
+      perKey: null,
+      debounce: { seconds: 5, maxSeconds: 50 },
+    });
+  });
+
+  it.each([
+    [{ perTenant: {} }, 'needs `concurrency` or `maxPerSecond`'],
+    [{ perTenant: { concurrency: 0 } }, 'perTenant.concurrency'],
+    [{ perKey: { concurrency: 1, rate: 1 } }, 'perKey.rate'],
+    [{ debounce: { maxSeconds: 5 } }, 'needs `seconds`'],
+    [{ debounce: { seconds: 5, maxSeconds: 4 } }, 'no key could wait'],
+    [{ ordering: 'key', perKey: { concurrency: 2 } }, '`ordering: key` delivers one'],
+    [{ debounce: { seconds: 0 }, perKey: { concurrency: 2 } }, '`debounce` delivers one'],
+    [{ perTenant: { concurrency: 2 }, perKey: { concurrency: 3 } }, 'is above'],
+    [{ perTenant: { maxPerSecond: 0.1 }, perKey: { maxPerSecond: 1 } }, 'is above'],
+  ])('cannot be %j', async (settings, reason) => {
+    const json = definition(settings);
+    const { status, body } = await app.client.call('PUT', '/v1/subscriptions/refused', { json });
+    expect([status, JSON.stringify(body)]).toEqual([400, expect.stringContaining(reason)]);
+  });
+
+  it('are null after the migration of an older row', async () => {
+    const before = await call('PUT', uniqueName('migrated'), definition({}));
+    await app.dataSource.transaction(async ({ queryRunner }) => {
+      const migration = new AddFlowControl1798244030000();
+      await migration.down(queryRunner!);
+      await migration.up(queryRunner!);
     });
     expect(await call('GET', before.id)).toEqual(before);
   });

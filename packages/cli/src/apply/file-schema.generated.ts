@@ -303,6 +303,89 @@ export const fileSchema: object = {
                   "null"
                 ],
                 "pattern": "^(?!\\.{1,2}$)[A-Za-z0-9._-]{1,249}$"
+              },
+              "resultSeconds": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 604800
+              },
+              "perTenant": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "concurrency": {
+                    "type": [
+                      "integer",
+                      "null"
+                    ],
+                    "minimum": 1,
+                    "maximum": 100000
+                  },
+                  "maxPerSecond": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0.0001,
+                    "maximum": 10000
+                  }
+                }
+              },
+              "perKey": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "concurrency": {
+                    "type": [
+                      "integer",
+                      "null"
+                    ],
+                    "minimum": 1,
+                    "maximum": 100000
+                  },
+                  "maxPerSecond": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0.0001,
+                    "maximum": 10000
+                  }
+                }
+              },
+              "debounce": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "seconds": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0,
+                    "maximum": 604800
+                  },
+                  "maxSeconds": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0,
+                    "maximum": 604800
+                  }
+                }
               }
             }
           },
@@ -369,6 +452,81 @@ export const fileSchema: object = {
                   "boolean",
                   "null"
                 ]
+              },
+              "perTenant": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "concurrency": {
+                    "type": [
+                      "integer",
+                      "null"
+                    ],
+                    "minimum": 1,
+                    "maximum": 100000
+                  },
+                  "maxPerSecond": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0.0001,
+                    "maximum": 10000
+                  }
+                }
+              },
+              "perKey": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "concurrency": {
+                    "type": [
+                      "integer",
+                      "null"
+                    ],
+                    "minimum": 1,
+                    "maximum": 100000
+                  },
+                  "maxPerSecond": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0.0001,
+                    "maximum": 10000
+                  }
+                }
+              },
+              "debounce": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "seconds": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0,
+                    "maximum": 604800
+                  },
+                  "maxSeconds": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0,
+                    "maximum": 604800
+                  }
+                }
               },
               "retry": {
                 "type": [

@@ -218,8 +218,11 @@ const retentionChangeOf = (change: Change): Difference | undefined =>
 const newRequireTenantOf = (change: Change | undefined): unknown =>
   change?.differences?.find(({ field }) => field === 'requireTenant')?.to;
 
-const longestWaitOf = ({ queue }: SubscriptionDefinition): number =>
-  Math.max(queue?.delaySeconds ?? 0, ...(queue?.backoffSeconds ?? []));
+const delayOf = ({ queue, webhook }: SubscriptionDefinition): number =>
+  Math.max(queue?.delaySeconds ?? 0, (queue ?? webhook)?.debounce?.seconds ?? 0);
+
+const longestWaitOf = (body: SubscriptionDefinition): number =>
+  Math.max(delayOf(body), ...(body.queue?.backoffSeconds ?? []));
 
 /** The retention that a change gives to a topic, in seconds; undefined: it sets none. */
 function newRetentionOf(change: Change | undefined): number | undefined {
@@ -243,7 +246,7 @@ function isCured(body: SubscriptionDefinition, code: string, ofTopic: Change | u
 function clashWithRetention(body: SubscriptionDefinition, ofTopic: Change | undefined) {
   const seconds = newRetentionOf(ofTopic) ?? Infinity;
   // A topic's retention may later fall below a backoff, but never below a delay.
-  const wait = ofTopic?.action === 'create' ? longestWaitOf(body) : (body.queue?.delaySeconds ?? 0);
+  const wait = ofTopic?.action === 'create' ? longestWaitOf(body) : delayOf(body);
   return wait > seconds
     ? `It holds messages back for ${wait} s, but its topic would keep events for only ${seconds} s.`
     : undefined;
@@ -281,6 +284,10 @@ function planSubscription(
           allTenants: body.allTenants ?? false,
           raw: body.raw ?? false,
           queue: present.queue && { ...present.queue, ...body.queue },
+          webhook: present.webhook && {
+            ...present.webhook,
+            debounce: body.webhook?.debounce ?? null,
+          },
         };
   const differences = differencesOf(definedPartOf(present), definedPartOf(wanted));
   if (differences.length > 0) return { changes: [{ ...change, action: 'update', differences }] };

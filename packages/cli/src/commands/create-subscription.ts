@@ -88,6 +88,7 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
       examples(
         'subscriptions create live --topic orders --kind stream',
         'subscriptions create payments --topic orders --kind queue --ordering key',
+        `subscriptions create exports --topic exports --kind queue --settings '{"perTenant":{"concurrency":2}}'`,
         'subscriptions create mail --topic orders --kind webhook --endpoint https://example.com/hook',
         'subscriptions create lake --topic orders --kind batch --files file:lake --start earliest',
       ),

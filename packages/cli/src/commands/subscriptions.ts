@@ -5,6 +5,7 @@ import { finish } from '../operation.js';
 import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
+import { jsonObject } from '../values.js';
 import { addCreateSubscription } from './create-subscription.js';
 
 const HEALTH_STATES = ['healthy', 'behind', 'failing', 'stalled', 'paused', 'disabled'] as const;
@@ -32,6 +33,18 @@ export function addSubscriptions(program: Command, session: () => Session): void
     .addOption(new Option('--health <state>', 'only those in this state').choices(HEALTH_STATES))
     .action((only) => list(session(), only));
   addCreateSubscription(subscriptions, session);
+  subscriptions
+    .command('update <id>')
+    .description('change some settings, and keep the others')
+    .requiredOption('--settings <json>', 'fields of the queue, webhook or batch', jsonObject)
+    .addHelpText(
+      'after',
+      examples(
+        `subscriptions update exports --settings '{"perTenant":{"concurrency":2}}'`,
+        `subscriptions update search --settings '{"debounce":null}'`,
+      ),
+    )
+    .action((id, { settings }) => update(session(), id, settings));
   const add = (name: string, description: string, act: typeof show) =>
     subscriptions
       .command(`${name} <id>`)
@@ -99,6 +112,16 @@ async function show(session: Session, id: string) {
     partitions,
   );
   await session.show({ ...found, stats }, text);
+}
+
+async function update(session: Session, id: string, settings: object) {
+  const { kind } = await session.request('GET', PATH, { params: { id } });
+  if (kind === 'stream') throw new Failure('usage', 'A stream does not take --settings.');
+  const saved = await session.request('PATCH', PATH, {
+    params: { id },
+    body: { [kind]: settings },
+  });
+  await session.show(saved, `The ${kind} ${id} has the new settings.`);
 }
 
 async function secret(session: Session, id: string) {

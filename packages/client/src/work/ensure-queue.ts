@@ -43,23 +43,41 @@ const canonical = (json: unknown): string =>
       : value,
   );
 
-/** Other events than the handler expects are an error. An operator may have changed the rest. */
+type Fields = Record<string, unknown>;
+
+/** A group of settings, such as `perTenant`, may have more fields than the caller has named. */
+const differences = (has: Fields, wanted: object, path = ''): string =>
+  Object.entries(wanted)
+    .map(([name, value]) => {
+      const found = has[name] ?? null;
+      if (value == null || canonical(value) === canonical(found)) return '';
+      return found && name !== 'filter' && typeof value === 'object' && !Array.isArray(value)
+        ? differences(found as Fields, value, `${name}.`)
+        : `${path}${name} ${JSON.stringify(found)}, not ${JSON.stringify(value)}`;
+    })
+    .filter(Boolean)
+    .join(', and ');
+
+/** An operator may have changed the filter or the settings, so a difference is no error. */
+function warnIfKept(id: string, has: Fields, { filter, queue }: Partial<QueueDefinition>): void {
+  const kept = differences(has, { filter, ...queue });
+  const patch = JSON.stringify({ filter, queue });
+  if (kept)
+    warn(
+      `The queue "${id}" keeps ${kept}. Change it with subscriptions.update("${id}", ${patch}).`,
+    );
+}
+
+/** Other events than the handler expects are an error. */
 function compare(found: Schemas['SubscriptionView'], wanted: QueueDefinition): void {
-  const { topic, tenant, filter, queue } = wanted;
-  const has: Record<string, unknown> = { ...found, ...found.queue };
-  const differences = (fields: object): string =>
-    Object.entries(fields)
-      .filter(([name, value]) => value != null && canonical(value) !== canonical(has[name]))
-      .map(([name, value]) => `${name} ${JSON.stringify(has[name])}, not ${JSON.stringify(value)}`)
-      .join(', and ');
-  const conflict = differences({ kind: 'queue', topic, tenant });
+  const { topic, tenant } = wanted;
+  const conflict = differences(found, { kind: 'queue', topic, tenant });
   if (conflict)
     throw new MillraceError(
       'CLIENT.QUEUE_CONFLICT',
       `The subscription "${found.id}" exists with ${conflict}. Choose another id.`,
     );
-  const kept = differences({ filter, ...queue });
-  if (kept) warn(`The queue "${found.id}" keeps ${kept}. Change it with subscriptions.update().`);
+  warnIfKept(found.id, { ...found, ...found.queue }, wanted);
 }
 
 /** It uses POST, because PUT would replace a queue that somebody has just created. */
@@ -124,6 +142,10 @@ export async function ensureQueue(
       .catch(allow(NO_SUBSCRIPTION, ready && 'AUTH.SCOPE_MISSING'))
       .catch(explain);
     if (found && (ready || found.kind !== 'queue')) compare(found, definition);
+    else if (ready) {
+      const { perTenant, perKey, debounce, resultSeconds } = definition.queue ?? {};
+      warnIfKept(id, ready, { queue: { perTenant, perKey, debounce, resultSeconds } });
+    }
     if (ready) return;
     if (!found) await create(connection, id, definition, signal).catch(explain);
     if (round < QUIET_ROUNDS) await sleep(round * 50, signal);

@@ -30,7 +30,7 @@ export class RetentionBelowDelay extends errorClass('CATALOG.RETENTION_BELOW_DEL
   /** @param others the ids of further such queues */
   constructor(queue: string, delaySeconds: number, others: readonly string[]) {
     super(
-      `The queue ${queue} holds each message back for ${delaySeconds} s, so the topic must keep events at least that long. Lower the queue's delaySeconds first.`,
+      `The subscription ${queue} holds events back for ${delaySeconds} s, so the topic must keep events at least that long. Lower its delaySeconds or debounce.seconds first.`,
       { queue, delaySeconds, queues: [queue, ...others] },
     );
   }

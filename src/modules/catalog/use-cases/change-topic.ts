@@ -4,6 +4,7 @@ import { requireIfMatch } from '#common/entities/etag.js';
 import { delayProblem } from '#common/events/delay.js';
 import { topicsState, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import {
+  flowSettingsOf,
   subscriptionsState,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
@@ -132,14 +133,16 @@ export class ChangeTopic {
 
   private requireTimeForDelays(topic: Topic, { retentionSeconds }: TopicInput): void {
     if (retentionSeconds === topic.retentionSeconds) return;
-    const [first, ...others] = [...this.subscriptions.values()].flatMap(
-      ({ id, topicUid, kind, settings }) =>
-        topicUid === topic.uid &&
-        kind === 'queue' &&
-        delayProblem(settings.delaySeconds, retentionSeconds) !== undefined
-          ? [{ id, delaySeconds: settings.delaySeconds }]
-          : [],
-    );
+    const [first, ...others] = [...this.subscriptions.values()].flatMap((subscription) => {
+      const { id, topicUid, kind, settings } = subscription;
+      const delaySeconds = Math.max(
+        kind === 'queue' ? settings.delaySeconds : 0,
+        flowSettingsOf(subscription).debounce?.seconds ?? 0,
+      );
+      return topicUid === topic.uid && delayProblem(delaySeconds, retentionSeconds) !== undefined
+        ? [{ id, delaySeconds }]
+        : [];
+    });
     if (first === undefined) return;
     throw new RetentionBelowDelay(
       first.id,

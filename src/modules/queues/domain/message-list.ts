@@ -3,6 +3,7 @@ import { writeEnvelope } from '#common/events/event-envelope.js';
 import { markOf } from '#common/events/message-id.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { Fragment, JsonWriter } from '#common/json/json-writer.js';
+import { flowOf } from '#kafka/contracts/flow-settings.js';
 import type { Hold, LeasedMessage, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 import type {
   SubscriptionState,
@@ -49,6 +50,13 @@ export function endList(list: JsonWriter, members: object = {}): Buffer {
 
 /** The result for a worker if no message is ready. */
 export const noMessages = (): LeasedMessages => ({ count: 0, leases: [], list: startList() });
+
+/** The settings that a peek shows if they are set, because a worker may not read the definition. */
+export function workerSettings({ kind, settings }: SubscriptionState): object {
+  if (kind !== 'queue') return {};
+  const shown = { ...flowOf(settings), resultSeconds: settings.resultSeconds };
+  return Object.fromEntries(Object.entries(shown).filter(([, value]) => value != null));
+}
 
 /** The members that say why a response has no messages. */
 export function whyEmpty(status: SubscriptionStatus, hold: Hold | null): object {

@@ -182,7 +182,8 @@ export class QueuesController {
   @RequireScope('consume')
   @Explain({
     summary: 'Peek at waiting messages',
-    description: 'Returns messages that wait for a worker, without leasing them.',
+    description:
+      'Returns messages that wait for a worker, without leasing them. It also shows those settings of the queue that workers rely on, if they are set.',
     response: { messages: [sample.envelope] },
   })
   @ApiResponse(seenMessages)

@@ -3,6 +3,8 @@ import type { ApiResponseOptions } from '@nestjs/swagger';
 import { bulkBodyOf, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { envelopeFields } from '#kafka/contracts/event-shapes.js';
+import { flowFields } from '#kafka/contracts/flow-settings.js';
+import { queueSettingsSchema } from '#kafka/contracts/queue-settings.js';
 import {
   receivedSchema,
   receiveFields,
@@ -19,7 +21,11 @@ export const receivedMessages: ApiResponseOptions = {
 /** Messages that a peek returns, without a lease. */
 export const seenMessages: ApiResponseOptions = {
   status: 200,
-  schema: s.object({ messages: s.array(s.object(envelopeFields)) }),
+  schema: s.object({
+    messages: s.array(s.object(envelopeFields)),
+    ...flowFields,
+    resultSeconds: queueSettingsSchema.properties.resultSeconds,
+  }),
 };
 
 /** The result for each receipt. */

@@ -17,7 +17,8 @@ function designLimit(name: string, input: FlowInput['perKey']): GroupLimit | nul
   const limit = s.withDefaults(groupLimitSchema.properties, input);
   if (limit.concurrency !== null || limit.maxPerSecond !== null) return limit;
   throw new FlowControlInvalid(
-    `\`${name}\` needs \`concurrency\` or \`maxPerSecond\`. For no limit, set \`${name}\` to null.`,
+    name,
+    `needs \`concurrency\` or \`maxPerSecond\`. For no limit, set \`${name}\` to null.`,
   );
 }
 
@@ -25,11 +26,12 @@ function designDebounce(input: FlowInput['debounce']): Debounce | null {
   if (!input) return null;
   const { seconds } = input;
   if (seconds == null)
-    throw new FlowControlInvalid('`debounce` needs `seconds`. To turn it off, set it to null.');
+    throw new FlowControlInvalid('debounce', 'needs `seconds`. To turn it off, set it to null.');
   const maxSeconds = input.maxSeconds ?? Math.min(seconds * QUIET_PERIODS, debounceRange.maximum);
   if (maxSeconds >= seconds) return { seconds, maxSeconds };
   throw new FlowControlInvalid(
-    `\`debounce.maxSeconds\` is ${maxSeconds}, so no key could wait the ${seconds} s of \`debounce.seconds\`. Raise it, or set it to null for the default.`,
+    'debounce.maxSeconds',
+    `is ${maxSeconds}, so no key could wait the ${seconds} s of \`debounce.seconds\`. Raise it, or set it to null for the default.`,
   );
 }
 
@@ -45,12 +47,14 @@ export function designFlow(
   const debounce = designDebounce(input.debounce);
   if ((perKey?.concurrency ?? 1) > 1 && (debounce || input.ordering === 'key'))
     throw new FlowControlInvalid(
-      `\`${debounce ? 'debounce' : 'ordering: key'}\` delivers one event of a key at a time, so \`perKey.concurrency\` cannot be above 1.`,
+      'perKey.concurrency',
+      `cannot be above 1, because \`${debounce ? 'debounce' : 'ordering: key'}\` delivers one event of a key at a time.`,
     );
   for (const name of ['concurrency', 'maxPerSecond'] as const)
     if ((perKey?.[name] ?? 0) > (perTenant?.[name] ?? Infinity))
       throw new FlowControlInvalid(
-        `\`perKey.${name}\` is above \`perTenant.${name}\`. A key belongs to one tenant, so it could never reach its limit.`,
+        `perKey.${name}`,
+        `is above \`perTenant.${name}\`. A key belongs to one tenant, so it could never reach its limit.`,
       );
   return { perTenant, perKey, debounce };
 }

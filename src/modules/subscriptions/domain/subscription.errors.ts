@@ -128,7 +128,11 @@ export class QueueDelayInvalid extends errorClass('SUBSCRIPTIONS.QUEUE_DELAY_INV
 export class FlowControlInvalid extends errorClass(
   'SUBSCRIPTIONS.FLOW_CONTROL_INVALID',
   'invalid',
-) {}
+) {
+  constructor(field: string, problem: string) {
+    super(`\`${field}\` ${problem}`, { field });
+  }
+}
 
 /** A queue's dead-letter topic is its own, or could drop dead letters. */
 export class DeadLetterTopicUnfit extends errorClass(

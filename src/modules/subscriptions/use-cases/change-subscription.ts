@@ -172,8 +172,7 @@ export class ChangeSubscription {
   ): Subscription {
     const topic = this.topics.get(present.topicUid);
     const wanted = this.settings.design(present, input, principal);
-    if (wanted.kind === 'queue' && present.kind === 'queue')
-      requireWithinRetention(wanted.settings, topic?.retentionSeconds, present.settings);
+    requireWithinRetention(wanted, topic?.retentionSeconds, present);
     // The caller must be allowed to publish to a new dead-letter topic. This check runs again,
     // because another request may have changed the queue before the lock.
     requireRightToMove(principal, wanted, present);

@@ -149,8 +149,7 @@ export class CreateSubscription {
     const topic = await this.topics.lookup(input.topic);
     requireAudience(audience, topic);
     if (topic === undefined) throw new TopicNotFound(input.topic);
-    if (kindAndSettings.kind === 'queue')
-      requireWithinRetention(kindAndSettings.settings, topic.retentionSeconds);
+    requireWithinRetention(kindAndSettings, topic.retentionSeconds);
     if (target !== undefined) await requireDeadLetterTopic(this.topics, target, topic.name);
     const { kafkaTopicId, offsets, leaderEpochs } = await this.positions.fixStart(
       topic.name,

@@ -17,6 +17,7 @@ import {
   leasedMessages,
   messagesOfRun,
   startList,
+  workerSettings,
   type LeasedMessages,
 } from '../../domain/message-list.js';
 import { ResultsNotSaved } from '../../domain/queues.errors.js';
@@ -86,7 +87,7 @@ export class LocalOwner implements QueueOwner {
     let count = 0;
     for await (const event of this.subscriber.peek())
       if (!addPeeked(list, this.subscriber.state, event) || (count += 1) === limit) break;
-    return this.unlessLost(endList(list).toString());
+    return this.unlessLost(endList(list, workerSettings(this.subscriber.state)).toString());
   }
 
   async hold(): Promise<Hold | null> {

@@ -19,6 +19,9 @@ describe("a webhook's definition", () => {
       },
       payload: 'standard',
       traceHeaders: null,
+      perTenant: null,
+      perKey: null,
+      debounce: null,
       headers: {},
       oauth2: null,
       clientCertificate: null,
@@ -38,12 +41,19 @@ describe("a webhook's definition", () => {
       retry: { scheduleSeconds: [0, 604_800], jitter: 0 },
       payload: 'cloudevents-binary',
       traceHeaders: false,
+      perTenant: { concurrency: 2, maxPerSecond: 0.5 },
+      perKey: { concurrency: 1, maxPerSecond: null },
+      debounce: { seconds: 0.5, maxSeconds: 60 },
       batch: null,
       headers: { 'x-a': 'b' },
       oauth2: null,
       clientCertificate: null,
     } as const;
     expect(designWebhook(said)).toEqual(said);
+  });
+
+  it.each(['perTenant', 'perKey'])('cannot have batches and %s', (name) => {
+    expect(() => designWebhook({ url, batch: {}, [name]: { concurrency: 1 } })).toThrow(name);
   });
 
   it('can have no retries', () => {

@@ -60,13 +60,12 @@ function requireNoConflict(definition: WebhookDefinition): WebhookDefinition {
  */
 export function designWebhook(input: WebhookInput | null): WebhookDefinition {
   if (input === null) throw new SettingsMissing('webhook', 'webhook.url');
-  const plain = s.withDefaults(webhookFields, input);
+  const plain = { ...s.withDefaults(webhookFields, input), ...designFlow(input) };
   return requireNoConflict({
     url: requireWebhookUrl(input.url),
     ...plain,
-    ...designFlow(input),
     retry: designRetry(input.retry),
-    batch: designWebhookBatch(input.batch ?? null, plain.ordering),
+    batch: designWebhookBatch(input.batch ?? null, plain),
     headers: requireHeaders(input.headers ?? {}),
     oauth2: input.oauth2 ? designOAuth2(input.oauth2) : null,
     clientCertificate: input.clientCertificate

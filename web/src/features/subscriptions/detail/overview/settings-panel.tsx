@@ -13,6 +13,20 @@ const perSecond = (limit: number | null) => (limit === null ? 'None' : `${limit}
 const limits = ({ maxEvents, maxBytes, maxSeconds }: Schemas['WebhookBatchView']) =>
   `${plural(maxEvents, 'event')}, ${formatBytes(maxBytes)} or ${formatSeconds(maxSeconds)}`;
 
+const groupLimit = ({ concurrency, maxPerSecond }: Schemas['GroupLimitView']) =>
+  [concurrency && `${concurrency} at once`, maxPerSecond && perSecond(maxPerSecond)]
+    .filter(Boolean)
+    .join(', ');
+
+const flowFacts = ({ perTenant, perKey, debounce }: Schemas['QueueView' | 'WebhookView']) => ({
+  'Each tenant': perTenant && groupLimit(perTenant),
+  'Each key': perKey && groupLimit(perKey),
+  ...(debounce && {
+    Order: ORDER.key,
+    Debounce: `${formatSeconds(debounce.seconds)}, at most ${formatSeconds(debounce.maxSeconds)}`,
+  }),
+});
+
 const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) => ({
   Payload: webhook.payload,
   Order: ORDER[webhook.ordering],
@@ -20,6 +34,7 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
   Timeout: formatSeconds(webhook.timeoutSeconds),
   Concurrency: webhook.maxInFlight ?? 'Automatic',
   'Rate limit': perSecond(webhook.maxPerSecond),
+  ...flowFacts(webhook),
   'A batch closes at': webhook.batch && limits(webhook.batch),
   'Trace context': !webhook.batch && ((webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back'),
   // Their values may be credentials.
@@ -39,6 +54,8 @@ const queueFacts = (queue: Schemas['QueueView']) => ({
   'Retries after': pauses(queue.backoffSeconds) || 'None',
   Outstanding: formatCount(queue.maxOutstanding),
   'Rate limit': perSecond(queue.maxPerSecond),
+  ...flowFacts(queue),
+  'Results kept for': queue.resultSeconds && formatSeconds(queue.resultSeconds),
 });
 
 const batchFacts = ({ files, ...batch }: Schemas['BatchView']) => ({

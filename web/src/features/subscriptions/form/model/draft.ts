@@ -47,6 +47,7 @@ export function textsOf({ kind, edits }: Draft, stored?: Subscription): Texts {
   ]);
   return {
     ...edits,
+    kind,
     ...(stored?.tenant && { tenant: stored.tenant }),
     ...Object.fromEntries(texts),
   };

@@ -31,6 +31,7 @@ const PATHS: Record<string, string> = {
 function pathOf({ code, problem }: MillraceError, texts: Texts): string | undefined {
   if (code === 'EVENTS.POSITION_INVALID') return `start.${texts['start']}`;
   if (code === 'SUBSCRIPTIONS.SETTINGS_MISSING') return String(problem['field']);
+  if (code === 'SUBSCRIPTIONS.FLOW_CONTROL_INVALID') return `${texts['kind']}.${problem['field']}`;
   if (code === 'SUBSCRIPTIONS.WEBHOOK_HEADERS_INVALID') {
     const forwarded = valueOf(RECORD_HEADERS, texts['recordHeaders']) as unknown[] | null;
     return forwarded?.includes(problem['header']) ? 'recordHeaders' : 'webhook.headers';
@@ -47,7 +48,7 @@ function pathOf({ code, problem }: MillraceError, texts: Texts): string | undefi
 const plain = (message: string): string =>
   message
     .replaceAll('`', '')
-    .replace(/^[a-z][\w.]* (?=must|may)/, 'This ')
+    .replace(/^[a-z][\w.]* (?=must|may|needs|cannot)/, 'This ')
     .replace(/\.?$/, '.');
 
 /** Millrace's objections by the path of their settings. Other errors have none. */

@@ -1,4 +1,5 @@
 import { ORDERINGS, RAW, RECORD_HEADERS } from './common-settings';
+import { flowGroups } from './flow-settings';
 import type { Group } from './setting';
 
 /** The settings of a queue. */
@@ -52,8 +53,15 @@ export const QUEUE: readonly Group[] = [
         label: 'Move dead letters to',
         hint: 'The name of another topic. Empty: they stay in the queue.',
       },
+      {
+        path: 'queue.resultSeconds',
+        label: 'Keep results (seconds)',
+        hint: 'Empty: what workers return is not kept.',
+        type: 'number',
+      },
       RECORD_HEADERS,
       RAW,
     ],
   },
+  ...flowGroups('queue'),
 ];

@@ -1,5 +1,6 @@
 import { ORDERINGS, RAW, RECORD_HEADERS } from './common-settings';
 import { CREDENTIALS } from './credential-settings';
+import { flowGroups } from './flow-settings';
 import type { Group, Texts } from './setting';
 
 const batched = (texts: Texts) => Boolean(texts['webhook.batch']);
@@ -48,6 +49,7 @@ export const WEBHOOK: readonly Group[] = [
       },
     ],
   },
+  ...flowGroups('webhook'),
   {
     title: 'Format of requests',
     settings: [
