@@ -11,11 +11,13 @@ export interface StorageSettings {
    * uses that disk, or the platform has yet to choose the default.
    */
   readonly reserveBytes?: number;
+  /** Bytes of queues' results in Postgres, for each tenant. Undefined: the default. */
+  readonly resultBytes?: number;
   /** The data is that of a test: the embedded broker does not wait for the disk. */
   readonly isDisposable?: boolean;
 }
 
-/** The namespace `storage`: `MILLRACE_DATA_DIR`, `MILLRACE_DISK_RESERVE_BYTES` and `MILLRACE_DISPOSABLE`. */
+/** The namespace `storage`: `MILLRACE_DATA_DIR`, and the variables about the use of disks. */
 export const storageConfig = registerAs(
   'storage',
   (env: Environment = process.env, overrides: Partial<StorageSettings> = {}): StorageSettings => {
@@ -23,6 +25,7 @@ export const storageConfig = registerAs(
     return {
       dataDir: resolve(variables.text('MILLRACE_DATA_DIR', './.millrace')),
       reserveBytes: variables.integer('MILLRACE_DISK_RESERVE_BYTES', 0),
+      resultBytes: variables.integer('MILLRACE_RESULTS_BYTES', 1_000_000),
       isDisposable: variables.flag('MILLRACE_DISPOSABLE'),
       ...overrides,
     };

@@ -49,6 +49,9 @@ export const integer = (notes?: Notes) => make<number>({ type: 'integer' }, note
 export const number = (notes?: Notes) => make<number>({ type: 'number' }, notes);
 export const boolean = (notes?: Notes) => make<boolean>({ type: 'boolean' }, notes);
 
+/** Any JSON value. */
+export const anyValue = (notes?: Notes) => make<unknown>({}, notes);
+
 /** A time in RFC 3339. */
 export const time = (notes?: Notes) => make<string>({ type: 'string', format: 'date-time' }, notes);
 

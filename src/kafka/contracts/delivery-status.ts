@@ -46,6 +46,12 @@ export interface DeliveryStatus {
   readonly seen?: { readonly filterRevision?: number; readonly leaderEpoch?: number };
   /** The error of the last failed attempt, or that of the destination. */
   readonly error?: Omit<AttemptFault, 'answer'>;
+  /** For `leased`: the newest progress that its worker has reported. */
+  readonly progress?: unknown;
+  /** For `delivered`: the result of its ack, if the queue keeps results. */
+  readonly result?: unknown;
+  /** Why the result of its ack is missing. */
+  readonly resultError?: string;
   /** A dead letter from before a seek can exist in any state. */
   readonly deadLetterId?: string;
   /** For `parked`: the earlier event of its key, in the same partition. */

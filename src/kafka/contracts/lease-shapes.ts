@@ -16,6 +16,14 @@ export interface LeaseName {
   readonly number: number;
 }
 
+/** The value that a worker returns with an ack, or why that cannot be kept. */
+export interface AckResult {
+  readonly json?: string;
+  readonly error?: string;
+  /** The tenant of the event. The queue's owner sets it. */
+  readonly tenant?: string | null;
+}
+
 /** Some or all events of a run. The owner trusts that each of them was leased under this name. */
 export interface LeasedOffsets {
   readonly lease: LeaseName;
@@ -25,6 +33,8 @@ export interface LeasedOffsets {
    * need them.
    */
   readonly marks: readonly string[];
+  /** For acks: the result of each event; null: it has none. */
+  readonly results?: readonly (AckResult | null)[];
 }
 
 /** A leased message for another module, which presents it in its own format. */
@@ -97,14 +107,15 @@ export interface Demand {
  * subscription says). `reject`: it becomes a dead letter.
  */
 export type Settlement =
-  | { readonly verb: 'ack' | 'release' }
+  | { readonly verb: 'ack' }
+  | { readonly verb: 'release' }
   | {
       readonly verb: 'nack';
       readonly delayMs: number | null;
       readonly reason?: string | undefined;
       readonly stack?: string | undefined;
     }
-  | { readonly verb: 'extend'; readonly leaseMs: number | null }
+  | { readonly verb: 'extend'; readonly leaseMs: number | null; readonly progress?: string }
   | { readonly verb: 'reject'; readonly reason: string; readonly stack?: string | undefined };
 
 /**

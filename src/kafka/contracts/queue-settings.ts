@@ -21,6 +21,8 @@ export const queueLimits = {
   resultSeconds: { minimum: 1, maximum: SEVEN_DAYS },
   messages: { minimum: 1, maximum: 1_000 },
   waitSeconds: { minimum: 0, maximum: 20 },
+  resultBytes: 65_536,
+  progressBytes: 1_024,
   reasonLength: 1_000,
   stackLength: 4_000,
   workerLength: 200,

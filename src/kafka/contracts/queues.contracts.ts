@@ -110,6 +110,7 @@ const resultSchema = s.object({
   index: s.integer(),
   ok: s.optional(s.confirmed()),
   problem: s.optional(s.anyObject()),
+  resultError: s.optional(s.string('The ack counts, but its result is not kept, for this reason.')),
 });
 
 const messageSchema = s.object({
@@ -136,6 +137,9 @@ export const receivedSchema = s.object({
   ),
   ready: s.optional(
     s.confirmed('For `max: 0`: a message is ready. Another worker may take it first.'),
+  ),
+  maxResultBytes: s.optional(
+    s.integer('With messages of a queue that keeps results: the largest `result` of an ack.'),
   ),
   status: s.optional(s.choice(['paused', 'disabled', 'stalled'], 'Why there are none.')),
   reason: s.optional(
@@ -189,6 +193,25 @@ export const receiveMessages = defineCommand<ReceiveRequest & { readonly id: str
 /** The fields of a settlement, beside its verb. */
 export const settleFields = {
   receipts: s.array(s.string(), { minItems: 1, maxItems: queueLimits.messages.maximum }),
+  progress: s.optional(s.anyValue('For `extend`: how far the work is, as up to 1 KiB of JSON.')),
+  result: s.optional(
+    s.anyValue(
+      'For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`.',
+    ),
+  ),
+  results: s.optional(
+    s.array(
+      s.closed({
+        value: s.optional(s.anyValue('Like `result`.')),
+        error: s.optional(s.string('Why the worker cannot send the value.')),
+      }),
+      {
+        maxItems: queueLimits.messages.maximum,
+        description:
+          'For `ack`, instead of `result`: an entry for each receipt, which may be empty.',
+      },
+    ),
+  ),
   delaySeconds: optionalInteger(
     queueLimits.delaySeconds,
     "For `nack`: how long the messages wait. Default: the queue's `backoffSeconds`.",
@@ -215,6 +238,9 @@ export const settleFields = {
 export interface SettleRequest {
   readonly verb: Settlement['verb'];
   readonly receipts: readonly string[];
+  readonly progress?: unknown;
+  readonly result?: unknown;
+  readonly results?: s.Infer<typeof settleFields.results>;
   readonly delaySeconds?: number | null;
   readonly leaseSeconds?: number | null;
   readonly reason?: string | null;
@@ -227,6 +253,7 @@ export interface SettleReply {
     readonly index: number;
     readonly ok?: true;
     readonly problem?: { readonly code: string; readonly status: number };
+    readonly resultError?: string;
   }[];
 }
 

@@ -24,6 +24,7 @@ import { QueuesHandlers } from './kafka/queues.handlers.js';
 import { PullDelivery, pullLimits } from './leasing/engine/pull-delivery.js';
 import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
+import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
 import { CountMessages } from './use-cases/count-messages.js';
 import { FindMessage } from './use-cases/find-message.js';
@@ -34,6 +35,7 @@ import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
 import { SettleMessages } from './use-cases/settle-messages.js';
+import { SweepResults } from './use-cases/sweep-results.js';
 
 /** Gives the delivery engine the policy of each queue. */
 @Injectable()
@@ -80,6 +82,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
           inject: [keysConfig.KEY],
         },
         ...ingestClientFor('queues'),
+        storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         FindMessage,
         FollowMessage,
@@ -93,6 +96,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         QueuePolicies,
         ReceiveMessages,
         SettleMessages,
+        SweepResults,
       ],
     }),
   ],

@@ -1,6 +1,12 @@
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
-import { checkQueue, type Ack, type Message, type Received } from '../checker/check-queue.js';
+import {
+  checkQueue,
+  nameOf,
+  type Ack,
+  type Message,
+  type Received,
+} from '../checker/check-queue.js';
 import type { Target } from './load.js';
 import { call } from './rest.js';
 
@@ -38,7 +44,7 @@ export class WatchedQueue {
   finished = 0;
   /** In the order of arrival. */
   readonly received: Received[] = [];
-  private readonly acks: Ack[] = [];
+  private readonly acks: (Ack & Leased)[] = [];
   /** Responses that no crash or outage excuses. */
   private readonly unexpected = new Set<string>();
   private time = 0;
@@ -46,6 +52,7 @@ export class WatchedQueue {
   private constructor(
     readonly id: string,
     private readonly ordered: boolean,
+    private readonly keepsResults: boolean,
   ) {}
 
   /** Creates a queue whose messages, unless told otherwise, never become dead letters. */
@@ -69,7 +76,7 @@ export class WatchedQueue {
       start: 'earliest',
       queue,
     });
-    return new WatchedQueue(id, queue.ordering === 'key');
+    return new WatchedQueue(id, queue.ordering === 'key', settings.resultSeconds != null);
   }
 
   /** Waits up to a second for messages. */
@@ -95,6 +102,8 @@ export class WatchedQueue {
     const sentAt = this.tick();
     const answer = await this.post(target, verb, {
       receipts: messages.map(({ receipt }) => receipt),
+      ...(verb === 'ack' &&
+        this.keepsResults && { results: messages.map(({ receipt }) => ({ value: receipt })) }),
     });
     const cameAt = this.tick();
     return messages.map((message, index) => {
@@ -123,6 +132,21 @@ export class WatchedQueue {
     const { id, ordered, received, acks, unexpected } = this;
     const faults = [...unexpected, ...checkQueue(published, { ordered, received, acks })];
     return faults.map((fault) => `${id}: ${fault}`);
+  }
+
+  /** Each ack's result is its receipt. Checks the acks that came just before a failed one, and the last. */
+  async resultFaults(target: Target, topic: string): Promise<string[]> {
+    if (!this.keepsResults) return [];
+    const risky = this.acks.filter((_, at) => [0, 5].some((later) => !this.acks[at + later]?.okAt));
+    const faults: string[] = [];
+    for (const [name, { partition, offset }] of new Map(risky.map((ack) => [nameOf(ack), ack]))) {
+      const path = `/v1/topics/${topic}/events/${partition}/${offset}/fate`;
+      const fate = await call(target, 'GET', `${path}?subscription=${this.id}&waitSeconds=20`);
+      const [{ result }] = (fate as { data: [{ result?: string }] }).data;
+      if (!this.acks.some((ack) => ack.receipt === result && nameOf(ack) === name))
+        faults.push(`${this.id}: wrong result: ${name} has ${result}`);
+    }
+    return faults;
   }
 
   toString(): string {

@@ -123,7 +123,7 @@ export async function faultsOfQueues(
 ): Promise<string[]> {
   await call(millrace, 'PUT', `/v1/topics/${topic}`, { partitions: 4 });
   const queues = [
-    await WatchedQueue.create(millrace, topic, { ordering: 'key' }),
+    await WatchedQueue.create(millrace, topic, { ordering: 'key', resultSeconds: 3_600 }),
     await WatchedQueue.create(millrace, topic, { ordering: 'none' }),
   ];
   const teams = queues.map((queue) => new Workers(queue, targets));
@@ -136,7 +136,9 @@ export async function faultsOfQueues(
     await disturb(flow);
     await flow();
     const published = await load.stop();
-    return (await Promise.all(teams.map((team) => team.drain(published)))).flat();
+    const faults = await Promise.all(teams.map((team) => team.drain(published)));
+    for (const queue of queues) faults.push(await queue.resultFaults(millrace, topic));
+    return faults.flat();
   } finally {
     // Not awaited: publishers wait for a Millrace that is down, which would hide the test's error.
     void load.stop();

@@ -9,6 +9,7 @@ import {
   type Received,
 } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { DeliverAgain } from '#shared/delivery/use-cases/deliver-again.js';
@@ -17,6 +18,7 @@ import { ManageDeadLetters } from '#shared/delivery/use-cases/manage-dead-letter
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { HealthStore } from '#shared/subscriptions/persistence/health.store.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
+import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { testBed, type TestBed } from '../../support/module-app.js';
@@ -58,6 +60,69 @@ beforeAll(async () => {
 afterAll(async () => {
   await Promise.all([owner.stop(), other.stop()]);
   await bed.database.drop();
+});
+
+describe('progress and results', () => {
+  async function statusOf(
+    { uid, kafkaTopicId: topicId }: Queue,
+    { partition, offset }: QueueMessage,
+  ) {
+    const request = { topic, topicId, partition, offset, subscriptionUids: [uid] };
+    return (await other.app.get(InspectSubscriptions).deliveryStatuses(request)).statuses[uid]!;
+  }
+
+  it('show the newest progress of the running lease only', async () => {
+    const queue = await create();
+    await owner.publish(queue, 'a');
+    const first = await other.receive(queue, 1);
+    for (const progress of [10, { step: '\0' }, undefined])
+      await other.settle(queue, 'extend', first, { progress });
+    const large = { receipts: [first[0]!.receipt], progress: 'x'.repeat(1_024) };
+    expect((await other.ask(queue, 'extend', large)).status).toBe(400);
+    expect(await statusOf(queue, first[0]!)).toMatchObject({ progress: { step: '\0' } });
+    await other.settle(queue, 'nack', first);
+    const second = await other.receive(queue, 1);
+    expect(await other.settle(queue, 'extend', first, { progress: 9 })).toEqual([
+      'QUEUES.LEASE_ENDED',
+    ]);
+    expect(await statusOf(queue, first[0]!)).toMatchObject({
+      state: 'leased',
+      progress: undefined,
+    });
+    const { body } = await other.ask(queue, 'ack', { receipts: [second[0]!.receipt], result: 1 });
+    expect(body['results']).toMatchObject([
+      { ok: true, resultError: expect.stringContaining('resultSeconds') },
+    ]);
+    expect(await statusOf(queue, first[0]!)).not.toHaveProperty('result');
+  });
+
+  it('reach the owner in any size, and an unusable one does not undo its ack', async () => {
+    const queue = await create({ resultSeconds: 600 });
+    const large = Array.from({ length: 14 }, (_, at) => at + '"'.repeat(32_000));
+    const values = [null, undefined, '\0', ...large, 'x'.repeat(65_536)];
+    await owner.publish(queue, Object.keys(values), { partitionkey: undefined });
+    const messages = await other.receive(queue, values.length);
+    const results = values.map((value) => ({ value }));
+    expect(await other.settle(queue, 'ack', messages, { results })).toEqual(values.map(() => 'ok'));
+    const statuses = await Promise.all(messages.map((each) => statusOf(queue, each)));
+    expect(statuses.pop()).toMatchObject({
+      state: 'delivered',
+      resultError: expect.stringContaining('65538 bytes'),
+    });
+    expect(statuses.map(({ result }) => result)).toEqual(values.slice(0, -1));
+  });
+
+  it("go with their tenant, also in the operator's queue", async () => {
+    const queue = await create({ resultSeconds: 600 });
+    for (const tenant of ['leaves', 'stays']) await owner.publish(queue, 'a', { tenant });
+    const messages = (await owner.receive(queue, 2)).toSorted((a, b) => a.offset - b.offset);
+    await owner.settle(queue, 'ack', messages, { results: [{ value: 1 }, { value: 2 }] });
+    const shown = () =>
+      Promise.all(messages.map(async (each) => (await statusOf(queue, each)).result));
+    expect(await shown()).toEqual([1, 2]);
+    other.apply(tenantsState, 'uid', { id: 'leaves', status: 'deleting', limits: {} } as never);
+    expect(await eventually(shown, ([first]) => first === undefined)).toEqual([undefined, 2]);
+  });
 });
 
 describe.each([

@@ -34,7 +34,7 @@ export class FateController {
   ) {}
 
   @Get('topics/:topic/events/:partition/:offset/fate')
-  @RequireScope('manage')
+  @RequireScope('manage', 'publish')
   @Explain({
     summary: "Show an event's fate",
     description:

@@ -77,6 +77,17 @@ const subscriptionFate = s.object({
   hasEarlierAttempts: s.boolean(),
   heldBy: s.optional(s.choice(holds)),
   error: s.optional(attemptFaultSchema),
+  progress: s.optional(
+    s.anyValue(
+      "A leased message's newest progress. It and the next two need the scope `consume`, or `publish` with `messageId`.",
+    ),
+  ),
+  result: s.optional(
+    s.anyValue("The result of a delivered message, for the queue's `resultSeconds`."),
+  ),
+  resultError: s.optional(
+    s.string('The worker has succeeded, but its result is missing, for this reason.'),
+  ),
   deadLetterId: s.optional(s.string()),
   waitsForOffset: s.optional(s.integer('The earlier event of the same key and partition.')),
   supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),
@@ -144,6 +155,12 @@ export class FateQuery extends PageQuery {
 
   @OptionalText(6_500, 'Only the subscriptions with these ids, separated by commas.')
   readonly subscription?: string;
+
+  @OptionalText(
+    64,
+    "The event's message id. With it, the scope `publish` is enough to see the outcomes.",
+  )
+  readonly messageId?: string;
 
   @QueryInteger({
     minimum: 0,

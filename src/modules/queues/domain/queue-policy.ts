@@ -8,6 +8,7 @@ import { queueLimits, type QueueSettings } from '#kafka/contracts/queue-settings
 import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
 import type { DeliveryPolicy } from '#shared/delivery/engine/ports.js';
 import type { RedeliveryRules } from '../leasing/core/redelivery.js';
+import { progressOf } from './results.js';
 
 /** How workers receive a subscription's events. */
 export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
@@ -17,6 +18,8 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
   readonly delayMsOf: (event: CloudEvent) => number | AttemptFault;
   /** Leased and returned events. Beyond it, workers get only returned ones. */
   readonly maxOutstanding: number;
+  /** How long the results of acks are kept; null or undefined: not at all. */
+  readonly resultSeconds?: number | null;
 }
 
 /** Messages that failed together must not all return at the same moment. */
@@ -59,6 +62,7 @@ export function queuePolicy(
     leaseMs: settings.leaseSeconds * 1_000,
     delayMsOf: (event) => delayMsOf(event, settings, retentionSeconds()),
     maxOutstanding: settings.maxOutstanding,
+    resultSeconds: settings.resultSeconds,
   };
 }
 
@@ -100,9 +104,10 @@ export const millisecondsOf = (seconds: number | null | undefined): number | nul
 const keptStack = (stack: SettleRequest['stack']): string | undefined =>
   stack ? shortened(stack, queueLimits.stackLength) : undefined;
 
-/** What a worker's request says about each of its leases. */
+/** What a worker's request says about each of its leases. @throws RequestInvalid */
 export function settlementOf({
   verb,
+  progress,
   delaySeconds,
   leaseSeconds,
   reason,
@@ -115,7 +120,8 @@ export function settlementOf({
       reason: reason ?? undefined,
       stack: keptStack(stack),
     };
-  if (verb === 'extend') return { verb, leaseMs: millisecondsOf(leaseSeconds) };
+  if (verb === 'extend')
+    return { verb, leaseMs: millisecondsOf(leaseSeconds), progress: progressOf(progress) };
   if (verb === 'reject')
     return { verb, reason: reason ?? 'The worker rejected the message.', stack: keptStack(stack) };
   return { verb };

@@ -2,7 +2,6 @@ import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestj
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import type { MillraceError } from '#common/errors/millrace-error.js';
 import { PROBLEM_JSON, problemOf } from '#common/http/problem.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { shownStats } from '#kafka/contracts/delivery-requests.js';
@@ -20,8 +19,9 @@ import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-su
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
-import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
+import { SettleMessages, settleReply, type Settled } from '../use-cases/settle-messages.js';
 import {
+  AckBody,
   ExtendBody,
   NackBody,
   PeekQuery,
@@ -95,7 +95,7 @@ export class QueuesController {
   ack(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() body: ReceiptsBody,
+    @Body() body: AckBody,
     @Res() reply: FastifyReply,
   ): Promise<void> {
     return this.settle(reply, principal, id, { ...body, verb: 'ack' });
@@ -219,17 +219,15 @@ export class QueuesController {
     id: string,
     request: SettleRequest,
   ): Promise<void> {
-    const errors = await this.settleMessages.execute(principal, id, request);
-    void sendResults(reply, errors);
+    const settled = await this.settleMessages.execute(principal, id, request);
+    void sendResults(reply, settled);
   }
 }
 
 /** If nothing counts, the response itself is a problem, so no worker can overlook that. */
-function sendResults(
-  reply: FastifyReply,
-  errors: readonly (MillraceError | undefined)[],
-): FastifyReply {
-  const { results } = settleReply(errors);
+function sendResults(reply: FastifyReply, settled: Settled): FastifyReply {
+  const { results } = settleReply(settled);
+  const { errors } = settled;
   const [first] = errors;
   if (first === undefined || errors.includes(undefined)) return reply.send({ results });
   const { status, headers, body } = problemOf(first, reply.request.id);

@@ -36,19 +36,23 @@ export const settleResults: ApiResponseOptions = {
   schema: settleReplySchema,
 };
 
-const { receipts, delaySeconds, leaseSeconds, reason, stack } = settleFields;
+const { receipts, delaySeconds, leaseSeconds, reason, stack, progress, result, results } =
+  settleFields;
 
 /** Body of POST /v1/queues/{id}/receive. */
 export class ReceiveBody extends bulkBodyOf(receiveFields) {}
 
-/** Body of POST /v1/queues/{id}/ack and /release. */
+/** Body of POST /v1/queues/{id}/ack. */
+export class AckBody extends bulkBodyOf({ receipts, result, results }) {}
+
+/** Body of POST /v1/queues/{id}/release. */
 export class ReceiptsBody extends bulkBodyOf({ receipts }) {}
 
 /** Body of POST /v1/queues/{id}/nack. */
 export class NackBody extends bulkBodyOf({ receipts, delaySeconds, reason, stack }) {}
 
 /** Body of POST /v1/queues/{id}/extend. */
-export class ExtendBody extends bulkBodyOf({ receipts, leaseSeconds }) {}
+export class ExtendBody extends bulkBodyOf({ receipts, leaseSeconds, progress }) {}
 
 /** Body of POST /v1/queues/{id}/reject. */
 export class RejectBody extends bulkBodyOf({ receipts, reason, stack }) {}

@@ -52,7 +52,7 @@ export class OwnerHandlers {
       case 'lease':
         return this.leasing.execute(owner, call.demand, context);
       case 'settle-receipts': {
-        const errors = await this.settling.apply(owner.queue, call.request);
+        const { errors } = await this.settling.apply(owner.queue, call.request);
         return errors.map((error) => (error === undefined ? null : toErrorOnWire(error)));
       }
       case 'purge':

@@ -55,13 +55,14 @@ function receiveWith(
   const access = {
     require: async () => queue,
     requireStill: () => queue,
+    present: () => queue,
   } as unknown as QueueAccess;
   const owners = {
     with: (_uid: string, work: (found: typeof owner) => unknown) => work(owner),
   } as unknown as QueueOwners;
   const quotas = { of: () => ({ take: () => () => undefined }) } as unknown as Quotas;
   const topics = new Map() as unknown as StateTable<TopicState>;
-  const settling = new SettleMessages(access, owners, receipts, topics, systemClock);
+  const settling = new SettleMessages(access, owners, receipts, topics, systemClock, {} as never);
   const useCase = new ReceiveMessages(access, owners, quotas, settling);
   const ack = results.map((_, offset) => receiptOf(offset));
   const worker = { gone: new AbortController().signal, maxBytes: 1_000_000 };

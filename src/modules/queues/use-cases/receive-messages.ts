@@ -2,13 +2,14 @@ import { Injectable, Logger } from '@nestjs/common';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import type { Hold, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
-import { receiveDefaults } from '#kafka/contracts/queue-settings.js';
+import { queueLimits, receiveDefaults } from '#kafka/contracts/queue-settings.js';
 import type { ReceiveRequest, SettleReply } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { endList, startList, whyEmpty, type LeasedMessages } from '../domain/message-list.js';
 import { ackDelayMsOf, millisecondsOf } from '../domain/queue-policy.js';
+import { keepsResults } from '../domain/results.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { SettleMessages, settleReply } from './settle-messages.js';
@@ -98,10 +99,10 @@ export class ReceiveMessages {
     id: string,
     receipts: readonly string[],
   ): Promise<SettleReply> {
-    const errors = await this.settling.execute(principal, id, { verb: 'ack', receipts });
-    const temporary = errors.find((error) => error?.kind === 'unavailable');
+    const settled = await this.settling.execute(principal, id, { verb: 'ack', receipts });
+    const temporary = settled.errors.find((error) => error?.kind === 'unavailable');
     if (temporary !== undefined) throw temporary;
-    return settleReply(errors);
+    return settleReply(settled);
   }
 
   private async lease(
@@ -116,7 +117,11 @@ export class ReceiveMessages {
     const fits = acked === undefined || list.length <= worker.maxBytes;
     if (count > 0 && fits && !worker.gone.aborted) {
       const ackDelayMs = queue.kind === 'queue' ? ackDelayMsOf(queue.settings) : 0;
-      const json = endList(list, { ackDelayMs, ...acked });
+      // The setting may have changed while the poll waited.
+      const maxResultBytes = keepsResults(this.access.present(queue))
+        ? queueLimits.resultBytes
+        : undefined;
+      const json = endList(list, { ackDelayMs, maxResultBytes, ...acked });
       return { json, undo: () => this.release(queue, leases) };
     }
     await this.release(queue, leases);

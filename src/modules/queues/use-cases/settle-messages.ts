@@ -1,11 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { groupBy } from '#common/collections/group-by.js';
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import { delayProblem } from '#common/events/delay.js';
 import { problemOf } from '#common/http/problem.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type {
+  AckResult,
   LeasedOffsets,
   LeaseName,
   Settlement,
@@ -28,8 +30,22 @@ import {
   ResultsNotSaved,
 } from '../domain/queues.errors.js';
 import { Receipts, type Receipt } from '../domain/receipt.js';
+import { bytesOf, keepsResults, resultsOf } from '../domain/results.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
+import { SweepResults } from './sweep-results.js';
+
+/** A call to the owner must fit into a Kafka record, where escapes can double a result's size. */
+const CALL_BYTES = 256_000;
+
+/** The outcome of a request for each of its receipts, in the same order. */
+export interface Settled {
+  /** Why the settlement does not count; undefined: it does, and that is saved. */
+  readonly errors: readonly (MillraceError | undefined)[];
+  readonly ackResults?: readonly (AckResult | null)[];
+}
+
+type ReceiptWithResult = Receipt & { readonly result?: AckResult | null };
 
 const errorOfResult: Readonly<Record<Exclude<SettleResult, 'done'>, new () => MillraceError>> = {
   dead: MessageDead,
@@ -49,45 +65,57 @@ export class SettleMessages {
     private readonly receipts: Receipts,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly sweep: SweepResults,
   ) {}
 
-  /**
-   * @returns for each receipt, in the same order, why the settlement does not count; undefined: it does,
-   *   and that is saved
-   * @throws SubscriptionNotFound, SubscriptionBroken, DelayInvalid, DatabaseUnavailable
-   */
-  async execute(
-    principal: Principal,
-    id: string,
-    request: SettleRequest,
-  ): Promise<readonly (MillraceError | undefined)[]> {
+  /** @throws SubscriptionNotFound, SubscriptionBroken, DelayInvalid, RequestInvalid, DatabaseUnavailable */
+  async execute(principal: Principal, id: string, request: SettleRequest): Promise<Settled> {
     return this.apply(await this.access.require(principal, id), request);
   }
 
   /** Like `execute`, for a caller whose rights are checked. */
-  async apply(
-    { uid, topicUid }: SubscriptionState,
-    request: SettleRequest,
-  ): Promise<readonly (MillraceError | undefined)[]> {
+  async apply(queue: SubscriptionState, request: SettleRequest): Promise<Settled> {
+    const { uid, topicUid } = queue;
+    const ackResults = resultsOf(request, keepsResults(queue));
+    const kept = keepsResults(queue) ? ackResults : undefined;
     const retentionSeconds = this.topics.get(topicUid)?.retentionSeconds;
     const delaySeconds = request.delaySeconds ?? 0;
     const problem = delayProblem(delaySeconds, retentionSeconds);
     if (problem !== undefined) throw new DelayInvalid(`\`delaySeconds\` ${problem}`);
     const now = this.clock.now().getTime();
-    const checked = this.receipts.read(uid, request.receipts).map((receipt) => {
+    const checked = this.receipts.read(uid, request.receipts).map((receipt, index) => {
       if (receipt === undefined) return new ReceiptInvalid();
       const ageMs = receipt.timestamp < 0 ? 0 : now - receipt.timestamp;
       const tooLong = pauseProblem(delaySeconds, ageMs, retentionSeconds);
-      return tooLong === undefined ? receipt : new DelayInvalid(tooLong);
+      if (tooLong !== undefined) return new DelayInvalid(tooLong);
+      return kept ? { ...receipt, result: kept[index] } : receipt;
     });
     const valid = checked.filter((each): each is Receipt => !(each instanceof Error));
-    const results = await this.settle(uid, valid, settlementOf(request));
+    const settlement = settlementOf(request);
+    const results = await (kept
+      ? this.ackInParts(uid, valid)
+      : this.settle(uid, valid, settlement));
     let next = 0;
-    return checked.map((each) => {
+    const errors = checked.map((each) => {
       if (each instanceof Error) return each;
       const result = results[next++]!;
       return result === 'done' ? undefined : new errorOfResult[result]();
     });
+    return { errors, ackResults };
+  }
+
+  private async ackInParts(
+    uid: string,
+    receipts: readonly ReceiptWithResult[],
+  ): Promise<readonly SettleResult[]> {
+    let bytes = 0;
+    const parts = groupBy(receipts, ({ result = null }) =>
+      String(Math.floor((bytes += bytesOf(result)) / CALL_BYTES)),
+    );
+    const acking = [...parts.values()].map((part) => this.settle(uid, part, { verb: 'ack' }));
+    const results = (await Promise.all(acking)).flat();
+    if (results.includes('done')) this.sweep.added(bytes);
+    return results;
   }
 
   /**
@@ -96,7 +124,7 @@ export class SettleMessages {
    */
   private async settle(
     uid: string,
-    receipts: readonly Receipt[],
+    receipts: readonly ReceiptWithResult[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
     const results = receipts.map((): SettleResult => 'elsewhere');
@@ -117,20 +145,25 @@ export class SettleMessages {
 }
 
 /** Joins neighbours that have the same lease. Keeps their order, in which released messages return. */
-function runsOf(receipts: readonly Receipt[]): LeasedOffsets[] {
+function runsOf(receipts: readonly ReceiptWithResult[]): LeasedOffsets[] {
   const runs: LeasedOffsets[] = [];
-  let run: { lease: LeaseName; offsets: number[]; marks: string[] } | undefined;
-  for (const { lease, offset, mark } of receipts) {
+  let run:
+    | { lease: LeaseName; offsets: number[]; marks: string[]; results?: (AckResult | null)[] }
+    | undefined;
+  for (const { lease, offset, mark, result } of receipts) {
     if (run?.lease !== lease) runs.push((run = { lease, offsets: [], marks: [] }));
     run.offsets.push(offset);
     run.marks.push(mark);
+    if (result !== undefined) (run.results ??= []).push(result);
   }
   return runs;
 }
 
-/** The results of a settlement, the same over REST and Kafka. @param errors undefined: it counts */
-export const settleReply = (errors: readonly (MillraceError | undefined)[]): SettleReply => ({
+/** The results of a settlement, the same over REST and Kafka. */
+export const settleReply = ({ errors, ackResults }: Settled): SettleReply => ({
   results: errors.map((error, index) =>
-    error === undefined ? { index, ok: true } : { index, problem: problemOf(error).body },
+    error === undefined
+      ? { index, ok: true, resultError: ackResults?.[index]?.error }
+      : { index, problem: problemOf(error).body },
   ),
 });

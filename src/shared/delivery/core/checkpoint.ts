@@ -8,6 +8,7 @@ import type {
   EventNames,
   EventSummary,
 } from '#kafka/contracts/delivery-shapes.js';
+import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import type { StoredBatch } from './batch.js';
@@ -61,6 +62,8 @@ export interface PendingName {
 
 /** Identifies a lease in a lane. The events that are leased together share it. */
 export interface LeaseId {
+  /** JSON: the newest progress that the worker has reported for one event. */
+  readonly progress?: string;
   /** The lane's `seek` at that time. */
   readonly seek: number;
   readonly ownerEpoch: number;
@@ -116,6 +119,12 @@ export interface PendingWrite extends PendingName {
   /** Only a queue's dead letter has it. */
   readonly debug?: DebugInfo | undefined;
   readonly operationId: string | null;
+}
+
+/** Replaces the stored result of an event. Without `json` and `error`, it only removes that. */
+export interface ResultWrite extends PendingName, AckResult {
+  /** How long the result is kept. */
+  readonly seconds: number;
 }
 
 /** The end of a pending record. */
@@ -215,6 +224,8 @@ export interface PartitionCheckpoint extends PartitionName {
   readonly earlyEnds?: readonly EarlyEnd[];
   /** Applied after `writes` and `ends`. */
   readonly freedKeys?: readonly FreedKey[];
+  /** The results of the acks that this checkpoint stores, oldest first. */
+  readonly results?: readonly ResultWrite[];
   /** Delays all retries of these subscriptions in this partition. Applied before `writes`. */
   readonly shifts: readonly (RetryShift & CountedOnce & { readonly subscriptionUid: string })[];
   readonly gaps: readonly LaneGap[];

@@ -9,6 +9,7 @@ import type {
   PendingWrite,
   LaneGap,
   LaneRow,
+  ResultWrite,
   RetryShift,
   FailedRetry,
   FreedKey,
@@ -23,6 +24,7 @@ export interface LaneChanges {
   readonly ends: readonly PendingEnd[];
   readonly earlyEnds: readonly EarlyEnd[];
   readonly freedKeys?: readonly FreedKey[];
+  readonly results: readonly ResultWrite[];
   readonly shifts: readonly (RetryShift & CountedOnce)[];
   readonly gaps: readonly LaneGap[];
   readonly operations: readonly (OperationStep & CountedOnce)[];
@@ -84,6 +86,7 @@ export class LaneJournal {
   private earlyEnds: EarlyEnd[] = [];
   /** Rows in the state `done`, kept until the stored floor has passed them. */
   private readonly done = new Map<string, Position>();
+  private results: ResultWrite[] = [];
   private shifts: (RetryShift & Partial<CountedOnce>)[] = [];
   private gaps: Gap[] = [];
   private operations: (OperationStep & Partial<CountedOnce>)[] = [];
@@ -100,6 +103,7 @@ export class LaneJournal {
       this.waitingKeys.length > 0 ||
       this.dirty.size > 0 ||
       this.ended.length > 0 ||
+      this.results.length > 0 ||
       this.shifts.length > 0 ||
       this.gaps.length > 0 ||
       this.operations.length > 0 ||
@@ -175,6 +179,10 @@ export class LaneJournal {
     return true;
   }
 
+  result(write: ResultWrite): void {
+    this.results.push(write);
+  }
+
   shift(byMs: number): void {
     this.shifts.push({ byMs });
   }
@@ -203,6 +211,7 @@ export class LaneJournal {
       writes: written.map((delivery) => this.writeOf(delivery, inFlightDue)),
       ends: this.takeEnds(coveredBelow, topicId),
       earlyEnds: this.earlyEnds.splice(0),
+      results: this.results.splice(0),
       shifts: this.shifts.map((shift) => ({ since, ...shift })),
       gaps: this.gaps.map((gap) => ({ subscriptionUid: this.options.subscriptionUid, gap })),
       operations: this.operations.map((step) => ({ since, ...step })),
@@ -228,6 +237,7 @@ export class LaneJournal {
     this.waitingKeys = [...changes.ended, ...this.waitingKeys];
     this.ended = [...changes.ends, ...this.ended];
     this.earlyEnds = [...changes.earlyEnds, ...this.earlyEnds];
+    this.results = [...changes.results, ...this.results];
     this.shifts = [...changes.shifts, ...this.shifts];
     this.gaps = [...changes.gaps.map(({ gap }) => gap), ...this.gaps];
     this.operations = [...changes.operations, ...this.operations];

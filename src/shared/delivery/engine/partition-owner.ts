@@ -486,6 +486,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       ends: changes.flatMap(({ ends }) => ends),
       earlyEnds: changes.flatMap(({ earlyEnds }) => earlyEnds),
       freedKeys: changes.flatMap(({ freedKeys }) => freedKeys ?? []),
+      results: changes.flatMap(({ results }) => results),
       shifts: parts.flatMap(([{ lane }, { shifts }]) =>
         shifts.map((shift) => ({ ...shift, subscriptionUid: lane.subscriptionUid })),
       ),

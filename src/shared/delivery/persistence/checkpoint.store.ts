@@ -36,6 +36,7 @@ import {
   takeRedriven,
 } from './pending-records.js';
 import { requestedRetries, endRequestedRetries, retryOperations } from './requested-retries.js';
+import { storeResults } from './results.js';
 import { moveLane, requestedSeeks } from './seeks.js';
 
 /**
@@ -143,6 +144,7 @@ const movesOnlyPositions = (checkpoint: PartitionCheckpoint): boolean =>
     checkpoint.ends,
     checkpoint.earlyEnds ?? [],
     checkpoint.freedKeys ?? [],
+    checkpoint.results ?? [],
     checkpoint.shifts,
     checkpoint.gaps,
     checkpoint.operations,
@@ -161,6 +163,7 @@ async function writeAll(
   });
   await retireLost(manager, held);
   await recordGaps(manager, held);
+  await storeResults(manager, held);
   await shiftRetries(manager, held);
   await storePending(manager, held);
   await storeEarlyEnds(manager, held);

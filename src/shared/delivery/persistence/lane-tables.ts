@@ -6,6 +6,7 @@ import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscripti
 import { removeDelayed } from './delayed.store.js';
 import { EARLY_END, removeEarlyEnds } from './early-ends.js';
 import { containsOffset } from './packed-offsets.js';
+import { removeResults } from './results.js';
 
 const REMOVED_AT_ONCE = 1_000;
 const SMALL_TABLES = [
@@ -46,7 +47,7 @@ const PENDING = `(
   SELECT coalesce(json_agg(json_build_object(
     'id', e.id::text, 'state', ${SHOWN_STATE}, 'attempts', e.attempts, 'error', e.error,
     'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
-    'due', ${milliseconds('e.due')},
+    'lease', e.lease, 'due', ${milliseconds('e.due')},
     'pause', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(
       'since', ${milliseconds('e.waits_since')}, 'notBefore', ${milliseconds('e.not_before')}) END,
     'waitsForOffset', CASE WHEN ${SHOWN_STATE} = 'parked' THEN (
@@ -59,6 +60,11 @@ const PENDING = `(
     AND e.state IN ('retry', 'parked', 'redrive', 'dead', 'done', 'delayed')
     AND e.subscription_uid = asked.uid
     AND split_part(e.topic_id, '#seek', 1) = asked.topic_id) AS pending`;
+
+const RESULT = `(
+  SELECT json_build_object('json', r.value, 'error', r.error) FROM results r
+  WHERE r.subscription_uid = asked.uid AND r.topic_id = asked.topic_id
+    AND r.partition = asked.partition AND r."offset" = asked."offset" AND r.expires_at > now()) AS result`;
 
 /** An index leads to the first of any number of `delayed` rows. */
 const FIRST_DELAYED = `
@@ -89,7 +95,7 @@ const LOWEST_DELAYED = `(
 
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
 export const laneTables: KindTables = {
-  status: { columns: `${LANE}, ${PENDING}, ${EARLY_END} AS "earlyEnd"`, joins: JOINS },
+  status: { columns: `${LANE}, ${PENDING}, ${RESULT}, ${EARLY_END} AS "earlyEnd"`, joins: JOINS },
 
   backlogs: (manager, uids) =>
     manager.query(
@@ -125,6 +131,7 @@ export const laneTables: KindTables = {
     // All checkpoints wait for this transaction, so a sweep deletes any further ones.
     await removeDelayed(manager, uid);
     await removeEarlyEnds(manager, uid);
+    await removeResults(manager, 'subscription_uid = $1', [uid]);
     await deleteFrom(manager, SMALL_TABLES, uid);
   },
 };

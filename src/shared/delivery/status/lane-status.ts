@@ -8,7 +8,7 @@ import {
   type StatusRow,
 } from '#shared/subscriptions/domain/delivery-status.js';
 import { rematchOffset } from '#shared/subscriptions/domain/subscription-matcher.js';
-import type { EarlyCause } from '../core/checkpoint.js';
+import type { EarlyCause, LeaseId } from '../core/checkpoint.js';
 import { nextAttemptOf, type ScheduledRecord, type SchedulingPolicy } from './next-attempt.js';
 
 /** A pending record of the event in question. */
@@ -18,6 +18,7 @@ export interface EventPendingRecord extends ScheduledRecord {
   /** Whether it is from before a seek that delivers the event again. */
   readonly isSetAside: boolean;
   readonly isLeased: boolean;
+  readonly lease?: LeaseId | null;
   readonly waitsForOffset: number | null;
 }
 
@@ -36,6 +37,8 @@ export interface LaneStatusRow extends StatusRow {
     readonly hasSettled: boolean;
   } | null;
   readonly earlyEnd?: EarlyCause | null;
+  /** The result of the event's newest ack, until it expires. */
+  readonly result?: { readonly json: string | null; readonly error: string | null } | null;
   /** Newest first. */
   readonly pending: readonly EventPendingRecord[];
 }
@@ -63,15 +66,20 @@ export function laneStatus(question: LaneQuestion, row: LaneStatusRow): Delivery
     return { ...facts, heldBy, ...waitingStatus(question, waiting) };
   }
   if (dead?.isSetAside === false) return { ...facts, state: 'dead-letter' };
-  return { ...facts, ...offsetStatus(question, row) };
+  const status = { ...facts, ...offsetStatus(question, row) };
+  if (status.state !== 'delivered' || !row.result) return status;
+  return { ...status, result: parsed(row.result.json), resultError: row.result.error ?? undefined };
 }
+
+const parsed = (json: string | null | undefined): unknown => (json ? JSON.parse(json) : undefined);
 
 function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecord): DeliveryStatus {
   if (waiting.state === 'parked')
     return { state: 'parked', waitsForOffset: waiting.waitsForOffset ?? undefined };
   const until = nextAttemptOf(policy, waiting);
   if (until === null) return { state: 'due' };
-  if (waiting.isLeased) return { state: 'leased', until };
+  if (waiting.isLeased)
+    return { state: 'leased', until, progress: parsed(waiting.lease?.progress) };
   if (waiting.attempts > 0 || waiting.pause !== null) return { state: 'retrying', until };
   return Date.parse(until) > now ? { state: 'delayed', until } : { state: 'due' };
 }

@@ -29,5 +29,7 @@ export function provenStatus(
   const isFilterForgotten =
     oldest?.number !== 1 && position.offset < (second?.from[position.partition] ?? 0);
   const isDoubtful = isFilterForgotten || mayHaveDiffered || subscription.status === 'broken';
-  return isDoubtful ? { state: 'passed', deadLetterId, truncatedAt } : status;
+  // Only an ack stores a result.
+  const hasResult = status.result !== undefined || status.resultError !== undefined;
+  return isDoubtful && !hasResult ? { state: 'passed', deadLetterId, truncatedAt } : status;
 }

@@ -20,6 +20,8 @@ import { SubscriptionDirectory } from '../subscription-directory.js';
 import { OperationNotFound } from '../subscription.errors.js';
 import { PAGE_SIZE, ReadBacklogs } from './read-backlogs.js';
 
+const MAX_RESULTS_BYTES = 400_000;
+const RESULT_LEFT_OUT = 'The response has no room for this result. Ask for this queue alone.';
 /** A waiting request reads its statuses this often. Many of them slow down, to spare Postgres. */
 const pollEveryMs = (waiting: number): number => Math.max(25, 10 * waiting);
 
@@ -82,7 +84,7 @@ export class InspectSubscriptions {
         truncatedAt: row.truncatedAt?.toISOString(),
       };
     }
-    return { statuses };
+    return { statuses: withFittingResults(statuses) };
   }
 
   /**
@@ -107,4 +109,15 @@ export class InspectSubscriptions {
     if (found === undefined) throw new OperationNotFound(id);
     return found;
   }
+}
+
+/** The large results of many queues would not fit into one reply. */
+function withFittingResults(statuses: Record<string, DeliveryStatus>): typeof statuses {
+  let bytes = 0;
+  for (const [uid, { result, ...status }] of Object.entries(statuses)) {
+    if (result === undefined) continue;
+    bytes += Buffer.byteLength(JSON.stringify(result));
+    if (bytes > MAX_RESULTS_BYTES) statuses[uid] = { ...status, resultError: RESULT_LEFT_OUT };
+  }
+  return statuses;
 }

@@ -61,6 +61,7 @@ describe("delivery's tables", () => {
     'redrive_counts',
     'registry_waits',
     'requested_retries',
+    'results',
     'seeks',
     'stalls',
     'undecodable',

@@ -11,6 +11,8 @@ export interface MatchQuery {
   readonly match?: MatchResult;
   /** Ids of subscriptions, separated by commas. */
   readonly subscription?: string;
+  /** With the event's message id, a key that may publish counts as the event's publisher. */
+  readonly messageId?: string;
 }
 
 /** A page of subscriptions, and the numbers of all of them, whatever the query selects. */

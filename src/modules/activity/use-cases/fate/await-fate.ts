@@ -93,6 +93,7 @@ export class AwaitFate implements OnModuleDestroy {
       wait.principal,
       wait.topic,
       wait.chosen,
+      wait.query,
     );
     const all = { ...wait.query, limit: Infinity };
     const wanting = matchPage(this.subscriptionsOf(wait, topicUid), stored, all).data.filter(

@@ -3,6 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { keyFieldsOf, type KeyFields } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
 import { recordTime } from '#common/events/record-time.js';
+import { EventNotFound } from '#common/events/topic.errors.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import {
   subscriptionsState,
@@ -10,12 +11,19 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { hasScope, seesSubscription, withVisibleDebugInfo } from '#shared/auth/permissions.js';
+import {
+  hasScope,
+  mayPublishTo,
+  requireScope,
+  seesSubscription,
+  withVisibleDebugInfo,
+} from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { AttemptLog } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import { matchPage, type MatchPage, type MatchQuery } from '../../domain/fate/match-page.js';
 import { explainMatch, type LocatedEvent } from '../../domain/fate/match.js';
+import { publisherView } from '../../domain/fate/publisher-view.js';
 import {
   mayGetEvent,
   subscriptionFate,
@@ -35,6 +43,14 @@ export interface Fate extends Omit<MatchPage, 'data'>, KeyFields {
   readonly finished?: boolean;
 }
 
+/** A worker's values are as private as the event's payload. */
+const withoutValues = (fate: SubscriptionFate): SubscriptionFate => ({
+  ...fate,
+  progress: undefined,
+  result: undefined,
+  resultError: undefined,
+});
+
 /** Joins an event's matches, its attempts, and the present state of its deliveries. */
 @Injectable()
 export class GetFate {
@@ -47,7 +63,7 @@ export class GetFate {
   ) {}
 
   /**
-   * @throws TopicForbidden, TopicNotFound, EventNotFound, CursorInvalid, LogUnavailable,
+   * @throws ScopeMissing, TopicForbidden, TopicNotFound, EventNotFound, CursorInvalid, LogUnavailable,
    *   DatabaseUnavailable, RegistryUnavailable
    */
   async execute(
@@ -56,20 +72,22 @@ export class GetFate {
     chosen: ChosenEvent,
     query: MatchQuery,
   ): Promise<Fate> {
-    const [{ uid, stored }, completeSince] = await Promise.all([
-      this.locate(principal, topic, chosen),
+    const [{ uid, stored, isPublisher }, completeSince] = await Promise.all([
+      this.locate(principal, topic, chosen, query),
       this.attempts.completeSince(),
     ]);
     const page = matchPage(this.subscriptionsOf(principal, uid), stored, query);
     const { event, record } = stored;
     const showsValues = hasScope(principal, 'consume');
+    const fates = await this.fatesOf(principal, page.data, stored, showsValues);
+    const shown = { ...page, data: showsValues || isPublisher ? fates : fates.map(withoutValues) };
     return {
       messageId: event && messageId(topic, event),
       ...(event && showsValues ? keyFieldsOf(event) : { key: null }),
       storedAt: (record && recordTime(record.timestamp)) ?? null,
       attemptsCompleteSince: completeSince?.toISOString() ?? null,
-      ...page,
-      data: await this.fatesOf(principal, page.data, stored, showsValues),
+      ...shown,
+      ...(!hasScope(principal, 'manage') && publisherView(shown, query.subscription !== undefined)),
     };
   }
 
@@ -81,13 +99,20 @@ export class GetFate {
   }
 
   /** Reads the event, and waits for new subscriptions. @throws like `execute` */
-  async locate(principal: Principal, topic: string, chosen: ChosenEvent) {
+  async locate(principal: Principal, topic: string, chosen: ChosenEvent, query: MatchQuery) {
+    if (query.messageId === undefined) requireScope(principal, 'manage');
     const { uid } = await this.topics.require(principal, topic);
     const [stored] = await Promise.all([
       this.events.require(principal, topic, chosen),
       this.table.caughtUp(),
     ]);
-    return { uid, stored };
+    const isPublisher =
+      hasScope(principal, 'publish') &&
+      mayPublishTo(principal, topic) &&
+      stored.event !== null &&
+      messageId(topic, stored.event) === query.messageId;
+    if (!isPublisher && !hasScope(principal, 'manage')) throw new EventNotFound();
+    return { uid, stored, isPublisher };
   }
 
   private async fatesOf(

@@ -137,6 +137,12 @@ export class LeasingLane implements LaneKind {
     if (this.base.rows.has(delivery)) this.base.rows.keep(delivery);
   }
 
+  /** Stores progress with a running lease, so that the next lease starts without it. */
+  setProgress(delivery: Delivery, progress: string): void {
+    delivery.lease &&= { ...delivery.lease, progress };
+    this.base.rows.keep(delivery);
+  }
+
   /** Returns a delivery whose lease has run out. The caller decides what becomes of it. */
   takeExpired(now: number): Delivery | undefined {
     const delivery = this.leases.take(now);

@@ -1,4 +1,4 @@
-import type { LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { AckResult, LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import type { PendingBudget } from '#shared/delivery/core/pending-budget.js';
 import type { DelayedCounts, DelayedRows } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
@@ -20,6 +20,7 @@ export interface LateAck {
   readonly leases: LaneLeases;
   readonly lease: LeaseName;
   readonly offset: number;
+  readonly result?: AckResult | null;
 }
 
 const nameOf = ({ lease, offset }: LateAck): string =>
@@ -101,7 +102,8 @@ export class DelayedMessages implements DelayKeeper {
         const { leases, lease, offset } = ack;
         if (results.has(nameOf(ack))) continue;
         const row = await this.services.delayedRows.find(uid, { ...lease, offset });
-        if (isOwned(ack)) results.set(nameOf(ack), leases.ackDeferred(lease, offset, row));
+        if (isOwned(ack))
+          results.set(nameOf(ack), leases.ackDeferred(lease, offset, row, ack.result));
         this.isUnsaved = true;
       }
       if (!(await this.services.save())) return acks.map(() => 'not-saved');

@@ -3,6 +3,7 @@ import type { Clock } from '#common/time/clock.js';
 import type { TopicOffsets } from '#kafka/client/event-log.js';
 import { debugInfoOf } from '#kafka/contracts/delivery-shapes.js';
 import type {
+  AckResult,
   LeasedOffsets,
   LeaseName,
   Settlement,
@@ -21,6 +22,7 @@ import type { PullPolicy } from '../../domain/queue-policy.js';
 import { EXPIRED, EXPIRED_ALONE, failureOf, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { backoffAfter, comesAlone } from '../core/redelivery.js';
+import { LaneResults } from './lane-results.js';
 
 /**
  * Events of one partition that a worker gets together, under one lease. It has each of them until
@@ -101,6 +103,7 @@ export function mapInOrderOf<Item, Result>(
 /** Starts and ends the leases of one lane. */
 export class LaneLeases {
   readonly lane: LeasingLane;
+  readonly results: LaneResults;
   /** Deliveries that become dead letters once their records are loaded. */
   private readonly deadLettering = new Set<Delivery>();
   /** Records load one after the other: they may be large, and neighbours come from the cache. */
@@ -118,6 +121,7 @@ export class LaneLeases {
   ) {
     if (!(owned.lane.kind instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
     this.lane = owned.lane.kind;
+    this.results = new LaneResults(owned, services.records, policy);
     this.ownedSince = this.moment.now;
   }
 
@@ -160,6 +164,7 @@ export class LaneLeases {
     leaseMs: number,
     worker?: string,
   ): LeasedRun[] {
+    this.results.leased(deliveries);
     const runs: LeasedRun[] = [];
     for (let from = 0, to = 1; from < deliveries.length; to += 1) {
       if (to < deliveries.length && fitOneRun(deliveries[from]!, deliveries[to]!)) continue;
@@ -204,7 +209,7 @@ export class LaneLeases {
    * @returns a verdict for each offset; none rejects
    */
   settle(
-    { lease, offsets, marks }: LeasedOffsets,
+    { lease, offsets, marks, results }: LeasedOffsets,
     settlement: Settlement,
     moment: Moment,
   ): (Verdict | Promise<Verdict>)[] {
@@ -214,13 +219,14 @@ export class LaneLeases {
     return mapInOrderOf(settlement, offsets, (offset, index) => {
       const delivery = this.lane.find({ topicId, offset });
       if (delivery?.lease && compare(delivery.lease, lease) === 0) {
+        if (settlement.verb === 'ack') return this.ack(delivery, moment, results?.[index]);
         return this.apply(delivery, delivery.lease, settlement, moment);
       }
       if (settlement.verb !== 'ack')
         return delivery ? this.applyLate(delivery, lease, settlement, moment) : 'ended';
       return this.mayBeTruncatedSince(lease)
-        ? this.ackIfSame(lease, offset, marks[index])
-        : this.ackLate(lease, offset);
+        ? this.ackIfSame(lease, offset, marks[index], results?.[index])
+        : this.ackLate(lease, offset, results?.[index]);
     });
   }
 
@@ -229,12 +235,17 @@ export class LaneLeases {
    * is saved.
    * @param row its `delayed` row, if it still has one
    */
-  ackDeferred(lease: LeaseName, offset: number, row: PendingRecord | undefined): SettleResult {
+  ackDeferred(
+    lease: LeaseName,
+    offset: number,
+    row: PendingRecord | undefined,
+    result?: AckResult | null,
+  ): SettleResult {
     if (!this.owned.mayDeliver) return 'elsewhere';
     if (row !== undefined) this.lane.recall(row, this.moment.mono);
     const delivery = this.lane.find({ topicId: lease.topicId, offset });
     if (delivery !== undefined) this.lane.delays.keys.returned(delivery);
-    const verdict = this.ackLate(lease, offset);
+    const verdict = this.ackLate(lease, offset, result);
     this.owned.deliveryEnded();
     // The message has moved again. The worker learns its fate when it repeats the ack.
     return verdict === 'settled' ? 'not-saved' : verdict;
@@ -302,11 +313,10 @@ export class LaneLeases {
   private apply(
     delivery: Delivery,
     id: LeaseId,
-    settlement: Settlement,
+    settlement: Exclude<Settlement, { verb: 'ack' }>,
     moment: Moment,
     isLogged = false,
   ): Verdict | Promise<Verdict> {
-    if (settlement.verb === 'ack') return this.ack(delivery, moment);
     this.lane.withdraw(delivery);
     switch (settlement.verb) {
       case 'nack':
@@ -316,6 +326,7 @@ export class LaneLeases {
         return this.deadLetter(delivery, failureOf(settlement));
       case 'extend':
         this.lane.lease(delivery, id, moment.now + (settlement.leaseMs ?? this.policy().leaseMs));
+        if (settlement.progress !== undefined) this.lane.setProgress(delivery, settlement.progress);
         return 'done';
       case 'release':
         this.release(delivery, moment);
@@ -328,7 +339,7 @@ export class LaneLeases {
   private applyLate(
     delivery: Delivery,
     lease: LeaseId,
-    settlement: Settlement,
+    settlement: Exclude<Settlement, { verb: 'ack' }>,
     moment: Moment,
   ): Verdict | Promise<Verdict> {
     const ended = delivery.endedLease;
@@ -342,7 +353,12 @@ export class LaneLeases {
   }
 
   /** The log may have been truncated since a former owner's lease. Its ack must not end another event. */
-  private async ackIfSame(lease: LeaseName, offset: number, mark?: string): Promise<Verdict> {
+  private async ackIfSame(
+    lease: LeaseName,
+    offset: number,
+    mark?: string,
+    result?: AckResult | null,
+  ): Promise<Verdict> {
     const position = { topicId: lease.topicId, offset };
     try {
       const event = await this.inTurn(() => this.services.records.fromLog(this.owned, position));
@@ -351,10 +367,10 @@ export class LaneLeases {
       if (!(error instanceof RecordMissing)) return this.warn(offset, error) || 'not-saved';
       if (error.reason === 'truncated' || error.reason === 'deleted') return 'outdated';
     }
-    return this.owned.mayDeliver ? this.ackLate(lease, offset) : 'elsewhere';
+    return this.owned.mayDeliver ? this.ackLate(lease, offset, result) : 'elsewhere';
   }
 
-  private ackLate(lease: LeaseName, offset: number): Verdict {
+  private ackLate(lease: LeaseName, offset: number, result?: AckResult | null): Verdict {
     const { topicId, liveOffset } = this.owned.owner;
     const position = { topicId: lease.topicId, offset };
     const delivery = this.lane.find(position);
@@ -362,7 +378,7 @@ export class LaneLeases {
       if (lease.topicId !== topicId || this.lane.base.contents.isSettled(offset, liveOffset))
         return 'settled';
       this.lane.settleUnread(offset);
-      this.recordAck(this.lane.find(position)!, this.moment);
+      this.recordAck(this.lane.find(position)!, this.moment, result);
       return 'done';
     }
     if (delivery.state === 'acknowledged') return 'done';
@@ -370,16 +386,17 @@ export class LaneLeases {
     if (this.lane.delays.keys.isMoving(delivery)) return 'settled';
     if (delivery.state === 'dead-lettering' || this.deadLettering.has(delivery)) return 'dead';
     if (delivery.lastLease && compare(delivery.lastLease, lease) > 0) return 'leased-again';
-    return this.ack(delivery, this.moment);
+    return this.ack(delivery, this.moment, result);
   }
 
-  private ack(delivery: Delivery, moment: Moment): Verdict {
-    this.recordAck(delivery, moment);
+  private ack(delivery: Delivery, moment: Moment, result?: AckResult | null): Verdict {
+    this.recordAck(delivery, moment, result);
     this.lane.ack(delivery);
     return 'done';
   }
 
-  private recordAck(delivery: Delivery, moment: Moment): void {
+  private recordAck(delivery: Delivery, moment: Moment, result?: AckResult | null): void {
+    this.results.acked(delivery, result);
     const { counts } = this.services;
     counts.succeededAttempts += 1;
     countDelivered(counts, delivery, moment.now);

@@ -37,6 +37,7 @@ const settlement = fc.constantFrom<Settlement[]>(
   { verb: 'nack', delayMs: 0 },
   { verb: 'nack', delayMs: 2_000 },
   { verb: 'extend', leaseMs: 5_000 },
+  { verb: 'extend', leaseMs: 5_000, progress: '50' },
   { verb: 'reject', reason: 'no' },
 );
 const commands = [
@@ -299,7 +300,7 @@ describe('a queue', () => {
   it('keeps the order of keys whose messages leave memory', async () => {
     const scripts = fc.commands(crowdedCommands, { maxCommands: 50, size: 'max' });
     const property = fc.asyncProperty(fc.constantFrom(1, 4, 100), scripts, (maxPending, script) =>
-      play({ ordered: true, maxOutstanding: 1_000, maxPending }, (real) =>
+      play({ ordered: true, maxOutstanding: 1_000, maxPending, resultSeconds: 60 }, (real) =>
         fc.asyncModelRun(() => ({ model: real.model, real }), script),
       ),
     );
@@ -335,6 +336,7 @@ describe('a queue', () => {
       ordered: fc.boolean(),
       maxOutstanding: fc.constantFrom(1_000, 1_000, 1, 3),
       decodes: fc.boolean(),
+      resultSeconds: fc.constantFrom(null, 60),
     });
     const scripts = fc.commands(commands, { maxCommands: 60, size: 'max' });
     const property = fc.asyncProperty(options, scripts, (chosen, script) =>

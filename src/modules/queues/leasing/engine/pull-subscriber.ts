@@ -35,6 +35,7 @@ import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
 import { DelayedMessages, type LateAck } from './delayed-messages.js';
 import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
+import { withTenants } from './lane-results.js';
 import { MissedEvents } from './missed-events.js';
 import { countsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
 import { TopicEnd, type TopicEndServices } from './topic-end.js';
@@ -229,6 +230,7 @@ export class PullSubscriber extends Subscriber {
     runs: readonly LeasedOffsets[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
+    if (runs.some(({ results }) => results)) runs = await withTenants(runs, this.partitions);
     // A late extension takes a place, which a lease of a missing lane may have.
     const mustWait = settlement.verb === 'extend' && this.lacksLeases;
     const lanes = runs.map(({ lease }) =>
@@ -263,6 +265,7 @@ export class PullSubscriber extends Subscriber {
             offset: offsets[index]!,
             lease,
             leases: lanes[at]!,
+            result: runs[at]!.results?.[index],
           });
         results.push(verdict === 'done' || verdict === 'settled' ? counted : verdict);
       });

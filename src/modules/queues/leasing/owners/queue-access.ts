@@ -34,6 +34,11 @@ export class QueueAccess {
     return this.requireStill(principal, await this.directory.requireVisible(principal, id));
   }
 
+  /** The newest known state of a queue, without any check. */
+  present(queue: SubscriptionState): SubscriptionState {
+    return this.directory.find(queue.uid) ?? queue;
+  }
+
   /**
    * The present state of a queue, for a caller that waits.
    * @throws KeyInvalid, KeyExpired, SubscriptionNotFound, SubscriptionBroken

@@ -8,6 +8,7 @@ import type {
   LaneRow,
   PartitionCheckpoint,
   PendingRecord,
+  ResultWrite,
   StoredSeek,
 } from '../checkpoint.js';
 import { postpone } from '../retry-schedule.js';
@@ -27,6 +28,8 @@ const nameOf = ({ topicId, offset }: Omit<PendingName, 'subscriptionUid'>): stri
 /** Does what the docs of src/shared/delivery/core/checkpoint.ts say, for one lane. */
 export class StoreModel {
   readonly rows = new Map<string, ModelRow>();
+  /** By offset. */
+  readonly results = new Map<number, ResultWrite>();
   readonly gaps: Gap[] = [];
   /** Finished deliveries per operation. */
   readonly ended = new Map<string, number>();
@@ -73,6 +76,7 @@ export class StoreModel {
     this.gaps.push(...checkpoint.gaps.map(({ gap }) => gap));
     for (const { byMs } of checkpoint.shifts.filter(isNew)) this.shift(byMs);
     for (const write of checkpoint.writes) this.store(write);
+    for (const result of checkpoint.results ?? []) this.results.set(result.offset, result);
     for (const end of checkpoint.ends) this.end(end);
     for (const { orderKey } of checkpoint.freedKeys ?? []) this.unblockFirst(orderKey, true);
     for (const { orderKey, keySlot } of checkpoint.writes)

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import { promise } from '#shared/delivery/core/testing/ledger.js';
 import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
 import {
@@ -24,6 +24,8 @@ export interface RunOptions extends Pick<FlowSettings, 'perTenant' | 'perKey'> {
   readonly maxPending?: number;
   /** Whether its topic decodes; default: no. */
   readonly decodes?: boolean;
+  /** With it, every ack has a result that names its lease. */
+  readonly resultSeconds?: number | null;
 }
 
 /** Does each step with the real queue and with its model. A broken promise throws. */
@@ -91,7 +93,7 @@ export class QueueRun {
     // The model cannot tell which of two receipts of a message the owner applies first.
     const many = [...new Map(chosen.map((leased) => [leased.offset, leased])).values()];
     if (many.length === 0) return;
-    const results = await this.simulation.owner.subscriber.settle(runsOf(many), settlement);
+    const results = await this.send(many, settlement);
     promise(results.length === many.length, `${many.length} receipts got ${results.join()}`);
     for (const [index, leased] of many.entries())
       this.model.settled(leased, settlement, results[index], this.simulation.now);
@@ -106,7 +108,7 @@ export class QueueRun {
     await owner.subscriber.counts();
     let respond!: (outcome: WriteOutcome) => void;
     store.outcome = new Promise((resolve) => (respond = resolve));
-    const acking = owner.subscriber.settle(runsOf([leased]), ACK);
+    const acking = this.send([leased], ACK);
     await turn();
     // The ack has freed its slot among the outstanding messages.
     // With limits, a lease would wait for the store too.
@@ -170,7 +172,7 @@ export class QueueRun {
     const former = this.simulation.owner;
     await this.takeOver(this.savedAt - 1_000);
     const leased = this.receiptOf(age);
-    const [result] = await former.subscriber.settle(runsOf(leased ? [leased] : []), ACK);
+    const [result] = await this.send(leased ? [leased] : [], ACK, former);
     if (result === 'done') this.model.settled(leased!, ACK, result, this.simulation.now);
     await this.simulation.kill(former);
   }
@@ -239,6 +241,41 @@ export class QueueRun {
         `the key ${key} has ${ofKey.length} leases`,
       );
     }
+  }
+
+  /** Settles, and checks the stored progress and results. Only the ack that ends a message writes one. */
+  private async send(
+    many: readonly LeasedEvent[],
+    settlement: Settlement,
+    { subscriber } = this.simulation.owner,
+  ): Promise<readonly SettleResult[]> {
+    const { model: stored } = this.simulation.store;
+    const hasResults = settlement.verb === 'ack' && this.options.resultSeconds != null;
+    const before = new Map(stored.results);
+    const runs = runsOf(many).map((run) =>
+      hasResults
+        ? { ...run, results: run.offsets.map(() => ({ json: JSON.stringify(run.lease) })) }
+        : run,
+    );
+    const verdicts = await subscriber.settle(runs, settlement);
+    for (const [index, { name, offset }] of many.entries()) {
+      const isDone = verdicts[index] === 'done';
+      if (isDone && settlement.verb === 'extend' && settlement.progress !== undefined)
+        promise(
+          stored.row(TOPIC_ID, offset)?.lease?.progress === settlement.progress,
+          `the progress of ${offset} is not stored`,
+        );
+      if (!hasResults || verdicts[index] === 'not-saved') continue;
+      const { fate, tenant = null, isWanted } = this.model.messages[offset]!;
+      const result = stored.results.get(offset);
+      if (!isDone || fate === 'finished')
+        promise(result === before.get(offset), `a stale ack changed the result of ${offset}`);
+      else if (isWanted) {
+        const isOwn = fate === 'unsure' || result?.json === JSON.stringify(name);
+        promise(isOwn && result?.tenant === tenant, `the result of ${offset} is lost or wrong`);
+      }
+    }
+    return verdicts;
   }
 
   private receiptOf(age: number): LeasedEvent | undefined {

@@ -1,0 +1,38 @@
+import type { Page } from '#common/collections/paging.js';
+import type { SubscriptionFate } from './subscription-fate.js';
+
+const isWanted = ({ match }: SubscriptionFate): boolean =>
+  match.result !== 'filtered' && match.result !== 'other-tenant';
+
+function outcomeOnly(fate: SubscriptionFate): SubscriptionFate {
+  const { subscription, state, finished, next, deliveredAt, progress, result, resultError } = fate;
+  const match = { ...fate.match, filter: null };
+  const outcome = { subscription, match, state, finished, next, deliveredAt };
+  // The errors of other kinds name endpoints and destinations.
+  const error = subscription.kind === 'queue' ? fate.error : undefined;
+  return {
+    ...outcome,
+    progress,
+    result,
+    resultError,
+    error,
+    attempts: [],
+    hasEarlierAttempts: false,
+  };
+}
+
+/**
+ * A page of a fate for the event's publisher: the outcomes, without filters and attempts.
+ * @param areNamed whether the caller has named the subscriptions. Otherwise it learns only of those
+ *   that want the event, which come first.
+ */
+export function publisherView(
+  { data, nextCursor }: Page<SubscriptionFate>,
+  areNamed: boolean,
+): Page<SubscriptionFate> {
+  const shown = areNamed ? data : data.filter(isWanted);
+  return {
+    data: shown.map(outcomeOnly),
+    nextCursor: shown.length < data.length ? null : nextCursor,
+  };
+}

@@ -1,0 +1,79 @@
+import type { AckResult, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import { ReadEvent } from '#shared/delivery/engine/read-event.js';
+import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
+import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import type { PullPolicy } from '../../domain/queue-policy.js';
+
+const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
+
+/** Adds the results of a lane's acks to the checkpoints that store these acks (ADR 241). */
+export class LaneResults {
+  /** A large record leaves memory during its lease. */
+  private readonly tenants = new WeakMap<Delivery, string | null>();
+
+  constructor(
+    private readonly owned: SubscriberLane,
+    private readonly records: RecordLoader,
+    private readonly policy: () => PullPolicy,
+  ) {}
+
+  /** Notes the tenants of deliveries whose records are still loaded. */
+  leased(deliveries: readonly Delivery[]): void {
+    if (this.policy().resultSeconds == null) return;
+    for (const delivery of deliveries)
+      this.tenants.set(delivery, this.owned.eventOf(delivery).event.tenant ?? null);
+  }
+
+  /**
+   * Gives each result the tenant of its event. After a change of owner, that needs a read.
+   * @throws LogUnavailable, or an error of the store
+   */
+  async withTenants(run: LeasedOffsets): Promise<LeasedOffsets> {
+    const results: (AckResult | null)[] = [];
+    for (const [index, result] of (run.results ?? []).entries()) {
+      const position = { topicId: run.lease.topicId, offset: run.offsets[index]! };
+      try {
+        results.push(result && { ...result, tenant: await this.tenantAt(position) });
+      } catch (error) {
+        if (!(error instanceof RecordMissing)) throw error;
+        results.push({ error: EVENT_GONE });
+      }
+    }
+    return { ...run, results };
+  }
+
+  /** Call it in the same turn as the ack. An ack without a result removes that of an earlier run. */
+  acked(delivery: Delivery, result: AckResult | null | undefined): void {
+    const seconds = this.policy().resultSeconds;
+    if (seconds == null) return;
+    const { journal, subscriptionUid } = this.owned.lane;
+    journal.result({ ...delivery.nameFor(subscriptionUid), ...result, seconds });
+  }
+
+  private async tenantAt(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<string | null> {
+    const { owned, records } = this;
+    const delivery = owned.lane.contents.deliveries.find(position);
+    const known = owned.tenant ?? (delivery && this.tenants.get(delivery));
+    if (known !== undefined) return known;
+    const record = await (delivery
+      ? records.read(owned, delivery)
+      : records.fromLog(owned, position));
+    return ReadEvent.at(record, { ...owned.owner.name, ...position }).event.tenant ?? null;
+  }
+}
+
+/** Applies `LaneResults.withTenants` to each run. @throws like that, or OwnerUnavailable */
+export async function withTenants(
+  runs: readonly LeasedOffsets[],
+  partitions: ReadonlyMap<number, { readonly results: LaneResults }>,
+): Promise<readonly LeasedOffsets[]> {
+  const completed: LeasedOffsets[] = [];
+  for (const run of runs) {
+    const lane = partitions.get(run.lease.partition);
+    if (lane === undefined) throw new OwnerUnavailable();
+    completed.push(await lane.results.withTenants(run));
+  }
+  return completed;
+}

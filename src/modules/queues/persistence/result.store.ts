@@ -1,0 +1,62 @@
+import type { DataSource } from 'typeorm';
+
+import { mayHaveRows } from '#common/database/row-probe.js';
+import { removeResults, RESULTS_AT_ONCE } from '#shared/delivery/persistence/results.js';
+import { RESULT_ROW_BYTES } from '../domain/results.js';
+
+const BYTES = `${RESULT_ROW_BYTES} + coalesce(octet_length(value), octet_length(error))`;
+const OF_HOLDER = `(tenant = $1 OR (tenant IS NULL AND subscription_uid = $2))`;
+
+/** Whose space a result uses: that of its event's tenant, or else that of its queue. */
+export interface ResultHolder {
+  readonly tenant: string | null;
+  readonly queueUid: string | null;
+}
+
+/** Deletes results. Checkpoints write them, and delivery statuses read them. */
+export class ResultStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  mayHaveAny(): Promise<boolean> {
+    return mayHaveRows(this.dataSource, 'results');
+  }
+
+  /** Deletes expired results, and those of deleted queues. */
+  async removeEnded(): Promise<void> {
+    await this.remove(`expires_at <= now()`);
+    await this.remove(`subscription_uid = ANY (ARRAY(SELECT uid FROM deleted_subscriptions))`);
+  }
+
+  async removeOfTenant(tenant: string): Promise<void> {
+    await this.remove(`tenant = $1`, [tenant]);
+  }
+
+  /** The space that each holder uses. */
+  usage(): Promise<readonly (ResultHolder & { readonly bytes: number })[]> {
+    return this.dataSource.query(
+      `SELECT tenant, CASE WHEN tenant IS NULL THEN subscription_uid END AS "queueUid",
+         sum(${BYTES})::float8 AS bytes
+       FROM results GROUP BY 1, 2`,
+    );
+  }
+
+  /** Deletes a holder's oldest results until the others fit. @returns how many */
+  async trim({ tenant, queueUid }: ResultHolder, maxBytes: number): Promise<number> {
+    const [{ until }] = await this.dataSource.query<[{ until: string | null }]>(
+      `SELECT max(stored_at)::text AS until FROM (
+         SELECT stored_at, sum(${BYTES}) OVER (ORDER BY stored_at DESC) AS bytes
+         FROM results WHERE ${OF_HOLDER}) AS newest
+       WHERE bytes > $3`,
+      [tenant, queueUid, maxBytes],
+    );
+    return this.remove(`${OF_HOLDER} AND stored_at <= $3`, [tenant, queueUid, until]);
+  }
+
+  private async remove(condition: string, parameters?: unknown[]): Promise<number> {
+    for (let total = 0; ;) {
+      const removed = await removeResults(this.dataSource.manager, condition, parameters);
+      total += removed;
+      if (removed < RESULTS_AT_ONCE) return total;
+    }
+  }
+}
