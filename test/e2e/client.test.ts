@@ -29,6 +29,41 @@ const setUp = async (ids = '') => {
 
 // Publishing and reading with `@millrace/client`.
 describe('the client', () => {
+  it("gives a job's progress, and its result or last error, to its publisher only", async () => {
+    const { client, topic } = await setUp();
+    const id = `${topic}-jobs`;
+    await client.subscriptions.ensureQueue(id, { topic, queue: { resultSeconds: 600 } });
+    const [publisher, manager] = await Promise.all(
+      (['publish', 'manage'] as const).map(async (scope) =>
+        millrace().library({ apiKey: await millrace().createKey({ scopes: [scope] }) }),
+      ),
+    );
+    const [good, bad] = await Promise.all(
+      ['good', 'bad'].map((data) => publisher!.publish(topic, { data })),
+    );
+    const only = { subscriptions: [id] };
+    const stop = new AbortController();
+    const handler: WorkHandler = async ({ event }, { progress }) => {
+      if (event.data === 'bad') throw new RejectMessage('It is bad.');
+      progress(50);
+      const look = () =>
+        publisher!.waitFor(good!, { ...only, timeoutSeconds: 0 }).catch((error) => error.problem);
+      await eventually(look, ({ outcomes }) => outcomes[0].progress === 50);
+      return { url: '/7.pdf' };
+    };
+    const working = client.work(id, handler, { signal: stop.signal, onError() {} });
+    const waiting = Promise.all([good!, bad!].map((job) => publisher!.waitFor(job, only)));
+    expect(await waiting.finally(() => stop.abort())).toMatchObject([
+      { handled: true, result: { url: '/7.pdf' }, outcomes: [{ attempts: [] }] },
+      { handled: false, error: { message: 'It is bad.' } },
+    ]);
+    expect(await manager!.waitFor(good!, only)).toMatchObject({ handled: true, result: undefined });
+    const guess = (messageId?: string) => publisher!.waitFor({ ...good!, messageId }, only);
+    await expect(guess(bad!.messageId)).rejects.toMatchObject({ status: 404 });
+    await expect(guess()).rejects.toMatchObject({ code: 'AUTH.SCOPE_MISSING' });
+    await working;
+  });
+
   it('fails only the invalid events of a batch', async () => {
     const { client, topic } = await setUp();
     const events = [{}, { time: 'noon' }, {}, { data: 'x'.repeat(1_100_000) }, {}];

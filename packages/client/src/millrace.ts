@@ -142,10 +142,14 @@ export class Millrace<Events = AnyEvents> {
 
   /**
    * Resolves when the subscriptions have finished a published event, with or without success: check
-   * `handled`. It waits through restarts of Millrace. The key needs the scope `manage`.
+   * `handled`. It waits through restarts of Millrace. The scope `publish` is enough.
+   * @returns also the `result` of a queue with `resultSeconds`, or the last `error`
    * @throws MillraceError CLIENT.WAIT_TIMEOUT or SUBSCRIPTIONS.NOT_FOUND, or the signal's reason
    */
-  waitFor(published: StoredAt, options: WaitOptions = {}): Promise<Finished> {
+  waitFor<Result = unknown>(
+    published: StoredAt,
+    options: WaitOptions = {},
+  ): Promise<Finished<Result>> {
     known(options, 'subscriptions', 'timeoutSeconds', 'signal');
     return waitFor(this.connection, published, options);
   }

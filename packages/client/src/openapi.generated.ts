@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4182fe55bb3c2dfe2578304e03cc26f9b59c137adf8b7007d5b5c8fcb21f8b65
+ * Source: 4cdad1430190d7d12db5743892042d74ebcb149e0d07e6586c707e9ee2aaaab2
  */
 export interface paths {
     "/livez": {
@@ -2124,7 +2124,7 @@ export interface paths {
         };
         /**
          * Peek at waiting messages
-         * @description Returns messages that wait for a worker, without leasing them.
+         * @description Returns messages that wait for a worker, without leasing them. It also shows those settings of the queue that workers rely on, if they are set.
          */
         get: operations["QueuesController_peek"];
         put?: never;
@@ -3378,8 +3378,17 @@ export interface components {
             /** @description The worker's name. Attempts and dead letters show it to the operator. */
             worker?: string;
         };
-        ReceiptsBody: {
+        AckBody: {
             receipts: string[];
+            /** @description For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`. */
+            result?: Record<string, unknown>;
+            /** @description For `ack`, instead of `result`: an entry for each receipt, which may be empty. */
+            results?: {
+                /** @description Like `result`. */
+                value?: unknown;
+                /** @description Why the worker cannot send the value. */
+                error?: string;
+            }[];
         };
         NackBody: {
             receipts: string[];
@@ -3390,10 +3399,15 @@ export interface components {
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
         };
+        ReceiptsBody: {
+            receipts: string[];
+        };
         ExtendBody: {
             receipts: string[];
             /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
             leaseSeconds?: number;
+            /** @description For `extend`: how far the work is, as up to 1 KiB of JSON. */
+            progress?: Record<string, unknown>;
         };
         RejectBody: {
             receipts: string[];
@@ -12997,6 +13011,8 @@ export interface operations {
                 match?: "matched" | "unknown" | "before-start" | "filtered" | "other-tenant";
                 /** @description Only the subscriptions with these ids, separated by commas. */
                 subscription?: string;
+                /** @description The event's message id. With it, the scope `publish` is enough to see the outcomes. */
+                messageId?: string;
                 /** @description How long to wait until the selected subscriptions have finished the event. */
                 waitSeconds?: number;
             };
@@ -13198,6 +13214,12 @@ export interface operations {
                             /** @enum {string} */
                             heldBy?: "breaker" | "backlog" | "no-reader" | "destination";
                             error?: components["schemas"]["AttemptFaultView"];
+                            /** @description A leased message's newest progress. It and the next two need the scope `consume`, or `publish` with `messageId`. */
+                            progress?: unknown;
+                            /** @description The result of a delivered message, for the queue's `resultSeconds`. */
+                            result?: unknown;
+                            /** @description The worker has succeeded, but its result is missing, for this reason. */
+                            resultError?: string;
                             deadLetterId?: string;
                             /** @description The earlier event of the same key and partition. */
                             waitsForOffset?: number;
@@ -14565,6 +14587,8 @@ export interface operations {
                          * @enum {boolean}
                          */
                         ready?: true;
+                        /** @description With messages of a queue that keeps results: the largest `result` of an ack. */
+                        maxResultBytes?: number;
                         /**
                          * @description Why there are none.
                          * @enum {string}
@@ -14585,6 +14609,8 @@ export interface operations {
                             problem?: {
                                 [key: string]: unknown;
                             };
+                            /** @description The ack counts, but its result is not kept, for this reason. */
+                            resultError?: string;
                         }[];
                     };
                 };
@@ -14619,7 +14645,7 @@ export interface operations {
                  *       ]
                  *     }
                  */
-                "application/json": components["schemas"]["ReceiptsBody"];
+                "application/json": components["schemas"]["AckBody"];
             };
         };
         responses: {
@@ -14647,6 +14673,8 @@ export interface operations {
                             problem?: {
                                 [key: string]: unknown;
                             };
+                            /** @description The ack counts, but its result is not kept, for this reason. */
+                            resultError?: string;
                         }[];
                     };
                 };
@@ -14711,6 +14739,8 @@ export interface operations {
                             problem?: {
                                 [key: string]: unknown;
                             };
+                            /** @description The ack counts, but its result is not kept, for this reason. */
+                            resultError?: string;
                         }[];
                     };
                 };
@@ -14773,6 +14803,8 @@ export interface operations {
                             problem?: {
                                 [key: string]: unknown;
                             };
+                            /** @description The ack counts, but its result is not kept, for this reason. */
+                            resultError?: string;
                         }[];
                     };
                 };
@@ -14836,6 +14868,8 @@ export interface operations {
                             problem?: {
                                 [key: string]: unknown;
                             };
+                            /** @description The ack counts, but its result is not kept, for this reason. */
+                            resultError?: string;
                         }[];
                     };
                 };
@@ -14899,6 +14933,8 @@ export interface operations {
                             problem?: {
                                 [key: string]: unknown;
                             };
+                            /** @description The ack counts, but its result is not kept, for this reason. */
+                            resultError?: string;
                         }[];
                     };
                 };
@@ -14979,6 +15015,14 @@ export interface operations {
                                 [key: string]: unknown;
                             };
                         }[];
+                        /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
+                        perTenant?: components["schemas"]["GroupLimitView"] | null;
+                        /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
+                        perKey?: components["schemas"]["GroupLimitView"] | null;
+                        /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
+                        debounce?: components["schemas"]["DebounceView"] | null;
+                        /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
+                        resultSeconds?: number | null;
                     };
                 };
             };

@@ -26,16 +26,33 @@ export interface WaitOptions {
 export type Outcome = Fate['data'][number];
 
 /** The result of `Millrace.waitFor`. */
-export interface Finished {
+export interface Finished<Result = unknown> {
   /** Whether there is an outcome, and each one is a success. */
   readonly handled: boolean;
+  /** The handler's return value, from the first queue that has kept one. */
+  readonly result?: Result;
+  /** The last error of the first outcome that is no success, or why a result was not kept. */
+  readonly error?: { readonly code: string; readonly message: string };
   readonly outcomes: readonly Outcome[];
 }
 
 /** Where an event is stored. */
-export type StoredAt = Pick<Published, 'topic' | 'partition' | 'offset'>;
+export type StoredAt = Pick<Published, 'topic' | 'partition' | 'offset'> &
+  Partial<Pick<Published, 'messageId'>>;
 
 const isSuccess = ({ state }: Outcome) => ['delivered', 'committed', 'written'].includes(state);
+
+function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
+  const failed = outcomes.filter((outcome) => !isSuccess(outcome));
+  const message = outcomes.find(({ resultError }) => resultError)?.resultError;
+  const dropped = message ? { code: 'CLIENT.VALUE_DROPPED', message } : undefined;
+  return {
+    handled: outcomes.length > 0 && failed.length === 0,
+    result: outcomes.find(({ result }) => result !== undefined)?.result as Result | undefined,
+    error: failed.find(({ error }) => error)?.error ?? dropped,
+    outcomes,
+  };
+}
 
 function timedOut(seconds: number, outcomes: readonly Outcome[]): MillraceError {
   const reasons = outcomes
@@ -74,11 +91,11 @@ async function inTurn(
 }
 
 /** See `Millrace.waitFor`. */
-export async function waitFor(
+export async function waitFor<Result>(
   connection: Connection,
-  params: StoredAt,
+  { messageId, ...params }: StoredAt,
   { subscriptions, timeoutSeconds = 30, signal }: WaitOptions,
-): Promise<Finished> {
+): Promise<Finished<Result>> {
   if (!(timeoutSeconds >= 0) || subscriptions?.length === 0)
     throw new MillraceError(
       'CLIENT.ARGUMENT_INVALID',
@@ -93,7 +110,7 @@ export async function waitFor(
   const cancel = onAbort(signal, () => limit.abort(signal!.reason));
   try {
     for (let cursor: string | null | undefined; cursor !== null;) {
-      const selected = { cursor, limit: 100, subscription: subscriptions?.toString() };
+      const selected = { cursor, messageId, limit: 100, subscription: subscriptions?.toString() };
       const fate: Fate = await inTurn(connection, limit.signal, (maxSeconds) => {
         const leftSeconds = Math.max(0, Math.ceil((until - performance.now()) / 1000));
         const query = { ...selected, waitSeconds: Math.min(maxSeconds, leftSeconds) };
@@ -110,7 +127,7 @@ export async function waitFor(
       // A Millrace that shuts down responds at once.
       else await sleep(50);
     }
-    return { handled: outcomes.length > 0 && outcomes.every(isSuccess), outcomes };
+    return finishedWith(outcomes);
   } finally {
     clearTimeout(timer);
     cancel();

@@ -164,15 +164,23 @@ function sendLine(
 
 /** Fails before the event is stored if the key may not wait, or if a name is wrong. */
 async function requireWaitable({ client, signal }: Session, { topic, waiting }: Publication) {
-  // This list needs the same scope as a fate.
+  // Checking the names, and showing why a webhook fails, need the scope of this list.
   await client.request('GET', '/v1/subscriptions', { query: { limit: 1 }, signal });
   for (const id of waiting?.subscriptions ?? [])
     if ((await client.subscriptions.get(id, { signal })).topic !== topic)
       throw new Failure('usage', `The subscription ${id} does not read the topic ${topic}.`);
 }
 
-const lineOf = ({ subscription: { id, kind }, state, error }: Outcome): string =>
-  `${id} (${kind}): ${state}${error ? ` ${JSON.stringify(error.message)}` : ''}`;
+const lineOf = ({
+  subscription: { id, kind },
+  state,
+  error,
+  result,
+  resultError,
+}: Outcome): string => {
+  const detail = result === undefined ? (resultError ?? error?.message) : result;
+  return `${id} (${kind}): ${state}${detail === undefined ? '' : ` ${JSON.stringify(detail)}`}`;
+};
 
 async function showOutcomes(session: Session, published: Published, options: WaitOptions) {
   const { client, signal, patience } = session;

@@ -14,13 +14,18 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
   readonly alone?: true;
 }
 
-/** Handles one message. The signal aborts when its lease is lost, or its time is up. */
+/**
+ * Handles one message. The signal aborts when its lease is lost, or its time is up.
+ * A queue with `resultSeconds` keeps the return value: up to 64 KiB of JSON.
+ */
 export type WorkHandler<Data = unknown> = (
   message: QueueMessage<Data>,
   lease: {
     readonly signal: AbortSignal;
     /** The id of the message's queue. */
     readonly queue: string;
+    /** Reports up to 1 KiB of JSON. Call it at any rate: the worker sends only the newest value. */
+    readonly progress: (value: unknown) => void;
   },
 ) => unknown;
 

@@ -1,6 +1,10 @@
 import { MillraceError } from '../errors.js';
 import type { QueueMessage } from './handler.js';
+import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
+
+const PROGRESS_EVERY_MS = 250;
+const MAX_PROGRESS_BYTES = 1_024;
 
 /** The error for a lease that has ended without a result. */
 export const leaseLost = (cause?: unknown): MillraceError =>
@@ -30,6 +34,7 @@ export interface LeaseHolder {
   readonly settler: Settler;
   /** The lease was extended, or is lost. */
   onChange(lease: Lease): void;
+  onError(error: MillraceError, message: QueueMessage): void;
   onRevoked(reason: MillraceError, message: QueueMessage): void;
 }
 
@@ -47,6 +52,9 @@ export class Lease {
   readonly #lengthMs: number;
   #endsAt: number;
   #extension: Pending | undefined;
+  /** The newest progress, until an extension carries it. */
+  #progress: unknown;
+  #hasDroppedProgress = false;
   #state: 'running' | 'ended' | 'lost' = 'running';
 
   /**
@@ -85,8 +93,15 @@ export class Lease {
   /** Asks for an extension if a third of the lease may have passed. @returns whether it needs one */
   extendIfDue(now: number): boolean {
     if (now < this.#extendAt || this.isLost || this.#state === 'ended') return false;
-    if (!this.#extension?.isOpen) this.#extend();
+    if (!this.#extension?.isOpen) this.#extend(this.#takeProgress());
     return true;
+  }
+
+  /** Lets the next extension come early, and carry this value. */
+  report(progress: unknown): void {
+    const isPlanned = this.#progress !== undefined;
+    this.#progress = progress;
+    if (!isPlanned) this.#holder.onChange(this);
   }
 
   /** Stops extending. */
@@ -104,18 +119,44 @@ export class Lease {
   }
 
   get #extendAt(): number {
+    if (this.#progress !== undefined) return this.#since + PROGRESS_EVERY_MS;
     return this.#since + this.#lengthMs / 3;
   }
 
-  #extend(): void {
+  #extend(progress: unknown): void {
     const { receipt, leaseSeconds } = this.#message;
     this.#extension = {
       receipt,
       isOpen: true,
       resolve: (sentAt) => this.#countFrom(sentAt),
-      reject: (error) => this.#lose(error),
+      reject: (error) => {
+        if (progress === undefined || (error as MillraceError).status !== 400)
+          return this.#lose(error);
+        this.#dropProgress(error);
+        this.#extend(undefined);
+      },
     };
-    this.#holder.settler.send({ verb: 'extend', leaseSeconds }, this.#extension);
+    this.#holder.settler.send({ verb: 'extend', leaseSeconds, progress }, this.#extension);
+  }
+
+  /** Returns a copy, because the handler may change its object while the request waits. */
+  #takeProgress(): unknown {
+    const progress = this.#progress;
+    this.#progress = undefined;
+    try {
+      return progress === undefined ? undefined : JSON.parse(jsonOf(progress, MAX_PROGRESS_BYTES));
+    } catch (error) {
+      return this.#dropProgress(error);
+    }
+  }
+
+  #dropProgress(error: unknown): void {
+    if (this.#hasDroppedProgress) return;
+    this.#hasDroppedProgress = true;
+    this.#holder.onError(
+      valueDropped(`The worker cannot send the progress: ${error}`),
+      this.#message,
+    );
   }
 
   #countFrom(since: number): void {
@@ -145,6 +186,7 @@ export class HandlerContext {
   };
   declare readonly signal: AbortSignal;
   readonly queue: string;
+  readonly progress = (value: unknown): void => this.#lease.report(value);
   readonly #lease: Lease;
 
   constructor(lease: Lease, queue: string) {

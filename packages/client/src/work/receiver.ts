@@ -28,6 +28,7 @@ export type Received<Data> = {
   messages: QueueMessage<Data>[];
   results?: Result[];
   ackDelayMs?: number;
+  maxResultBytes?: number;
   ready?: true;
 } & (({ status: 'stalled' } & QueueStall) | { status?: 'paused' | 'disabled' });
 

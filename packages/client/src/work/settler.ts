@@ -1,30 +1,36 @@
 import type { Call, Connection } from '../connection.js';
 import { MillraceError, unexpectedResponse } from '../errors.js';
 import { nextTurn } from '../signals.js';
+import type { ResultEntry } from './result.js';
 
 /** The most messages or receipts that Millrace allows in a request. */
 export const MAX_MESSAGES = 1_000;
+/** At three bytes for a character, a request with its receipts stays below Millrace's 1 MiB. */
+const MAX_RESULTS_LENGTH = 250_000;
 
 /** A route for receipts, with the other fields of its body. */
 export type Settlement =
   | { verb: 'ack' | 'release' }
   | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number }
-  | { verb: 'extend'; leaseSeconds: number }
+  | { verb: 'extend'; leaseSeconds: number; progress?: unknown }
   | { verb: 'reject'; reason: string; stack?: string };
 
 /** A receipt that waits for its result. */
 export interface Pending {
   readonly receipt: string;
+  /** For an ack: the handler's return value. */
+  readonly entry?: ResultEntry;
   /** False once it has its result. Its owner may set that too, to withdraw it. */
   isOpen: boolean;
   /** @param sentAt the `performance.now()` at which the successful request began */
-  resolve(sentAt: number): void;
+  resolve(sentAt: number, result: Result): void;
   /** Gets an error that is not transient. */
   reject(error: unknown): void;
 }
 
 /** The result for one receipt in a response. */
 export interface Result {
+  readonly resultError?: string;
   readonly problem?: { status: number; code: string; detail?: string };
 }
 
@@ -49,7 +55,7 @@ export function conclude(batch: Pending[], results: Result[], sentAt: number): u
       else refuse(pending, error);
     } else if (pending.isOpen) {
       pending.isOpen = false;
-      pending.resolve(sentAt);
+      pending.resolve(sentAt, results[index]!);
     }
   });
   return again;
@@ -68,7 +74,8 @@ export class Settler {
 
   /** Repeats a settlement while it is open. */
   send(settlement: Settlement, pending: Pending): void {
-    const kind = JSON.stringify(settlement);
+    // Plain acks go apart, so that a refused result cannot cost them.
+    const kind = JSON.stringify([settlement, !pending.entry]);
     const waiting = this.#waiting.get(kind);
     if (waiting) waiting.add(pending);
     else void this.#run(kind, settlement, new Set([pending]));
@@ -80,7 +87,9 @@ export class Settler {
       // Meanwhile handlers that finish together join.
       await nextTurn();
       for (const pending of waiting) if (!pending.isOpen) waiting.delete(pending);
-      const batch = [...waiting].slice(0, MAX_MESSAGES);
+      let length = 0;
+      const fits = ({ entry = '' }: Pending) => (length += entry.length) <= MAX_RESULTS_LENGTH;
+      const batch = [...waiting].slice(0, MAX_MESSAGES).filter(fits);
       if (batch.length === 0) return void this.#waiting.delete(kind);
       try {
         await this.#attempt(settlement, batch);
@@ -96,7 +105,9 @@ export class Settler {
   /** Settles the receipts that get a final result, and throws if others remain. */
   async #attempt({ verb, ...fields }: Settlement, batch: Pending[]): Promise<void> {
     const sentAt = performance.now();
-    const body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
+    let body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
+    if (batch[0]!.entry)
+      body = `${body.slice(0, -1)},"results":[${batch.map(({ entry }) => entry)}]}`;
     // A silent connection must leave time for another extension within the lease.
     const timeoutMs =
       'leaseSeconds' in fields ? Math.max(2, fields.leaseSeconds / 3) * 1000 : 10_000;

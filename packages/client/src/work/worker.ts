@@ -11,6 +11,7 @@ import { OverdueHandlers } from './overdue-handlers.js';
 import { Priorities } from './priorities.js';
 import { definitionIn, listOf, type WorkQueue, type WorkQueues } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
+import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
 import { Settler, type Pending, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
@@ -29,6 +30,8 @@ interface Job<Data> {
   readonly message: QueueMessage<Data>;
   readonly receiver: Receiver<Data>;
   readonly lease: Lease;
+  /** Undefined: its queue keeps no return values. */
+  readonly maxResultBytes: number | undefined;
   /** Whether its handler has started, and has not ended. */
   isRunning: boolean;
   /** Set if its handler has outlived its lease or its time. */
@@ -193,6 +196,7 @@ export class Worker<Data> {
       settler: receiver.settler,
       onChange: this.#onLeaseChange,
       onRevoked: this.#onRevoked,
+      onError: (error, message) => this.#notify(error, message),
     };
     return received.messages.map((message) => {
       // During an upgrade, an older Millrace may respond, which does not name the length.
@@ -202,6 +206,7 @@ export class Worker<Data> {
         message,
         receiver,
         lease,
+        maxResultBytes: received.maxResultBytes,
         isRunning: false,
         giveUpAt: Infinity,
         result: undefined,
@@ -269,9 +274,10 @@ export class Worker<Data> {
     const context = new HandlerContext(lease, queue);
     try {
       const work = Promise.resolve(inTraceOf(message, () => this.#handler(message, context)));
-      work.then(() => {
+      work.then((value) => {
         handlerEnded(job);
-        return this.#finish(job, { verb: 'ack' });
+        const max = value === undefined ? undefined : job.maxResultBytes;
+        return this.#finish(job, { verb: 'ack' }, max ? entryOf(value, max) : undefined);
       }, failed);
     } catch (error) {
       failed(error);
@@ -279,7 +285,7 @@ export class Worker<Data> {
   }
 
   /** The first outcome of a job counts: a handler may return after its time is up. */
-  #finish(job: Job<Data>, settlement: Settlement): void {
+  #finish(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
     if (job.result || !this.#jobs.has(job)) return;
     const { isLost } = job.lease;
     job.lease.end();
@@ -287,23 +293,35 @@ export class Worker<Data> {
     // After the end of a lease, only an ack can still count.
     if (isLost && settlement.verb !== 'ack') return this.#remove(job);
     if (this.#isStopping) this.#limitSaving(job);
-    this.#settle(job, settlement);
+    this.#settle(job, settlement, entry);
   }
 
-  #settle(job: Job<Data>, settlement: Settlement): void {
+  #settle(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
     job.result = {
       receipt: job.message.receipt,
       isOpen: true,
-      resolve: () => this.#remove(job),
+      entry,
+      resolve: (_, { resultError }) => {
+        if (resultError) this.#notify(valueDropped(resultError), job.message);
+        this.#remove(job);
+      },
       reject: (error) => {
         this.#notify(error, job.message);
+        const status = (error as MillraceError | undefined)?.status;
         // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
-        if ((error as MillraceError | undefined)?.status === 400 && 'stack' in settlement)
+        if (status === 400 && 'stack' in settlement)
           this.#settle(job, { verb: settlement.verb, reason: settlement.reason });
+        // A proxy or an older Millrace refuses the body. The ack goes on with the reason, then alone.
+        else if (entry && [400, 403, 413].includes(status!))
+          this.#settle(
+            job,
+            settlement,
+            entry.startsWith('{"value"') ? errorEntry(error) : undefined,
+          );
         else this.#remove(job);
       },
     };
-    if (settlement.verb === 'ack') job.receiver.ack(job.result);
+    if (settlement.verb === 'ack' && !entry) job.receiver.ack(job.result);
     else job.receiver.settler.send(settlement, job.result);
     this.#wake();
   }

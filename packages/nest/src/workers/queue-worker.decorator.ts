@@ -15,7 +15,8 @@ export const workerMarks = new Marks<WorkerMark>();
 
 /**
  * Makes a method of a provider the worker of a queue. The method gets a `QueueMessage` and
- * `{ signal, queue }`. Returning acknowledges the message, and throwing returns it to the queue.
+ * `{ signal, queue, progress }`. Returning acknowledges the message, and throwing returns it to the
+ * queue. A queue with `resultSeconds` keeps the return value.
  * The worker starts after all modules, and finishes its messages before any module closes.
  * @param queues a queue's id, or a list of queues that share `concurrency`, the most urgent first
  * @param options with `topic`, the start creates the queue and the topic if they are missing

@@ -73,6 +73,17 @@ function Causes({ row, position }: { row: SubscriptionFate; position: EventPosit
   );
 }
 
+function WorkerValue({ label, value }: { label: string; value: unknown }) {
+  if (value === undefined) return null;
+  const json = JSON.stringify(value);
+  return (
+    <details className="small" open={json.length < 500}>
+      <summary>{label}</summary>
+      <code>{json}</code>
+    </details>
+  );
+}
+
 /** What became of the event in one subscription. */
 export function FateRow({
   row,
@@ -115,6 +126,9 @@ export function FateRow({
         <Track row={row} axis={axis} />
         <p className="small">{meaningOf(row)}</p>
         {row.error && row.attempts.length === 0 && <p className="small">{row.error.message}</p>}
+        <WorkerValue label="Progress" value={row.progress} />
+        <WorkerValue label="Result" value={row.result} />
+        {row.resultError && <p className="small">{row.resultError}</p>}
         <Steps row={row} />
         {row.file && <code>{row.file.url}</code>}
       </div>

@@ -1,0 +1,39 @@
+import { MillraceError } from '../errors.js';
+
+/** An entry of an ack's `results`, as JSON. */
+export type ResultEntry = string;
+
+/** The error for a result or a progress that Millrace does not keep. */
+export const valueDropped = (reason: string): MillraceError =>
+  new MillraceError('CLIENT.VALUE_DROPPED', reason);
+
+/** The entry that tells a result's readers why it is missing. */
+export const errorEntry = (error: unknown): ResultEntry =>
+  JSON.stringify({ error: `The worker cannot send the result: ${error}`.slice(0, 500) });
+
+/**
+ * Writes a handler's value as JSON. It gives a huge object up early.
+ * @throws if the value is too large, is no JSON, or would make Millrace refuse the whole request
+ */
+export function jsonOf(value: unknown, maxBytes: number): string {
+  let members = 0;
+  const tooLarge = () => new RangeError(`It has more than ${maxBytes} bytes of JSON.`);
+  const json: string | undefined = JSON.stringify(value, (key, member) => {
+    if (++members > maxBytes) throw tooLarge();
+    if (key === '__proto__' || (key === 'constructor' && member?.prototype !== undefined))
+      throw new TypeError(`It has the key ${key}.`);
+    return member;
+  });
+  if (json === undefined) throw new TypeError('It is no JSON value.');
+  if (new TextEncoder().encode(json).length > maxBytes) throw tooLarge();
+  return json;
+}
+
+/** The entry for a handler's return value. An unusable one must not fail the finished work. */
+export function entryOf(value: unknown, maxBytes: number): ResultEntry {
+  try {
+    return `{"value":${jsonOf(value, maxBytes)}}`;
+  } catch (error) {
+    return errorEntry(error);
+  }
+}
