@@ -115,6 +115,30 @@ describe('subscription form', () => {
     });
   });
 
+  it('limits a queue, shows who waits, and removes the limit', async () => {
+    const own = await harness.millrace.createTopic({ partitions: 2 });
+    const page = await harness.open(`/new-subscription?topic=${own}&kind=queue`, { allowErrors });
+    for (const group of ['tenant', 'key']) {
+      await unfold(page, `Limits for each ${group}`);
+      await choose(page, `Limit each ${group}`, 'On');
+    }
+    await fill(page, { 'At once, for each tenant': '2', 'At once, for each key': '3' });
+    await expectFault(page, 'At once, for each key', 'is above perTenant.concurrency');
+    await expectGoodLooks(page, 'limits-form');
+    await fill(page, { 'At once, for each key': '1' });
+    const id = await create(page);
+    for (const key of [HOSTILE, HOSTILE, undefined, undefined, undefined])
+      await harness.millrace.library().publish(own, { tenant, key });
+    await expectText(page, '2 at once for each tenant');
+    await expectText(page, 'It got events without a key');
+    await expectGoodLooks(page, 'limits-overview');
+    await page.getByRole('link', { name: 'Edit', exact: true }).last().click();
+    await unfold(page, 'Limits for each key');
+    await choose(page, 'Limit each key', 'Off');
+    expect(await save(page)).toEqual(['{"queue":{"perKey":null}}', 200]);
+    expect(await read(id)).toMatchObject({ queue: { perTenant: { concurrency: 2 } } });
+  });
+
   it('creates a stream from a time, with a key that may not read events', async () => {
     const page = await openNew('stream', await harness.millrace.createKey({ scopes: ['manage'] }));
     await expectText(page, 'needs the scope consume');

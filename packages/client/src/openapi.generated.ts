@@ -4318,7 +4318,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -10056,6 +10056,27 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
+                        /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
+                        limited?: number;
+                        /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
+                        limitedGroups?: {
+                            /** @enum {string} */
+                            limit: "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
+                            tenant: string | null;
+                            /** @description Its first 200 bytes. Null for a tenant's limit, and for the scope `read`. */
+                            key: string | null;
+                            waiting: number;
+                        }[];
+                        /**
+                         * Format: date-time
+                         * @description The newest event that `perTenant` did not apply to.
+                         */
+                        lastWithoutTenantAt?: string;
+                        /**
+                         * Format: date-time
+                         * @description The newest event that `perKey` or `debounce` did not apply to.
+                         */
+                        lastWithoutKeyAt?: string;
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
                             /** @description Those that it got as bytes. */
@@ -10068,6 +10089,27 @@ export interface operations {
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     } | {
+                        /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
+                        limited?: number;
+                        /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
+                        limitedGroups?: {
+                            /** @enum {string} */
+                            limit: "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
+                            tenant: string | null;
+                            /** @description Its first 200 bytes. Null for a tenant's limit, and for the scope `read`. */
+                            key: string | null;
+                            waiting: number;
+                        }[];
+                        /**
+                         * Format: date-time
+                         * @description The newest event that `perTenant` did not apply to.
+                         */
+                        lastWithoutTenantAt?: string;
+                        /**
+                         * Format: date-time
+                         * @description The newest event that `perKey` or `debounce` did not apply to.
+                         */
+                        lastWithoutKeyAt?: string;
                         partitions?: {
                             partition: number;
                             /** @description Every event before it is delivered or stored as a pending record. */
@@ -13212,7 +13254,7 @@ export interface operations {
                             attempts: components["schemas"]["AttemptView"][];
                             hasEarlierAttempts: boolean;
                             /** @enum {string} */
-                            heldBy?: "breaker" | "backlog" | "no-reader" | "destination";
+                            heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
                             error?: components["schemas"]["AttemptFaultView"];
                             /** @description A leased message's newest progress. It and the next two need the scope `consume`, or `publish` with `messageId`. */
                             progress?: unknown;
@@ -14598,7 +14640,7 @@ export interface operations {
                          * @description Why there are none although messages wait.
                          * @enum {string}
                          */
-                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
+                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit" | "limited";
                         /** @description The reason in words, and how to end it. */
                         message?: string;
                         /** @description The result for each receipt in `ack`, in the same order. Each is final. */
@@ -15083,6 +15125,27 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
+                        /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
+                        limited?: number;
+                        /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
+                        limitedGroups?: {
+                            /** @enum {string} */
+                            limit: "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
+                            tenant: string | null;
+                            /** @description Its first 200 bytes. Null for a tenant's limit, and for the scope `read`. */
+                            key: string | null;
+                            waiting: number;
+                        }[];
+                        /**
+                         * Format: date-time
+                         * @description The newest event that `perTenant` did not apply to.
+                         */
+                        lastWithoutTenantAt?: string;
+                        /**
+                         * Format: date-time
+                         * @description The newest event that `perKey` or `debounce` did not apply to.
+                         */
+                        lastWithoutKeyAt?: string;
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
                             /** @description Those that it got as bytes. */

@@ -19,6 +19,7 @@ import {
   type WaitingEvent,
 } from './delivery-shapes.js';
 import { deliveryStatusRequest } from './delivery-status.js';
+import { limitStatsFields } from './limit-stats.js';
 import type { ModuleName } from './module-names.js';
 import { aboutSubscription, anyList, naturalNumber } from './request-schemas.js';
 import { leaderEpochsSchema } from './subscriptions.contracts.js';
@@ -121,6 +122,7 @@ export type SeekRequest = s.Infer<typeof seekRequest>;
 
 /** A subscription's progress, and the number of its pending records. */
 export const deliveryStatsFields = {
+  ...limitStatsFields,
   partitions: s.array(progressSchema),
   pending: pendingCountsSchema,
   maxPending: s.integer('Limit of pending records per process. Further events stay in the log.'),

@@ -1,6 +1,7 @@
 import * as s from '#common/json/schema.js';
 import { defineRequest } from './contract.js';
 import type { AttemptFault, ChosenEvent, GapReason } from './delivery-shapes.js';
+import { limitSettings } from './limit-stats.js';
 import type { ModuleName } from './module-names.js';
 import { naturalNumber } from './request-schemas.js';
 
@@ -34,7 +35,7 @@ export const isUnfinished = (state: string): boolean =>
   state !== 'dead-letter' && ['pending', ...pendingRecordStates].includes(state);
 
 /** What keeps an active subscription from delivering. */
-export const holds = ['breaker', 'backlog', 'no-reader', 'destination'] as const;
+export const holds = ['breaker', 'backlog', 'no-reader', 'destination', ...limitSettings] as const;
 
 /** An event's delivery status in one subscription, as the module that delivers has stored it. */
 export interface DeliveryStatus {

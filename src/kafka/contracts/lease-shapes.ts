@@ -71,6 +71,8 @@ export interface QueueCounts extends MessageCounts {
   readonly unreadFrom: Readonly<Record<number, number>>;
   /** Ready and blocked messages that workers can get without waiting for a time or a limit. */
   readonly available: number;
+  /** Ready messages that wait for `perTenant` or `perKey`; missing: the queue has neither. */
+  readonly limited?: number;
   /** Partitions whose unread messages workers cannot get at present. */
   readonly stopped: readonly number[];
   /** Since when the oldest message has been due, Unix milliseconds; null: none is due. */
@@ -79,7 +81,7 @@ export interface QueueCounts extends MessageCounts {
 
 /** Why a queue hands out nothing although messages wait. */
 export interface Hold {
-  readonly reason: StallReason | 'rate-limit';
+  readonly reason: StallReason | 'rate-limit' | 'limited';
   /** The reason why the messages wait, and its remedy. */
   readonly message: string;
   /** RFC 3339; null: it is no stall, or has not lasted long enough to count as one. */

@@ -9,6 +9,7 @@ import {
 } from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
 import type { Demand, LeasedOffsets, Settlement } from './lease-shapes.js';
+import { limitStatsFields } from './limit-stats.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
 import * as sample from './samples.js';
@@ -29,6 +30,7 @@ export const queueStatsFields = {
   oldestAgeSeconds: s.integer(
     'How long the oldest unfinished message has been due; 0 if none is due.',
   ),
+  ...limitStatsFields,
 };
 export type QueueStats = s.ObjectOf<typeof queueStatsFields>;
 
@@ -143,7 +145,10 @@ export const receivedSchema = s.object({
   ),
   status: s.optional(s.choice(['paused', 'disabled', 'stalled'], 'Why there are none.')),
   reason: s.optional(
-    s.choice([...stallReasons, 'rate-limit'], 'Why there are none although messages wait.'),
+    s.choice(
+      [...stallReasons, 'rate-limit', 'limited'],
+      'Why there are none although messages wait.',
+    ),
   ),
   message: s.optional(s.string('The reason in words, and how to end it.')),
   results: s.optional(

@@ -6,6 +6,7 @@ import {
   type OnModuleDestroy,
 } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import { Quotas } from '#common/quota/quotas.js';
@@ -27,6 +28,9 @@ import {
 } from './delivery-module.options.js';
 import { DeliveryEngine, type DeliveryLimits } from './engine/delivery-engine.js';
 import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
+import { LimitReportStore } from './persistence/limit-reports.js';
+
+const REPORT_LIMITS_EVERY_MS = 1_000;
 
 /** Runs the delivery engine of a module for the lifetime of the process. */
 @Injectable()
@@ -49,6 +53,8 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     quotas: Quotas,
     decoder: RecordDecoder,
     decodingListener: DecodingReports,
+    private readonly limitReports: LimitReportStore,
+    tasks: TaskRunner,
   ) {
     const { module } = options;
     this.logger = new Logger(`Delivery ${module}`);
@@ -67,6 +73,11 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       lookAhead: quotas.of('look_ahead_bytes'),
     });
     mode.watch(this.engine);
+    tasks.add({
+      name: `Reporting the limits of ${module}`,
+      everyMs: REPORT_LIMITS_EVERY_MS,
+      run: () => this.reportLimits(clock.now().getTime()),
+    });
   }
 
   /** Starts when all subscriptions are known, because the floor passes events of unknown ones. */
@@ -95,6 +106,13 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   /** See `DeliveryEngine.saveResults`. */
   saveResults(request: DeliveryStatusRequest): Promise<void> {
     return this.engine.saveResults(request);
+  }
+
+  private reportLimits(now: number): Promise<void> {
+    const limited = [...this.engine.allSubscribers].filter(
+      (each) => each.hasFlowControl || this.limitReports.hasWaitsOf(each.state.uid),
+    );
+    return this.limitReports.put(limited.flatMap(({ limitWatch }) => limitWatch.reports(now)));
   }
 
   private async begin(): Promise<void> {

@@ -19,6 +19,7 @@ import { DeadLetterStore } from './persistence/dead-letter.store.js';
 import { DelayedStore } from './persistence/delayed.store.js';
 import { deliveryMigrations } from './persistence/delivery-migrations.js';
 import { laneTables } from './persistence/lane-tables.js';
+import { LimitReportStore } from './persistence/limit-reports.js';
 import { NewDeadLetters } from './persistence/new-dead-letters.js';
 import { ProgressQueries } from './persistence/progress-queries.js';
 import { RedriveStore } from './persistence/redrive.store.js';
@@ -38,6 +39,7 @@ const stores = [
   PostgresCheckpointStore,
   DeadLetterStore,
   DelayedStore,
+  LimitReportStore,
   NewDeadLetters,
   ProgressQueries,
   RedriveStore,

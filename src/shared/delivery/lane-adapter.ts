@@ -8,7 +8,10 @@ import type {
   DeliveryStatusRequest,
   EventPosition,
 } from '#kafka/contracts/delivery-status.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  flowSettingsOf,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
 import {
@@ -22,6 +25,7 @@ import {
 import { DeliveryProcess } from './delivery-process.js';
 import type { DeliveryLimits } from './engine/delivery-engine.js';
 import type { DeliveryPolicies } from './engine/ports.js';
+import { LimitReportStore } from './persistence/limit-reports.js';
 import { SeekStore } from './persistence/seeks.js';
 import { laneStatus, type LaneStatusRow } from './status/lane-status.js';
 import { SubscriptionProgress } from './status/subscription-progress.js';
@@ -42,14 +46,18 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     private readonly seeks: SeekStore,
     private readonly operations: OperationStore,
     private readonly delivery: DeliveryProcess,
+    private readonly limitReports: LimitReportStore,
   ) {}
 
   get maxPending(): number | undefined {
     return this.options.reportsStalls ? undefined : this.limits.maxPending;
   }
 
-  stats(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object> {
-    return this.statsSource.execute(subscription, ownEventsOnly);
+  async stats(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object> {
+    const stats = await this.statsSource.execute(subscription, ownEventsOnly);
+    const reported = await this.limitReports.stats(subscription.uid, flowSettingsOf(subscription));
+    // A queue's own count of `limited` is newer.
+    return { ...reported, ...stats };
   }
 
   async nextOffsets(subscription: SubscriptionState): Promise<ReadonlyMap<number, number>> {

@@ -4,7 +4,7 @@ import { Failure } from '../failure.js';
 import { finish } from '../operation.js';
 import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { examples, facts, table } from '../text.js';
 import { jsonObject } from '../values.js';
 import { addCreateSubscription } from './create-subscription.js';
 
@@ -101,7 +101,11 @@ async function show(session: Session, id: string) {
   const { state, message, since, losesAt, lastGap: gap, certificateExpiresAt } = found.health;
   const lastGap = gap && { ...gap, events: gap.events || 'unknown' };
   const health = { health: state, reason: message, since, losesAt, lastGap, certificateExpiresAt };
-  const { partitions, ...numbers } = stats as { partitions?: object[] };
+  const {
+    partitions,
+    limitedGroups = [],
+    ...numbers
+  } = stats as { partitions?: object[]; limitedGroups?: object[] };
   const { subject, expiresAt } = found.webhook?.clientCertificate ?? {};
   // Only `--json` has the PEM, which would fill the screen.
   const clientCertificate = expiresAt ? { subject, expiresAt } : null;
@@ -111,7 +115,8 @@ async function show(session: Session, id: string) {
     { id, name: found.name, topic, kind, ...health, tenant, ...raw, filter, settings, ...numbers },
     partitions,
   );
-  await session.show({ ...found, stats }, text);
+  const waits = limitedGroups.length > 0 ? `\n\n${table(limitedGroups)}` : '';
+  await session.show({ ...found, stats }, text + waits);
 }
 
 async function update(session: Session, id: string, settings: object) {

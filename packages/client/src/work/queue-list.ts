@@ -1,6 +1,7 @@
-import { requireThat } from '../errors.js';
+import { requireThat, warn } from '../errors.js';
 import { known } from '../options.js';
 import { DEFINITION, type QueueDefinition } from './ensure-queue.js';
+import type { QueueMessage } from './handler.js';
 
 /** One of a worker's queues. With `topic`, the worker creates it if it is missing. */
 export interface WorkQueue extends Partial<QueueDefinition> {
@@ -36,4 +37,21 @@ export function listOf(queues: WorkQueues, options: Partial<QueueDefinition>): W
     'Give every queue a weight above 0, or give none a weight.',
   );
   return list;
+}
+
+/** Warns of an event that the queue's settings cannot apply to, unless `warned` has that warning. */
+export function warnIfUngrouped(
+  { id, queue }: WorkQueue,
+  { event, key, keyBase64 }: QueueMessage,
+  warned: Set<string>,
+): void {
+  if (!queue) return;
+  const lacks = (setting: string, what: string): void => {
+    const text = `The queue "${id}" cannot apply ${setting} to events without a ${what}. Publish them with the field ${what}.`;
+    if (!warned.has(text)) warn(text);
+    warned.add(text);
+  };
+  if (queue.perTenant && event.tenant === undefined) lacks('perTenant', 'tenant');
+  if ((queue.perKey || queue.debounce) && (key ?? keyBase64) === undefined)
+    lacks(queue.debounce ? 'debounce' : 'perKey', 'key');
 }

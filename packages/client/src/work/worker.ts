@@ -9,7 +9,13 @@ import type { QueueMessage, WorkHandler, WorkOptions } from './handler.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
 import { OverdueHandlers } from './overdue-handlers.js';
 import { Priorities } from './priorities.js';
-import { definitionIn, listOf, type WorkQueue, type WorkQueues } from './queue-list.js';
+import {
+  definitionIn,
+  listOf,
+  warnIfUngrouped,
+  type WorkQueue,
+  type WorkQueues,
+} from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
 import { Settler, type Pending, type Settlement } from './settler.js';
@@ -59,6 +65,7 @@ export class Worker<Data> {
   readonly #alarm = new Alarm(() => this.#checkDeadlines());
   readonly #failures: unknown[] = [];
   readonly #overdue = new OverdueHandlers();
+  readonly #warned = new Set<string>();
   readonly #stallReasons = new Map<string, string | undefined>();
   /** One for each queue. */
   #receivers: Receiver<Data>[] = [];
@@ -264,6 +271,7 @@ export class Worker<Data> {
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
     const queue = job.receiver.queue.id;
     this.#overdue.check(queue, message);
+    warnIfUngrouped(job.receiver.queue, message, this.#warned);
     job.isRunning = true;
     const failed = (error: unknown): void => {
       handlerEnded(job);

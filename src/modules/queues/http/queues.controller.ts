@@ -16,6 +16,7 @@ import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
+import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
@@ -207,10 +208,11 @@ export class QueuesController {
   @ApiResponse({ status: 200, schema: shownStats(queueStatsFields) })
   async stats(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<object> {
     const { uid } = await this.access.require(principal, id);
-    return this.inspect.stats({
+    const stats = await this.inspect.stats({
       subscriptionUid: uid,
       ownEventsOnly: !seesTopicFigures(principal),
     });
+    return visibleStats(principal, stats);
   }
 
   private async settle(

@@ -18,6 +18,7 @@ import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
+import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { ReceiveMessages } from '../use-cases/receive-messages.js';
 import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
@@ -43,10 +44,11 @@ export class QueuesHandlers {
     @Payload('id') id: string,
   ): Promise<object> {
     const { uid } = await this.access.require(principal, id);
-    return this.inspect.stats({
+    const stats = await this.inspect.stats({
       subscriptionUid: uid,
       ownEventsOnly: !seesTopicFigures(principal),
     });
+    return visibleStats(principal, stats);
   }
 
   @HandlesRequest(receiveMessages)

@@ -21,6 +21,7 @@ import {
   acceptedHeaders,
   startedSeekSchema,
 } from '#shared/subscriptions/http/operation.dto.js';
+import { visibleStats } from '#shared/subscriptions/visible-stats.js';
 import type { SubscriptionStats } from '../kinds/delivery-kinds.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
@@ -143,7 +144,7 @@ export class SubscriptionActionsController {
   ): Promise<SubscriptionStats> {
     const ownEventsOnly = !seesTopicFigures(principal);
     const stats = await this.askDelivery.execute(principal, id, 'stats', { ownEventsOnly });
-    return hasScope(principal, 'manage') ? stats : withoutAnswer(stats);
+    return hasScope(principal, 'manage') ? stats : visibleStats(principal, withoutAnswer(stats));
   }
 
   @Get('gaps')

@@ -2,7 +2,7 @@ import type { AttemptFault, DebugInfo, EventSummary } from '#kafka/contracts/del
 import type { Batch } from './batch.js';
 import type { EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
-import type { Claim, LimitName, Scope } from './limit-group.js';
+import type { Claim, Group } from './limit-group.js';
 import type { RetryPause } from './retry-schedule.js';
 
 /** The states of a delivery. docs/design/engine.md draws them, and a test compares the names. */
@@ -209,7 +209,7 @@ export class Delivery implements Keyed {
   }
 
   /** The limit that it waits for, although it is `ready` or due; undefined: none. */
-  get waitsFor(): { readonly scope: Scope; readonly limit: LimitName } | undefined {
+  get waitsFor(): Pick<Group, 'scope' | 'name' | 'limit'> | undefined {
     return this.claim?.waitsIn;
   }
 

@@ -25,6 +25,10 @@ export function tenantOf(orderKey: string | null): string | undefined {
   return end > 1 ? Buffer.from(orderKey!.slice(1, end), 'latin1').toString() : undefined;
 }
 
+/** The record's key in an order key, as latin1. */
+export const keyOf = (orderKey: string): string =>
+  orderKey.startsWith(MARK) ? orderKey.slice(orderKey.indexOf(END) + 1) : orderKey;
+
 const SLOTS = 65_536;
 const SLOTS_OF_A_TENANT = 2_048;
 

@@ -151,6 +151,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (!this.subscriber.matches(this.owner.topicId, read)) return false;
     const { offset, orderKey: recordKey } = read;
     const tenant = this.subscriber.takesTurns ? read.event.tenant : undefined;
+    if (this.subscriber.hasFlowControl) this.subscriber.limitWatch.check(read);
     const first = this.subscriber.firstDue(read);
     const due = typeof first === 'number' ? first : null;
     const fault = typeof first === 'number' ? undefined : (first ?? undefined);

@@ -12,6 +12,7 @@ import type { RetrySchedule } from '../core/retry-schedule.js';
 import type { BulkPace } from './bulk-pace.js';
 import { SubscriptionDecoding, type DecodingServices } from './decoding.js';
 import type { LaneOwner } from './lane-owner.js';
+import { LimitWatch } from './limit-watch.js';
 import type { DeliverableEvent, LoggedEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
 
@@ -64,6 +65,7 @@ export abstract class Subscriber {
   readonly budget: PendingBudget;
   readonly decoding: SubscriptionDecoding;
   readonly groups: GroupLimits;
+  readonly limitWatch: LimitWatch;
   protected readonly lanes = new Set<SubscriberLane>();
   protected readonly rate: RateLimit;
   /** The partitions of the topic, including those of other processes. */
@@ -78,6 +80,7 @@ export abstract class Subscriber {
     burstMs?: number,
   ) {
     this.budget = new PendingBudget(services.maxPending);
+    this.limitWatch = new LimitWatch(this, this.lanes, services.log);
     this.decoding = new SubscriptionDecoding(this, services);
     this.matcher = new SubscriptionMatcher(current, services.decodingListener);
     this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
@@ -125,6 +128,11 @@ export abstract class Subscriber {
 
   get ordered(): boolean {
     return this.policy.ordered;
+  }
+
+  /** Whether it has `perTenant`, `perKey` or `debounce`. */
+  get hasFlowControl(): boolean {
+    return this.groups.isOn || this.policy.debounce != null;
   }
 
   /** Whether the tenants of its events take turns. */

@@ -13,6 +13,7 @@ import { AddGroupLimits1798244000000 } from './migrations/1798244000000-add-grou
 import { AddEarlyEnds1798244020000 } from './migrations/1798244020000-add-early-ends.js';
 import { AddResults1798244050000 } from './migrations/1798244050000-add-results.js';
 import { KeepDebugInfo1798244070000 } from './migrations/1798244070000-keep-debug-info.js';
+import { AddLimitReports1798244030001 } from './migrations/1798244030001-add-limit-reports.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -31,4 +32,5 @@ export const deliveryMigrations = [
   AddEarlyEnds1798244020000,
   AddResults1798244050000,
   KeepDebugInfo1798244070000,
+  AddLimitReports1798244030001,
 ];

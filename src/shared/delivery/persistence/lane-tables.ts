@@ -5,6 +5,7 @@ import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { removeDelayed } from './delayed.store.js';
 import { EARLY_END, removeEarlyEnds } from './early-ends.js';
+import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
 import { containsOffset } from './packed-offsets.js';
 import { removeResults } from './results.js';
 
@@ -17,6 +18,7 @@ const SMALL_TABLES = [
   'dead_letter_announcements',
   'new_dead_letters',
   'stalls',
+  'limit_reports',
 ];
 
 const milliseconds = (column: string): string => `round(extract(epoch FROM ${column}) * 1000)`;
@@ -95,11 +97,15 @@ const LOWEST_DELAYED = `(
 
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
 export const laneTables: KindTables = {
-  status: { columns: `${LANE}, ${PENDING}, ${RESULT}, ${EARLY_END} AS "earlyEnd"`, joins: JOINS },
+  status: {
+    columns: `${LANE}, ${AWAITED_LIMIT}, ${PENDING}, ${RESULT}, ${EARLY_END} AS "earlyEnd"`,
+    joins: JOINS,
+  },
 
   backlogs: (manager, uids) =>
     manager.query(
       `SELECT uid, positions, waiting, retrying, "deadLetters", "failingSince", failure, stall,
+         "limitedAt", "onlyLimitedAt",
          least(untried_due, delayed_due) AS "firstDue",
          CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
        FROM (
@@ -121,6 +127,7 @@ export const laneTables: KindTables = {
          FROM endpoints WHERE subscription_uid = ANY ($1) AND failing_since IS NOT NULL) AS failing
          USING (uid)
        FULL JOIN (${FIRST_DELAYED}) AS delayed USING (uid)
+       FULL JOIN (${LIMIT_FACTS}) AS limited USING (uid)
        FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`,
       [uids],
     ),

@@ -1,5 +1,6 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
+import type { LimitSetting } from '#kafka/contracts/limit-stats.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import {
   briefError,
@@ -39,6 +40,8 @@ export interface LaneStatusRow extends StatusRow {
   readonly earlyEnd?: EarlyCause | null;
   /** The result of the event's newest ack, until it expires. */
   readonly result?: { readonly json: string | null; readonly error: string | null } | null;
+  /** The limit that the event waited for at the owner's last report. */
+  readonly awaitedLimit?: LimitSetting | null;
   /** Newest first. */
   readonly pending: readonly EventPendingRecord[];
 }
@@ -57,6 +60,21 @@ export interface LaneQuestion {
  * the position and the lack of an exception. Pure.
  */
 export function laneStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatus {
+  const status = storedStatus(question, row);
+  const { state, heldBy } = status;
+  if (!row.awaitedLimit || !MAY_BE_LIMITED.has(state) || heldBy === 'breaker') return status;
+  // It has its key's turn, and its time has come.
+  const turn = {
+    state: state === 'parked' ? 'due' : state,
+    waitsForOffset: undefined,
+    until: undefined,
+  };
+  return { ...status, ...turn, heldBy: row.awaitedLimit };
+}
+
+const MAY_BE_LIMITED = new Set<DeliveryStatus['state']>(['pending', 'due', 'retrying', 'parked']);
+
+function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatus {
   const waiting = row.pending.find(({ state }) => state !== 'dead' && state !== 'done');
   const dead = row.pending.find(({ state }) => state === 'dead');
   const error = (waiting ?? dead)?.error;

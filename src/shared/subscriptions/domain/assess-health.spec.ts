@@ -136,6 +136,16 @@ describe("a subscription's health", () => {
     expect([webhook.at(52), webhook.alerts]).toEqual(['healthy', ['stalled', 'recovered']]);
   });
 
+  it('raises no alert while events wait for a limit, but does when its workers have gone', () => {
+    const queue = new Checked({});
+    queue.at(0);
+    queue.facts = { limitedAt: START + 399_000, onlyLimitedAt: START + 399_000 };
+    expect(queue.at(400)).toBe('behind limited');
+    queue.facts = { ...queue.facts, limitedAt: START + 799_000 };
+    expect([queue.at(800), queue.alerts]).toEqual(['behind slow', []]);
+    expect(queue.at(1_100)).toBe('stalled no-progress');
+  });
+
   it('stalls and warns if no worker takes a delayed message that its position has passed', () => {
     const queue = new Checked();
     queue.retention = { ms: 1_800_000, bytes: Infinity };

@@ -116,6 +116,8 @@ const STUCK = {
   batch: 'It writes no file for a partition where events wait.',
 };
 
+const LIMITED = 'Events wait for the limits of their tenant or key. Its stats say whose.';
+
 const NO_ROOM =
   'It has no room for more undelivered events. Retry its waiting events, or redrive or delete its dead letters.';
 
@@ -139,7 +141,13 @@ export const standstills: ReadonlySet<unknown> = new Set<HealthReason>([
 ]);
 
 /** The reasons that only a complete `Wait` can end. */
-const BY_WAIT = new Set([...standstills, 'slow', 'short-retention', 'partition-offline']);
+const BY_WAIT = new Set([
+  ...standstills,
+  'slow',
+  'limited',
+  'short-retention',
+  'partition-offline',
+]);
 
 /** How long a subscription holds events back on purpose, to fill a batch. */
 function collectingMs({ kind, settings }: SubscriptionState): number {
@@ -174,7 +182,8 @@ function standstill(
   if (wait.offlineSince !== null && now - wait.offlineSince >= limits.failsAfterMs)
     return verdict('stalled', 'partition-offline', 'Kafka does not serve all of its topic.');
   if (status !== 'active' || wait.unmovedSince === null) return undefined;
-  const unmovedSince = Math.max(wait.unmovedSince, Date.parse(since));
+  // A tenant or key at its limit holds the position, although the subscription works.
+  const unmovedSince = Math.max(wait.unmovedSince, Date.parse(since), facts.limitedAt ?? 0);
   // Only progress ends a standstill. Another process may have watched it for longer than this one.
   const lasts = (reason: HealthReason, ms: number): boolean =>
     now - unmovedSince >= ms ||
@@ -191,7 +200,9 @@ function standstill(
 function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
   const { subscription, facts, wait, now } = seen;
   if (now - (wait.oldestAt ?? now) >= limits.behindAfterMs + collectingMs(subscription))
-    return verdict('behind', 'slow', SLOW[subscription.kind]);
+    return now - (facts.onlyLimitedAt ?? -Infinity) < limits.behindAfterMs
+      ? verdict('behind', 'limited', LIMITED)
+      : verdict('behind', 'slow', SLOW[subscription.kind]);
   if (facts.retrying)
     return verdict('behind', 'retrying', 'Events have failed, and wait for their next attempt.');
   if (!isExpiring(seen)) return undefined;

@@ -23,6 +23,10 @@ export interface BacklogFacts {
   readonly delayed?: Readonly<
     Record<string, readonly [topicId: string, offset: number, due: number]>
   > | null;
+  /** When events last waited for a limit while the consumer worked or had nothing to get, Unix ms. */
+  readonly limitedAt?: number | null;
+  /** When events last waited for a limit, and none for the consumer, Unix milliseconds. */
+  readonly onlyLimitedAt?: number | null;
   readonly hasReader?: boolean;
   /** Whether a stream has had only watchers. They hold no position, so nothing waits for them. */
   readonly isOnlyWatched?: boolean;

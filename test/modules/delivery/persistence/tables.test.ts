@@ -52,6 +52,7 @@ describe("delivery's tables", () => {
     'gaps',
     'health',
     'lanes',
+    'limit_reports',
     'migrations',
     'new_dead_letters',
     'new_gaps',

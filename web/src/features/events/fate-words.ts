@@ -71,6 +71,10 @@ const HOLDS: Words<SubscriptionFate['heldBy']> = {
   backlog: 'The subscription is behind.',
   'no-reader': 'No reader is connected.',
   destination: 'Millrace cannot write to the destination.',
+  'perTenant.concurrency': 'Its tenant is at its limit of concurrent deliveries.',
+  'perTenant.maxPerSecond': 'Its tenant is at its rate limit.',
+  'perKey.concurrency': 'Its key is at its limit of concurrent deliveries.',
+  'perKey.maxPerSecond': 'Its key is at its rate limit.',
 };
 
 /** The present state in sentences; empty if the chip says it all. */

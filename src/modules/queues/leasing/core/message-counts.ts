@@ -18,6 +18,8 @@ export interface QueueRoom {
   readonly onlyScheduled: boolean;
   /** Whether they get only messages that have a row. */
   readonly onlyStored: boolean;
+  /** Whether they get only messages that have their places under `perTenant` and `perKey`. */
+  readonly onlyAdmitted: boolean;
 }
 
 type Messages = readonly (readonly [Delivery, MessageState])[];
@@ -47,6 +49,7 @@ export function countMessages(messages: Messages, room: QueueRoom): LaneCounts {
     if (known === undefined || delivery.offset < known.offset) oldest.set(delivery.state, delivery);
     const isHeld = delivery.offset >= (heldFrom.get(delivery.orderKey) ?? Infinity);
     if (state === 'leased' || isHeld || delivery.state === 'deferring') continue;
+    if (room.onlyAdmitted && (state === 'blocked' || delivery.waitsFor !== undefined)) continue;
     const hasRoom = !room.onlyScheduled && !(room.onlyStored && delivery.rowState === 'none');
     if (hasRoom || delivery.state === 'retrying') counts.available += 1;
   }

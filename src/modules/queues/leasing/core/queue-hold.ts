@@ -12,6 +12,8 @@ export interface QueueFacts {
   readonly cannotRead: boolean;
   /** Whether messages wait for an earlier one of their key. */
   readonly hasBlocked: boolean;
+  /** Whether messages wait for `perTenant` or `perKey`. */
+  readonly hasLimited: boolean;
   readonly isRateLimited: boolean;
   readonly waitsForRegistry: boolean;
   /** Set if the queue has as many rows as it may have. */
@@ -65,6 +67,10 @@ export function holdOf(facts: QueueFacts): QueueHold | undefined {
   }
   if (hasWaiting && facts.isRateLimited)
     return { reason: 'rate-limit', message: 'The queue keeps to its maxPerSecond.', stalls: false };
+  if (facts.hasLimited) {
+    const message = 'The waiting messages belong to tenants or keys that are at their limits.';
+    return { reason: 'limited', message, stalls: false };
+  }
   if (!hasBlocked || (hasWaiting && !cannotRead)) return undefined;
   if (cannotRead) {
     return stall(

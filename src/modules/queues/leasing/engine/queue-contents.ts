@@ -4,6 +4,7 @@ import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { PendingBudget } from '#shared/delivery/core/pending-budget.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
+import { limitWaitsOf } from '#shared/delivery/status/limit-waits.js';
 import { countMessages } from '../core/message-counts.js';
 import type { QueueFacts } from '../core/queue-hold.js';
 import type { LaneLeases } from './lane-leases.js';
@@ -21,25 +22,38 @@ export async function countsOf(
 ): Promise<QueueCounts> {
   const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
   const unreadFrom: Record<number, number> = {};
+  const waits: { limited?: number } = {};
   const stopped: number[] = [];
   const dueTimes: Promise<number>[] = [];
   for (const leases of lanes) {
-    const { position, rows } = leases.owned.lane;
+    const { position, order, rows } = leases.owned.lane;
     const { name } = leases.owned.owner;
     unreadFrom[name.partition] = leases.unreadFrom;
-    const room = { onlyScheduled: isFull, onlyStored: rows.full };
+    // Due messages join the lines of their limits only when somebody looks for the next one.
+    if (order.limits.isOn) order.hasNext(now, false);
+    const { limited } = limitWaitsOf(leases.owned.lane);
+    if (order.limits.isOn) waits.limited = (waits.limited ?? 0) + limited;
+    const room = { onlyScheduled: isFull, onlyStored: rows.full, onlyAdmitted: order.limits.isOn };
     const ofLane = countMessages([...leases.lane.messageStates(now)], room);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
       counts[state] += ofLane[state];
     const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;
-    if (isFull || rows.full || !(moves || leases.catchesUp)) stopped.push(name.partition);
+    // Unread messages behind limited ones mostly wait for the same limits.
+    if (isFull || rows.full || limited > 0 || !(moves || leases.catchesUp))
+      stopped.push(name.partition);
     for (const delivery of ofLane.oldest) {
       const loading = eventOf(leases, delivery, records);
       dueTimes.push(loading.then((event) => (event ? leases.dueSince(event) : Infinity)));
     }
   }
   const oldestAt = Math.min(...(await Promise.all(dueTimes)));
-  return { ...counts, unreadFrom, stopped, oldestAt: oldestAt === Infinity ? null : oldestAt };
+  return {
+    ...counts,
+    ...waits,
+    unreadFrom,
+    stopped,
+    oldestAt: oldestAt === Infinity ? null : oldestAt,
+  };
 }
 
 /**
@@ -101,6 +115,7 @@ export function laneFactsOf(
     scheduled,
     hasWaiting: unread.length > 0 || lanes.some(({ lane }) => lane.base.order.hasReady(now)),
     cannotRead,
+    hasLimited: lanes.some(({ lane }) => lane.base.order.limits.size > 0),
     waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
     // Messages that are not due matter only if they keep the queue from reading others.
     hasBlocked: lanes.some(({ lane }) => lane.hasBlocked(cannotRead ? Infinity : now)),

@@ -11,7 +11,8 @@ export interface ReportedQueue {
 }
 
 function stallOf(hold: Hold | null): Stall | null {
-  if (hold?.stalledSince == null || hold.reason === 'rate-limit') return null;
+  if (hold?.stalledSince == null || hold.reason === 'rate-limit' || hold.reason === 'limited')
+    return null;
   // The kit detects this stall, in the same way for all kinds.
   if (hold.reason === 'registry-unavailable') return null;
   return { reason: hold.reason, message: hold.message, since: hold.stalledSince };

@@ -71,11 +71,12 @@ function Count({
 function Waiting({ stats }: { stats: SubscriptionStats }) {
   if ('backlog' in stats) {
     const { ready, unread, leased, delayed, blocked, deadLetters, oldestAgeSeconds: age } = stats;
+    const { limited = 0 } = stats;
     return (
       <>
         <Count
           label="Ready"
-          count={ready}
+          count={ready - limited}
           hint={
             unread > 0
               ? `${formatCount(unread)} not read yet`
@@ -83,7 +84,12 @@ function Waiting({ stats }: { stats: SubscriptionStats }) {
           }
         />
         <Count label="Leased" count={leased} />
-        <Count label="Held back" count={delayed + blocked} tab="waiting" />
+        <Count
+          label="Held back"
+          count={delayed + blocked + limited}
+          hint={limited > 0 && `${formatCount(limited)} by a limit`}
+          tab={delayed + blocked > 0 ? 'waiting' : undefined}
+        />
         <Count label="Dead letters" count={deadLetters} tab="dead-letters" />
       </>
     );

@@ -29,6 +29,9 @@ export const finding = (
   tab,
 });
 
+/** The warning about events without a tenant or key ends a day after the last one. */
+const LACK_SHOWN_MS = 86_400_000;
+
 const UP_TO_DATE = finding('good', 'It is up to date.', 'No event waits for this subscription.');
 const AFTER_LOSS = finding(
   'info',
@@ -74,7 +77,7 @@ function* ofQueue(
   stats: StatsWith<'backlog'>,
   queue: NonNullable<Subscription['queue']>,
 ): Generator<Finding> {
-  const { ready, unread, leased, delayed, blocked } = stats;
+  const { ready, unread, leased, delayed, blocked, limited = 0 } = stats;
   const limit = queue.maxPerSecond ? ` The queue allows ${queue.maxPerSecond} per second.` : '';
   if (leased + (queue.ordering === 'key' ? delayed : 0) >= queue.maxOutstanding)
     yield finding(
@@ -82,7 +85,7 @@ function* ofQueue(
       `It has reached its limit of ${plural(queue.maxOutstanding, 'outstanding message')}.`,
       'Workers get new messages when they finish leased or delayed ones.',
     );
-  else if (ready > 0 && leased === 0)
+  else if (ready > limited && leased === 0)
     yield finding(
       'warn',
       'Messages are ready, but no worker has a lease.',
@@ -159,7 +162,7 @@ function* ofWebhook(
       advice,
       'deliveries',
     );
-  } else if (!full && lagOf(stats) > 0) yield webhookPace(stats, webhook);
+  } else if (!full && !stats.limited && lagOf(stats) > 0) yield webhookPace(stats, webhook);
   if (retrying + parked > 0) {
     const behind =
       parked > 0 ? `, ${formatCount(parked)} of them behind an earlier event of their key` : '';
@@ -190,11 +193,31 @@ function* ofBatch(
     );
 }
 
+function* ofLimits(stats: StatsWith<'backlog'> | StatsWith<'pending'>): Generator<Finding> {
+  if (stats.limited)
+    yield finding(
+      'info',
+      `${plural(stats.limited, 'event waits', 'events wait')} for the limit of a tenant or key.`,
+      'Other tenants and keys go on.',
+    );
+  const lacks = [
+    ['tenant', stats.lastWithoutTenantAt],
+    ['key', stats.lastWithoutKeyAt],
+  ];
+  for (const [what, at] of lacks)
+    if (at && Date.now() - Date.parse(at) < LACK_SHOWN_MS)
+      yield finding(
+        'warn',
+        `It got events without a ${what}, the last at ${formatTime(at)}.`,
+        `Its settings for each ${what} do not apply to them. Publish them with a ${what}.`,
+      );
+}
+
 function ofKind(
   { queue, webhook, batch }: Subscription,
   stats: SubscriptionStats,
 ): Iterable<Finding> {
-  if ('backlog' in stats) return ofQueue(stats, queue!);
+  if ('backlog' in stats) return [...ofQueue(stats, queue!), ...ofLimits(stats)];
   if (stats.partitions?.length === 0 && !stats.offlinePartitions)
     return [
       finding(
@@ -204,7 +227,9 @@ function ofKind(
       ),
     ];
   if ('readers' in stats) return ofStream(stats);
-  return 'written' in stats ? ofBatch(stats, batch!) : ofWebhook(stats, webhook!);
+  return 'written' in stats
+    ? ofBatch(stats, batch!)
+    : [...ofWebhook(stats, webhook!), ...ofLimits(stats)];
 }
 
 /** Explains a subscription's progress. If it is not active, its health explains its lag. */

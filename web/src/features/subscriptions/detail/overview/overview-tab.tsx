@@ -3,6 +3,7 @@ import { useSubscription } from '../use-subscription';
 import { Figures } from './figures';
 import { HealthPanel } from './health-panel';
 import { LastDeliveries } from './last-deliveries';
+import { LimitsPanel } from './limits-panel';
 import { PartitionsPanel } from './partitions-panel';
 import { SecretPanel } from './secret-panel';
 import { SettingsPanel } from './settings-panel';
@@ -16,6 +17,7 @@ export function OverviewTab() {
       <div className="with-aside">
         <div className="stack">
           <HealthPanel />
+          <LimitsPanel />
           {kind !== 'stream' && <LastDeliveries />}
           <ActivityPlots subscription={id} />
           <PartitionsPanel />

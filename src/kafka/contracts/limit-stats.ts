@@ -1,0 +1,35 @@
+/** How stats say who waits for which limit. This is no contract. */
+import * as s from '#common/json/schema.js';
+
+/** The limits that an event can wait for, named like their settings. */
+export const limitSettings = [
+  'perTenant.concurrency',
+  'perTenant.maxPerSecond',
+  'perKey.concurrency',
+  'perKey.maxPerSecond',
+] as const;
+export type LimitSetting = (typeof limitSettings)[number];
+
+const limitedGroupSchema = s.object({
+  limit: s.choice(limitSettings),
+  tenant: s.nullable(s.string()),
+  key: s.nullable(
+    s.string("Its first 200 bytes. Null for a tenant's limit, and for the scope `read`."),
+  ),
+  waiting: s.integer(),
+});
+export type LimitedGroup = s.Infer<typeof limitedGroupSchema>;
+
+/** A queue or webhook has these stats only with the settings that they name. */
+export const limitStatsFields = s.partial({
+  limited: s.integer(
+    'Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`.',
+  ),
+  limitedGroups: s.array(
+    limitedGroupSchema,
+    'The 20 tenants and keys with the most such events, as of about a second ago.',
+  ),
+  lastWithoutTenantAt: s.time('The newest event that `perTenant` did not apply to.'),
+  lastWithoutKeyAt: s.time('The newest event that `perKey` or `debounce` did not apply to.'),
+});
+export type LimitStats = s.ObjectOf<typeof limitStatsFields>;

@@ -1,0 +1,76 @@
+import {
+  flowSettingsOf,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import type { Lane } from '../core/lane.js';
+import { limitWaitsOf, type LimitWaits } from '../status/limit-waits.js';
+import type { DeliveryLog } from './ports.js';
+import type { ReadEvent } from './read-event.js';
+
+/** What limits and debounce do in one lane. Times are Unix milliseconds; null: the stored one stays. */
+export interface LimitReport extends LimitWaits {
+  readonly uid: string;
+  readonly partition: number;
+  /** See `BacklogFacts`. */
+  readonly limitedAt: number | null;
+  readonly onlyLimitedAt: number | null;
+  readonly withoutTenantAt: number | null;
+  readonly withoutKeyAt: number | null;
+}
+
+interface WatchedLane {
+  readonly lane: Lane;
+  readonly owner: { readonly name: { readonly partition: number } };
+}
+
+/** Observes a subscription's limits for stats, fate and health. It never affects a delivery. */
+export class LimitWatch {
+  /** The timestamps of the newest events that lacked what a setting needs. */
+  private readonly lacked: Record<'tenant' | 'key', number | null> = { tenant: null, key: null };
+
+  constructor(
+    private readonly subscriber: { readonly state: SubscriptionState; readonly busy: number },
+    private readonly lanes: ReadonlySet<WatchedLane>,
+    private readonly log: DeliveryLog,
+  ) {}
+
+  /** Notes a matching event that a limit or the debounce cannot apply to. Logs the first one. */
+  check(read: ReadEvent): void {
+    const { perTenant, perKey, debounce } = flowSettingsOf(this.subscriber.state);
+    if (perTenant && read.event.tenant === undefined) this.lacks(read, 'tenant', 'perTenant');
+    if ((perKey || debounce) && read.orderKey === null)
+      this.lacks(read, 'key', debounce ? 'debounce' : 'perKey');
+  }
+
+  /** One for each lane. @param now Unix milliseconds */
+  reports(now: number): readonly LimitReport[] {
+    const { state, busy } = this.subscriber;
+    const { tenant, key } = this.lacked;
+    const lanes = [...this.lanes];
+    const keepsUp = !lanes.some(
+      ({ lane }) => lane.order.size > 0 || (lane.order.nextDue ?? Infinity) <= now,
+    );
+    return lanes.map(({ lane, owner }) => {
+      const waits = limitWaitsOf(lane);
+      return {
+        uid: state.uid,
+        partition: owner.name.partition,
+        ...waits,
+        limitedAt: waits.limited > 0 && (keepsUp || busy > 0) ? now : null,
+        onlyLimitedAt: waits.limited > 0 && keepsUp ? now : null,
+        // A producer's timestamp may lie in any future.
+        withoutTenantAt: tenant && Math.min(tenant, now),
+        withoutKeyAt: key && Math.min(key, now),
+      };
+    });
+  }
+
+  private lacks({ timestamp }: ReadEvent, what: 'tenant' | 'key', setting: string): void {
+    const { kind, id } = this.subscriber.state;
+    if (this.lacked[what] === null)
+      this.log.warn(
+        `The ${kind} ${id} has ${setting}, which does not apply to its events without a ${what}. Publish them with one.`,
+      );
+    this.lacked[what] = Math.max(this.lacked[what] ?? 0, timestamp);
+  }
+}

@@ -1,0 +1,52 @@
+/** Finds out who waits for which limit. Pure. */
+import type { LimitedGroup, LimitSetting } from '#kafka/contracts/limit-stats.js';
+import type { Delivery } from '../core/delivery.js';
+import type { Lane } from '../core/lane.js';
+import { keyOf, tenantOf } from '../core/order-key.js';
+
+/** A tenant's events are in many partitions, so each of them names more groups than stats show. */
+const GROUPS_OF_A_LANE = 50;
+const SHOWN_GROUPS = 20;
+const SHOWN_KEY_BYTES = 200;
+
+type Line = NonNullable<Delivery['waitsFor']>;
+
+/** The events of one lane that wait for `perTenant` or `perKey`. */
+export interface LimitWaits {
+  readonly limited: number;
+  /** Those with the most events. */
+  readonly groups: readonly LimitedGroup[];
+  /** Of the events in memory, in any order. */
+  readonly offsets: Partial<Record<LimitSetting, number[]>>;
+}
+
+function groupOf([{ scope, name, limit }, waiting]: [Line, number]): LimitedGroup {
+  if (scope === 'perTenant')
+    return { limit: `${scope}.${limit}`, tenant: name, key: null, waiting };
+  const key = Buffer.from(keyOf(name).slice(0, SHOWN_KEY_BYTES), 'latin1').toString();
+  return { limit: `${scope}.${limit}`, tenant: tenantOf(name) ?? null, key, waiting };
+}
+
+/** Takes one step for each delivery of the lane, unless none waits for a limit. */
+export function limitWaitsOf(lane: Lane): LimitWaits {
+  const lines = new Map<Line, number>();
+  const offsets: LimitWaits['offsets'] = {};
+  const { size: limited } = lane.order.limits;
+  for (const { waitsFor, offset } of limited > 0 ? lane.contents.deliveries : []) {
+    if (waitsFor === undefined) continue;
+    lines.set(waitsFor, (lines.get(waitsFor) ?? 0) + 1);
+    (offsets[`${waitsFor.scope}.${waitsFor.limit}`] ??= []).push(offset);
+  }
+  const longest = [...lines].sort((a, b) => b[1] - a[1]).slice(0, GROUPS_OF_A_LANE);
+  return { limited, groups: longest.map(groupOf), offsets };
+}
+
+/** Adds up the groups of several lanes, and returns those with the most events. */
+export function largestGroups(groups: readonly LimitedGroup[]): readonly LimitedGroup[] {
+  const sums = new Map<string, LimitedGroup>();
+  for (const { waiting, ...group } of groups) {
+    const name = JSON.stringify(group);
+    sums.set(name, { ...group, waiting: waiting + (sums.get(name)?.waiting ?? 0) });
+  }
+  return [...sums.values()].sort((a, b) => b.waiting - a.waiting).slice(0, SHOWN_GROUPS);
+}
