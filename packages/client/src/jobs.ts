@@ -7,12 +7,19 @@ import { tokenOf } from './watch.js';
 export const JOB = '/v1/queues/{id}/messages/{eventId}';
 
 /**
- * Names a job: the result of `publish`, or the event's id. If you published the event with a source
- * or a tenant, an id needs them too.
+ * Names a job: the result of `publish` or `schedule`, or the event's id. If you published the event
+ * with a source or a tenant, an id needs them too.
  */
 export type JobRef =
   | string
-  | Readonly<{ id: string; source?: string; tenant?: string; partition?: number; offset?: number }>;
+  | Readonly<{
+      id: string;
+      eventId?: string;
+      source?: string;
+      tenant?: string | null;
+      partition?: number;
+      offset?: number;
+    }>;
 
 /** The state of a job in a queue. */
 export type JobState = ResponseOf<'GET', typeof JOB>;
@@ -27,7 +34,8 @@ export interface FollowOptions {
 /** The parts of a request that name a job. */
 export function addressOf(queue: string, job: JobRef) {
   const named: Exclude<JobRef, string> = typeof job === 'object' ? job : { id: job };
-  const { id: eventId, source, tenant, partition, offset } = named;
+  const { id, eventId = id, source, partition, offset } = named;
+  const tenant = named.tenant ?? undefined;
   return { params: { id: queue, eventId }, query: { source, tenant, partition, offset } };
 }
 

@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { runInNewContext } from 'node:vm';
 
 import { Millrace, type CloudEvent, type MillraceOptions, type Retry } from './index.js';
+import { addressOf } from './jobs.js';
 import { outbox } from './outbox.js';
 import { hang, problem, refuse } from './testing/responses.js';
 
@@ -353,6 +354,13 @@ describe('scheduling an id again', () => {
     expect(new Set(sent[0]!.map((event) => event['idempotencyKey'])).size).toBe(2);
     expect(sent[1]).toEqual(sent[0]);
     await expect(millrace.schedule('t', {}, options)).rejects.toThrow('"id"');
+  });
+
+  it('has a result that names the job of its own firing', () => {
+    expect(addressOf('q', { id: 'a', eventId: 'a~1', tenant: null })).toEqual({
+      params: { id: 'q', eventId: 'a~1' },
+      query: {},
+    });
   });
 
   it('warns once of a dropped repeat, but not of its own retry', async () => {
