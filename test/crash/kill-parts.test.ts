@@ -3,6 +3,7 @@ import { RealMillrace, type Part } from './support/real-millrace.js';
 import { call } from './support/rest.js';
 import { scheduledThroughKill } from './support/scheduler-kills.js';
 import { faultsOfStreams } from './support/stream-kills.js';
+import { WatchedQueue } from './support/watched-queue.js';
 import { faultsOfQueues } from './support/workers.js';
 
 describe('kill -9 under load', () => {
@@ -28,9 +29,23 @@ describe('kill -9 under load', () => {
         await millrace.kill(part);
         await flow();
       }
+      const perTenant = { concurrency: 1, maxPerSecond: null };
+      const held = await WatchedQueue.create(millrace, 'jobs', {
+        ordering: 'key',
+        leaseSeconds: 600,
+        perTenant,
+      });
+      // These leases are too young for pending records, and outlast the restart.
+      await untilPasses(async () =>
+        expect((await held.receive(millrace, 3)).messages).not.toEqual([]),
+      );
       await millrace.kill('application');
       await millrace.start();
       await flow();
+      await untilPasses(async () =>
+        expect((await held.receive(millrace, 100)).messages).not.toEqual([]),
+      );
+      expect(held.faults([]).filter((fault) => fault.includes('concurrency'))).toEqual([]);
       await millrace.kill('everything');
       await millrace.start();
     });

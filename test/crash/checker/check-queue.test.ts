@@ -1,3 +1,4 @@
+import { ConcurrencyChecker } from './check-concurrency.js';
 import { checkQueue, type Ack, type Message, type Received } from './check-queue.js';
 
 const first: Message = { messageId: 'first', key: 'a', partition: 0, offset: 0 };
@@ -27,6 +28,19 @@ function faultsOf(steps: readonly Step[], ordered = true) {
 }
 
 describe('the checker of queues', () => {
+  it('counts the leases of a tenant and of a key until they are settled or expire', () => {
+    const checker = new ConcurrencyChecker({ tenant: 2, key: 1 });
+    const lease = (key: string, now: number) =>
+      checker.received({ receipt: `${now}`, key, tenant: 'a', endsAt: now + 10 }, now);
+    lease('k', 0);
+    lease('k', 10);
+    checker.settling('10');
+    lease('k', 11);
+    lease('l', 12);
+    lease('l', 13);
+    expect([...checker.faults]).toEqual(['concurrency: 3 of a', 'concurrency: 2 of l']);
+  });
+
   it.each<[string, Step[]]>([
     ['messages that are finished in order', both],
     ['a repeat after an ack without a response', [got(first, 0), ack(first, 2), ...both]],

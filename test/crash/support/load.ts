@@ -19,6 +19,8 @@ export interface LoadPlan {
   readonly bytes?: number;
   /** Each event has an `idempotencyKey` instead of an id, and fails alone. */
   readonly hasKeys?: boolean;
+  /** The tenant of a key's events; default: none. */
+  readonly tenantOf?: (key: string) => string;
   /** Replaces the request over REST. @returns undefined if the events must be sent again */
   readonly send?: (events: readonly Sent[]) => Promise<readonly Stored[] | undefined>;
 }
@@ -45,12 +47,13 @@ const pause = (ms: number): Promise<void> =>
     setTimeout(resolve, ms);
   });
 
-const toEvent = ({ key, sequence }: Sent, { bytes, hasKeys }: LoadPlan) => ({
+const toEvent = ({ key, sequence }: Sent, { bytes, hasKeys, tenantOf }: LoadPlan) => ({
   specversion: '1.0',
   [hasKeys ? 'idempotencyKey' : 'id']: `${key}-${sequence}`,
   source: '/load',
   type: 'load',
   partitionkey: key,
+  tenant: tenantOf?.(key),
   data: { key, sequence, ...(bytes === undefined ? {} : { padding: '.'.repeat(bytes) }) },
 });
 

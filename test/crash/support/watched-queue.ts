@@ -1,5 +1,6 @@
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
+import { ConcurrencyChecker } from '../checker/check-concurrency.js';
 import {
   checkQueue,
   nameOf,
@@ -28,7 +29,9 @@ export interface Watched extends Pick<
 
 interface Answer {
   readonly status: number;
-  readonly messages?: readonly (Omit<RestLease, 'key'> & { event: { partitionkey: string } })[];
+  readonly messages?: readonly (Omit<RestLease, 'key'> & {
+    event: { partitionkey: string; tenant?: string };
+  })[];
   readonly results?: readonly { readonly ok?: true; readonly problem?: { status: number } }[];
 }
 
@@ -53,6 +56,7 @@ export class WatchedQueue {
     readonly id: string,
     private readonly ordered: boolean,
     private readonly keepsResults: boolean,
+    private readonly concurrency: ConcurrencyChecker,
   ) {}
 
   /** Creates a queue whose messages, unless told otherwise, never become dead letters. */
@@ -68,7 +72,12 @@ export class WatchedQueue {
       backoffSeconds: [0],
       ...settings,
     };
-    const id = `${topic}-ordering-${queue.ordering}`;
+    const { perTenant, perKey } = settings;
+    const id = `${topic}-${perTenant || perKey ? 'limited' : 'ordering'}-${queue.ordering}`;
+    const most = {
+      tenant: perTenant?.concurrency ?? Infinity,
+      key: perKey?.concurrency ?? Infinity,
+    };
     await call(target, 'POST', '/v1/subscriptions', {
       id,
       topic,
@@ -76,7 +85,12 @@ export class WatchedQueue {
       start: 'earliest',
       queue,
     });
-    return new WatchedQueue(id, queue.ordering === 'key', settings.resultSeconds != null);
+    return new WatchedQueue(
+      id,
+      queue.ordering === 'key',
+      settings.resultSeconds != null,
+      new ConcurrencyChecker(most),
+    );
   }
 
   /** Waits up to a second for messages. */
@@ -87,7 +101,10 @@ export class WatchedQueue {
     const messages = (answer.messages ?? []).map(({ event, ...rest }) => ({
       ...rest,
       key: event.partitionkey,
+      tenant: event.tenant,
     }));
+    for (const each of messages)
+      this.concurrency.received({ ...each, endsAt: Date.parse(each.leaseExpiresAt) }, Date.now());
     this.received.push(...messages.map((message) => ({ ...message, askedAt, cameAt })));
     this.allow([200], answer.status, answer);
     return { status: answer.status, messages };
@@ -100,6 +117,7 @@ export class WatchedQueue {
     messages: readonly Leased[],
   ): Promise<number[]> {
     const sentAt = this.tick();
+    for (const { receipt } of messages) this.concurrency.settling(receipt);
     const answer = await this.post(target, verb, {
       receipts: messages.map(({ receipt }) => receipt),
       ...(verb === 'ack' &&
@@ -130,7 +148,11 @@ export class WatchedQueue {
   /** The faults so far. Messages that are not finished yet count as lost. */
   faults(published: readonly Message[]): string[] {
     const { id, ordered, received, acks, unexpected } = this;
-    const faults = [...unexpected, ...checkQueue(published, { ordered, received, acks })];
+    const faults = [
+      ...unexpected,
+      ...this.concurrency.faults,
+      ...checkQueue(published, { ordered, received, acks }),
+    ];
     return faults.map((fault) => `${id}: ${fault}`);
   }
 

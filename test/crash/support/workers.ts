@@ -109,9 +109,9 @@ export class Workers {
 }
 
 /**
- * Runs `disturb` while a new topic is published to, and workers empty two queues of it: one with
- * ordering and one without.
- * @param disturb gets a function that resolves when both queues have finished more messages
+ * Runs `disturb` while a new topic is published to, and workers empty queues of it: one with
+ * ordering, one without, and one with limits for each tenant and key.
+ * @param disturb gets a function that resolves when all queues have finished more messages
  * @param targets the processes that workers use
  * @returns the faults
  */
@@ -125,11 +125,16 @@ export async function faultsOfQueues(
   const queues = [
     await WatchedQueue.create(millrace, topic, { ordering: 'key', resultSeconds: 3_600 }),
     await WatchedQueue.create(millrace, topic, { ordering: 'none' }),
+    await WatchedQueue.create(millrace, topic, {
+      perTenant: { concurrency: 4, maxPerSecond: 100 },
+      perKey: { concurrency: 2, maxPerSecond: null },
+    }),
   ];
   const teams = queues.map((queue) => new Workers(queue, targets));
   const isAhead = (count: number) =>
     queues.some(({ finished }) => count - finished > LARGEST_BACKLOG);
-  const load = new Load(millrace, { topic, keys: 24, batch: 2, pauseMs: 400, isAhead });
+  const tenantOf = (key: string) => `tenant-${key.at(-1)}`;
+  const load = new Load(millrace, { topic, keys: 24, batch: 2, pauseMs: 400, isAhead, tenantOf });
   const flow = () => Promise.all(teams.map((team) => team.flow()));
   try {
     await flow();

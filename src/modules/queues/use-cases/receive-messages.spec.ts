@@ -37,6 +37,7 @@ function receiveWith(
   results: readonly SettleResult[],
   messages: LeasedMessages | Error = noMessages(),
   request: ReceiveRequest = {},
+  settings: object = {},
 ) {
   const steps: string[] = [];
   const owner = {
@@ -53,12 +54,13 @@ function receiveWith(
     hold: async () => null,
   };
   const access = {
-    require: async () => queue,
+    require: async () => ({ ...queue, kind: 'queue', settings }),
     requireStill: () => queue,
     present: () => queue,
   } as unknown as QueueAccess;
   const owners = {
     with: (_uid: string, work: (found: typeof owner) => unknown) => work(owner),
+    local: () => owner,
   } as unknown as QueueOwners;
   const quotas = { of: () => ({ take: () => () => undefined }) } as unknown as Quotas;
   const topics = new Map() as unknown as StateTable<TopicState>;
@@ -84,6 +86,13 @@ describe('a receive that carries acks', () => {
       results: [{ problem: { code: 'QUEUES.LEASED_AGAIN' } }, { ok: true }],
     });
     expect(steps).toEqual(['ack', 'leased']);
+  });
+
+  it('leases meanwhile on a queue with limits, and releases that if they are not saved', async () => {
+    const settings = { perKey: { concurrency: 1 } };
+    const { steps, receiving } = receiveWith(['not-saved'], largeMessage(), {}, settings);
+    expect(await receiving.catch(problemOf)).toMatchObject({ status: 503 });
+    expect(steps).toEqual(['leased', 'ack', 'release']);
   });
 
   it('confirms them although its wait ends with an error', async () => {

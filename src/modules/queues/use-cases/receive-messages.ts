@@ -64,14 +64,20 @@ export class ReceiveMessages {
   ): Promise<Received> {
     const queue = await this.access.require(principal, id);
     const { ack = [] } = request;
-    const acked = ack.length > 0 ? await this.acknowledge(principal, id, ack) : undefined;
+    const acking = ack.length > 0 ? this.acknowledge(queue, ack) : undefined;
+    if (acking && !this.sharesCommit(queue)) await acking;
     const leave = this.quotas.of('readers').take(holderOf(principal));
-    if (leave === undefined) throw new ShareUsedUp('readers');
+    if (leave === undefined) {
+      await acking;
+      throw new ShareUsedUp('readers');
+    }
     const maxBytes = worker.maxBytes - ack.length * MAX_RESULT_BYTES;
     try {
-      if (request.max === 0) return await this.watch(principal, queue, request, worker, acked);
-      return await this.lease(principal, queue, request, { gone: worker.gone, maxBytes }, acked);
+      if (request.max === 0)
+        return await this.watch(principal, queue, request, worker, await acking);
+      return await this.lease(principal, queue, request, { gone: worker.gone, maxBytes }, acking);
     } catch (error) {
+      const acked = await acking;
       // The queue or the key may end during the wait. The worker must learn that its acks count,
       // and its next request gets the error.
       if (acked && request.waitAfterAck && error instanceof MillraceError) return empty(acked);
@@ -91,15 +97,26 @@ export class ReceiveMessages {
   }
 
   /**
-   * Saves the acks before anything is leased: their keys are then free, and a failure strands no message.
+   * Whether a request's acks and leases go into one commit. A queue with limits stores both, and an
+   * ack frees its place at once. An ordered key is free only after the commit, and requests to
+   * another process could overtake each other.
+   */
+  private sharesCommit(queue: SubscriptionState): boolean {
+    if (queue.kind !== 'queue') return false;
+    const { perTenant, perKey, ordering, debounce } = queue.settings;
+    if (!(perTenant || perKey) || ordering === 'key' || debounce) return false;
+    return this.owners.local(queue.uid) !== undefined;
+  }
+
+  /**
+   * Saves the acks.
    * @throws the error of an ack that the worker must send again, so all results are final
    */
   private async acknowledge(
-    principal: Principal,
-    id: string,
+    queue: SubscriptionState,
     receipts: readonly string[],
   ): Promise<SettleReply> {
-    const settled = await this.settling.execute(principal, id, { verb: 'ack', receipts });
+    const settled = await this.settling.apply(queue, { verb: 'ack', receipts });
     const temporary = settled.errors.find((error) => error?.kind === 'unavailable');
     if (temporary !== undefined) throw temporary;
     return settleReply(settled);
@@ -110,9 +127,15 @@ export class ReceiveMessages {
     queue: SubscriptionState,
     request: ReceiveRequest,
     worker: Worker,
-    acked: SettleReply | undefined,
+    acking: Promise<SettleReply> | undefined,
   ): Promise<Received> {
-    const { count, leases, list } = await this.poll(principal, queue, request, worker);
+    const polling = this.poll(principal, queue, request, worker);
+    await Promise.allSettled([polling, acking]);
+    const { count, leases, list } = await polling;
+    const acked = await acking?.catch(async (error: unknown) => {
+      await this.release(queue, leases);
+      throw error;
+    });
     // A message that leaves no space for the results waits for a request without acks.
     const fits = acked === undefined || list.length <= worker.maxBytes;
     if (count > 0 && fits && !worker.gone.aborted) {

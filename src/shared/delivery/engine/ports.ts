@@ -75,8 +75,15 @@ export interface DelayedRows {
     partitions: readonly number[],
     until: number,
     limit: number,
+    skipped?: SkippedGroups,
   ): Promise<DueRows>;
   count(subscriptionUid: string, now: number): Promise<DelayedCounts>;
+}
+
+/** The tenants and the order keys whose rows a search leaves out. */
+export interface SkippedGroups {
+  readonly tenants: readonly string[];
+  readonly keys: readonly string[];
 }
 
 /** Turns records into JSON, with the schemas of the registry. */

@@ -14,6 +14,7 @@ import type {
   PendingName,
   PendingRecord,
 } from '../core/checkpoint.js';
+import { storedOrderKey } from '../core/order-key.js';
 import type { DelayedCounts, DelayedRows, DueRows } from '../engine/ports.js';
 import { EARLY_ENDS_OF_FLOOR, expireEarlyEnds, removeEarlyEnds } from './early-ends.js';
 import { lockFloor } from './floors.js';
@@ -102,17 +103,20 @@ export class DelayedStore implements DelayedRows {
   }
 
   async dueUntil(
-    ...[subscriptionUid, partitions, until, limit]: Parameters<DelayedRows['dueUntil']>
+    ...[subscriptionUid, partitions, until, limit, skipped]: Parameters<DelayedRows['dueUntil']>
   ): Promise<DueRows> {
     const parameters = [subscriptionUid, partitions, new Date(until)];
+    const tenants = skipped?.tenants.map((tenant) => Buffer.from(tenant)) ?? [];
+    const keys = skipped?.keys.map(storedOrderKey) ?? [];
     const delayed = `pending_records e
       WHERE e.subscription_uid = $1 AND e.state = 'delayed' AND NOT e.blocked
-        AND e.partition = ANY ($2::int[])`;
+        AND e.partition = ANY ($2::int[]) AND (e.tenant = ANY ($5::bytea[])) IS NOT TRUE
+        AND (e.order_key = ANY ($6::bytea[])) IS NOT TRUE`;
     const rows = await this.dataSource.query<PendingRow[]>(
       `(SELECT ${COLUMNS} FROM ${delayed} AND e.due <= $3 ORDER BY e.due, e."offset" LIMIT $4)
        UNION ALL (SELECT ${COLUMNS} FROM ${delayed} AND e.due > $3 ORDER BY e.due LIMIT 1)
        ORDER BY due, "offset"`,
-      [...parameters, limit],
+      [...parameters, limit, tenants, keys],
     );
     const records = rows.map(pendingRecordOf);
     const next = (records.at(-1)?.due ?? until) > until ? records.pop() : undefined;

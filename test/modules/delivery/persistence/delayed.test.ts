@@ -63,6 +63,20 @@ describe('delayed rows', () => {
     expect(backlog!.delayed).toEqual({ [partition.partition]: [expect.any(String), 0, DUE] });
   });
 
+  it('are left out of a search by their tenant or key', async () => {
+    const { uid, partition, ownerEpoch } = await laneWith(0);
+    const owners = [{ tenant: 'ä' }, { orderKey: Buffer.from([255, 0]) }, { tenant: 'ö' }, {}];
+    const writes = owners.map((more, at) =>
+      retry(uid, at, { state: 'delayed', due: DUE, orderKey: null, ...more }),
+    );
+    await store.write([checkpoint(partition, ownerEpoch, { writes })]);
+    const { records } = await delayed.dueUntil(uid, [0], DUE, 9, {
+      tenants: ['ä'],
+      keys: ['\xff\0'],
+    });
+    expect(records).toMatchObject([{ offset: 2, tenant: 'ö' }, { offset: 3 }]);
+  });
+
   it('are found and counted by their due time', async () => {
     const { uid } = await laneWith(5);
     expect(await delayed.dueUntil(uid, [0], DUE - 2, 2)).toMatchObject({

@@ -46,6 +46,11 @@ export class LaneDelays {
     return this.recalled.size + this.limited.size;
   }
 
+  /** The deliveries that `recalledCount` counts. */
+  get allRecalled(): readonly Delivery[] {
+    return [...this.recalled, ...this.limited];
+  }
+
   /** Looks at a delivery that was read or restored, and defers it if it is distant. */
   admit(delivery: Delivery): void {
     const { state, orderKey, attempts, operationId, due } = delivery;

@@ -1,8 +1,10 @@
 import type { AckResult, LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { GroupLimits } from '#shared/delivery/core/group-limits.js';
 import type { PendingBudget } from '#shared/delivery/core/pending-budget.js';
-import type { DelayedCounts, DelayedRows } from '#shared/delivery/engine/ports.js';
+import type { DelayedCounts, DelayedRows, SkippedGroups } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import type { DelayKeeper } from '../core/lane-delays.js';
+import { RecallShares } from '../core/recall-shares.js';
 import type { LaneLeases } from './lane-leases.js';
 
 /** A message stays in memory, or returns to it, if it is due within this time. */
@@ -14,6 +16,10 @@ const TRY_AGAIN_MS = 1_000;
 const SEARCH_AGAIN_MS = 250;
 /** Any process may remove a key's expired first row. The owner finds the next within this time. */
 const SEARCH_KEYS_MS = 15_000;
+/** With limits, a search reads few rows, because most may exceed their group's share. */
+const ROWS_WITH_LIMITS = 250;
+/** How often to check whether a group that the last search skipped has room again. */
+const CHECK_SHARES_MS = 50;
 
 /** An ack of a message that has left memory since its lease. */
 export interface LateAck {
@@ -26,10 +32,16 @@ export interface LateAck {
 const nameOf = ({ lease, offset }: LateAck): string =>
   `${lease.topicId}/${lease.partition}/${offset}`;
 
+const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
+  ...tenants.map((name) => `t${name}`),
+  ...keys.map((name) => `k${name}`),
+];
+
 /** The queue whose delayed messages they are. */
 export interface DelayedQueue {
   readonly uid: string;
   readonly budget: PendingBudget;
+  readonly groups: GroupLimits;
   readonly partitions: ReadonlyMap<number, LaneLeases>;
   /** Serves waiting workers, and plans the next call of `recall`. */
   pump(): void;
@@ -45,6 +57,9 @@ export class DelayedMessages implements DelayKeeper {
   private running: Promise<void> | undefined;
   /** Whether the store may still show recalled rows as `delayed`. */
   private isUnsaved = false;
+  /** The groups whose rows the last search left out, and when to check them again. */
+  private skipped: SkippedGroups | undefined;
+  private checkSharesAt = Infinity;
 
   constructor(
     private readonly queue: DelayedQueue,
@@ -66,6 +81,10 @@ export class DelayedMessages implements DelayKeeper {
 
   /** When `recall` has work, Unix milliseconds. */
   get recallAt(): number {
+    return Math.min(this.searchAt, this.checkSharesAt);
+  }
+
+  private get searchAt(): number {
     const latest = this.hasKeys ? this.searchedAt + SEARCH_KEYS_MS : Infinity;
     return Math.max(
       Math.min(this.earliest - RECALL_AHEAD_MS, latest),
@@ -84,11 +103,15 @@ export class DelayedMessages implements DelayKeeper {
 
   /** Starts to recall rows if some are nearly due, and there is room for them. */
   recall(now: number): void {
-    if (now < this.recallAt || this.isRecalling) return;
+    if (this.isRecalling) return;
+    if (now >= this.checkSharesAt) this.checkShares(now);
+    if (now < this.searchAt) return;
     // Even a full queue must learn whether rows are due, to say why they wait.
     const room = Math.max(this.room, this.earliest === -Infinity ? 1 : 0);
     if (room <= 0 || this.queue.partitions.size === 0) return;
-    void this.runAlone(() => this.recallUpTo(room));
+    void this.runAlone(() =>
+      this.recallUpTo(this.queue.groups.isOn ? Math.min(room, ROWS_WITH_LIMITS) : room),
+    );
   }
 
   /** Ends the messages of late acks, and saves that. @throws an error of the store */
@@ -113,7 +136,7 @@ export class DelayedMessages implements DelayKeeper {
 
   /** Counts the rows. @throws an error of the store */
   async count(): Promise<DelayedCounts> {
-    if (this.earliest === Infinity && !this.isRecalling && !this.hasKeys)
+    if (this.earliest === Infinity && !this.isRecalling && !this.hasKeys && !this.skipped)
       return { due: 0, notDue: 0, blocked: 0 };
     return this.services.delayedRows.count(this.queue.uid, this.now);
   }
@@ -135,6 +158,21 @@ export class DelayedMessages implements DelayKeeper {
     let recalled = 0;
     for (const { lane } of partitions.values()) recalled += lane.delays.recalledCount;
     return recalled > most / 2 ? 0 : Math.min(most - recalled, budget.maximum - budget.held);
+  }
+
+  private get shares(): RecallShares {
+    const { groups, partitions } = this.queue;
+    const shares = new RecallShares(groups.settings);
+    for (const { lane } of groups.isOn ? partitions.values() : [])
+      for (const delivery of lane.delays.allRecalled) shares.add(delivery);
+    return shares;
+  }
+
+  /** Plans a search if a skipped group has room again. */
+  private checkShares(now: number): void {
+    const crowded = new Set(namesOf(this.shares.crowded));
+    if (namesOf(this.skipped!).some((name) => !crowded.has(name))) this.deferred(now);
+    this.checkSharesAt = now + CHECK_SHARES_MS;
   }
 
   /** Searches and late acks take turns, because each would outdate the rows that the other reads. */
@@ -174,7 +212,11 @@ export class DelayedMessages implements DelayKeeper {
     const { uid, partitions } = this.queue;
     const lanes = new Map(partitions);
     for (const { lane } of lanes.values()) lane.delays.keys.beginSearch();
-    const found = delayedRows.dueUntil(uid, [...lanes.keys()], this.nearUntil, limit);
+    const { shares } = this;
+    const { crowded } = shares;
+    this.skipped = namesOf(crowded).length > 0 ? crowded : undefined;
+    this.checkSharesAt = this.skipped ? this.now + CHECK_SHARES_MS : Infinity;
+    const found = delayedRows.dueUntil(uid, [...lanes.keys()], this.nearUntil, limit, this.skipped);
     // Rows that are stored from now on lower it again.
     this.earliest = Infinity;
     const { records, nextDue } = await found;
@@ -186,6 +228,11 @@ export class DelayedMessages implements DelayKeeper {
       if (leases === undefined || leases !== partitions.get(record.partition)) continue;
       if (!leases.lane.mayRecall(record, leases.unreadFrom)) {
         isAnyLeft = true;
+        continue;
+      }
+      const recordKey = record.orderKey?.toString('latin1') ?? null;
+      if (!shares.add({ tenant: record.tenant, recordKey })) {
+        this.deferred(record.due ?? 0);
         continue;
       }
       leases.lane.recall(record, clock.monotonicMs());

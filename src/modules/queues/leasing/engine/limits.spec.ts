@@ -80,6 +80,21 @@ describe('a queue with limits for each tenant', () => {
     expect(await received()).toEqual([]);
   });
 
+  it("lets a delayed message pass another tenant's flood of them, and loses none", async () => {
+    run = new QueueRun({ ordered: false, maxOutstanding: 1_000, maxPending: 440, perTenant: ONE });
+    await run.simulation.takeOver();
+    const delayed = { ...JOB, delayMs: 9_000 };
+    await run.publish([...Array.from({ length: 230 }, () => delayed), { ...delayed, tenant: 'b' }]);
+    while (run.simulation.store.model.delayed.length < 231) {
+      await received(AbortSignal.timeout(2));
+      await run.wait(0, null);
+    }
+    await run.wait(9_000, null);
+    const first = [...(await received()), ...(await received())];
+    expect([first.length, first.at(-1)]).toEqual([2, 230]);
+    await run.drain();
+  });
+
   it('counts a redriven message that has no key', async () => {
     await start(ONE);
     await received();

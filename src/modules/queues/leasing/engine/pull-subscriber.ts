@@ -114,8 +114,8 @@ export class PullSubscriber extends Subscriber {
     super(state, services, BURST_MS);
     this.usePolicyOf(state);
     this.useLimits();
-    const { budget, partitions } = this;
-    const queue = { uid: state.uid, budget, partitions, pump: () => void this.pump() };
+    const { budget, partitions, groups } = this;
+    const queue = { uid: state.uid, budget, partitions, groups, pump: () => void this.pump() };
     this.delayed = new DelayedMessages(queue, services);
     this.topicEnd = new TopicEnd(state.topic, services);
   }
@@ -504,7 +504,9 @@ export class PullSubscriber extends Subscriber {
     signal?: AbortSignal,
   ): Promise<readonly LeasedRun[]> {
     const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
-    if (count >= BULK_EVENTS) await this.services.bulk.turn();
+    const isBulk = count >= BULK_EVENTS;
+    // Leases that must be stored wait afterwards, or they would miss the commit of their request's acks.
+    if (isBulk && !this.groups.storesLeases) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
     const { now } = this;
     const isWanted = !signal?.aborted && !this.halted;
@@ -523,18 +525,22 @@ export class PullSubscriber extends Subscriber {
     for (const { leases } of taken) leases.owned.deliveryEnded();
     this.pump();
     if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
-    return this.groups.storesLeases && given.length > 0 ? this.whenStored(given) : given;
+    return this.groups.storesLeases && given.length > 0 ? this.whenStored(given, isBulk) : given;
   }
 
   /**
    * Returns new leases once they are stored, together with the ends that freed their places. If a
    * lane was fenced meanwhile, one of these ends may be missing, so the leases are released.
    */
-  private async whenStored(runs: readonly LeasedRun[]): Promise<readonly LeasedRun[]> {
+  private async whenStored(
+    runs: readonly LeasedRun[],
+    isBulk: boolean,
+  ): Promise<readonly LeasedRun[]> {
     const lanes = new Map(this.partitions);
     const wasComplete = !this.lacksLeases;
     for (const { name } of runs) lanes.get(name.partition)?.unanswered.add(name.number);
     const isSaved = await this.save();
+    if (isBulk) await this.services.bulk.turn();
     const isKept = [...lanes].every(([at, leases]) => this.partitions.get(at) === leases);
     const moment = momentOf(this.services.clock);
     const answered = runs.filter(({ name, events, endsAt, leaseMs }) => {

@@ -59,8 +59,12 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   requestedRetries = async () => [];
   counts = async () => [[this.model.counted]];
 
-  dueUntil: DelayedRows['dueUntil'] = async (_uid, _partitions, until, limit) => {
-    const { delayed } = this.model;
+  dueUntil: DelayedRows['dueUntil'] = async (_uid, _partitions, until, limit, skipped) => {
+    const delayed = this.model.delayed.filter(
+      ({ tenant, orderKey }) =>
+        !skipped?.tenants.some((name) => name === tenant) &&
+        !skipped?.keys.some((name) => name === orderKey?.toString('latin1')),
+    );
     const records = delayed.filter(({ due }) => due! <= until).slice(0, limit);
     if (this.searching !== undefined) await this.searching;
     return { records, nextDue: delayed.find(({ due }) => due! > until)?.due ?? null };
