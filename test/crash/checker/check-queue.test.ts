@@ -21,10 +21,12 @@ const done = (message: Message, at: number) => [got(message, at), ack(message, a
 const both = [...done(first, 10), ...done(second, 20)];
 
 /** The kinds of the faults, if `first` and `second` were published. */
-function faultsOf(steps: readonly Step[], ordered = true) {
+function faultsOf(steps: readonly Step[], ordered = true, debounced = false) {
   const received = steps.filter((step) => 'askedAt' in step);
   const acks = steps.filter((step) => 'sentAt' in step);
-  return checkQueue([first, second], { ordered, received, acks }).map((text) => text.split(':')[0]);
+  return checkQueue([first, second], { ordered, debounced, received, acks }).map(
+    (text) => text.split(':')[0],
+  );
 }
 
 describe('the checker of queues', () => {
@@ -39,6 +41,12 @@ describe('the checker of queues', () => {
     lease('l', 12);
     lease('l', 13);
     expect([...checker.faults]).toEqual(['concurrency: 3 of a', 'concurrency: 2 of l']);
+  });
+
+  it('lets debounce skip only a message that never came and is not the last of its key', () => {
+    expect(faultsOf(done(second, 20), true, true)).toEqual([]);
+    expect(faultsOf(done(first, 10), true, true)).toEqual(['lost']);
+    expect(faultsOf([got(first, 0), ...done(second, 20)], true, true)).toEqual(['lost', 'order']);
   });
 
   it.each<[string, Step[]]>([

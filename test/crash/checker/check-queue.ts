@@ -21,6 +21,8 @@ export interface Ack extends Message {
 /** All that the workers of one queue saw. */
 export interface QueueHistory {
   readonly ordered: boolean;
+  /** Whether a message may stay away if a later one of its key came. */
+  readonly debounced?: boolean;
   readonly received: readonly Received[];
   readonly acks: readonly Ack[];
 }
@@ -76,7 +78,12 @@ function orderFaults(fates: readonly Fate[]): string[] {
  * @returns the faults: none if Millrace kept its promises
  */
 export function checkQueue(published: readonly Message[], history: QueueHistory): string[] {
-  const fates = fatesOf(published, history);
+  const isSuperseded = ({ firstCameAt, message }: Fate): boolean =>
+    firstCameAt === Infinity &&
+    history.received.some(({ key, offset }) => key === message.key && offset > message.offset);
+  const fates = fatesOf(published, history).filter(
+    (fate) => !(history.debounced && isSuperseded(fate)),
+  );
   const ids = new Set(published.map(({ messageId }) => messageId));
   const those = (fault: string, hasIt: (fate: Fate) => boolean): string[] =>
     fates.filter(hasIt).map(({ message }) => `${fault}: ${nameOf(message)}`);

@@ -177,7 +177,9 @@ const lineOf = ({
   error,
   result,
   resultError,
+  supersededByOffset,
 }: Outcome): string => {
+  if (supersededByOffset) return `${id} (${kind}): ${state} by offset ${supersededByOffset}`;
   const detail = result === undefined ? (resultError ?? error?.message) : result;
   return `${id} (${kind}): ${state}${detail === undefined ? '' : ` ${JSON.stringify(detail)}`}`;
 };

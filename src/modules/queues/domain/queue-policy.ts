@@ -36,8 +36,9 @@ export const ackDelayMsOf = ({
   maxOutstanding,
   perTenant,
   perKey,
+  debounce,
 }: QueueSettings): number =>
-  ordering === 'none' && !perTenant && !perKey && maxOutstanding >= MANY_OUTSTANDING
+  ordering === 'none' && !perTenant && !perKey && !debounce && maxOutstanding >= MANY_OUTSTANDING
     ? ACK_DELAY_MS
     : 0;
 

@@ -91,6 +91,16 @@ export interface PackedLeases {
   readonly events: [offset: number, orderKey: string | null, tenant?: string][];
 }
 
+/** The events of a key for which one debounced delivery stands. */
+export interface Burst {
+  /** When the log stored the first of them, and the delivery's own. */
+  readonly firstAt: number;
+  readonly lastAt: number;
+  /** The end of a queue's delay; 0: it has none. */
+  readonly notBefore: number;
+  readonly hasSuperseded: boolean;
+}
+
 /** The new state of a pending record. */
 export interface PendingWrite extends PendingName {
   readonly state: PendingState;
@@ -111,6 +121,7 @@ export interface PendingWrite extends PendingName {
   /** When the first lease that counts began. */
   readonly firstDeliveredAt?: number | undefined;
   readonly endedLease?: EndedLease | undefined;
+  readonly burst?: Burst | undefined;
   /** Null keeps the stored record. If there is none, the log has it. */
   readonly record: KeptRecord | null;
   /** Null keeps the stored summary. The same applies to `error`. */
@@ -250,6 +261,7 @@ export interface PendingRecord extends PendingName {
   readonly expiredLeases?: number | undefined;
   readonly firstDeliveredAt?: number | undefined;
   readonly endedLease?: EndedLease | undefined;
+  readonly burst?: Burst | undefined;
   /** Null: it has not failed. */
   readonly pause: RetryPause | null;
   readonly operationId: string | null;

@@ -1,6 +1,6 @@
 import type { AttemptFault, DebugInfo, EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { Batch } from './batch.js';
-import type { EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.js';
+import type { Burst, EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
 import type { Claim, Group } from './limit-group.js';
 import type { RetryPause } from './retry-schedule.js';
@@ -112,6 +112,8 @@ export class Delivery implements Keyed {
   pause: RetryPause | null = null;
   /** Why the last attempt failed. */
   error: AttemptFault | null = null;
+  /** Set while it is debounced: until it fails or ends. */
+  burst: Burst | null = null;
   /** Maintained by ProbeSearch: how many events were accepted before its first failure. */
   acceptedBefore = 0;
   /** Maintained by LaneLimiter: its places under `perTenant` and `perKey`. */

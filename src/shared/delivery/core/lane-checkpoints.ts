@@ -3,7 +3,7 @@ import type { Delivery } from './delivery.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal, CheckpointMoment, LaneChanges } from './lane-journal.js';
 import type { LaneOptions, LaneKind } from './lane-options.js';
-import type { LaneOrder } from './lane-order.js';
+import { isWaiting, type LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneReading } from './lane-reading.js';
 import type { SettledOffsets } from './settled-offsets.js';
@@ -102,17 +102,21 @@ export class LaneCheckpoints {
       this.contents.release(delivery);
       if (write?.state === 'dead' && delivery.state === 'dead-lettering')
         this.contents.leaveToRow(delivery);
-      else if (this.kind.mayUnload?.(delivery) ?? this.mayUnload(delivery))
-        this.order.unload(delivery);
+      else if (this.mayUnload(delivery)) this.order.unload(delivery);
       else delivery.record?.detach?.();
     });
+    this.order.bursts.unsavedBytes = 0;
     this.contents.stopSkipping(coveredBelow);
     for (const delivery of ended) this.contents.leave(delivery);
     this.kind.onStored?.(changes);
   }
 
   /** A record that the row or the log has need not stay in memory until its turn. */
-  private mayUnload({ state, due, rowHasRecord }: Delivery): boolean {
+  private mayUnload(delivery: Delivery): boolean {
+    const { state, due, rowHasRecord, burst } = delivery;
+    if (burst !== null && isWaiting(delivery))
+      return rowHasRecord || this.kind.reliesOnLog === true;
+    if (this.kind.mayUnload) return this.kind.mayUnload(delivery);
     // Parked at collection, it may have failed since. Then its record is not stored yet.
     if (state === 'blocked' && due === null) return true;
     return (state === 'blocked' || state === 'retrying') && rowHasRecord;

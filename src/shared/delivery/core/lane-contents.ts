@@ -50,6 +50,8 @@ export class LaneContents {
     if (this.hasTenants) this.limitBytes(delivery);
     delivery.holdsFloor = true;
     delivery.due = due;
+    if (delivery.orderKey !== null && this.order.bursts.isOn)
+      this.order.bursts.begin(delivery, record.timestamp);
     this.deliveries.add(delivery);
     this.withoutRow.add(delivery);
     this.enter(delivery);
@@ -100,6 +102,7 @@ export class LaneContents {
     if (stored.state !== 'redrive') delivery.expiredLeases = stored.expiredLeases ?? 0;
     delivery.due = stored.state === 'retry' || stored.state === 'delayed' ? stored.due : null;
     delivery.pause = stored.pause;
+    delivery.burst = stored.burst ?? null;
     delivery.firstDeliveredAt = stored.firstDeliveredAt ?? null;
     delivery.endedLease = stored.endedLease ?? null;
     delivery.due = this.dueOf(delivery);
@@ -152,6 +155,7 @@ export class LaneContents {
 
   forget(delivery: Delivery): void {
     this.kind.onForget?.(delivery);
+    this.order.bursts.delete(delivery);
     this.withoutRow.delete(delivery);
     this.deliveries.delete(delivery);
   }
@@ -178,8 +182,11 @@ export class LaneContents {
       delivery.state = 'finished';
       this.withoutRow.delete(delivery);
       this.deliveries.delete(delivery);
+      this.order.bursts.delete(delivery);
       if (delivery.holdsFloor) this.position.drop(delivery.offset);
     }
+    // The lane may now miss successors. If it is full, it must deliver some keys all the same.
+    if (!this.order.bursts.isFull && !this.rows.full) this.order.debounceReady();
     this.kind.onDropped?.();
   }
 
@@ -191,8 +198,9 @@ export class LaneContents {
 
   private enter(delivery: Delivery): void {
     this.kind.onEnter?.(delivery);
+    if (delivery.burst !== null) this.order.bursts.add(delivery);
     this.order.enter(delivery);
-    if (delivery.state === 'blocked') this.rows.park(delivery);
+    if (delivery.state === 'blocked' && delivery.burst === null) this.rows.park(delivery);
   }
 
   /** Keeps only the offset of a new delivery if the lane has as many bytes as it may. */

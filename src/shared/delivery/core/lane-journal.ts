@@ -15,6 +15,7 @@ import type {
   FreedKey,
 } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
+import { isWaiting } from './lane-order.js';
 import { slotOf, storedOrderKey } from './order-key.js';
 
 /** One lane's part of a checkpoint. */
@@ -281,6 +282,7 @@ export class LaneJournal {
       expiredLeases: delivery.expiredLeases || undefined,
       firstDeliveredAt: delivery.firstDeliveredAt ?? undefined,
       endedLease: delivery.endedLease ?? undefined,
+      burst: (isWaiting(delivery) && delivery.burst) || undefined,
       record: isStored ? record : null,
       summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
       error: delivery.error,

@@ -74,6 +74,16 @@ export class LaneLimiter {
     this.groups!.release(claim);
   }
 
+  /** Gives the claim of a ready delivery to its successor. */
+  passOn(delivery: Delivery, next: Delivery): void {
+    const { claim } = delivery;
+    if (claim === undefined) return;
+    if (claim.waitsIn !== undefined) this.bytes += next.bytes - delivery.bytes;
+    claim.delivery = next;
+    next.claim = claim;
+    delivery.claim = undefined;
+  }
+
   /** Like `release`. Those that wait go first, so that they do not get the places of the others. */
   releaseAll(deliveries: Iterable<Delivery>): void {
     for (const each of deliveries) if (each.claim?.waitsIn !== undefined) this.release(each);

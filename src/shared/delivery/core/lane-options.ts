@@ -1,4 +1,5 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { DebounceOptions } from './bursts.js';
 import type { KeptRecord, LaneRow, PendingRecord } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
 import type { GroupLimits } from './group-limits.js';
@@ -48,6 +49,8 @@ export interface LaneOptions {
   readonly takesTurns?: () => boolean;
   /** Whether `lookAheadBytes` may grow; default: yes. */
   readonly mayLookAhead?: () => boolean;
+  /** Default: it never debounces. */
+  readonly debounce?: DebounceOptions;
   /** The current retry schedule. */
   readonly schedule: () => RetrySchedule;
   readonly budget: PendingShare;

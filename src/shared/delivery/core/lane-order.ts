@@ -1,3 +1,4 @@
+import { Bursts } from './bursts.js';
 import type { Delivery } from './delivery.js';
 import { DueHeap } from './due-heap.js';
 import type { GroupLimits } from './group-limits.js';
@@ -30,6 +31,8 @@ export class LaneOrder {
    */
   readonly held = new HeldKeys();
   readonly limits: LaneLimiter;
+  /** Called before a delivery is chosen, while some are debounced. */
+  beforeChoice: ((now: number) => void) | undefined;
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
   private readonly dues = new DueHeap<Delivery>();
@@ -45,6 +48,7 @@ export class LaneOrder {
       onLimited?(delivery: Delivery): void;
     },
     groups?: GroupLimits,
+    readonly bursts = new Bursts(),
   ) {
     this.limits = new LaneLimiter(groups, (delivery) => {
       if (delivery.state === 'ready') this.ready.put(delivery);
@@ -122,6 +126,7 @@ export class LaneOrder {
     const { record, bytes } = delivery;
     if (delivery.state === 'blocked') this.blockedBytes -= bytes;
     if (delivery.state === 'ready' && delivery.waitsFor) this.limits.bytes -= bytes;
+    else if (delivery.state === 'ready') this.ready.resize(delivery, -bytes);
     if (record !== undefined)
       delivery.formerRecord = { bytes: delivery.bytesInKafka, timestamp: record.timestamp };
     delivery.record = undefined;
@@ -145,7 +150,7 @@ export class LaneOrder {
 
   /** Whether a delivery may go now. @param onlyScheduled whether new events must wait */
   hasNext(now: number, onlyScheduled: boolean): boolean {
-    this.releaseHeld();
+    this.prepareChoice(now);
     if (this.kind.hasUnknownKeys) return false;
     this.limitDue(now);
     if ((this.nextDue ?? Infinity) <= now) return true;
@@ -155,7 +160,7 @@ export class LaneOrder {
 
   /** Whether a delivery is ready or due, whatever the limits. */
   hasReady(now: number): boolean {
-    this.releaseHeld();
+    this.prepareChoice(now);
     return this.size > 0 || (this.nextDue ?? Infinity) <= now;
   }
 
@@ -173,6 +178,7 @@ export class LaneOrder {
     delivery.due = due;
     if (this.held.has(delivery)) return this.giveWay(delivery);
     delivery.state = 'retrying';
+    if (delivery.burst !== null) this.bursts.waiting.delete(delivery);
     this.dues.set(delivery, delivery.skipsSchedule ? AT_ONCE : due);
   }
 
@@ -190,6 +196,39 @@ export class LaneOrder {
     }
     this.dues.delete(delivery);
     delivery.state = 'in-flight';
+  }
+
+  /** The first delivery of a key has nothing more to wait for, except its limits and its turn. */
+  makeReady(delivery: Delivery): void {
+    delivery.state = 'ready';
+    if (this.limits.reserve(delivery)) this.ready.put(delivery);
+  }
+
+  /** Withdraws a ready delivery, and gives its key, its places and its turn to the next of its key. */
+  replace(delivery: Delivery, next: Delivery): void {
+    this.keys.leave(delivery);
+    this.blockedBytes -= next.bytes;
+    if (!delivery.waitsFor) this.ready.replace(delivery, next);
+    this.limits.passOn(delivery, next);
+    delivery.state = 'in-flight';
+    next.state = 'ready';
+  }
+
+  /** Lets debounced deliveries that are ready or scheduled wait for their keys to be quiet again. */
+  debounceAgain(deliveries: readonly Delivery[]): void {
+    const hasReady = deliveries.some(({ state }) => state === 'ready');
+    this.limits.releaseAll(deliveries);
+    for (const delivery of deliveries) {
+      this.dues.delete(delivery);
+      this.bursts.wait(delivery);
+    }
+    if (hasReady) this.ready.prune(({ state }) => state === 'ready');
+  }
+
+  /** Lets all debounced deliveries wait until the lane has read to the end of the log again. */
+  debounceReady(): void {
+    this.bursts.readTo = undefined;
+    this.debounceAgain([...this.bursts.all].filter(({ state }) => state === 'ready'));
   }
 
   /** Delays all retries. The caller changes the `due` of each delivery. */
@@ -251,7 +290,7 @@ export class LaneOrder {
 
   /** Takes a due retry or a ready delivery, in turns. @param waiting takes the ready one */
   takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
-    this.releaseHeld();
+    this.prepareChoice(now);
     if (this.kind.hasUnknownKeys) return undefined;
     this.retryTurn = !this.retryTurn;
     for (;;) {
@@ -268,6 +307,7 @@ export class LaneOrder {
   private start(delivery: Delivery): void {
     delivery.state = 'in-flight';
     this.limits.start(delivery);
+    if (delivery.burst !== null) delivery.due = null;
     if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
   }
 
@@ -295,6 +335,11 @@ export class LaneOrder {
     return this.ready.takeFirst(chosen) ?? this.ready.takeFirst(mayGo);
   }
 
+  private prepareChoice(now: number): void {
+    this.releaseHeld();
+    if (this.bursts.all.size > 0) this.beforeChoice?.(now);
+  }
+
   /** Lets held deliveries go on once the lane knows all events before them. */
   private releaseHeld(): void {
     // A queue may still be searching for earlier events that only its new filter matches.
@@ -319,8 +364,8 @@ export class LaneOrder {
   /** No earlier delivery of the key is left, so this one becomes ready or waits until it is due. */
   private unblock(delivery: Delivery): void {
     if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
-    if (delivery.due !== null) return this.wait(delivery, delivery.due);
-    delivery.state = 'ready';
-    if (this.limits.reserve(delivery)) this.ready.put(delivery);
+    if (delivery.burst !== null) this.bursts.wait(delivery);
+    else if (delivery.due !== null) this.wait(delivery, delivery.due);
+    else this.makeReady(delivery);
   }
 }

@@ -59,6 +59,7 @@ export class LaneOutcomes {
   schedule(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
     delivery.error = error;
     delivery.pause = pause;
+    this.order.bursts.delete(delivery);
     const followers = this.order.followers(delivery);
     if (delivery.requestedRetry?.state === 'running')
       this.endRequestedRetries([delivery, ...followers]);
@@ -75,6 +76,7 @@ export class LaneOutcomes {
     delivery.error = error;
     delivery.due = null;
     delivery.state = 'dead-lettering';
+    this.order.bursts.delete(delivery);
     this.order.limits.release(delivery);
     this.countFailure(delivery);
     this.rows.keep(delivery);
@@ -143,7 +145,7 @@ export class LaneOutcomes {
   postponeRetries(byMs: number): void {
     this.journal.shift(byMs);
     for (const delivery of this.contents.deliveries) {
-      if (delivery.due !== null) delivery.due += byMs;
+      if (delivery.due !== null && delivery.burst === null) delivery.due += byMs;
       if (delivery.pause !== null) delivery.pause = postpone(delivery.pause, byMs);
     }
     this.order.shift(byMs);

@@ -44,9 +44,13 @@ export class LaneReading {
 
   /** The memory that looking ahead takes beyond that of `catchUpWaiting` deliveries. */
   get lookAheadBytes(): number {
-    if (!this.contents.looksAhead || this.position.followsLive) return 0;
+    const { lookAheadBytes: debounced } = this.order.bursts;
+    if (!this.contents.looksAhead || this.position.followsLive) return debounced;
     const { size, summaryBytes } = this.contents.withoutRow;
-    return Math.max(0, (size - this.options.limits.catchUpWaiting) * DELIVERY_BYTES + summaryBytes);
+    return Math.max(
+      debounced,
+      (size - this.options.limits.catchUpWaiting) * DELIVERY_BYTES + summaryBytes,
+    );
   }
 
   get hasRoomToCatchUp(): boolean {
@@ -57,13 +61,17 @@ export class LaneReading {
     // Events that cannot be parked hold the position, and the lane remembers each event after them.
     if (size > 0 && this.position.span >= MOST_WINDOWS * limits.lookAhead && !budget.mayPark)
       return false;
+    const { bursts, bytes } = this.order;
+    if (bursts.isFull || bursts.awaitsCheckpoint) return false;
     if (this.contents.looksAhead) return size < limits.lookAhead;
-    return size < limits.catchUpWaiting && this.order.bytes < limits.catchUpBytes;
+    if (bursts.isOn) return size < limits.lookAhead && bytes < limits.maxWaitingBytes;
+    return size < limits.catchUpWaiting && bytes < limits.catchUpBytes;
   }
 
   /** Whether more events wait in memory than a live lane may have. */
   get overflows(): boolean {
     const { maxWaiting, maxWaitingBytes } = this.options.limits;
+    if (this.cannotDebounce) return true;
     return this.contents.withoutRow.size > maxWaiting || this.order.bytes > maxWaitingBytes;
   }
 
@@ -105,7 +113,7 @@ export class LaneReading {
    * @param readBefore no delivery that still waits to be sent may have been read earlier
    */
   canRejoin(liveOffset: number, readBefore: number): boolean {
-    if (!this.hasCaughtUp(liveOffset)) return false;
+    if (!this.hasCaughtUp(liveOffset) || this.cannotDebounce) return false;
     const isOutOfOrder = this.contents.hasTenants || this.order.limits.isOn;
     // Otherwise the next review would leave live again.
     if (isOutOfOrder && this.overflows) return false;
@@ -185,6 +193,11 @@ export class LaneReading {
     for (const delivery of held) if (!this.rows.has(delivery)) this.rows.keep(delivery);
     this.order.hold(held);
     this.goBehind('filter', liveOffset);
+  }
+
+  /** Debounced deliveries get rows whatever the budget says, so reading must stop instead. */
+  private get cannotDebounce(): boolean {
+    return this.order.bursts.isOn && (this.order.bursts.isFull || this.rows.full);
   }
 
   /**

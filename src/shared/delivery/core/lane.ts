@@ -1,7 +1,9 @@
+import { Bursts } from './bursts.js';
 import type { PendingRecord } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
 import { LaneCheckpoints } from './lane-checkpoints.js';
 import { LaneContents } from './lane-contents.js';
+import { LaneDebounce } from './lane-debounce.js';
 import { LaneJournal } from './lane-journal.js';
 import type { LaneOptions, LaneKind, Offer } from './lane-options.js';
 import { LaneOrder } from './lane-order.js';
@@ -29,6 +31,7 @@ export class Lane {
   readonly reading: LaneReading;
   readonly outcomes: LaneOutcomes;
   readonly checkpoints: LaneCheckpoints;
+  readonly debounce: LaneDebounce;
 
   constructor(
     options: LaneOptions,
@@ -41,7 +44,7 @@ export class Lane {
     this.subscriptionUid = subscriptionUid;
     this.position = new LanePosition(from, row?.reason ?? 'start', liveOffset, putEpoch);
     if (row?.settled != null) this.position.formerlySettled = new FormerlySettled(row.settled);
-    this.order = new LaneOrder(budget, this.position, kind, options.groups);
+    this.order = new LaneOrder(budget, this.position, kind, options.groups, new Bursts(options));
     this.journal = new LaneJournal({ subscriptionUid, summarise, keepsRecords });
     this.rows = new LaneRows(this.journal, this.order, budget);
     const basics = [this.position, this.order, this.journal] as const;
@@ -49,12 +52,16 @@ export class Lane {
     this.reading = new LaneReading(options, ...basics, this.rows, this.contents);
     this.outcomes = new LaneOutcomes(kind, ...basics, this.rows, this.contents, this.reading);
     this.checkpoints = new LaneCheckpoints(options, kind, ...basics, this.contents, this.reading);
+    this.debounce = new LaneDebounce(options, this);
+    this.order.beforeChoice = (now) => this.debounce.advance(now);
     if (row === undefined) this.journal.rowMoved();
   }
 
-  /** When the next retry is due, Unix milliseconds. */
+  /** When the next retry or debounced key is due, Unix milliseconds. */
   get nextDue(): number | undefined {
-    return this.kind.nextDue ?? this.order.nextDue;
+    const due = this.kind.nextDue ?? this.order.nextDue;
+    const quietAt = this.debounce.nextDue;
+    return quietAt === undefined ? due : Math.min(quietAt, due ?? Infinity);
   }
 
   /** Whether catching up may continue. */
@@ -66,6 +73,7 @@ export class Lane {
   offer(offer: Offer, readAt: number): void {
     if (this.kind.offer) this.kind.offer(offer, readAt);
     else this.contents.offer(offer, readAt);
+    this.debounce.offered(offer.offset);
   }
 
   /** Takes a pending record from Postgres: one that was stored earlier, or a user's redrive. */
@@ -78,6 +86,7 @@ export class Lane {
   retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
     if (this.kind.retryNow) this.kind.retryNow(position, operationId);
     else this.outcomes.retryNow(position, operationId);
+    this.debounce.hurry(this.contents.deliveries.find(position));
   }
 
   /**
@@ -85,6 +94,7 @@ export class Lane {
    * floor. They get a pending record, or the lane goes behind and reads them again later.
    */
   review(readBefore: number, liveOffset: number): void {
+    this.debounce.review(readBefore);
     if (this.kind.review) this.kind.review(readBefore, liveOffset);
     else this.reading.review(readBefore, liveOffset);
   }

@@ -27,7 +27,7 @@ export class Claim<Item extends Member = Member> {
 
   /** @param wasScheduled whether the delivery has waited for a time, as a retry does */
   constructor(
-    readonly delivery: Item,
+    public delivery: Item,
     readonly lane: { granted(claim: Claim<Item>): void },
     readonly wasScheduled: boolean,
   ) {}

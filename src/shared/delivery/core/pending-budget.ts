@@ -77,7 +77,11 @@ export class LaneRows {
     private readonly order: LaneOrder,
     private readonly budget: PendingShare,
   ) {
-    budget.exempt = order.held.withRow;
+    budget.exempt = {
+      get size() {
+        return order.held.withRow.size + order.bursts.rows;
+      },
+    };
   }
 
   /** Whether the subscription has as many rows as it may have. */

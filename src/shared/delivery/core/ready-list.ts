@@ -56,6 +56,15 @@ export class ReadyList {
     return undefined;
   }
 
+  /** Puts a delivery in the place of one that the list has. The caller calls `resize`. */
+  replace(delivery: Delivery, next: Delivery): void {
+    this.items[this.items.lastIndexOf(delivery)] = next;
+  }
+
+  resize(byBytes: number): void {
+    this.heldBytes += byBytes;
+  }
+
   /** Keeps only the deliveries for which `stays` returns true. */
   prune(stays: (delivery: Delivery) => boolean): void {
     const kept = this.items.filter((item): item is Delivery => item !== undefined && stays(item));

@@ -76,6 +76,18 @@ export class TenantTurns {
     return undefined;
   }
 
+  /** Puts a delivery in the place of another one of its tenant. */
+  replace(delivery: Delivery, next: Delivery): void {
+    this.listOf(delivery).replace(delivery, next);
+    this.resize(delivery, next.bytes - delivery.bytes);
+  }
+
+  /** Notes that the record of one of its deliveries takes more or less memory now. */
+  resize(delivery: Delivery, byBytes: number): void {
+    this.heldBytes += byBytes;
+    this.listOf(delivery).resize(byBytes);
+  }
+
   /** Keeps only the deliveries for which `stays` returns true. */
   prune(stays: (delivery: Delivery) => boolean): void {
     const turns = [...this.turns()];
@@ -96,6 +108,10 @@ export class TenantTurns {
 
   private *turns(): IterableIterator<Turn> {
     for (let turn = this.head; turn !== undefined; turn = turn.next) yield turn;
+  }
+
+  private listOf({ tenant, sharesTurn }: Delivery): ReadyList {
+    return (tenant === undefined || sharesTurn ? this.common : this.byTenant.get(tenant)!).list;
   }
 
   /** Counts a new delivery. @returns the turn of its tenant */

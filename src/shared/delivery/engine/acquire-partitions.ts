@@ -63,7 +63,8 @@ async function acquireGroup(
     const unpacked = unpackLeases(each);
     const { topic, partition, ownerEpoch, counts } = unpacked;
     const reconciled = leaveBehind(reconcileWithLog(unpacked, log), knows);
-    return [{ name: { topic, partition }, topicId: log.topicId, ownerEpoch, reconciled, counts }];
+    const { topicId, endOffset } = log;
+    return [{ name: { topic, partition }, topicId, endOffset, ownerEpoch, reconciled, counts }];
   });
   if (ownerships.length === 0) return [];
   await commit(ownerships.map(({ name, reconciled: { floor } }) => ({ ...name, offset: floor })));

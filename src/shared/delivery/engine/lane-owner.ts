@@ -27,6 +27,8 @@ export interface LaneOwner {
   readonly ownerEpoch: number;
   /** The next offset that is read for all subscriptions that follow live. */
   readonly liveOffset: number;
+  /** The end of the log, as the live reader last saw it. */
+  readonly endOffset: number;
   /** Whether this process is certain to own the partition. */
   readonly mayDeliver: boolean;
   readonly services: LaneServices;

@@ -24,6 +24,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private readonly catchUp: CatchUp;
   private missedEvents: { close(): void } | undefined;
   private closed = false;
+  private debounces = true;
   /** The amount that it has of the quota `look_ahead_bytes`. */
   private lookAheadBytes = 0;
   /** It changes only where the catch-up reader notices, because requests wait for that reader. */
@@ -43,6 +44,15 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       ordered: () => subscriber.ordered,
       takesTurns: () => subscriber.takesTurns,
       mayLookAhead: () => this.mayLookAhead,
+      debounce: {
+        settings: () => subscriber.debounce,
+        log: () => (subscriber.readsOn ? owner : undefined),
+        now: () => owner.services.clock.now().getTime(),
+        onSuperseded: () => {
+          subscriber.countSuperseded();
+          owner.laneChanged(state.uid);
+        },
+      },
       schedule: () => subscriber.schedule,
       budget: this.budget,
       groups: subscriber.groups,
@@ -191,9 +201,14 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   subscriptionChanged(): void {
     const { state, halted } = this.subscriber;
     const since = Date.parse(state.since);
+    const { isOn } = this.lane.order.bursts;
+    // Waiting events are read again, so that a backlog from before collapses too.
+    if (isOn && !this.debounces) this.goBehind(this.lane.position.reason ?? 'full');
+    this.debounces = isOn;
     if (halted) this.lane.halt(since, this.owner.liveOffset);
     else this.lane.resume(since);
     this.lane.outcomes.reschedule();
+    this.lane.debounce.reschedule();
     this.rematch();
     this.progressed();
   }

@@ -69,7 +69,7 @@ describe('a partition with idle lanes', () => {
     const nothing = { lanes: [], pending: [], gaps: [], retire: null };
     const reconciled = { floor: 0, leaderEpoch: -1, readUntil: 0, ...nothing };
     owner = new PartitionOwner(
-      { name, topicId, ownerEpoch: 1, reconciled, counts: new Map() },
+      { name, topicId, endOffset: 0, ownerEpoch: 1, reconciled, counts: new Map() },
       {
         eventLog: { read: () => reader } as unknown as EventLog,
         clock,

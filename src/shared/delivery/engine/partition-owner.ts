@@ -42,6 +42,7 @@ export interface Ownership {
   readonly name: PartitionName;
   readonly topicId: string;
   readonly ownerEpoch: number;
+  readonly endOffset: number;
   readonly reconciled: ReconciledState;
   /** The number of pending records that count against each subscription's limit, by its uid. */
   readonly counts: ReadonlyMap<string, number>;
@@ -87,6 +88,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   readonly name: PartitionName;
   readonly topicId: string;
   readonly ownerEpoch: number;
+  endOffset: number;
   recentEvents: RecentEvents | undefined;
   private readonly lanes = new Map<string, OwnedLane>();
   /** The lanes that may have events or changes. Checkpoints skip all other lanes. */
@@ -117,6 +119,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.name = ownership.name;
     this.topicId = ownership.topicId;
     this.ownerEpoch = ownership.ownerEpoch;
+    this.endOffset = ownership.endOffset;
     this.rowCounts = ownership.counts;
     this.nextOffset = reconciled.floor;
     this.window = new ReadWindow(services.windowLimits);
@@ -266,9 +269,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
 
   /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
   get next(): ReadFrom {
-    const { topic, partition } = this.name;
     const { topicId, nextOffset: offset } = this;
-    return { topic, partition, topicId, offset, maxRecords: SLICE_RECORDS, maxBytes: SLICE_BYTES };
+    return { ...this.name, topicId, offset, maxRecords: SLICE_RECORDS, maxBytes: SLICE_BYTES };
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
@@ -308,6 +310,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     }
     detachIfFew(taken);
     this.nextOffset = Math.max(this.nextOffset, slice.nextOffset);
+    this.endOffset = slice.endOffset;
     this.window.add({ nextOffset: this.nextOffset, records: slice.records.length, bytes });
     for (const subscriber of touched) subscriber.pump();
     for (const lane of this.active) if (!lane.followsLive) lane.progressed();
@@ -427,8 +430,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     pending: readonly PendingRecord[],
   ): void {
     const { uid } = subscriber.state;
-    const rows = this.rowCounts.get(uid) ?? 0;
-    const lane = new OwnedLane(this, subscriber, { row, rows });
+    const lane = new OwnedLane(this, subscriber, { row, rows: this.rowCounts.get(uid) ?? 0 });
     const now = this.services.clock.monotonicMs();
     // A leased event keeps its key, even before a redriven one with a lower offset.
     const rank = ({ lease }: PendingRecord): number => (lease === undefined ? 1 : 0);
@@ -473,8 +475,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     }
     const changes = parts.map(([, part]) => part);
     const checkpoint: PartitionCheckpoint = {
-      topic: this.name.topic,
-      partition: this.name.partition,
+      ...this.name,
       topicId: this.topicId,
       ownerEpoch: this.ownerEpoch,
       sequence,

@@ -26,6 +26,8 @@ export interface SubscriberServices extends DecodingServices {
   /** How many partitions a topic has; undefined: not known at present. */
   readonly partitionCount: (topic: string) => number | undefined;
   readonly maxPending: number;
+  /** The delivery kind adds its counters for metrics. */
+  readonly counts?: { superseded: number };
   /** Whether progress can be saved at present. */
   readonly saves: () => boolean;
   /** Saves the present state with the next write. @returns whether that succeeded */
@@ -127,7 +129,11 @@ export abstract class Subscriber {
   }
 
   get ordered(): boolean {
-    return this.policy.ordered;
+    return this.policy.ordered || this.debounce != null;
+  }
+
+  get debounce(): DeliveryPolicy['debounce'] {
+    return this.policy.debounce;
   }
 
   /** Whether it has `perTenant`, `perKey` or `debounce`. */
@@ -164,6 +170,10 @@ export abstract class Subscriber {
    */
   firstDue(_event: DeliverableEvent): number | AttemptFault | null {
     return null;
+  }
+
+  countSuperseded(): void {
+    if (this.services.counts) this.services.counts.superseded += 1;
   }
 
   createLane(options: LaneOptions): Lane {

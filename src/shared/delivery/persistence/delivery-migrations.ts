@@ -11,6 +11,7 @@ import { AddEndedLeasesAndMoves1798243560001 } from './migrations/1798243560001-
 import { DeferOrderedMessages1798243720000 } from './migrations/1798243720000-defer-ordered-messages.js';
 import { AddGroupLimits1798244000000 } from './migrations/1798244000000-add-group-limits.js';
 import { AddEarlyEnds1798244020000 } from './migrations/1798244020000-add-early-ends.js';
+import { AddBursts1798244020001 } from './migrations/1798244020001-add-bursts.js';
 import { AddResults1798244050000 } from './migrations/1798244050000-add-results.js';
 import { KeepDebugInfo1798244070000 } from './migrations/1798244070000-keep-debug-info.js';
 import { AddLimitReports1798244030001 } from './migrations/1798244030001-add-limit-reports.js';
@@ -30,6 +31,7 @@ export const deliveryMigrations = [
   DeferOrderedMessages1798243720000,
   AddGroupLimits1798244000000,
   AddEarlyEnds1798244020000,
+  AddBursts1798244020001,
   AddResults1798244050000,
   KeepDebugInfo1798244070000,
   AddLimitReports1798244030001,

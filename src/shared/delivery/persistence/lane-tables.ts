@@ -105,7 +105,7 @@ export const laneTables: KindTables = {
   backlogs: (manager, uids) =>
     manager.query(
       `SELECT uid, positions, waiting, retrying, "deadLetters", "failingSince", failure, stall,
-         "limitedAt", "onlyLimitedAt",
+         "limitedAt", "onlyLimitedAt", debounced,
          least(untried_due, delayed_due) AS "firstDue",
          CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
        FROM (
@@ -118,6 +118,7 @@ export const laneTables: KindTables = {
          SELECT subscription_uid AS uid,
            count(*) FILTER (WHERE state IN ('retry', 'redrive', 'parked'))::int AS waiting,
            count(*) FILTER (WHERE state IN ('retry', 'redrive') AND error IS NOT NULL)::int AS retrying,
+           count(burst)::int AS debounced,
            count(*) FILTER (WHERE state = 'dead')::int AS "deadLetters",
            min(due) FILTER (WHERE ${UNTRIED}) AS untried_due
          FROM pending_records WHERE subscription_uid = ANY ($1) AND state <> 'delayed'

@@ -31,7 +31,7 @@ export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topi
   e.partition, e."offset"::float8 AS "offset", e.state, e.order_key AS "orderKey", e.attempts, e.due,
   e.waits_since, e.not_before, e.lease, e.operation_id AS "operationId",
   e.expired_leases AS "expiredLeases", e.first_delivered_at, e.ended_lease AS "endedLease",
-  e.key_slot AS "keySlot", e.tenant`;
+  e.key_slot AS "keySlot", e.tenant, e.burst`;
 
 /**
  * Returns the pending records that a new owner needs: all except `dead` and `delayed` ones that are
@@ -159,6 +159,7 @@ export const pendingRecordOf = ({
   ...row,
   tenant: row.tenant?.toString(),
   keySlot: row.keySlot ?? undefined,
+  burst: row.burst ?? undefined,
   lease: row.lease ?? undefined,
   expiredLeases: row.expiredLeases ?? undefined,
   firstDeliveredAt: first_delivered_at?.getTime(),
@@ -217,6 +218,7 @@ async function store(manager: EntityManager, writes: readonly PartitionWrite[]):
     writes.map(({ keySlot }) => keySlot ?? null),
     tenantsOf(writes),
     writes.map(({ debug }) => jsonOf(debug ?? null)),
+    writes.map(({ burst }) => jsonOf(burst ?? null)),
   ]);
 }
 
@@ -241,21 +243,21 @@ const STORE = `
     (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
      record_timestamp, record_value, lease, expired_leases, first_delivered_at, ended_lease,
-     key_slot, tenant, debug, blocked, dead_at)
+     key_slot, tenant, debug, burst, blocked, dead_at)
   SELECT topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
     record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease, expired_leases,
-    first_delivered_at, ended_lease, key_slot, tenant, debug, key_slot IS NOT NULL,
+    first_delivered_at, ended_lease, key_slot, tenant, debug, burst, key_slot IS NOT NULL,
     CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
   FROM unnest($1::text[], $2::int[], $3::uuid[], $4::text[], $5::bigint[], $6::text[], $7::bytea[],
       $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
       $13::timestamptz[], $14::timestamptz[], $15::bytea[], $16::json[], $17::bigint[], $18::int[],
       $19::int[], $21::json[], $22::int[], $23::timestamptz[], $24::json[], $25::int[],
-      $26::bytea[], $27::json[])
+      $26::bytea[], $27::json[], $28::json[])
     AS w (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
       summary, error, operation_id, waits_since, not_before, record_key, record_headers,
       record_timestamp, value_start, value_size, lease, expired_leases, first_delivered_at,
-      ended_lease, key_slot, tenant, debug)
+      ended_lease, key_slot, tenant, debug, burst)
   WHERE ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
   SET state = excluded.state, order_key = excluded.order_key, attempts = excluded.attempts,
@@ -265,7 +267,7 @@ const STORE = `
     lease = excluded.lease, expired_leases = excluded.expired_leases, updated_at = clock_timestamp(),
     first_delivered_at = excluded.first_delivered_at, ended_lease = excluded.ended_lease,
     key_slot = excluded.key_slot, blocked = excluded.blocked, move_error = NULL,
-    tenant = excluded.tenant, debug = excluded.debug,
+    tenant = excluded.tenant, debug = excluded.debug, burst = excluded.burst,
     dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END,
     ${KEPT_UNLESS_GIVEN}
   WHERE ${NOT_TO_BE_TAKEN}`;
@@ -274,7 +276,7 @@ const STORE = `
 export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_since = NULL,
   lease = NULL, not_before = NULL, record_key = NULL, record_value = NULL, record_headers = NULL,
   record_timestamp = NULL, summary = NULL, error = NULL, move_error = NULL,
-  key_slot = NULL, blocked = false, tenant = NULL, debug = NULL,
+  key_slot = NULL, blocked = false, tenant = NULL, debug = NULL, burst = NULL,
   operation_id = NULL, taken = true, dead_at = NULL, updated_at = clock_timestamp()`;
 
 type PartitionEnd = PendingEnd & PartitionName;
@@ -343,7 +345,7 @@ export async function shiftRetries(
        GROUP BY topic, partition, subscription_uid
      ) AS s
      WHERE e.topic = s.topic AND e.partition = s.partition
-       AND e.subscription_uid = s.subscription_uid AND e.state = 'retry'`,
+       AND e.subscription_uid = s.subscription_uid AND e.state = 'retry' AND e.burst IS NULL`,
     columnsOf(shifts, 'topic', 'partition', 'subscriptionUid', 'byMs'),
   );
 }

@@ -149,9 +149,10 @@ const BY_WAIT = new Set([
   'partition-offline',
 ]);
 
-/** How long a subscription holds events back on purpose, to fill a batch. */
+/** How long a subscription holds events back on purpose, to fill a batch or to debounce. */
 function collectingMs({ kind, settings }: SubscriptionState): number {
   if (kind === 'batch') return settings.maxSeconds * 1_000;
+  if (kind !== 'stream' && settings.debounce) return settings.debounce.maxSeconds * 1_000;
   return kind === 'webhook' ? (settings.batch?.maxSeconds ?? 0) * 1_000 : 0;
 }
 
@@ -190,7 +191,7 @@ function standstill(
     (last.health.reason === reason && unmovedSince <= Date.parse(last.health.since));
   if (kind === 'stream' && !facts.hasReader && lasts('no-reader', limits.behindAfterMs))
     return verdict('stalled', 'no-reader', 'No reader is connected.');
-  const pending = (facts.waiting ?? 0) + (facts.deadLetters ?? 0);
+  const pending = (facts.waiting ?? 0) - (facts.debounced ?? 0) + (facts.deadLetters ?? 0);
   if (pending >= (seen.maxPending ?? Infinity) && lasts('too-many-pending', limits.failsAfterMs))
     return verdict('stalled', 'too-many-pending', NO_ROOM);
   if (!lasts('no-progress', limits.stallsAfterMs + collectingMs(subscription))) return undefined;

@@ -14,6 +14,8 @@ export interface BacklogFacts {
     Record<string, readonly [topicId: string, offset: number, leaderEpoch?: number]>
   > | null;
   readonly waiting?: number | null;
+  /** Those of `waiting` that wait for their key to be quiet. They count against no limit of rows. */
+  readonly debounced?: number | null;
   /** Those of `waiting` whose last attempt has failed. */
   readonly retrying?: number | null;
   readonly deadLetters?: number | null;

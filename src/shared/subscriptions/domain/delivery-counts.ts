@@ -15,6 +15,7 @@ export class DeliveryCounts {
   succeededAttempts = 0;
   failedAttempts = 0;
   deadLetters = 0;
+  superseded = 0;
   readonly gaps: Partial<Record<GapReason, { gaps: number; events: number }>> = {};
   /** Events by their time from publishing to delivery. The last bucket has no bound. */
   readonly latencies = new Float64Array(LATENCY_BOUNDS_MS.length + 1);

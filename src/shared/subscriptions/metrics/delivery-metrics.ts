@@ -16,6 +16,7 @@ const events = defineCounter('millrace_delivered_events_total', 'Delivered event
 const bytes = defineCounter('millrace_delivered_bytes_total', 'Their size in Kafka.');
 const attempts = defineCounter('millrace_attempts_total', 'Requests, leases and writes of files.');
 const deadLetters = defineCounter('millrace_dead_letters_total', 'New dead letters.');
+const superseded = defineCounter('millrace_superseded_events_total', 'Events skipped by debounce.');
 const gaps = defineCounter('millrace_gaps_total', 'New or grown gaps.');
 const gapEvents = defineCounter('millrace_gap_events_total', 'Offsets in gaps.');
 const latency = defineHistogram(
@@ -50,7 +51,10 @@ export class DeliveryMetrics {
         { metric: bytes, labels, value: counts.bytes },
         ...(kind === 'stream' ? [] : attemptSamples(labels, counts)),
         ...(kind === 'queue' || kind === 'webhook'
-          ? [{ metric: deadLetters, labels, value: counts.deadLetters }]
+          ? [
+              { metric: deadLetters, labels, value: counts.deadLetters },
+              { metric: superseded, labels, value: counts.superseded },
+            ]
           : []),
         ...gapSamples(labels, counts),
         ...latencySamples(labels, counts),

@@ -12,6 +12,7 @@ function outcomeOnly(fate: SubscriptionFate): SubscriptionFate {
   const error = subscription.kind === 'queue' ? fate.error : undefined;
   return {
     ...outcome,
+    supersededByOffset: fate.supersededByOffset,
     progress,
     result,
     resultError,

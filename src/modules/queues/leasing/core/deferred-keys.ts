@@ -9,8 +9,14 @@ import { isOfUnknownTenant, slotOf, storedOrderKey } from '#shared/delivery/core
 const isUnfinished = (delivery: Delivery): boolean =>
   isWaiting(delivery) || delivery.state === 'in-flight';
 
-const isUntouched = ({ keepsOrder, attempts, lastLease, requestedRetry }: Delivery): boolean =>
-  keepsOrder && attempts === 0 && lastLease === null && requestedRetry === null;
+const isUntouched = ({
+  keepsOrder,
+  attempts,
+  lastLease,
+  requestedRetry,
+  burst,
+}: Delivery): boolean =>
+  keepsOrder && attempts === 0 && lastLease === null && requestedRetry === null && burst === null;
 
 /**
  * Keeps the order of keys whose last messages are only `delayed` rows. The messages that such a key

@@ -55,6 +55,8 @@ export class LaneDelays {
   admit(delivery: Delivery): void {
     const { state, orderKey, attempts, operationId, due } = delivery;
     if (attempts > 0 || operationId !== null || this.recalled.has(delivery)) return;
+    // Its successor could not find it outside memory.
+    if (delivery.burst !== null) return;
     const isDistant = (due ?? 0) > this.keeper.nearUntil;
     if (isDistant && orderKey !== null) this.distant.add(delivery);
     if (state !== 'retrying' || delivery.waitsFor) return;
@@ -91,6 +93,7 @@ export class LaneDelays {
     this.dismiss(delivery);
     if (this.lane.rows.has(delivery)) this.lane.rows.count(-1);
     delivery.state = 'deferring';
+    this.lane.order.bursts.delete(delivery);
     this.lane.journal.write(delivery);
   }
 

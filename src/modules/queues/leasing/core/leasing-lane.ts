@@ -72,12 +72,13 @@ export class LeasingLane implements LaneKind {
    */
   private get hasEnoughReady(): boolean {
     const enough = Math.max(this.options.limits.catchUpReady, this.wantedReady());
-    return this.base.order.size >= enough && !this.base.contents.looksAhead;
+    const { order, contents } = this.base;
+    return order.size >= enough && !contents.looksAhead && !order.bursts.isOn;
   }
 
   /** Whether the lane waits for a checkpoint or for `rematch` before it goes on. */
   get isInterrupted(): boolean {
-    return this.isSearching || this.hasUnknownKeys;
+    return this.isSearching || this.hasUnknownKeys || this.base.order.bursts.awaitsCheckpoint;
   }
 
   /** Whether an ack of an unread event is not stored yet. Its key is unknown, so all keys wait. */
@@ -118,8 +119,8 @@ export class LeasingLane implements LaneKind {
   /** Whether a delivery that is due by this time waits for an earlier one of its key. */
   hasBlocked(dueBy: number): boolean {
     if (!this.options.ordered()) return false;
-    for (const { state, due } of this.base.contents.deliveries)
-      if (state === 'blocked' && (due ?? 0) <= dueBy) return true;
+    for (const { state, due, burst } of this.base.contents.deliveries)
+      if (state === 'blocked' && burst === null && (due ?? 0) <= dueBy) return true;
     return false;
   }
 

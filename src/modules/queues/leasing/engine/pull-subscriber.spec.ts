@@ -331,6 +331,24 @@ describe('a queue', () => {
     ).resolves.toBeUndefined();
   });
 
+  it('skips a debounced message only for a later one of its key, and runs one at a time', async () => {
+    const options = fc.record({
+      ordered: fc.constant(false),
+      maxOutstanding: fc.constantFrom(1_000, 1, 3),
+      maxPending: fc.constantFrom(20, 100),
+      debounce: fc.record({ seconds: fc.constantFrom(0, 0, 1, 6), maxSeconds: fc.constant(6) }),
+      perTenant: fc.constantFrom(null, { concurrency: 1, maxPerSecond: null }),
+    });
+    const scripts = fc.commands(crowdedCommands, { maxCommands: 60, size: 'max' });
+    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
+      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
+    );
+    const numRuns = Number(process.env['RUNS'] ?? cases(100));
+    await expect(
+      fc.assert(property, { numRuns, includeErrorInReport: true }),
+    ).resolves.toBeUndefined();
+  });
+
   it('answers like a plain queue in memory, over crashes, hand-overs, seeks, new filters and outages of the registry', async () => {
     const options = fc.record({
       ordered: fc.boolean(),

@@ -2,6 +2,7 @@ import type { Gap } from '#kafka/client/position.js';
 import type {
   AcquiredPartition,
   CountedOnce,
+  EarlyCause,
   PendingEnd,
   PendingName,
   PendingWrite,
@@ -31,6 +32,7 @@ export class StoreModel {
   /** By offset. */
   readonly results = new Map<number, ResultWrite>();
   readonly gaps: Gap[] = [];
+  readonly earlyEnds = new Map<number, EarlyCause>();
   /** Finished deliveries per operation. */
   readonly ended = new Map<string, number>();
   /** Requested retries by offset, with their operations. */
@@ -77,6 +79,7 @@ export class StoreModel {
     for (const { byMs } of checkpoint.shifts.filter(isNew)) this.shift(byMs);
     for (const write of checkpoint.writes) this.store(write);
     for (const result of checkpoint.results ?? []) this.results.set(result.offset, result);
+    for (const { offset, cause } of checkpoint.earlyEnds ?? []) this.earlyEnds.set(offset, cause);
     for (const end of checkpoint.ends) this.end(end);
     for (const { orderKey } of checkpoint.freedKeys ?? []) this.unblockFirst(orderKey, true);
     for (const { orderKey, keySlot } of checkpoint.writes)
@@ -140,6 +143,7 @@ export class StoreModel {
     const { topicId, offset, number } = this.wanted!;
     this.wanted = undefined;
     this.lane = lane;
+    this.earlyEnds.clear();
     for (const row of this.rows.values()) {
       const isRead = row.topicId === topicId && row.offset >= offset;
       if (row.state === 'dead' && isRead) this.rename(row, `${topicId}#seek${number}`);
@@ -251,6 +255,7 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   due: row.due,
   pause: row.pause,
   lease: row.lease,
+  burst: row.burst,
   expiredLeases: row.expiredLeases,
   endedLease: row.endedLease,
   firstDeliveredAt: row.firstDeliveredAt,

@@ -33,6 +33,7 @@ interface Message extends Pick<SimulatedEvent, 'key' | 'tenant'> {
     | { readonly of: LeasedEvent; readonly count: number; readonly expired: number }
     | undefined;
   firstDeliveredAt?: number;
+  hasSuperseded?: boolean;
 }
 
 /** A plain queue in memory. It checks what the real one answers. Times are Unix milliseconds. */
@@ -46,8 +47,8 @@ export class QueueModel {
   constructor(private readonly ordered: boolean) {}
 
   get unfinished(): readonly number[] {
-    return this.messages.flatMap(({ fate, isWanted }, offset) =>
-      fate === 'open' && isWanted ? [offset] : [],
+    return this.messages.flatMap(({ fate, isWanted, hasSuperseded }, offset) =>
+      fate === 'open' && (isWanted || hasSuperseded) ? [offset] : [],
     );
   }
 
@@ -123,6 +124,17 @@ export class QueueModel {
     if (settlement.verb === 'nack') this.fail(message, now + settlement.delayMs!);
   }
 
+  /** The store says that a later message has taken the place of this one. */
+  superseded(offset: number, by: number): void {
+    const [message, successor] = [this.messages[offset]!, this.messages[by]!];
+    const isOfKey = message.key === successor.key && message.tenant === successor.tenant;
+    promise(by > offset && isOfKey && message.key !== undefined, `${by} superseded ${offset}`);
+    promise(!message.lease && message.count === 0, `${offset} was superseded after its start`);
+    message.fate = 'finished';
+    // The successor must come now, whatever a newer filter says.
+    successor.hasSuperseded = true;
+  }
+
   /** An ack got no `ok`. */
   doubt(leased: LeasedEvent): void {
     const message = this.messages[leased.offset]!;
@@ -164,6 +176,7 @@ export class QueueModel {
         due: message.firstDue,
         lease: undefined,
         ended: undefined,
+        hasSuperseded: false,
       };
     }
   }

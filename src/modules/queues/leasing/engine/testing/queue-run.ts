@@ -17,7 +17,7 @@ const LEASE_MS = 3_000;
 const ACK = { verb: 'ack' } as const;
 
 /** The settings of the queue. */
-export interface RunOptions extends Pick<FlowSettings, 'perTenant' | 'perKey'> {
+export interface RunOptions extends FlowSettings {
   readonly ordered: boolean;
   readonly maxOutstanding: number;
   /** The rows that it may have beyond `maxOutstanding`; default: as in production. */
@@ -48,7 +48,7 @@ export class QueueRun {
       options.maxPending,
     );
     this.simulation.registry.isUsed = options.decodes === true;
-    this.model = new QueueModel(options.ordered);
+    this.model = new QueueModel(options.ordered || options.debounce != null);
   }
 
   async publish(events: readonly SimulatedEvent[]): Promise<void> {
@@ -75,6 +75,7 @@ export class QueueRun {
       promise(this.simulation.hasPresentForm(event), `${offset} came in the wrong form`);
     const given = eventsOf(runs);
     promise(given.length <= 1 || !given.some(({ alone }) => alone), 'a message did not come alone');
+    this.noteSuperseded();
     for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
     const { length } = this.model.messages.filter(({ lease }) => lease && !lease.isResumed);
     promise(length <= this.options.maxOutstanding, `${length} messages are leased`);
@@ -224,6 +225,11 @@ export class QueueRun {
         `the dead letter ${offset} is lost`,
       );
     }
+  }
+
+  private noteSuperseded(): void {
+    for (const [offset, cause] of this.simulation.store.model.earlyEnds)
+      if (cause !== 'cancelled') this.model.superseded(offset, cause);
   }
 
   private checkConcurrency(): void {

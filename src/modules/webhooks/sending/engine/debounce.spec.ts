@@ -1,0 +1,200 @@
+import * as fc from 'fast-check';
+
+import type { LaneLimits } from '#shared/delivery/core/lane-options.js';
+import { cases } from '../../../../../test/support/property-cases.js';
+import { BatchSimulation, range } from './testing/batch-simulation.js';
+
+let hook: BatchSimulation;
+const key = { key: 'k' };
+async function start(seconds: number, maxPending = 20, limits: Partial<LaneLimits> = {}) {
+  hook = new BatchSimulation(maxPending, limits);
+  hook.batch = undefined;
+  hook.policy = { ...hook.policy, debounce: { seconds, maxSeconds: 4 * seconds } };
+  await hook.takeOver();
+}
+const publish = (count: number, keyOf: (index: number) => string | undefined) => {
+  for (const at of range(0, count))
+    hook.publish({ key: keyOf(at), type: 't', delayMs: 0, bytes: 100 });
+};
+/** Each request waits until its function in the result is called. */
+function respondLater() {
+  const open: ((status: number) => void)[] = [];
+  hook.reply = () => new Promise((resolve) => open.push(resolve));
+  return open;
+}
+afterEach(() => hook.kill());
+
+describe('a debounced webhook', () => {
+  it("sends the newest event of each tenant's key once it is quiet, and others at once", async () => {
+    await start(5);
+    await hook.add(2, key);
+    await hook.add(1, { ...key, tenant: 'a' });
+    await hook.add(1);
+    await hook.pass(4_000);
+    await hook.add(1, key);
+    await hook.pass(4_999);
+    expect(hook.accepted).toEqual([2, 3]);
+    await hook.pass(1);
+    expect(hook.accepted).toEqual([2, 3, 4]);
+    expect(Object.fromEntries(hook.store.model.earlyEnds)).toEqual({ 0: 1, 1: 4 });
+  });
+
+  it('keeps to maxSeconds through crashes, with one row a second', async () => {
+    await start(1);
+    const rows = new Set<number>();
+    for (const at of range(0, 40)) {
+      expect(hook.accepted).toEqual([]);
+      await hook.add(1, key);
+      if (at % 15 === 14) await hook.crash();
+      await hook.pass(100);
+      for (const [offset] of hook.rows) rows.add(offset);
+    }
+    expect(hook.accepted).toEqual([39]);
+    expect(rows.size).toBeLessThan(7);
+  });
+
+  it('sends the last change after an event that runs, and after its retry', async () => {
+    await start(0);
+    const open = respondLater();
+    await hook.add(1, key);
+    await hook.add(2, key);
+    open[0]!(500);
+    await hook.add(2, key);
+    await hook.pass(5_000);
+    expect(hook.requests.flat()).toEqual([0, 0]);
+    open[1]!(200);
+    await hook.pass(0);
+    expect(hook.requests.flat()).toEqual([0, 0, 4]);
+    open[2]!(200);
+  });
+
+  it.each([null, { concurrency: 1, maxPerSecond: null }])(
+    'keeps the turn of a changing key, with perTenant %j',
+    async (perTenant) => {
+      await start(0);
+      hook.policy = { ...hook.policy, perTenant, inFlight: { from: 1, to: 1 } };
+      await hook.change();
+      const open = respondLater();
+      for (const name of 'abcd') {
+        await hook.add(1, { key: name, tenant: 't' });
+        hook.now += 1;
+      }
+      open[0]!(200);
+      await hook.pass(0);
+      await hook.add(2, { key: 'c', tenant: 't' });
+      hook.reply = () => 200;
+      open[1]!(200);
+      await hook.pass(0);
+      expect(hook.requests.flat()).toEqual([0, 1, 5, 3]);
+    },
+  );
+
+  it.each(['pause', 'outage'])('collapses the long backlog after the %s', async (cause) => {
+    await start(0, 5, { lookAhead: 12, maxWaiting: 5, maxWaitingBytes: 2_000 });
+    await hook.pass(0);
+    await (cause === 'pause' ? hook.change('paused') : hook.kill());
+    publish(600, (at) => `k${at % 30}`);
+    await (cause === 'pause' ? hook.change('active') : hook.takeOver());
+    await hook.pass(0);
+    expect(hook.accepted).toEqual(range(570, 600));
+  });
+
+  it('goes on while more keys wait than it may have rows, and bounds them', async () => {
+    await start(60, 5, { lookAhead: 12 });
+    publish(50, (at) => `k${at}`);
+    await hook.pass(1_100, 2);
+    await hook.add(1);
+    expect(hook.accepted).toEqual([50]);
+    for (const round of range(0, 20)) {
+      publish(5, (at) => `${round}/${at}`);
+      await hook.pass(1_100);
+    }
+    expect(hook.rows.length).toBeLessThan(70);
+    await hook.pass(60_000);
+    expect(hook.accepted).toEqual(range(0, 151));
+  });
+
+  it('takes a future timestamp for now, and does not wait again after a pause', async () => {
+    await start(5);
+    hook.now += 1e9;
+    publish(1, () => 'k');
+    hook.now -= 1e9;
+    await hook.pass(0);
+    await hook.pass(2_000);
+    await hook.change('paused');
+    await hook.pass(3_000);
+    await hook.change('active');
+    expect(hook.accepted).toEqual([0]);
+  });
+
+  it('lets a redriven event neither supersede nor be superseded', async () => {
+    await start(5);
+    hook.reply = () => 500;
+    await hook.add(1, key);
+    await hook.pass(60_000, 4);
+    hook.reply = () => 200;
+    await hook.add(2, key);
+    await hook.pass(1_100);
+    hook.store.model.redrive(hook.store.model.row('i', 0)!, 'redrive', hook.now);
+    await hook.crash();
+    await hook.pass(5_000);
+    expect(hook.accepted).toEqual([0, 2]);
+  });
+
+  it('sends a successor that a late filter excludes, at once when debounce is switched off', async () => {
+    await start(60);
+    await hook.add(1, key);
+    await hook.add(1, { ...key, type: 'other' });
+    await hook.pass(1_100);
+    const revision = { number: 2, from: { 0: 1 }, filter: { exact: { type: 't' } } };
+    hook.state = { ...hook.state, filters: [...hook.state.filters, revision] };
+    await hook.change();
+    await hook.add(1, { ...key, type: 'other' });
+    hook.policy = { ...hook.policy, debounce: null };
+    await hook.change();
+    expect(hook.accepted).toEqual([1]);
+  });
+
+  it('ends each key with its last change, whatever happens', async () => {
+    const steps = {
+      publish: async (n: number) => publish(n, (at) => `k${(n * at) % 7}`),
+      keyless: (n: number) => hook.add(n),
+      wait: (n: number) => hook.pass(n * 200),
+      crash: () => hook.crash(),
+      store: async (n: number) => void (hook.store.outcome = n % 2 ? 'failed' : 'lost'),
+      reply: async (n: number) => void (hook.reply = ([at]) => (at! % n === 1 ? 500 : 200)),
+      pause: (n: number) => hook.change(n < 6 ? 'paused' : 'active'),
+      settings(n: number) {
+        const debounce = n > 15 ? null : { seconds: n % 3, maxSeconds: 3 };
+        hook.policy = { ...hook.policy, ordered: true, debounce };
+        return hook.change();
+      },
+    };
+    const names = [...Object.keys(steps), 'publish', 'wait'] as (keyof typeof steps)[];
+    const step = fc.tuple(fc.constantFrom(...names), fc.integer({ min: 1, max: 20 }));
+    const property = fc.asyncProperty(
+      fc.array(step, { minLength: 15, maxLength: 30 }),
+      async (list) => {
+        await start(1, 20, { lookAhead: 6, maxWaiting: 8 });
+        for (const [name, n] of list) {
+          if (name === 'crash') hook.store.outcome = 'stored';
+          await steps[name](n);
+        }
+        hook.store.outcome = 'stored';
+        hook.reply = () => 200;
+        await hook.change('active');
+        await hook.pass(600_000, 4);
+        await hook.kill();
+        const keyAt = (offset: number) => hook.records[offset]!.key?.toString() ?? offset;
+        const lastOf = (offsets: readonly number[]) =>
+          new Map(offsets.map((at) => [keyAt(at), at]));
+        const all = range(0, hook.records.length);
+        expect(lastOf(hook.requests.flat())).toEqual(lastOf(all));
+        expect(new Set([...hook.accepted, ...hook.store.model.earlyEnds.keys()])).toEqual(
+          new Set(all),
+        );
+      },
+    );
+    await fc.assert(property, { numRuns: cases(50) });
+  });
+});

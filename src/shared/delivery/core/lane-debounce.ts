@@ -1,0 +1,202 @@
+import type { Bursts } from './bursts.js';
+import type { Delivery } from './delivery.js';
+import type { LaneContents } from './lane-contents.js';
+import type { LaneJournal } from './lane-journal.js';
+import type { LaneOptions } from './lane-options.js';
+import { isWaiting, type LaneOrder } from './lane-order.js';
+import type { LaneOutcomes } from './lane-outcomes.js';
+import type { LanePosition } from './lane-position.js';
+import { isOfUnknownTenant } from './order-key.js';
+import type { LaneRows } from './pending-budget.js';
+
+/** A due key waits for the readers, and they wake nobody for events that do not match. */
+const CHECK_AGAIN_MS = 50;
+
+/** The parts of a lane that debouncing uses. */
+interface DebouncedLane {
+  readonly position: LanePosition;
+  readonly order: LaneOrder;
+  readonly journal: LaneJournal;
+  readonly rows: LaneRows;
+  readonly contents: LaneContents;
+  readonly outcomes: LaneOutcomes;
+  readonly wantsMore: boolean;
+}
+
+/**
+ * Whether a delivery may supersede others, or be superseded. A due time without a burst may belong
+ * to an attempt of a former owner.
+ */
+const isUntried = (delivery: Delivery): boolean =>
+  isWaiting(delivery) &&
+  delivery.keepsOrder &&
+  delivery.attempts === 0 &&
+  !isOfUnknownTenant(delivery.orderKey!) &&
+  (delivery.lastLease ?? delivery.endedLease) === null &&
+  (delivery.burst !== null || delivery.due === null);
+
+/**
+ * Debounces the keys of a lane. `LaneOrder` lines up the events of a key as usual. This class
+ * collapses each line to its newest event, and makes that ready once the key is quiet. The
+ * checkpoint that ends the superseded events also stores the row of their successor, so neither a
+ * crash nor a changed filter can lose it (docs/design/engine.md). Pure.
+ */
+export class LaneDebounce {
+  private readonly bursts: Bursts;
+  /** New deliveries whose keys have a ready one, which must not go in their place. */
+  private readonly behindReady: Delivery[] = [];
+  private checksAgainAt = 0;
+
+  constructor(
+    private readonly options: LaneOptions,
+    private readonly lane: DebouncedLane,
+  ) {
+    this.bursts = lane.order.bursts;
+  }
+
+  /** When `advance` may make the next delivery ready, Unix milliseconds. */
+  get nextDue(): number | undefined {
+    const { nextDue } = this.bursts.waiting;
+    return nextDue === undefined ? undefined : Math.max(nextDue, this.checksAgainAt);
+  }
+
+  /** Notes an event that the lane has just read. */
+  offered(offset: number): void {
+    if (this.bursts.fresh.size === 0) return;
+    const delivery = this.lane.contents.deliveries.at(offset);
+    if (delivery && this.lane.order.before(delivery)?.state === 'ready')
+      this.behindReady.push(delivery);
+  }
+
+  /** Makes the deliveries of quiet keys ready. `LaneOrder` calls it before it chooses one. */
+  advance(now: number): void {
+    const { waiting } = this.bursts;
+    if (this.behindReady.length > 0) this.collapse(this.behindReady.splice(0));
+    if ((waiting.nextDue ?? Infinity) <= now && !this.knowsNewest()) {
+      this.checksAgainAt = now + CHECK_AGAIN_MS;
+      return;
+    }
+    this.bursts.readTo = undefined;
+    this.checksAgainAt = 0;
+    for (let first; (first = waiting.take(now));) {
+      if (this.lane.order.followers(first).length > 0) this.collapse([first]);
+      if (first.state === 'retrying') this.lane.order.makeReady(first);
+    }
+  }
+
+  /**
+   * Prepares a checkpoint. A live lane collapses a key only when one of its events needs a row, so
+   * a burst writes one row a second. @param readBefore see `Lane.review`
+   */
+  review(readBefore: number): void {
+    const { fresh, awaitsCheckpoint } = this.bursts;
+    // The size includes records that have gone, and only a stored checkpoint resets it.
+    if (awaitsCheckpoint) this.lane.journal.rowMoved();
+    if (fresh.size + this.behindReady.length === 0) return;
+    const { position, contents } = this.lane;
+    const isCrowded =
+      awaitsCheckpoint || contents.withoutRow.size > this.options.limits.maxWaiting / 2;
+    const before = position.followsLive && !isCrowded ? readBefore : Infinity;
+    const old = [...fresh].filter((each) => each.readAt <= before && isWaiting(each));
+    this.collapse([...this.behindReady.splice(0), ...old]);
+    for (const delivery of old) if (fresh.has(delivery)) this.store(delivery);
+  }
+
+  /** Ends the wait of a delivery and of its successors, because a user requested a retry. */
+  hurry(delivery: Delivery | undefined): void {
+    if (delivery?.burst == null || !isUntried(delivery)) return;
+    delivery.burst = { ...delivery.burst, firstAt: 0, notBefore: 0 };
+    if (delivery.state === 'retrying') this.lane.order.debounceAgain([delivery]);
+  }
+
+  /** Applies the present settings to the waiting deliveries. */
+  reschedule(): void {
+    for (const delivery of this.bursts.waiting.items) {
+      if (delivery.state !== 'retrying' || delivery.due === this.bursts.dueOf(delivery)) continue;
+      this.bursts.wait(delivery);
+      if (this.lane.rows.has(delivery)) this.lane.rows.keep(delivery);
+    }
+  }
+
+  /**
+   * Whether the lane has read what the log had when a key became due, or cannot read on before it
+   * has delivered some keys. The goal is fixed, because a busy log always has a further event.
+   */
+  private knowsNewest(): boolean {
+    const { bursts } = this;
+    if (!bursts.isOn) return true;
+    const { position, contents, rows } = this.lane;
+    const log = this.options.debounce!.log();
+    bursts.readTo = log && Math.min(bursts.readTo ?? Infinity, log.endOffset);
+    if (log === undefined) return false;
+    if (position.followsLive) return log.liveOffset >= bursts.readTo!;
+    if (position.nextOffset >= bursts.readTo! || rows.full) return true;
+    if (this.lane.wantsMore || bursts.awaitsCheckpoint) return false;
+    for (const each of contents.withoutRow) {
+      const makesRoom = each.state !== 'blocked' && !bursts.isFull;
+      if (makesRoom || rows.has(each) || (bursts.fresh.has(each) && isWaiting(each))) return false;
+    }
+    return true;
+  }
+
+  /** Supersedes all untried deliveries of these deliveries' keys, except the newest of each. */
+  private collapse(deliveries: readonly Delivery[]): void {
+    if (!this.bursts.isOn) return;
+    const { order } = this.lane;
+    const keys = new Set(deliveries.map(({ orderKey }) => orderKey));
+    const lines = [...keys].flatMap((key) => {
+      const line = this.lineOf(key)
+        .filter(isUntried)
+        .sort((one, other) => other.offset - one.offset);
+      const [newest, ...older] = line;
+      if (newest?.burst == null || older.length === 0) return [];
+      const firstAt = line.reduce((at, { burst }) => Math.min(at, burst?.firstAt ?? at), Infinity);
+      newest.burst = { ...newest.burst, firstAt, hasSuperseded: true };
+      return [{ newest, older }];
+    });
+    const now = this.options.debounce!.now();
+    const notQuiet = lines.filter(({ newest }) => this.bursts.dueOf(newest) > now);
+    const outdated = notQuiet.flatMap(({ older }) => older);
+    order.debounceAgain(outdated.filter(({ state, burst }) => state === 'ready' && burst !== null));
+    for (const { newest, older } of lines) {
+      for (const delivery of older) this.supersede(delivery, newest);
+      this.store(newest);
+    }
+  }
+
+  private supersede(delivery: Delivery, newest: Delivery): void {
+    const { order, outcomes, contents } = this.lane;
+    // At the end of the ready list, a key that keeps changing would never get its turn.
+    const isNext = order.before(newest) === delivery && newest.tenant === delivery.tenant;
+    if (delivery.state === 'ready' && delivery.burst !== null && isNext)
+      order.replace(delivery, newest);
+    else order.withdraw(delivery);
+    outcomes.endEarly(delivery, newest.offset);
+    // Nobody has had it, so its key need not wait for a checkpoint.
+    contents.leave(delivery);
+    this.options.debounce!.onSuperseded();
+  }
+
+  /** Gives rows to a delivery and to all others of its key, so that a new owner keeps their order. */
+  private store(delivery: Delivery): void {
+    const { order, rows, journal } = this.lane;
+    this.bursts.fresh.delete(delivery);
+    if (order.held.has(delivery)) return;
+    delivery.due = this.bursts.dueOf(delivery);
+    rows.keep(delivery);
+    for (const each of this.lineOf(delivery.orderKey)) {
+      this.bursts.fresh.delete(each);
+      if (each.rowState === 'none' && each.state !== 'finished') rows.renew(each);
+    }
+    // A new owner must not repeat a delivered event of the key after this one.
+    journal.rowMoved();
+  }
+
+  /** Held deliveries are left out, because the lane may yet find events before them. */
+  private lineOf(orderKey: string | null): Delivery[] {
+    const { order } = this.lane;
+    return orderKey === null
+      ? []
+      : [...order.lastFirst(orderKey)].filter((each) => !order.held.has(each));
+  }
+}
