@@ -11,6 +11,7 @@ const benchmarks = {
   decoding: './decoding/run.mjs',
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',
+  flood: './queues/flood.mjs',
   batches: './batches/run.mjs',
   attempts: './attempts/run.mjs',
   deliveries: './deliveries/run.mjs',

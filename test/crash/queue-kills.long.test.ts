@@ -1,5 +1,6 @@
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import { freshDatabase, type TestDatabase } from '../support/fresh-database.js';
+import { withFloods } from './support/floods.js';
 import { RealMillrace } from './support/real-millrace.js';
 import { faultsOfQueues } from './support/workers.js';
 
@@ -41,7 +42,8 @@ describe('queues in two processes of their own', () => {
         }
       };
       const topic = `${signal.toLowerCase()}-${database.name}`;
-      expect(await faultsOfQueues(others, topic, endEach, pair)).toEqual([]);
+      const disturb = () => faultsOfQueues(others, topic, endEach, pair);
+      expect(await withFloods(others, `flood-${topic}`, pair, disturb)).toEqual([]);
     },
     600_000,
   );

@@ -2,6 +2,8 @@ import { Inject, Injectable } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { findRecord } from '#kafka/client/read-record.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type {
   DeliveryStatus,
@@ -14,6 +16,7 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
+import { waitsIn, type StoredFloods } from './core/flood.js';
 import {
   DELIVERY_LIMITS,
   DELIVERY_OPTIONS,
@@ -25,12 +28,15 @@ import {
 import { DeliveryProcess } from './delivery-process.js';
 import type { DeliveryLimits } from './engine/delivery-engine.js';
 import type { DeliveryPolicies } from './engine/ports.js';
+import { ReadEvent } from './engine/read-event.js';
+import { unpackFloods } from './persistence/lanes.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { SeekStore } from './persistence/seeks.js';
 import { laneStatus, type LaneStatusRow } from './status/lane-status.js';
 import { SubscriptionProgress } from './status/subscription-progress.js';
 
 const SEEK_WAIT_MS = 3_000;
+const READ_WITHIN_MS = 1_000;
 const POLL_EVERY_MS = 25;
 
 /** Connects the kinds that run the delivery engine to the subscription kit. */
@@ -42,6 +48,7 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     @Inject(DELIVERY_STATS) private readonly statsSource: StatsSource,
     @Inject(DELIVERY_LIMITS) private readonly limits: DeliveryLimits,
     @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly progress: SubscriptionProgress,
     private readonly seeks: SeekStore,
     private readonly operations: OperationStore,
@@ -86,12 +93,23 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     return this.delivery.saveResults(request);
   }
 
-  statusOf(
+  async statusOf(
     subscription: SubscriptionState,
     position: EventPosition,
     row: LaneStatusRow,
-  ): DeliveryStatus {
+  ): Promise<DeliveryStatus> {
+    const isInFlood = !!row.floods && (await this.isIn(unpackFloods(row.floods), position));
     const policy = this.policies.policyOf(subscription);
-    return laneStatus({ subscription, policy, position, now: this.clock.now().getTime() }, row);
+    return laneStatus(
+      { subscription, policy, position, isInFlood, now: this.clock.now().getTime() },
+      row,
+    );
+  }
+
+  /** Only the event's tenant and key can tell, so it reads the event. @throws LogUnavailable */
+  private async isIn(floods: StoredFloods, position: EventPosition): Promise<boolean> {
+    if (!waitsIn(floods, position.offset)) return false;
+    const record = await findRecord(this.log, position, READ_WITHIN_MS);
+    return waitsIn(floods, position.offset, record && ReadEvent.of(record).grouped);
   }
 }

@@ -51,7 +51,11 @@ export interface KindAdapter<Row extends StatusRow = StatusRow> {
   /** Stores the event's results that this process has only in memory. Never rejects. */
   saveResults?(request: DeliveryStatusRequest): Promise<void>;
   /** Derives an event's delivery status from the row that `KindTables.status` has read. */
-  statusOf(subscription: SubscriptionState, position: EventPosition, row: Row): DeliveryStatus;
+  statusOf(
+    subscription: SubscriptionState,
+    position: EventPosition,
+    row: Row,
+  ): DeliveryStatus | Promise<DeliveryStatus>;
 }
 
 /** Nest injection token of a module's KindAdapter. */

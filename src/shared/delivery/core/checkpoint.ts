@@ -12,6 +12,7 @@ import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import type { StoredBatch } from './batch.js';
+import type { StoredFloods } from './flood.js';
 import type { RetryPause } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
 
@@ -26,7 +27,8 @@ export const nameOf = ({ topic, partition }: PartitionName): string => `${topic}
 
 /**
  * `retry`: waits for its next attempt, or its attempt takes long. `parked`: waits behind an earlier
- * event of its key. `redrive`: is sent again on request. `dead`: is a dead letter. `done`: is
+ * event of its key, or for its turn beside a flood.
+ * `redrive`: is sent again on request. `dead`: is a dead letter. `done`: is
  * settled; the row stays until the stored floor passes it. `delayed`: waits for its first due time
  * or for its key, and its owner does not have it in memory.
  */
@@ -164,6 +166,8 @@ export interface LaneRow {
   readonly filterRevision: number;
   /** The events that it has settled beyond its position; null: none, or too few to store. */
   readonly settled: SettledOffsets | null;
+  /** Events that still wait, although its position has passed them; undefined: none. */
+  readonly floods?: StoredFloods | undefined;
   /** Number of the newest seek; 0: none. */
   readonly seek: number;
   /**

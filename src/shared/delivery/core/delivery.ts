@@ -123,6 +123,10 @@ export class Delivery implements Keyed {
   holdsFloor = false;
   rowState: RowState = 'none';
   rowHasRecord = false;
+  /** Whether it has a row only because its lane has floods. See `LaneRows.pin`. */
+  isPinned = false;
+  /** Maintained by GroupSizes: a bit for each scope in which it counts. */
+  countedIn = 0;
   /** Keeps the summary for the delivery's first row, if the record leaves memory before that. */
   summary: EventSummary | null = null;
   /** Size of its texts, if it entered the lane without its record. Their length has no limit. */

@@ -47,6 +47,11 @@ export class KeyTable<Item extends Keyed> {
     return at > 0 ? state?.waiting[at - 1] : at === 0 ? state?.current : undefined;
   }
 
+  /** The item of the same key whose turn it is. */
+  firstOf({ orderKey }: Item): Item | undefined {
+    return orderKey === null ? undefined : this.keys.get(orderKey)?.current;
+  }
+
   /** Items that wait for the key of an item, by offset. */
   followers(item: Item): readonly Item[] {
     if (item.orderKey === null) return [];

@@ -1,6 +1,7 @@
 import type { LaneRow } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
 import type { LaneContents } from './lane-contents.js';
+import type { LaneFloods } from './lane-floods.js';
 import type { LaneJournal, CheckpointMoment, LaneChanges } from './lane-journal.js';
 import type { LaneOptions, LaneKind } from './lane-options.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
@@ -23,6 +24,7 @@ export class LaneCheckpoints {
     private readonly journal: LaneJournal,
     private readonly contents: LaneContents,
     private readonly reading: LaneReading,
+    private readonly floods: LaneFloods,
   ) {
     this.storedFrom = options.row?.fromOffset;
   }
@@ -80,6 +82,7 @@ export class LaneCheckpoints {
       haltedAt: this.reading.haltedAt,
       filterRevision: this.reading.filterRevision,
       settled: this.settledBeyond(coveredBelow),
+      floods: this.floods.collect(),
       seek: this.reading.seek,
       putAt: this.reading.putAt,
       putEpoch: this.position.putEpoch,

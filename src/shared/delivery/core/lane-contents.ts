@@ -1,5 +1,6 @@
 import type { PendingRecord } from './checkpoint.js';
 import { Delivery, textBytesOf } from './delivery.js';
+import { GroupSizes } from './flood.js';
 import { DeliveryList, LaneDeliveries } from './lane-deliveries.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneOptions, LaneKind, Offer } from './lane-options.js';
@@ -14,6 +15,10 @@ export class LaneContents {
   readonly deliveries: LaneDeliveries;
   /** Deliveries without a stored row, oldest first. */
   readonly withoutRow = new DeliveryList();
+  readonly groupSizes = {
+    perTenant: new GroupSizes('perTenant'),
+    perKey: new GroupSizes('perKey'),
+  };
   hasTenants = false;
   /** Settled offsets that may be read again, and are then skipped. */
   private readonly skip = new Set<number>();
@@ -30,37 +35,41 @@ export class LaneContents {
     this.deliveries = new LaneDeliveries(options.topicId);
   }
 
-  /** Whether it reads far ahead to find other tenants' events. */
+  /** Whether it reads far ahead to find the events of other tenants, or of keys below their limit. */
   get looksAhead(): boolean {
-    return this.hasTenants && this.options.takesTurns?.() === true;
+    const { takesTurns, floodLimits } = this.options;
+    return (this.hasTenants && takesTurns?.() === true) || floodLimits?.() !== undefined;
   }
 
-  /** Takes an event from the live or the catch-up reader, unless the lane already knows it. */
-  offer({ offset, recordKey: ownKey, tenant, record, due = null }: Offer, readAt: number): void {
+  /** Takes an event from a reader, unless the lane already knows it. */
+  offer(offer: Offer, readAt: number): void {
+    const { offset, recordKey: ownKey, tenant, record, due = null, isFed = false } = offer;
     const present = this.deliveries.at(offset);
     if (present !== undefined) return this.holdAgain(present);
-    if (this.position.formerlySettled?.has(offset)) this.position.readSettled(offset);
-    if (this.skip.has(offset) || this.position.isSettled(offset)) return;
-    this.position.read(offset);
+    if (!isFed) {
+      if (this.position.formerlySettled?.has(offset)) this.position.readSettled(offset);
+      if (this.skip.has(offset) || this.position.isSettled(offset)) return;
+      this.position.read(offset);
+    }
     const { topicId } = this.options;
     const ordered = this.options.ordered();
     const recordKey = this.formerKeys.resolve(ownKey);
     const delivery = new Delivery({ topicId, offset, recordKey, tenant, ordered, readAt, record });
     if (tenant !== undefined) this.hasTenants = true;
-    if (this.hasTenants) this.limitBytes(delivery);
-    delivery.holdsFloor = true;
+    if (this.order.bytes >= this.options.limits.catchUpBytes) this.limitBytes(delivery);
+    delivery.holdsFloor = !isFed;
     delivery.due = due;
     if (delivery.orderKey !== null && this.order.bursts.isOn)
       this.order.bursts.begin(delivery, record.timestamp);
     this.deliveries.add(delivery);
-    this.withoutRow.add(delivery);
+    if (!isFed) this.withoutRow.add(delivery);
     this.enter(delivery);
     // The lane may have delivered this event before it jumped back. If the end of its old row is
     // not stored yet, that end would remove a new row too. So the row is written again instead.
     if (!this.journal.revived(delivery)) return;
     this.rows.renew(delivery);
     // The delivery has a row now, so it could overtake an earlier event of its key that is dropped.
-    if (!this.position.followsLive && delivery.keepsOrder) {
+    if (!isFed && !this.position.followsLive && delivery.keepsOrder) {
       this.order.hold([delivery]);
       this.journal.rowMoved();
     }
@@ -116,7 +125,12 @@ export class LaneContents {
     this.deliveries.add(delivery);
   }
 
-  /** Whether an event without a delivery is settled. Otherwise the lane will read it. */
+  /** Whether `offer` would ignore the event that the live or the catch-up reader has just read. */
+  knows(offset: number): boolean {
+    return this.deliveries.at(offset) !== undefined || this.isSettled(offset, offset);
+  }
+
+  /** Whether an event without a delivery is settled or in a flood. Otherwise the lane will read it. */
   isSettled(offset: number, liveOffset: number): boolean {
     const { position } = this;
     if ((position.followsLive && offset < liveOffset) || this.skip.has(offset)) return true;
@@ -155,9 +169,7 @@ export class LaneContents {
 
   forget(delivery: Delivery): void {
     this.kind.onForget?.(delivery);
-    this.order.bursts.delete(delivery);
-    this.withoutRow.delete(delivery);
-    this.deliveries.delete(delivery);
+    this.remove(delivery);
   }
 
   /** The next delivery of its key may proceed. */
@@ -180,9 +192,7 @@ export class LaneContents {
     this.order.drop(dropped);
     for (const delivery of dropped) {
       delivery.state = 'finished';
-      this.withoutRow.delete(delivery);
-      this.deliveries.delete(delivery);
-      this.order.bursts.delete(delivery);
+      this.remove(delivery);
       if (delivery.holdsFloor) this.position.drop(delivery.offset);
     }
     // The lane may now miss successors. If it is full, it must deliver some keys all the same.
@@ -196,6 +206,15 @@ export class LaneContents {
     for (const offset of this.skip) if (offset < readBelow) this.skip.delete(offset);
   }
 
+  private remove(delivery: Delivery): void {
+    this.withoutRow.delete(delivery);
+    this.deliveries.delete(delivery);
+    this.order.bursts.delete(delivery);
+    this.rows.unpin(delivery);
+    this.groupSizes.perTenant.delete(delivery);
+    this.groupSizes.perKey.delete(delivery);
+  }
+
   private enter(delivery: Delivery): void {
     this.kind.onEnter?.(delivery);
     if (delivery.burst !== null) this.order.bursts.add(delivery);
@@ -203,10 +222,10 @@ export class LaneContents {
     if (delivery.state === 'blocked' && delivery.burst === null) this.rows.park(delivery);
   }
 
-  /** Keeps only the offset of a new delivery if the lane has as many bytes as it may. */
+  /** Keeps only the offset of a new delivery, because the lane has as many bytes as it may. */
   private limitBytes(delivery: Delivery): void {
-    const isFull = this.order.bytes >= this.options.limits.catchUpBytes;
-    if (!isFull || this.position.followsLive || !this.looksAhead) return;
+    const readsFar = !this.position.followsLive && this.looksAhead;
+    if (!readsFar && this.options.budget.pinned === 0) return;
     delivery.summary = this.options.summarise(delivery);
     delivery.summaryBytes = textBytesOf(delivery);
     delivery.unloadedBytes = delivery.bytes;

@@ -72,7 +72,8 @@ const stateOf = (delivery: Delivery, keepsRecords: boolean): PendingWrite['state
   if (delivery.state === 'deferring') return 'delayed';
   // A new owner would look for the record of a `retry` in its row.
   if (keepsRecords && !delivery.rowHasRecord && delivery.record === undefined) return 'parked';
-  if (delivery.state === 'blocked' && delivery.due === null && !delivery.rowHasRecord) {
+  const waits = delivery.state === 'blocked' || (delivery.state === 'ready' && delivery.isPinned);
+  if (waits && delivery.due === null && !delivery.rowHasRecord) {
     return 'parked';
   }
   return 'retry';

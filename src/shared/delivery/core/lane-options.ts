@@ -1,4 +1,5 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { DebounceOptions } from './bursts.js';
 import type { KeptRecord, LaneRow, PendingRecord } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
@@ -19,6 +20,8 @@ export interface LaneLimits {
   readonly catchUpReady: number;
   /** Deliveries among which tenants take turns. Beyond `catchUpBytes`, they have no records. */
   readonly lookAhead: number;
+  /** Under limits, the deliveries that a tenant or key may have besides its concurrency. */
+  readonly floodWindow: number;
   /** A delivery that is not settled after this time becomes a row, so no floor waits longer. */
   readonly settleWithinMs: number;
   /** Deliveries beyond the floor that a crash may repeat, besides those since the last checkpoint. */
@@ -34,6 +37,7 @@ export const defaultLaneLimits: LaneLimits = {
   catchUpBytes: 1024 * 1024,
   catchUpReady: 256,
   lookAhead: 10_000,
+  floodWindow: 256,
   settleWithinMs: 1_000,
   maxRepeated: 16,
   askRegistryAgainMs: 1_000,
@@ -49,6 +53,8 @@ export interface LaneOptions {
   readonly takesTurns?: () => boolean;
   /** Whether `lookAheadBytes` may grow; default: yes. */
   readonly mayLookAhead?: () => boolean;
+  /** The limits of tenants and keys; undefined: no flood may start. */
+  readonly floodLimits?: () => FlowSettings | undefined;
   /** Default: it never debounces. */
   readonly debounce?: DebounceOptions;
   /** The current retry schedule. */
@@ -79,6 +85,8 @@ export interface Offer {
   readonly due?: number | null;
   /** Queues only: why its delay cannot be obeyed. */
   readonly fault?: AttemptFault | undefined;
+  /** Whether it comes from a flood, so that the lane's position has passed it already. */
+  readonly isFed?: boolean;
 }
 
 /** How a delivery kind changes its lanes. A lane without a kind sends events one by one. */
@@ -95,6 +103,8 @@ export interface LaneKind {
   readonly isSearching?: boolean;
   /** Whether it has unfinished deliveries whose keys it does not know. All keys wait meanwhile. */
   readonly hasUnknownKeys?: boolean;
+  /** Whether a delivery waits for a long delay: its own, or that of the first one of its key. */
+  waitsForDelay?(delivery: Delivery): boolean;
 
   // Each of these replaces the step of that name in a part of the lane, and may call that step.
   readonly wantsMore?: boolean;

@@ -241,6 +241,11 @@ export class LaneOrder {
     return this.keys.before(delivery);
   }
 
+  /** The delivery of the same key whose turn it is. */
+  firstOf(delivery: Delivery): Delivery {
+    return this.keys.firstOf(delivery) ?? delivery;
+  }
+
   /** Whether an unfinished delivery has this order key. */
   hasKey(orderKey: string): boolean {
     return this.keys.has(orderKey) || this.held.hasKey(orderKey);

@@ -124,6 +124,12 @@ export class LanePosition {
     this.floor.settle(offset);
   }
 
+  /** Records that an event was read, for the first time or again, and that a flood has it now. */
+  passOver(offset: number): void {
+    if (this.dropped.delete(offset)) this.floor.settle(offset);
+    else this.readSettled(offset);
+  }
+
   settle(offset: number): void {
     this.floor.settle(offset);
   }

@@ -1,6 +1,7 @@
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { Delivery } from './delivery.js';
 import type { LaneContents } from './lane-contents.js';
+import type { LaneFloods } from './lane-floods.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneOptions } from './lane-options.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
@@ -12,6 +13,8 @@ import { FormerlySettled } from './settled-offsets.js';
 const DELIVERY_BYTES = 1024;
 /** A lane reads this many times its `lookAhead` beyond events that it cannot park. */
 const MOST_WINDOWS = 5;
+/** With this many times its `lookAhead` in pinned rows, a lane stops reading, or also feeding. */
+const MOST_PINNED = { reading: 2, feeding: 3 };
 
 /** Decides how far a lane reads, and when it leaves and rejoins the live reader. Pure. */
 export class LaneReading {
@@ -30,6 +33,7 @@ export class LaneReading {
     private readonly journal: LaneJournal,
     private readonly rows: LaneRows,
     private readonly contents: LaneContents,
+    private readonly floods: LaneFloods,
   ) {
     const { row } = options;
     this.filterRevision = row?.filterRevision ?? options.filterRevision;
@@ -47,20 +51,19 @@ export class LaneReading {
     const { lookAheadBytes: debounced } = this.order.bursts;
     if (!this.contents.looksAhead || this.position.followsLive) return debounced;
     const { size, summaryBytes } = this.contents.withoutRow;
-    return Math.max(
-      debounced,
-      (size - this.options.limits.catchUpWaiting) * DELIVERY_BYTES + summaryBytes,
-    );
+    const beyond = Math.max(size, this.pinned) - this.options.limits.catchUpWaiting;
+    return Math.max(debounced, beyond * DELIVERY_BYTES + summaryBytes);
   }
 
   get hasRoomToCatchUp(): boolean {
     const { budget, limits, mayLookAhead } = this.options;
     if (mayLookAhead?.() === false && this.lookAheadBytes > 0) return false;
-    if (this.position.followsLive || this.rows.full) return false;
+    if (this.position.followsLive || !this.hasRowsFor('reading')) return false;
     const { size } = this.contents.withoutRow;
     // Events that cannot be parked hold the position, and the lane remembers each event after them.
-    if (size > 0 && this.position.span >= MOST_WINDOWS * limits.lookAhead && !budget.mayPark)
-      return false;
+    // So do the events before a flood, until their rows are stored.
+    const isHeld = size > 0 && (!budget.mayPark || !this.floods.isEmpty);
+    if (isHeld && this.position.span >= MOST_WINDOWS * limits.lookAhead) return false;
     const { bursts, bytes } = this.order;
     if (bursts.isFull || bursts.awaitsCheckpoint) return false;
     if (this.contents.looksAhead) return size < limits.lookAhead;
@@ -68,10 +71,16 @@ export class LaneReading {
     return size < limits.catchUpWaiting && bytes < limits.catchUpBytes;
   }
 
+  /** Whether there is room for the rows that further events may need. */
+  hasRowsFor(step: keyof typeof MOST_PINNED): boolean {
+    return !this.rows.full && this.pinned < MOST_PINNED[step] * this.options.limits.lookAhead;
+  }
+
   /** Whether more events wait in memory than a live lane may have. */
   get overflows(): boolean {
     const { maxWaiting, maxWaitingBytes } = this.options.limits;
     if (this.cannotDebounce) return true;
+    if (this.pinned > maxWaiting || (!this.floods.isEmpty && this.rows.full)) return true;
     return this.contents.withoutRow.size > maxWaiting || this.order.bytes > maxWaitingBytes;
   }
 
@@ -116,7 +125,7 @@ export class LaneReading {
     if (!this.hasCaughtUp(liveOffset) || this.cannotDebounce) return false;
     const isOutOfOrder = this.contents.hasTenants || this.order.limits.isOn;
     // Otherwise the next review would leave live again.
-    if (isOutOfOrder && this.overflows) return false;
+    if ((isOutOfOrder || !this.floods.isEmpty || this.pinned > 0) && this.overflows) return false;
     const oldest = this.order.first;
     if (oldest?.rowState === 'none' && oldest.readAt < readBefore) return false;
     const { mayPark } = this.options.budget;
@@ -150,6 +159,7 @@ export class LaneReading {
       if (delivery.state === 'in-flight') this.rows.keep(delivery);
       delivery.holdsFloor = false;
     }
+    this.floods.cut(settledBefore, this.matchedUntil);
     this.position.jump(offset, reason);
     this.position.formerlySettled = settled.before(settledBefore);
     this.journal.rowMoved();
@@ -165,6 +175,7 @@ export class LaneReading {
   useFilter(filterRevision: number, from: number, liveOffset: number): void {
     if (filterRevision === this.filterRevision) return;
     this.filterRevision = filterRevision;
+    this.floods.cut(from, this.matchedUntil);
     this.position.formerlySettled = this.position.formerlySettled?.before(from);
     this.journal.rowMoved();
     this.holdAfter(from, liveOffset);
@@ -198,6 +209,11 @@ export class LaneReading {
   /** Debounced deliveries get rows whatever the budget says, so reading must stop instead. */
   private get cannotDebounce(): boolean {
     return this.order.bursts.isOn && (this.order.bursts.isFull || this.rows.full);
+  }
+
+  /** Held deliveries do not count, because they wait for the reader. */
+  private get pinned(): number {
+    return this.options.budget.pinned - this.order.held.withRow.size;
   }
 
   /**

@@ -4,6 +4,7 @@ import type { Delivery } from './delivery.js';
 import { LaneCheckpoints } from './lane-checkpoints.js';
 import { LaneContents } from './lane-contents.js';
 import { LaneDebounce } from './lane-debounce.js';
+import { LaneFloods } from './lane-floods.js';
 import { LaneJournal } from './lane-journal.js';
 import type { LaneOptions, LaneKind, Offer } from './lane-options.js';
 import { LaneOrder } from './lane-order.js';
@@ -28,6 +29,7 @@ export class Lane {
   readonly journal: LaneJournal;
   readonly rows: LaneRows;
   readonly contents: LaneContents;
+  readonly floods: LaneFloods;
   readonly reading: LaneReading;
   readonly outcomes: LaneOutcomes;
   readonly checkpoints: LaneCheckpoints;
@@ -49,9 +51,24 @@ export class Lane {
     this.rows = new LaneRows(this.journal, this.order, budget);
     const basics = [this.position, this.order, this.journal] as const;
     this.contents = new LaneContents(options, kind, ...basics, this.rows);
-    this.reading = new LaneReading(options, ...basics, this.rows, this.contents);
+    this.floods = new LaneFloods(
+      options,
+      kind,
+      this.position,
+      this.journal,
+      this.rows,
+      this.contents,
+    );
+    this.reading = new LaneReading(options, ...basics, this.rows, this.contents, this.floods);
     this.outcomes = new LaneOutcomes(kind, ...basics, this.rows, this.contents, this.reading);
-    this.checkpoints = new LaneCheckpoints(options, kind, ...basics, this.contents, this.reading);
+    this.checkpoints = new LaneCheckpoints(
+      options,
+      kind,
+      ...basics,
+      this.contents,
+      this.reading,
+      this.floods,
+    );
     this.debounce = new LaneDebounce(options, this);
     this.order.beforeChoice = (now) => this.debounce.advance(now);
     if (row === undefined) this.journal.rowMoved();
@@ -69,17 +86,37 @@ export class Lane {
     return this.kind.wantsMore ?? (!this.reading.halted && this.reading.hasRoomToCatchUp);
   }
 
-  /** Takes an event from a reader. */
+  /** Takes an event from the live or the catch-up reader. */
   offer(offer: Offer, readAt: number): void {
-    if (this.kind.offer) this.kind.offer(offer, readAt);
-    else this.contents.offer(offer, readAt);
-    this.debounce.offered(offer.offset);
+    if (!this.floods.isOn) this.admit(offer, readAt);
+    else if (!this.floods.takes(offer)) this.admitTracked(offer, readAt);
+  }
+
+  /** Takes the events that the reader of floods has found in a range of offsets. */
+  feed(from: number, until: number, offers: readonly Offer[], readAt: number): void {
+    this.floods.feed(from, until, offers, (offer) => this.admitTracked(offer, readAt));
+  }
+
+  /**
+   * Floods may be fed up to this offset now. A fed event must not overtake one that the lane has
+   * yet to read again, or that a newer filter may still match.
+   */
+  feedsUntil(liveOffset: number): number {
+    if (this.kind.isSearching || !this.reading.hasRowsFor('feeding')) return 0;
+    return this.position.followsLive ? liveOffset : this.position.nextOffset;
+  }
+
+  /** Whether a flood has room for further events. */
+  wantsFeeding(liveOffset: number): boolean {
+    const { floods } = this;
+    return !floods.isEmpty && floods.nextOffset(this.feedsUntil(liveOffset)) !== undefined;
   }
 
   /** Takes a pending record from Postgres: one that was stored earlier, or a user's redrive. */
   restore(stored: PendingRecord, readAt: number): void {
     if (this.kind.restore) this.kind.restore(stored, readAt);
     else this.contents.restore(stored, readAt);
+    this.floods.restored(stored);
   }
 
   /** Lets a delivery skip its pause, because a user requested a retry. */
@@ -119,5 +156,16 @@ export class Lane {
     this.journal.rowMoved();
     if (this.kind.postponeRetries) this.kind.postponeRetries(byMs);
     else this.outcomes.postponeRetries(byMs);
+  }
+
+  private admit(offer: Offer, readAt: number): void {
+    if (this.kind.offer) this.kind.offer(offer, readAt);
+    else this.contents.offer(offer, readAt);
+    this.debounce.offered(offer.offset);
+  }
+
+  private admitTracked(offer: Offer, readAt: number): void {
+    this.admit(offer, readAt);
+    this.floods.track(this.contents.deliveries.at(offer.offset));
   }
 }

@@ -1,6 +1,6 @@
 import type { Delivery } from './delivery.js';
 import type { LaneJournal } from './lane-journal.js';
-import type { LaneOrder } from './lane-order.js';
+import { isWaiting, type LaneOrder } from './lane-order.js';
 
 /** Limits the pending records that a subscription's lanes may store in this process. Pure. */
 export class PendingBudget {
@@ -20,7 +20,7 @@ export class PendingBudget {
   /** Rows that may still be added. */
   get room(): number {
     let room = this.maximum;
-    for (const { rows, exempt } of this.shares) room -= rows - exempt.size;
+    for (const { rows, exempt, pinned } of this.shares) room -= rows - exempt.size - pinned;
     return room;
   }
 
@@ -44,6 +44,8 @@ export class PendingBudget {
 /** One lane's share of a budget. */
 export class PendingShare {
   rows = 0;
+  /** Rows that floods have caused. The lane limits them, so that no flood uses up the budget. */
+  pinned = 0;
   /** Rows that wait for the lane's reader. If they counted, that reader could wait for them. */
   exempt: { readonly size: number } = { size: 0 };
 
@@ -97,7 +99,23 @@ export class LaneRows {
   /** Stores the delivery with the next checkpoint, in its state at that time. */
   keep(delivery: Delivery): void {
     if (!this.has(delivery)) this.budget.rows += 1;
+    if (delivery.error !== null) this.unpin(delivery);
     this.journal.write(delivery);
+  }
+
+  /** Gives an unfinished delivery a row that counts against the limit only after a failure. */
+  pin(delivery: Delivery): void {
+    if (delivery.isPinned || !(isWaiting(delivery) || delivery.state === 'in-flight')) return;
+    if (delivery.rowState === 'none') this.renew(delivery);
+    if (this.order.held.has(delivery)) this.order.held.add(delivery, true);
+    if (delivery.attempts > 0 || delivery.operationId !== null) return;
+    delivery.isPinned = true;
+    this.budget.pinned += 1;
+  }
+
+  unpin(delivery: Delivery): void {
+    if (delivery.isPinned) this.budget.pinned -= 1;
+    delivery.isPinned = false;
   }
 
   /** Stores a delivery that waits behind one with a row, if there is room. */

@@ -1,5 +1,6 @@
 import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
 import type { AcquiredPartition, LaneGap, LaneRow, PendingRecord } from './checkpoint.js';
+import { floodsBefore, rangeOf } from './flood.js';
 import { settledBefore } from './settled-offsets.js';
 
 /** The bounds of a partition's log, as Kafka reports them during the acquisition. */
@@ -37,12 +38,19 @@ const gapOf = (
 
 /** The topic was recreated: all lanes start at its first offset. */
 function recreated({ stored, lanes, pending }: Known): ReconciledState {
-  const offsetOf = (lane: LaneRow): number => lane.fromOffset ?? stored.floor;
+  const offsetOf = (lane: LaneRow): number =>
+    Math.min(lane.fromOffset ?? stored.floor, rangeOf(lane.floods?.all ?? []).from);
   return {
     floor: 0,
     leaderEpoch: -1,
     readUntil: 0,
-    lanes: lanes.map((lane) => ({ ...lane, fromOffset: null, reason: null, settled: null })),
+    lanes: lanes.map((lane) => ({
+      ...lane,
+      fromOffset: null,
+      reason: null,
+      settled: null,
+      floods: undefined,
+    })),
     pending,
     gaps: lanes.map((lane) =>
       gapOf(lane, 'deleted', stored.topicId, offsetOf(lane), offsetOf(lane)),
@@ -70,6 +78,7 @@ const cutLane = (lane: LaneRow, end: number): LaneRow => ({
   ...lane,
   fromOffset: lane.fromOffset === null ? null : Math.min(lane.fromOffset, end),
   settled: lane.settled && settledBefore(lane.settled, end),
+  floods: floodsBefore(lane.floods, end),
 });
 
 /**

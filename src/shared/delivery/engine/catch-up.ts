@@ -16,13 +16,24 @@ import { detachIfFew, type ReadEvent } from './read-event.js';
 const SLICE_RECORDS = 256;
 const SLICE_BYTES = 256 * 1024;
 /** Slices with this many records take turns. */
-const BULK_RECORDS = 32;
+export const BULK_RECORDS = 32;
 /** Changes wake a waiting reader. This limits the delay if a wake-up is missing. */
 const LONGEST_SLEEP_MS = 30_000;
 /** The log has everything before the live offset. If it returns nothing yet, it soon will. */
 const EMPTY_AFTER_MS = 50;
 /** A delivery that waits longer than this shows that the receiver does not keep up. */
 const KEEPS_UP_MS = 500;
+
+/** How to read one slice of events that the live reader has passed. */
+export const sliceAt = ({ name, topicId }: LaneOwner, offset: number): ReadFrom => ({
+  topic: name.topic,
+  partition: name.partition,
+  topicId,
+  offset,
+  maxRecords: SLICE_RECORDS,
+  maxBytes: SLICE_BYTES,
+  maxWaitMs: EMPTY_AFTER_MS,
+});
 
 /** A lane, as its catch-up reader uses it. */
 export interface CatchUpLane extends DecodingLane {
@@ -90,16 +101,7 @@ export class CatchUp implements LoopOwner {
   }
 
   get next(): ReadFrom {
-    const { name, topicId } = this.owned.owner;
-    return {
-      topic: name.topic,
-      partition: name.partition,
-      topicId,
-      offset: this.owned.lane.position.nextOffset,
-      maxRecords: SLICE_RECORDS,
-      maxBytes: SLICE_BYTES,
-      maxWaitMs: EMPTY_AFTER_MS,
-    };
+    return sliceAt(this.owned.owner, this.owned.lane.position.nextOffset);
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {

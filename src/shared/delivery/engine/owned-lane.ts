@@ -6,10 +6,13 @@ import {
 } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { LaneRow, StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
+import { rangeOf } from '../core/flood.js';
+import type { Offer } from '../core/lane-options.js';
 import type { Lane } from '../core/lane.js';
 import type { PendingShare } from '../core/pending-budget.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { SubscriptionDecoding } from './decoding.js';
+import { FloodReader } from './flood-reader.js';
 import type { LaneOwner } from './lane-owner.js';
 import { ReadEvent } from './read-event.js';
 import { hasStaleRecord } from './record-loader.js';
@@ -22,6 +25,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   inFlight = 0;
   private readonly budget: PendingShare;
   private readonly catchUp: CatchUp;
+  /** Most lanes never need one. */
+  private floodReader: FloodReader | undefined;
   private missedEvents: { close(): void } | undefined;
   private closed = false;
   private debounces = true;
@@ -53,6 +58,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
           owner.laneChanged(state.uid);
         },
       },
+      floodLimits: () => subscriber.floodLimits,
       schedule: () => subscriber.schedule,
       budget: this.budget,
       groups: subscriber.groups,
@@ -95,6 +101,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   get isIdle(): boolean {
     const { checkpoints, position } = this.lane;
     if (!checkpoints.isIdle) return false;
+    if (!this.lane.floods.isEmpty && !this.subscriber.rests) return false;
     return position.followsLive ? position.liveBound === undefined : this.subscriber.rests;
   }
 
@@ -102,12 +109,13 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   get passed(): PassedOffsets {
     const { state } = this.subscriber;
     const { topicId, name } = this.owner;
-    const { position, reading } = this.lane;
+    const { position, reading, floods } = this.lane;
     const { until, except } = position.settledOffsets();
     const offset = Math.max(until, position.fromOffset ?? 0);
     const matched = { topicId, offset, filterRevision: reading.filterRevision };
     const start = startOffsetOf(state, { ...name, topicId });
-    return { start, until: rematchOffset(state, name.partition, matched), except };
+    const mixed = floods.isEmpty ? undefined : rangeOf(floods.all);
+    return { start, until: rematchOffset(state, name.partition, matched), except, mixed };
   }
 
   /** Adds the end of an event to the next checkpoint. @returns false if there is none to store */
@@ -122,6 +130,15 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   recount(stored: number): void {
     this.budget.rows = stored + this.lane.journal.newRows;
     this.progressed();
+  }
+
+  /** Prepares a checkpoint, and lets the readers go on. @param readBefore see `Lane.review` */
+  review(readBefore: number): void {
+    this.lane.review(readBefore, this.owner.liveOffset);
+    this.lane.checkpoints.detachOld(readBefore);
+    this.countLookAhead();
+    if (!this.followsLive && this.subscriber.readsOn) this.progressed();
+    else this.feedFloods();
   }
 
   /** Counts the lane's look-ahead against its share, and decides whether it may grow. */
@@ -158,15 +175,26 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
    * @returns whether it does
    */
   offer(read: ReadEvent, readAt: number): boolean {
-    if (!this.subscriber.matches(this.owner.topicId, read)) return false;
+    const offer = this.offerOf(read);
+    if (offer !== undefined) this.lane.offer(offer, readAt);
+    return offer !== undefined;
+  }
+
+  /** An event as the lane takes it; undefined: the subscription does not want it. */
+  offerOf(read: ReadEvent): Offer | undefined {
+    if (!this.subscriber.matches(this.owner.topicId, read)) return undefined;
     const { offset, orderKey: recordKey } = read;
     const tenant = this.subscriber.takesTurns ? read.event.tenant : undefined;
     if (this.subscriber.hasFlowControl) this.subscriber.limitWatch.check(read);
     const first = this.subscriber.firstDue(read);
     const due = typeof first === 'number' ? first : null;
     const fault = typeof first === 'number' ? undefined : (first ?? undefined);
-    this.lane.offer({ offset, recordKey, tenant, record: read, due, fault }, readAt);
-    return true;
+    return { offset, recordKey, tenant, record: read, due, fault };
+  }
+
+  /** Reads further events of the floods that have room. */
+  feedFloods(): void {
+    if (!this.lane.floods.isEmpty) (this.floodReader ??= new FloodReader(this)).begin();
   }
 
   attemptStarted(): void {
@@ -184,12 +212,14 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.owner.attemptEnded();
     this.owner.laneChanged(this.lane.subscriptionUid);
     this.catchUp.wake();
+    this.feedFloods();
   }
 
   /** Continues catching up if there is room, or starts it if a review has left live. */
   progressed(): void {
     this.owner.laneChanged(this.lane.subscriptionUid);
     this.catchUp.begin();
+    this.feedFloods();
   }
 
   goBehind(reason: BehindReason): void {
@@ -209,6 +239,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     else this.lane.resume(since);
     this.lane.outcomes.reschedule();
     this.lane.debounce.reschedule();
+    this.lane.floods.trackAll();
     this.rematch();
     this.progressed();
   }
@@ -233,6 +264,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (this.closed) return;
     this.closed = true;
     this.catchUp.close();
+    this.floodReader?.close();
     this.missedEvents?.close();
     this.subscriber.detach(this);
     this.budget.release();

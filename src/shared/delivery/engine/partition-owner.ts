@@ -345,12 +345,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     if (this.dropped) return undefined;
     const { laneLimits, clock } = this.services;
     const readBefore = clock.monotonicMs() - laneLimits.settleWithinMs;
-    for (const lane of this.active) {
-      lane.lane.review(readBefore, this.nextOffset);
-      lane.lane.checkpoints.detachOld(readBefore);
-      lane.countLookAhead();
-      if (!lane.followsLive && lane.subscriber.readsOn) lane.progressed();
-    }
+    for (const lane of this.active) lane.review(readBefore);
     const floor = this.presentFloor();
     for (const lane of this.active) {
       lane.lane.checkpoints.reviewSettled(floor);

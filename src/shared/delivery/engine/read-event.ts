@@ -6,6 +6,7 @@ import type { LogRecord, RecordHeader } from '#kafka/client/event-log.js';
 import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { EventToMatch } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { KeptRecord } from '../core/checkpoint.js';
+import type { GroupedEvent } from '../core/flood.js';
 import { orderKeyOf } from '../core/order-key.js';
 import type { Decoder, DeliverableEvent } from './ports.js';
 
@@ -92,6 +93,11 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   get orderKey(): string | null {
     const { key } = this.record;
     return key === null ? null : orderKeyOf(key, this.event.tenant);
+  }
+
+  /** What decides whether it belongs to a flood. */
+  get grouped(): GroupedEvent {
+    return { offset: this.offset, tenant: this.event.tenant, recordKey: this.orderKey };
   }
 
   /**

@@ -146,6 +146,12 @@ export abstract class Subscriber {
     return this.current.tenant === null;
   }
 
+  /** The limits under which floods start. Debouncing allows none, because it must see each event. */
+  get floodLimits(): DeliveryPolicy | undefined {
+    const { policy } = this;
+    return (policy.perTenant ?? policy.perKey) && !policy.debounce ? policy : undefined;
+  }
+
   get schedule(): RetrySchedule {
     return this.policy.schedule;
   }

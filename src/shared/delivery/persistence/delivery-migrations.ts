@@ -10,6 +10,7 @@ import { TimeFirstDeliveries1798243560000 } from './migrations/1798243560000-tim
 import { AddEndedLeasesAndMoves1798243560001 } from './migrations/1798243560001-add-ended-leases-and-moves.js';
 import { DeferOrderedMessages1798243720000 } from './migrations/1798243720000-defer-ordered-messages.js';
 import { AddGroupLimits1798244000000 } from './migrations/1798244000000-add-group-limits.js';
+import { AddFloods1798244010000 } from './migrations/1798244010000-add-floods.js';
 import { AddEarlyEnds1798244020000 } from './migrations/1798244020000-add-early-ends.js';
 import { AddBursts1798244020001 } from './migrations/1798244020001-add-bursts.js';
 import { AddResults1798244050000 } from './migrations/1798244050000-add-results.js';
@@ -30,6 +31,7 @@ export const deliveryMigrations = [
   AddEndedLeasesAndMoves1798243560001,
   DeferOrderedMessages1798243720000,
   AddGroupLimits1798244000000,
+  AddFloods1798244010000,
   AddEarlyEnds1798244020000,
   AddBursts1798244020001,
   AddResults1798244050000,

@@ -34,6 +34,7 @@ const JOINS = `
 /** A lane keeps the reason `breaker` while it catches up after its endpoint has recovered. */
 const LANE = `
   s."offset"::float8 AS "requestedSeek",
+  CASE WHEN asked."offset" >= l.floods_from THEN l.floods END AS floods,
   CASE WHEN l.subscription_uid IS NOT NULL THEN json_build_object(
     'offset', coalesce(l.from_offset, f.floor),
     'reason', CASE WHEN l.reason = 'breaker' AND p.failing_since IS NULL THEN 'full' ELSE l.reason END,
@@ -110,8 +111,8 @@ export const laneTables: KindTables = {
          CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
        FROM (
          SELECT subscription_uid AS uid,
-           json_object_agg(partition, json_build_array(f.topic_id, coalesce(l.from_offset, f.floor)))
-             AS positions
+           json_object_agg(partition, json_build_array(f.topic_id,
+             least(coalesce(l.from_offset, f.floor), l.floods_from))) AS positions
          FROM lanes l JOIN partition_floors f USING (topic, partition)
          WHERE subscription_uid = ANY ($1::uuid[]) AND f.floor IS NOT NULL GROUP BY 1) AS positioned
        FULL JOIN (

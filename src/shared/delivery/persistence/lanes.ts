@@ -7,6 +7,7 @@ import {
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import type { StoredBatch } from '../core/batch.js';
 import type { LaneRow, PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
+import { rangeOf, type StoredFloods } from '../core/flood.js';
 import { namesOf, rowsOfArrays, storeFloors, type Statement, type StoredBefore } from './floors.js';
 import { packOffsets, unpackOffsets } from './packed-offsets.js';
 
@@ -23,6 +24,8 @@ const COLUMNS = {
   filter_revision: 'int',
   settled_until: 'bigint',
   unsettled: 'text',
+  floods: 'text',
+  floods_from: 'bigint',
   seek: 'bigint',
   put_at: 'bigint',
   batches: 'json',
@@ -30,6 +33,15 @@ const COLUMNS = {
   leases: 'text',
 };
 const LANE_ROWS = `${rowsOfArrays(Object.values(COLUMNS))} AS w (${Object.keys(COLUMNS).join()})`;
+
+const packFloods = ({ all, except }: StoredFloods): string =>
+  JSON.stringify({ all, except: packOffsets(except) });
+
+/** Reads the column `lanes.floods`. */
+export function unpackFloods(text: string): StoredFloods {
+  const { all, except } = JSON.parse(text) as StoredFloods;
+  return { all, except: unpackOffsets(except) };
+}
 
 /** Stores the lanes of partitions whose floors the transaction has locked. */
 export async function storeLanes(
@@ -71,15 +83,16 @@ function upsertOf(
   return {
     sql: `INSERT INTO lanes
        (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-         settled_until, unsettled, seek, put_at, batches, put_epoch, leases)
+         settled_until, unsettled, seek, put_at, batches, put_epoch, leases, floods, floods_from)
      SELECT subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-       settled_until, unsettled::bigint[], seek, put_at, batches, put_epoch, leases
+       settled_until, unsettled::bigint[], seek, put_at, batches, put_epoch, leases, floods, floods_from
      FROM ${LANE_ROWS}
      WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
      ON CONFLICT (subscription_uid, partition) DO UPDATE
      SET topic = excluded.topic, from_offset = excluded.from_offset, reason = excluded.reason,
        halted_at = excluded.halted_at, filter_revision = excluded.filter_revision,
        settled_until = excluded.settled_until, unsettled = excluded.unsettled,
+       floods = excluded.floods, floods_from = excluded.floods_from,
        seek = excluded.seek, put_at = excluded.put_at, put_epoch = excluded.put_epoch,
        batches = excluded.batches, leases = excluded.leases, updated_at = clock_timestamp()`,
     parameters: [
@@ -89,6 +102,8 @@ function upsertOf(
       lanes.map(({ settled }) => settled?.until ?? null),
       // An array of arrays would have to be rectangular.
       lanes.map(({ settled }) => settled && `{${packOffsets(settled.except).join()}}`),
+      lanes.map(({ floods }) => (floods ? packFloods(floods) : null)),
+      lanes.map(({ floods }) => (floods ? rangeOf(floods.all).from : null)),
       lanes.map(({ seek }) => seek),
       lanes.map(({ putAt }) => putAt),
       lanes.map(({ batches = [] }) => (batches.length === 0 ? null : JSON.stringify(batches))),
@@ -109,9 +124,13 @@ export async function lanesOf(
   partitions: readonly PartitionName[],
 ): Promise<readonly StoredLane[]> {
   const rows = await manager.query<
-    (StoredLane & { batches: StoredBatch[] | null; putEpoch: number | null })[]
+    (StoredLane & {
+      batches: StoredBatch[] | null;
+      putEpoch: number | null;
+      floods: string | null;
+    })[]
   >(
-    `SELECT topic, partition, batches, put_epoch AS "putEpoch",
+    `SELECT topic, partition, batches, floods, put_epoch AS "putEpoch",
        json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
@@ -125,11 +144,12 @@ export async function lanesOf(
      FROM lanes JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)`,
     namesOf(partitions),
   );
-  return rows.map(({ batches, putEpoch, lane, ...name }) => ({
+  return rows.map(({ batches, putEpoch, floods, lane, ...name }) => ({
     ...name,
     lane: {
       ...lane,
       settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
+      floods: floods === null ? undefined : unpackFloods(floods),
       keySlots: lane.keySlots ?? undefined,
       leases: lane.leases ?? undefined,
       batches: batches ?? undefined,

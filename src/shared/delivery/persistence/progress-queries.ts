@@ -26,6 +26,8 @@ export class ProgressQueries {
       `SELECT f.partition, f.topic_id AS "topicId", f.floor::float8 AS floor,
          CASE WHEN s.number IS NOT NULL
            THEN json_build_object('fromOffset', s."offset", 'reason', 'seek')
+           WHEN l.floods_from < coalesce(l.from_offset, f.floor)
+           THEN json_build_object('fromOffset', l.floods_from, 'reason', coalesce(l.reason, 'full'))
            WHEN l.from_offset IS NOT NULL
            THEN json_build_object('fromOffset', l.from_offset, 'reason', l.reason) END AS behind
        FROM partition_floors f

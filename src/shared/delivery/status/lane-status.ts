@@ -1,5 +1,6 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
+import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { LimitSetting } from '#kafka/contracts/limit-stats.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import {
@@ -27,6 +28,8 @@ export interface EventPendingRecord extends ScheduledRecord {
 export interface LaneStatusRow extends StatusRow {
   /** The offset of a seek that the partition's owner has not carried out yet. */
   readonly requestedSeek: number | null;
+  /** The lane's packed floods, if they begin at or before the event. */
+  readonly floods?: string | null;
   /** Null: no owner has read the partition for the subscription yet. */
   readonly lane: {
     /** Its own position if it is behind, otherwise the partition's floor. */
@@ -49,8 +52,10 @@ export interface LaneStatusRow extends StatusRow {
 /** Names the event, the subscription and the time for which `laneStatus` finds the status. */
 export interface LaneQuestion {
   readonly subscription: SubscriptionState;
-  readonly policy: SchedulingPolicy;
+  readonly policy: SchedulingPolicy & FlowSettings;
   readonly position: EventPosition;
+  /** Whether the event waits in a flood; default: no. */
+  readonly isInFlood?: boolean;
   /** Unix milliseconds. */
   readonly now: number;
 }
@@ -92,7 +97,9 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
 const parsed = (json: string | null | undefined): unknown => (json ? JSON.parse(json) : undefined);
 
 function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecord): DeliveryStatus {
-  if (waiting.state === 'parked')
+  // Beside a flood, an event is parked although its key is free.
+  const isFree = waiting.waitsForOffset === null && (policy.perTenant ?? policy.perKey);
+  if (waiting.state === 'parked' && !isFree)
     return { state: 'parked', waitsForOffset: waiting.waitsForOffset ?? undefined };
   const until = nextAttemptOf(policy, waiting);
   if (until === null) return { state: 'due' };
@@ -116,6 +123,7 @@ function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   if (row.earlyEnd === 'cancelled') return { state: 'cancelled' };
   if (row.earlyEnd != null) return { state: 'superseded', supersededByOffset: row.earlyEnd };
   if (isBeforeStart(subscription, position, row)) return { state: 'skipped' };
+  if (question.isInFlood) return { state: 'pending', heldBy: heldBy ?? 'backlog' };
   if (lane === null || !hasPassed(question, lane, row)) return { state: 'pending', heldBy };
   const { filterRevision, leaderEpoch } = lane;
   return passedStatus(row, { state: 'delivered', seen: { filterRevision, leaderEpoch } });

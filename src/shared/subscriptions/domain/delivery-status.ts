@@ -23,6 +23,8 @@ export interface PassedOffsets {
   readonly start: number;
   readonly until: number;
   readonly except: readonly number[];
+  /** A range in which only some events have succeeded. Their offsets are not known. */
+  readonly mixed?: { readonly from: number; readonly until: number } | undefined;
 }
 
 /** A subscription's first offset in the event's partition. A recreated topic is read from 0. */

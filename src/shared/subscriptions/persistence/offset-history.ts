@@ -62,19 +62,29 @@ export async function recordOffsets(
 }
 
 /** Records a seek, and keeps the successes that the former position has shown. */
-export function recordSeek(
+export async function recordSeek(
   manager: EntityManager,
   target: SubscriptionOffset,
-  { start, until, except }: PassedOffsets,
+  { start, until, except, mixed }: PassedOffsets,
   alsoPassed: readonly number[] = [],
 ): Promise<void> {
   const from = `coalesce(sought_offset, least($5::bigint, (
     SELECT min(from_offset) FROM gaps WHERE ${ROW} AND reason = 'truncated' AND NOT is_ahead)))`;
-  const passed = `${below('$6')} - ${below(from)} - $7::int8multirange + $8::int8multirange`;
+  const passed = `${below('$6')} - ${below(from)} - $7::int8multirange
+    - int8multirange(int8range($9, $10)) + $8::int8multirange`;
   const changes = `sought_offset = $4, skipped = '{}', ${READS_AGAIN},
     succeeded = succeeded + (${passed} - skipped - removed - ${below('unknown_before')})`;
   const values = [target.offset, start, until, setOf(except), setOf(alsoPassed)];
-  return grow(manager, target, 'succeeded', changes, values);
+  await grow(manager, target, 'succeeded', changes, [
+    ...values,
+    mixed?.from ?? 0,
+    mixed?.until ?? 0,
+  ]);
+  if (mixed === undefined || target.offset <= mixed.from) return;
+  await manager.query(
+    `UPDATE offset_history SET unknown_before = greatest(unknown_before, $4) WHERE ${ROW}`,
+    [...keyOf(target), Math.min(mixed.until, target.offset)],
+  );
 }
 
 /** Forgets the offsets from the cut of a truncated log on, because they name other events now. */

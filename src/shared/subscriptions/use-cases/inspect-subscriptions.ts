@@ -80,7 +80,7 @@ export class InspectSubscriptions {
       const subscription = directory.find(row.uid);
       if (subscription === undefined) continue;
       statuses[row.uid] = {
-        ...this.adapter.statusOf(subscription, request, row),
+        ...(await this.adapter.statusOf(subscription, request, row)),
         truncatedAt: row.truncatedAt?.toISOString(),
       };
     }

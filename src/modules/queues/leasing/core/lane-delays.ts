@@ -51,6 +51,11 @@ export class LaneDelays {
     return [...this.recalled, ...this.limited];
   }
 
+  /** Whether a delivery is in memory although it is due much later. */
+  isDistant(delivery: Delivery): boolean {
+    return this.distant.has(delivery);
+  }
+
   /** Looks at a delivery that was read or restored, and defers it if it is distant. */
   admit(delivery: Delivery): void {
     const { state, orderKey, attempts, operationId, due } = delivery;

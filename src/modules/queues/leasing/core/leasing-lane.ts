@@ -73,7 +73,7 @@ export class LeasingLane implements LaneKind {
   private get hasEnoughReady(): boolean {
     const enough = Math.max(this.options.limits.catchUpReady, this.wantedReady());
     const { order, contents } = this.base;
-    return order.size >= enough && !contents.looksAhead && !order.bursts.isOn;
+    return order.size >= enough && !contents.hasTenants && !order.bursts.isOn;
   }
 
   /** Whether the lane waits for a checkpoint or for `rematch` before it goes on. */
@@ -238,6 +238,7 @@ export class LeasingLane implements LaneKind {
     const delivery = new Delivery({ topicId, offset, recordKey: null, ordered: false, readAt: 0 });
     delivery.state = 'acknowledged';
     this.acknowledged.add(delivery);
+    this.base.floods.exclude(offset);
     this.base.contents.deliveries.add(delivery);
     this.base.rows.keep(delivery);
   }
@@ -265,6 +266,11 @@ export class LeasingLane implements LaneKind {
   canRejoin(liveOffset: number, readBefore: number): boolean {
     if (this.isSearching || this.base.rows.full) return false;
     return this.base.reading.canRejoin(liveOffset, readBefore);
+  }
+
+  waitsForDelay(delivery: Delivery): boolean {
+    const { delays, base } = this;
+    return delays.isDistant(delivery) || delays.isDistant(base.order.firstOf(delivery));
   }
 
   onDropped(): void {

@@ -11,6 +11,7 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { GroupedEvent } from '#shared/delivery/core/flood.js';
 import { AttemptEntry, countDelivered } from '#shared/delivery/engine/attempt-entry.js';
 import type { DeliverableEvent, LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
@@ -129,6 +130,7 @@ export class LaneLeases {
   get catchesUp(): boolean {
     const { base, wantsMore, isInterrupted } = this.lane;
     if (this.owned.decoding.isWaiting) return false;
+    if (base.wantsFeeding(this.owned.owner.liveOffset)) return true;
     return isInterrupted || (wantsMore && base.position.nextOffset < this.owned.owner.liveOffset);
   }
 
@@ -224,7 +226,9 @@ export class LaneLeases {
       }
       if (settlement.verb !== 'ack')
         return delivery ? this.applyLate(delivery, lease, settlement, moment) : 'ended';
-      return this.mayBeTruncatedSince(lease)
+      const mayBeInFlood =
+        !delivery && topicId === lease.incarnation && this.lane.base.floods.mayHave(offset);
+      return mayBeInFlood || this.mayBeTruncatedSince(lease)
         ? this.ackIfSame(lease, offset, marks[index], results?.[index])
         : this.ackLate(lease, offset, results?.[index]);
     });
@@ -352,7 +356,10 @@ export class LaneLeases {
     return this.apply(delivery, ended.id, settlement, moment, isLogged);
   }
 
-  /** The log may have been truncated since a former owner's lease. Its ack must not end another event. */
+  /**
+   * Reads the event of a late ack. The log may have been truncated since a former owner's lease, and
+   * the ack must not end another event. The event also shows whether it waits in a flood.
+   */
   private async ackIfSame(
     lease: LeaseName,
     offset: number,
@@ -360,23 +367,31 @@ export class LaneLeases {
     result?: AckResult | null,
   ): Promise<Verdict> {
     const position = { topicId: lease.topicId, offset };
+    let grouped: GroupedEvent | undefined;
     try {
       const event = await this.inTurn(() => this.services.records.fromLog(this.owned, position));
       if (markOf(event) !== mark) return 'outdated';
+      ({ grouped } = event);
     } catch (error) {
       if (!(error instanceof RecordMissing)) return this.warn(offset, error) || 'not-saved';
       if (error.reason === 'truncated' || error.reason === 'deleted') return 'outdated';
     }
-    return this.owned.mayDeliver ? this.ackLate(lease, offset, result) : 'elsewhere';
+    return this.owned.mayDeliver ? this.ackLate(lease, offset, result, grouped) : 'elsewhere';
   }
 
-  private ackLate(lease: LeaseName, offset: number, result?: AckResult | null): Verdict {
+  private ackLate(
+    lease: LeaseName,
+    offset: number,
+    result?: AckResult | null,
+    event?: GroupedEvent,
+  ): Verdict {
     const { topicId, liveOffset } = this.owned.owner;
     const position = { topicId: lease.topicId, offset };
     const delivery = this.lane.find(position);
     if (delivery === undefined) {
-      if (lease.topicId !== topicId || this.lane.base.contents.isSettled(offset, liveOffset))
-        return 'settled';
+      const { contents, floods } = this.lane.base;
+      const waits = (event && floods.has(event)) || !contents.isSettled(offset, liveOffset);
+      if (lease.topicId !== topicId || !waits) return 'settled';
       this.lane.settleUnread(offset);
       this.recordAck(this.lane.find(position)!, this.moment, result);
       return 'done';

@@ -349,6 +349,31 @@ describe('a queue', () => {
     ).resolves.toBeUndefined();
   });
 
+  it('loses, repeats and reorders nothing while tenants and keys have floods', async () => {
+    const limit = fc.constantFrom(
+      { concurrency: 1, maxPerSecond: null },
+      { concurrency: null, maxPerSecond: 100 },
+      null,
+    );
+    const options = fc.record({
+      ordered: fc.boolean(),
+      maxOutstanding: fc.constant(1_000),
+      maxPending: fc.constantFrom(4, 100),
+      floodWindow: fc.constantFrom(1, 2),
+      decodes: fc.boolean(),
+      perTenant: limit,
+      perKey: limit,
+    });
+    const scripts = fc.commands(crowdedCommands, { maxCommands: 50, size: 'max' });
+    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
+      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
+    );
+    const numRuns = Number(process.env['RUNS'] ?? cases(60));
+    await expect(
+      fc.assert(property, { numRuns, includeErrorInReport: true }),
+    ).resolves.toBeUndefined();
+  });
+
   it('answers like a plain queue in memory, over crashes, hand-overs, seeks, new filters and outages of the registry', async () => {
     const options = fc.record({
       ordered: fc.boolean(),

@@ -48,6 +48,7 @@ export const limits: LaneLimits = {
   catchUpBytes: 1_000,
   catchUpReady: Infinity,
   lookAhead: 9,
+  floodWindow: 2,
   settleWithinMs: 1_000,
   askRegistryAgainMs: 0,
   maxRepeated: 0,

@@ -5,6 +5,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord } from '#common/events/codec/to-record.js';
 import { Quota } from '#common/quota/quota.js';
 import type { EventLog, LogRecord, PartitionReader } from '#kafka/client/event-log.js';
+import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { PARTITION } from '../../core/testing/store-model.js';
@@ -42,6 +43,8 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   readonly records: LogRecord[] = [];
   readonly registry = new SimulatedRegistry();
   readonly lookAhead = new Quota(Infinity);
+  /** The events before this offset have expired. */
+  startOffset = 0;
   /** The offsets that compaction has erased. */
   readonly erased = new Set<number>();
   /** The newest process knows it at its start, and after `announce`. */
@@ -141,7 +144,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       admin: {
         describeTopic: async () => ({ id: TOPIC_ID }),
         knownOffsets: async (_: string, at: string) =>
-          new Map([[0, at === 'latest' ? this.records.length : 0]]),
+          new Map([[0, at === 'latest' ? this.records.length : this.startOffset]]),
         epochEnd: async () => undefined,
       },
       partitionCount: () => this.partitionCount,
@@ -161,6 +164,9 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     const next: PartitionReader['next'] = async ({ signal } = {}) => {
       if (nextOffset === this.records.length) await once(this.appends, 'append', { signal });
       if (this.fetching !== undefined) await this.fetching;
+      const bounds = { startOffset: this.startOffset, endOffset: this.records.length };
+      if (nextOffset < this.startOffset)
+        throw new LogOffsetOutOfRange({ requested: nextOffset, ...bounds });
       const records = this.records.slice(nextOffset, nextOffset + SLICE_RECORDS);
       nextOffset += records.length;
       this.reads += 1;
@@ -169,8 +175,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
         records: records.filter((record) => !this.erased.has(record.offset)),
         nextOffset,
         leaderEpoch: 0,
-        startOffset: 0,
-        endOffset: this.records.length,
+        ...bounds,
       };
     };
     return { ...PARTITION, next, close: async () => undefined };

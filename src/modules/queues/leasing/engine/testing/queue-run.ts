@@ -22,6 +22,8 @@ export interface RunOptions extends FlowSettings {
   readonly maxOutstanding: number;
   /** The rows that it may have beyond `maxOutstanding`; default: as in production. */
   readonly maxPending?: number;
+  /** See `LaneLimits.floodWindow`; default: as in production. */
+  readonly floodWindow?: number;
   /** Whether its topic decodes; default: no. */
   readonly decodes?: boolean;
   /** With it, every ack has a result that names its lease. */
@@ -46,6 +48,7 @@ export class QueueRun {
         leaseMs: LEASE_MS,
       },
       options.maxPending,
+      options.floodWindow,
     );
     this.simulation.registry.isUsed = options.decodes === true;
     this.model = new QueueModel(options.ordered || options.debounce != null);

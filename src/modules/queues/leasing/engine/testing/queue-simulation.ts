@@ -21,10 +21,11 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
   constructor(
     public policy: Omit<PullPolicy, 'delayMsOf'>,
     maxPending = pullLimits.maxPending,
+    floodWindow = pullLimits.lane.floodWindow,
   ) {
     // Small windows make lanes leave and rejoin the live reader often.
     const small = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
-    const lane = { ...pullLimits.lane, ...small, catchUpReady: 1 };
+    const lane = { ...pullLimits.lane, ...small, catchUpReady: 1, floodWindow };
     super({ ...pullLimits, maxPending, lane });
   }
 

@@ -1,0 +1,93 @@
+/** A flood is the waiting events of one tenant or key, stored as one range of offsets. Pure. */
+import type { Delivery } from './delivery.js';
+
+/** Whether a group is a tenant or a key. */
+export type FloodScope = 'perTenant' | 'perKey';
+
+/** The group's events from `from` on and before `until` wait in the log, without a delivery. */
+export interface Flood {
+  readonly scope: FloodScope;
+  readonly name: string;
+  from: number;
+  until: number;
+  /** How many events wait. Events that were cancelled or have expired may still count. */
+  count: number;
+}
+
+/** The floods of a lane, as its row stores them. There is at least one. */
+export interface StoredFloods {
+  readonly all: readonly Readonly<Flood>[];
+  /** Offsets that belong to no flood, because their events have ended or have rows. Ascending. */
+  readonly except: readonly number[];
+}
+
+/** An event, as floods use it. */
+export interface GroupedEvent {
+  readonly offset: number;
+  readonly tenant?: string | undefined;
+  readonly recordKey: string | null;
+}
+
+/** Keys of one tenant that begin with this many equal bytes share a flood, so rows stay small. */
+const KEY_BYTES = 256;
+
+/** The name of an event's group; undefined: it has none in this scope. */
+export function groupOf(scope: FloodScope, { tenant, recordKey }: GroupedEvent) {
+  if (scope === 'perTenant') return tenant;
+  return recordKey?.slice(0, recordKey.indexOf('\0') + KEY_BYTES);
+}
+
+/** Whether an offset lies in the range of a flood. */
+export const spans = (flood: Flood | undefined, offset: number): boolean =>
+  flood !== undefined && flood.from <= offset && offset < flood.until;
+
+/** Whether an event waits in a flood. @param event undefined: it may belong to any group */
+export const waitsIn = ({ all, except }: StoredFloods, offset: number, event?: GroupedEvent) =>
+  !except.includes(offset) &&
+  all.some((each) => spans(each, offset) && (!event || groupOf(each.scope, event) === each.name));
+
+/** The smallest range that contains all floods. */
+export const rangeOf = (all: readonly Flood[]): Pick<Flood, 'from' | 'until'> => ({
+  from: Math.min(...all.map(({ from }) => from)),
+  until: Math.max(...all.map(({ until }) => until)),
+});
+
+/** The same floods, without the offsets from `end` on. */
+export function floodsBefore(stored: StoredFloods | undefined, end: number) {
+  const all = stored?.all
+    .filter(({ from }) => from < end)
+    .map((flood) => ({ ...flood, until: Math.min(flood.until, end) }));
+  return all?.length ? { all, except: stored!.except.filter((each) => each < end) } : undefined;
+}
+
+/** Counts the deliveries that a lane has of each group in one scope. */
+export class GroupSizes {
+  private readonly sizes = new Map<string, number>();
+  private readonly bit: number;
+
+  constructor(private readonly scope: FloodScope) {
+    this.bit = scope === 'perTenant' ? 1 : 2;
+  }
+
+  of(name: string): number {
+    return this.sizes.get(name) ?? 0;
+  }
+
+  /** Counts a delivery, unless it counts already. */
+  add(delivery: Delivery): void {
+    if ((delivery.countedIn & this.bit) === 0) this.change(delivery, 1);
+  }
+
+  delete(delivery: Delivery): void {
+    if ((delivery.countedIn & this.bit) !== 0) this.change(delivery, -1);
+  }
+
+  private change(delivery: Delivery, by: 1 | -1): void {
+    const name = groupOf(this.scope, delivery);
+    if (name === undefined) return;
+    delivery.countedIn ^= this.bit;
+    const size = this.of(name) + by;
+    if (size > 0) this.sizes.set(name, size);
+    else this.sizes.delete(name);
+  }
+}

@@ -1,0 +1,267 @@
+import type { PendingRecord } from './checkpoint.js';
+import type { Delivery } from './delivery.js';
+import {
+  floodsBefore,
+  groupOf,
+  rangeOf,
+  spans,
+  type Flood,
+  type FloodScope,
+  type GroupedEvent,
+  type StoredFloods,
+} from './flood.js';
+import type { LaneContents } from './lane-contents.js';
+import type { LaneJournal } from './lane-journal.js';
+import type { LaneKind, LaneOptions, Offer } from './lane-options.js';
+import type { LanePosition } from './lane-position.js';
+import type { LaneRows } from './pending-budget.js';
+
+/** The lane's row lists all floods, so their number has a limit. */
+const MOST_FLOODS = 1_000;
+/** The groups of a lane share the room of this many full windows. */
+const SHARED_WINDOWS = 16;
+/** A group gets this part of the free room, and a key this part of its tenant's window. */
+const SHARE = 1 / 8;
+/** A window never shrinks below this part of a full one. */
+const LEAST = 1 / 32;
+
+/**
+ * Keeps a tenant or key with many waiting events from filling a lane that has limits. The lane
+ * takes a window of the group's events. The rest is a flood: the lane's position passes it, and a
+ * second reader feeds it to the lane later (docs/design/engine.md). Pure.
+ *
+ * An event goes through its tenant's flood first, and then through its key's, so it is never in
+ * both. While a flood exists, each delivery gets a row. So the position waits for no delivery, and
+ * the checkpoint that shortens a flood also stores the events that have left it.
+ */
+export class LaneFloods {
+  /** The flood that was fed last is last. */
+  private readonly floods = new Set<Flood>();
+  private readonly byName = {
+    perTenant: new Map<string | undefined, Flood>(),
+    perKey: new Map<string | undefined, Flood>(),
+  };
+  private except = new Set<number>();
+  /** No flood starts before this offset, because later events of its keys may have rows or floods. */
+  private startsFrom = 0;
+
+  constructor(
+    private readonly options: LaneOptions,
+    private readonly kind: LaneKind,
+    private readonly position: LanePosition,
+    private readonly journal: LaneJournal,
+    private readonly rows: LaneRows,
+    private readonly contents: LaneContents,
+  ) {
+    this.load(options.row?.floods);
+  }
+
+  get isEmpty(): boolean {
+    return this.floods.size === 0;
+  }
+
+  /** Whether the lane has floods, or may get some. */
+  get isOn(): boolean {
+    return !this.isEmpty || this.options.floodLimits?.() !== undefined;
+  }
+
+  get all(): readonly Readonly<Flood>[] {
+    return [...this.floods];
+  }
+
+  /** The floods for the lane's row; undefined: there are none. */
+  collect(): StoredFloods | undefined {
+    if (this.isEmpty) return undefined;
+    const { all } = this;
+    const { from } = rangeOf(all);
+    for (const offset of this.except) if (offset < from) this.except.delete(offset);
+    const except = [...this.except].sort((one, other) => one - other);
+    return { all: all.map((flood) => ({ ...flood })), except };
+  }
+
+  /** Whether an event waits in a flood. The lane's position shows such an event as settled. */
+  has(event: GroupedEvent): boolean {
+    return this.holding(event) !== undefined;
+  }
+
+  /** Whether the event at an offset waits in a flood if it has the right tenant or key. */
+  mayHave(offset: number): boolean {
+    return !this.except.has(offset) && this.all.some((flood) => spans(flood, offset));
+  }
+
+  /** Takes an event out of its flood, if it has one, because it has ended or has a row. */
+  exclude(offset: number): void {
+    if (this.mayHave(offset)) this.addException(offset);
+  }
+
+  /** Looks at an event of the live or the catch-up reader. @returns whether a flood takes it */
+  takes(event: GroupedEvent): boolean {
+    const { offset } = event;
+    if (this.contents.knows(offset)) {
+      // A flood of its group may yet grow beyond it.
+      const isAfter = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
+      if (isAfter && !this.has(event)) this.addException(offset);
+      return false;
+    }
+    if (!this.has(event)) {
+      let flood = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
+      if (offset >= this.startsFrom)
+        flood ??= this.startIfFull('perKey', event) ?? this.startIfFull('perTenant', event);
+      if (flood === undefined) return false;
+      this.extend(flood, offset);
+    }
+    this.position.passOver(offset);
+    return true;
+  }
+
+  /** Counts a delivery towards the windows of its groups. Repeating this changes nothing. */
+  track(delivery: Delivery | undefined): void {
+    if (delivery === undefined) return;
+    const { perTenant, perKey } = this.contents.groupSizes;
+    perKey.add(delivery);
+    // Reminders for next week must not keep the tenant's other events in the log.
+    if (!this.kind.waitsForDelay?.(delivery)) perTenant.add(delivery);
+    if (!this.isEmpty) this.rows.pin(delivery);
+  }
+
+  /** Tracks all deliveries, for example because the subscription has got limits. */
+  trackAll(): void {
+    if (this.isOn) for (const delivery of this.contents.deliveries) this.track(delivery);
+  }
+
+  /** Notes a pending record that the lane has taken from Postgres. */
+  restored({ topicId, offset, state, operationId }: PendingRecord): void {
+    if (topicId !== this.options.topicId || state === 'done' || state === 'dead') return;
+    if (state === 'redrive' || operationId !== null) this.exclude(offset);
+    else this.startsFrom = Math.max(this.startsFrom, offset);
+  }
+
+  /**
+   * The lane reads events again with a newer filter.
+   * @param end the floods end here at the latest
+   * @param readUntil how far the lane had read
+   */
+  cut(end: number, readUntil: number): void {
+    this.startsFrom = Math.max(this.startsFrom, readUntil);
+    this.load(floodsBefore(this.collect(), end));
+  }
+
+  /**
+   * Where to read for the floods; undefined: none needs events.
+   * @param end feeding stops before this offset
+   * @param preferred the result, if a flood with room goes on there
+   */
+  nextOffset(end: number, preferred?: number): number | undefined {
+    let next: number | undefined;
+    for (const { scope, name, from } of this.floods) {
+      if (from >= end || (next !== undefined && from !== preferred)) continue;
+      const filled = this.filled(scope, name);
+      if (from === preferred && filled < 1) return from;
+      if (filled <= 1 / 2) next ??= from;
+    }
+    return next;
+  }
+
+  /**
+   * Feeds the floods that go on in a range of the log, as far as their windows have room.
+   * @param offers the events of that range for which `has` may return true, by offset
+   * @param admit gives an event to the lane
+   */
+  feed(from: number, until: number, offers: readonly Offer[], admit: (offer: Offer) => void): void {
+    const moving = new Set(this.all.filter((flood) => flood.from >= from && flood.from < until));
+    for (const offer of offers) {
+      const flood = this.holding(offer);
+      if (flood === undefined || !moving.has(flood)) continue;
+      if (this.filled(flood.scope, flood.name) >= 1) {
+        moving.delete(flood);
+        this.advance(flood, offer.offset);
+        continue;
+      }
+      flood.count -= 1;
+      const ofKey =
+        flood.scope === 'perTenant' &&
+        (this.of('perKey', offer) ?? this.startIfFull('perKey', offer));
+      if (!ofKey) admit({ ...offer, isFed: true });
+      else {
+        this.extend(ofKey, offer.offset);
+        if (moving.delete(ofKey)) this.advance(ofKey, offer.offset);
+      }
+    }
+    for (const flood of moving) this.advance(flood, until);
+  }
+
+  private of(scope: FloodScope, event: GroupedEvent): Flood | undefined {
+    const floods = this.byName[scope];
+    return floods.size === 0 ? undefined : floods.get(groupOf(scope, event));
+  }
+
+  private endingBefore(scope: FloodScope, event: GroupedEvent): Flood | undefined {
+    const flood = this.of(scope, event);
+    return flood !== undefined && flood.until <= event.offset ? flood : undefined;
+  }
+
+  private holding(event: GroupedEvent): Flood | undefined {
+    const { offset } = event;
+    const ofTenant = this.of('perTenant', event);
+    const flood = spans(ofTenant, offset) ? ofTenant : this.of('perKey', event);
+    return spans(flood, offset) && !this.except.has(offset) ? flood : undefined;
+  }
+
+  /** How full a group's window is; 1: full. Windows shrink as the lane fills, so many floods fit. */
+  private filled(scope: FloodScope, name: string): number {
+    const { floodWindow } = this.options.limits;
+    const { deliveries, groupSizes } = this.contents;
+    const limits = this.options.floodLimits?.();
+    let window = Math.min(floodWindow, (SHARED_WINDOWS * floodWindow - deliveries.size) * SHARE);
+    if (scope === 'perKey' && limits?.perTenant) window *= SHARE;
+    const running = limits?.[scope]?.concurrency ?? 0;
+    return groupSizes[scope].of(name) / (Math.max(window, floodWindow * LEAST) + running);
+  }
+
+  private startIfFull(scope: FloodScope, event: GroupedEvent): Flood | undefined {
+    const limits = this.options.floodLimits?.();
+    // Order by key is a limit of one at a time.
+    const isLimited = limits && (limits[scope] ?? (scope === 'perKey' && this.options.ordered()));
+    const name = isLimited ? groupOf(scope, event) : undefined;
+    if (name === undefined || this.floods.size >= MOST_FLOODS || this.filled(scope, name) < 1)
+      return undefined;
+    const flood = { scope, name, from: event.offset, until: event.offset, count: 0 };
+    this.add(flood);
+    if (this.floods.size === 1) this.trackAll();
+    return flood;
+  }
+
+  private extend(flood: Flood, offset: number): void {
+    flood.until = offset + 1;
+    flood.count += 1;
+    this.startsFrom = Math.max(this.startsFrom, flood.until);
+    this.journal.rowMoved();
+  }
+
+  private advance(flood: Flood, offset: number): void {
+    flood.from = offset;
+    flood.count = Math.max(1, Math.min(flood.count, flood.until - offset));
+    this.floods.delete(flood);
+    if (offset < flood.until) this.floods.add(flood);
+    else this.byName[flood.scope].delete(flood.name);
+    if (this.isEmpty) this.except.clear();
+    this.journal.rowMoved();
+  }
+
+  private addException(offset: number): void {
+    this.except.add(offset);
+    this.journal.rowMoved();
+  }
+
+  private add(flood: Flood): void {
+    this.floods.add(flood);
+    this.byName[flood.scope].set(flood.name, flood);
+    this.startsFrom = Math.max(this.startsFrom, flood.until);
+  }
+
+  private load(stored: StoredFloods | undefined): void {
+    for (const each of [this.floods, this.byName.perTenant, this.byName.perKey]) each.clear();
+    for (const flood of stored?.all ?? []) this.add({ ...flood });
+    this.except = new Set(stored?.except);
+  }
+}
