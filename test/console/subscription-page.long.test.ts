@@ -208,6 +208,30 @@ describe('subscription page: deliveries', () => {
     await expectText(page, 'Millrace counted 52 dead letters.');
   });
 
+  it("shows the stack and the worker of a queue's failures, and cancels a message", async () => {
+    const { millrace } = harness;
+    const topic = await millrace.createTopic({ partitions: 1 });
+    const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
+    await publishAll(millrace, topic, [hostile, { ...hostile, key: 'other' }]);
+    const [dead, waiting] = await worker.lease(2, { worker: 'mailer-7:4242' });
+    const failure = { reason: 'No address.', stack: new TypeError('No address.').stack };
+    await worker.settle('reject', [dead!], failure);
+    await worker.settle('nack', [waiting!], { ...failure, delaySeconds: 600 });
+    const openFirst = async (tab: string, list: string) => {
+      const page = await harness.open(`/subscriptions/${worker.id}/${tab}`);
+      await rowsOf(page, list).first().getByRole('link').click();
+      await expectText(page, 'mailer-7:4242');
+      await expectText(page.getByLabel('Stack trace'), 'subscription-page.long.test.ts');
+      await expectGoodLooks(page, `stack-${tab}`);
+      return page;
+    };
+    await openFirst('dead-letters', 'Dead letters');
+    const page = await openFirst('waiting', 'Waiting events');
+    await press(page, 'Cancel the message');
+    await press(page, 'End 1 message');
+    await expectText(page, 'The message is cancelled.');
+  });
+
   it('shows a key only what it may see, and sends no forbidden request', async () => {
     const { hook } = await failing([3_600]);
     const openWith = async (rights: object, allowErrors?: RegExp) => {

@@ -70,6 +70,7 @@ const ROUTES = [
   'POST /v1/queues/{id}/reject',
   'POST /v1/queues/{id}/purge',
   'GET /v1/queues/{id}/messages/{eventId}',
+  'POST /v1/queues/{id}/messages/{eventId}/cancel',
   'POST /v1/queues/{id}/messages/{eventId}/tokens',
   'GET /v1/queues/{id}/peek',
   'GET /v1/queues/{id}/stats',

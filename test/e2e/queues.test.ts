@@ -92,6 +92,18 @@ describe('a queue', () => {
     }
   });
 
+  it('cancels a dead letter from before a purge that was just redriven', async () => {
+    const { worker, leased } = await leasedQueue(1);
+    await worker.settle('reject', leased);
+    await finished(millrace(), await manage(worker, 'seek', { to: 'earliest' }));
+    await finished(millrace(), await worker.post('purge'));
+    const redrive = await manage(worker, 'dead-letters/redrive');
+    const { body } = await worker.post('messages/k1/cancel?partition=0&offset=0');
+    expect(body).toEqual({ state: 'cancelled' });
+    expect(await finished(millrace(), redrive)).toMatchObject({ total: 1, delivered: 0 });
+    expect((await worker.receive()).messages).toEqual([]);
+  });
+
   it('loses all messages in a purge, except dead letters and later ones', async () => {
     const { topic, consumer, worker, leased } = await leasedQueue(5);
     await worker.settle('reject', leased.slice(0, 2));

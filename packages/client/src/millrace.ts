@@ -203,6 +203,19 @@ export class Millrace<Events = AnyEvents> {
   }
 
   /**
+   * Cancels a job for good. `cancelling`: it is running, and its handler's signal aborts in seconds.
+   * @throws MillraceError QUEUES.MESSAGE_FINISHED, QUEUES.MESSAGE_NOT_FOUND, or the signal's reason
+   */
+  cancelJob(
+    queue: string,
+    job: JobRef,
+    options: Pick<FollowOptions, 'signal'> = {},
+  ): Promise<{ state: 'cancelled' | 'cancelling' }> {
+    const call = { ...addressOf(queue, job), ...known(options, 'signal'), retry: true };
+    return this.request('POST', `${JOB}/cancel`, call);
+  }
+
+  /**
    * Creates a token for `followJob` in a browser. It shows only this job's state, progress and
    * result, by default for 300 s.
    * @throws MillraceError QUEUES.MESSAGE_NOT_FOUND, or the signal's reason

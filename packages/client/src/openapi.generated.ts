@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4cdad1430190d7d12db5743892042d74ebcb149e0d07e6586c707e9ee2aaaab2
+ * Source: 879192b5ebe2d0c5a31f423f28394fecaef401e0badd2e78cae2e8b6c4251898
  */
 export interface paths {
     "/livez": {
@@ -2169,6 +2169,26 @@ export interface paths {
         get: operations["MessagesController_state"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/messages/{eventId}/cancel": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Cancel a message
+         * @description No worker gets the message from now on. A worker that has it learns of that when it extends its lease. For a finished message, the response is 409.
+         */
+        post: operations["MessagesController_cancel"];
         delete?: never;
         options?: never;
         head?: never;
@@ -14653,6 +14673,11 @@ export interface operations {
                             };
                             /** @description The ack counts, but its result is not kept, for this reason. */
                             resultError?: string;
+                            /**
+                             * @description For `extend`: the message is cancelled. Stop the work, and then release it.
+                             * @enum {boolean}
+                             */
+                            cancelled?: true;
                         }[];
                     };
                 };
@@ -14717,6 +14742,11 @@ export interface operations {
                             };
                             /** @description The ack counts, but its result is not kept, for this reason. */
                             resultError?: string;
+                            /**
+                             * @description For `extend`: the message is cancelled. Stop the work, and then release it.
+                             * @enum {boolean}
+                             */
+                            cancelled?: true;
                         }[];
                     };
                 };
@@ -14783,6 +14813,11 @@ export interface operations {
                             };
                             /** @description The ack counts, but its result is not kept, for this reason. */
                             resultError?: string;
+                            /**
+                             * @description For `extend`: the message is cancelled. Stop the work, and then release it.
+                             * @enum {boolean}
+                             */
+                            cancelled?: true;
                         }[];
                     };
                 };
@@ -14847,6 +14882,11 @@ export interface operations {
                             };
                             /** @description The ack counts, but its result is not kept, for this reason. */
                             resultError?: string;
+                            /**
+                             * @description For `extend`: the message is cancelled. Stop the work, and then release it.
+                             * @enum {boolean}
+                             */
+                            cancelled?: true;
                         }[];
                     };
                 };
@@ -14912,6 +14952,11 @@ export interface operations {
                             };
                             /** @description The ack counts, but its result is not kept, for this reason. */
                             resultError?: string;
+                            /**
+                             * @description For `extend`: the message is cancelled. Stop the work, and then release it.
+                             * @enum {boolean}
+                             */
+                            cancelled?: true;
                         }[];
                     };
                 };
@@ -14977,6 +15022,11 @@ export interface operations {
                             };
                             /** @description The ack counts, but its result is not kept, for this reason. */
                             resultError?: string;
+                            /**
+                             * @description For `extend`: the message is cancelled. Stop the work, and then release it.
+                             * @enum {boolean}
+                             */
+                            cancelled?: true;
                         }[];
                     };
                 };
@@ -15213,6 +15263,59 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["MessageState"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MessagesController_cancel: {
+        parameters: {
+            query?: {
+                /** @description The event's source. Default: /topics/{topic}. */
+                source?: string;
+                /** @description The event's tenant. Default: that of the queue, or none. */
+                tenant?: string;
+                /** @description See `offset`. */
+                partition?: number;
+                /** @description From publishing, with `partition`. It replaces the search, `source` and `tenant`. */
+                offset?: number;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+                /** @example order-1042 */
+                eventId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "state": "cancelled"
+                     *     }
+                     */
+                    "application/json": {
+                        /**
+                         * @description `cancelling`: a worker still has the message. It ends with that lease.
+                         * @enum {string}
+                         */
+                        state: "cancelled" | "cancelling";
+                    };
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

@@ -124,13 +124,35 @@ export type Settlement =
  * Whether a settlement counts. `done`: it does, and that is saved. `dead`: it is a
  * dead letter. `ended`: the lease has ended. `leased-again`: another worker has the event. `outdated`: a
  * seek, or a new topic of the same name, came after the lease. `elsewhere`: this process does not
- * own the partition. `not-saved`: the result cannot be saved now, but may count.
+ * own the partition. `not-saved`: the result cannot be saved now, but may count. `cancelled`: like
+ * `done`, for the extension of a cancelled message.
  */
 export type SettleResult =
   | 'done'
+  | 'cancelled'
   | 'dead'
   | 'ended'
   | 'leased-again'
   | 'outdated'
+  | 'elsewhere'
+  | 'not-saved';
+
+/** An event to cancel. */
+export interface Cancellation extends Pick<LeaseName, 'topicId' | 'partition'> {
+  readonly offset: number;
+  /** The number of the newest filter with which the event was found to match. */
+  readonly filterRevision: number;
+}
+
+/**
+ * `cancelled`: the message has ended. `cancelling`: it ends with its lease. Both are saved.
+ * `successor`: it stays, because it has superseded others and has not run yet.
+ * `absent`: it is finished, or the owner cannot reach it at this moment. Others: see `SettleResult`.
+ */
+export type CancelResult =
+  | 'cancelled'
+  | 'cancelling'
+  | 'successor'
+  | 'absent'
   | 'elsewhere'
   | 'not-saved';

@@ -8,7 +8,7 @@ import {
   type AboutSubscription,
 } from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
-import type { Demand, LeasedOffsets, Settlement } from './lease-shapes.js';
+import type { Cancellation, Demand, LeasedOffsets, Settlement } from './lease-shapes.js';
 import { limitStatsFields } from './limit-stats.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
@@ -113,6 +113,9 @@ const resultSchema = s.object({
   ok: s.optional(s.confirmed()),
   problem: s.optional(s.anyObject()),
   resultError: s.optional(s.string('The ack counts, but its result is not kept, for this reason.')),
+  cancelled: s.optional(
+    s.confirmed('For `extend`: the message is cancelled. Stop the work, and then release it.'),
+  ),
 });
 
 const messageSchema = s.object({
@@ -257,6 +260,7 @@ export interface SettleReply {
   readonly results: readonly {
     readonly index: number;
     readonly ok?: true;
+    readonly cancelled?: true;
     readonly problem?: { readonly code: string; readonly status: number };
     readonly resultError?: string;
   }[];
@@ -300,6 +304,7 @@ export type OwnerCall =
       readonly settlement: Settlement;
     }
   | { readonly name: 'peek'; readonly limit: number }
+  | { readonly name: 'cancel'; readonly message: Cancellation }
   // For another module, which has checked its caller's rights.
   | { readonly name: 'lease'; readonly demand: Demand }
   | { readonly name: 'settle-receipts'; readonly request: SettleRequest }

@@ -26,6 +26,7 @@ import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
 import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
+import { CancelMessage } from './use-cases/cancel-message.js';
 import { CountMessages } from './use-cases/count-messages.js';
 import { FindMessage } from './use-cases/find-message.js';
 import { FollowMessage } from './use-cases/follow-message.js';
@@ -85,6 +86,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         FindMessage,
+        CancelMessage,
         FollowMessage,
         IssueMessageToken,
         LeaseForModule,

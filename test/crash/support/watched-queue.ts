@@ -15,6 +15,7 @@ import { call } from './rest.js';
 export interface Leased extends Message {
   readonly receipt: string;
   readonly deliveryCount: number;
+  readonly eventId?: string;
 }
 
 type RestLease = Leased & { readonly leaseExpiresAt: string };
@@ -25,12 +26,13 @@ export interface Watched extends Pick<
   'finished' | 'settle' | 'backlog' | 'faults' | 'toString'
 > {
   receive(target: Target, max: number): Promise<{ status: number; messages: Leased[] }>;
+  cancel?: WatchedQueue['cancel'];
 }
 
 interface Answer {
   readonly status: number;
   readonly messages?: readonly (Omit<RestLease, 'key'> & {
-    event: { partitionkey: string; tenant?: string };
+    event: { id: string; partitionkey: string; tenant?: string };
   })[];
   readonly results?: readonly { readonly ok?: true; readonly problem?: { status: number } }[];
 }
@@ -50,6 +52,7 @@ export class WatchedQueue {
   private readonly acks: (Ack & Leased)[] = [];
   /** Responses that no crash or outage excuses. */
   private readonly unexpected = new Set<string>();
+  private readonly cancelled = new Set<string>();
   private time = 0;
 
   private constructor(
@@ -102,6 +105,7 @@ export class WatchedQueue {
       ...rest,
       key: event.partitionkey,
       tenant: event.tenant,
+      eventId: event.id,
     }));
     for (const each of messages)
       this.concurrency.received({ ...each, endsAt: Date.parse(each.leaseExpiresAt) }, Date.now());
@@ -135,6 +139,21 @@ export class WatchedQueue {
     });
   }
 
+  /** Sends one request. To the checker, it is an ack: the message must not come again. */
+  async cancel(target: Target, message: Leased): Promise<number> {
+    const { eventId = '', partition, offset } = message;
+    const route = `messages/${encodeURIComponent(eventId)}/cancel?partition=${partition}&offset=${offset}`;
+    const sentAt = this.tick();
+    const answer = await this.post(target, route, {});
+    const isOk = answer.status === 200;
+    this.acks.push({ ...message, sentAt, okAt: isOk ? this.tick() : undefined });
+    if (isOk) this.finished += 1;
+    if (isOk) this.cancelled.add(nameOf(message));
+    // 409: another worker has finished it.
+    this.allow([200, 409], answer.status, answer);
+    return answer.status;
+  }
+
   /** The messages that may still come; undefined while Millrace cannot say. */
   async backlog({ url, adminKey }: Target): Promise<number | undefined> {
     const headers = { authorization: `Bearer ${adminKey}` };
@@ -164,9 +183,11 @@ export class WatchedQueue {
     for (const [name, { partition, offset }] of new Map(risky.map((ack) => [nameOf(ack), ack]))) {
       const path = `/v1/topics/${topic}/events/${partition}/${offset}/fate`;
       const fate = await call(target, 'GET', `${path}?subscription=${this.id}&waitSeconds=20`);
-      const [{ result }] = (fate as { data: [{ result?: string }] }).data;
-      if (!this.acks.some((ack) => ack.receipt === result && nameOf(ack) === name))
-        faults.push(`${this.id}: wrong result: ${name} has ${result}`);
+      const [{ state, result }] = (fate as { data: [{ state: string; result?: string }] }).data;
+      const isRight = this.cancelled.has(name)
+        ? state === 'cancelled' && result === undefined
+        : this.acks.some((ack) => ack.receipt === result && nameOf(ack) === name);
+      if (!isRight) faults.push(`${this.id}: wrong result: ${name} is ${state} with ${result}`);
     }
     return faults;
   }

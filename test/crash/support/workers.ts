@@ -13,8 +13,8 @@ const ACKS_BETWEEN = 100;
 const LARGEST_BACKLOG = 300;
 
 /**
- * The workers of a queue, which continue through crashes. Unreliable ones nack some messages and
- * abandon others the first time. With several processes, they settle with another one than they
+ * The workers of a queue, which continue through crashes. Unreliable ones nack, cancel or
+ * abandon some messages the first time. With several processes, they settle with another one than they
  * received from.
  */
 export class Workers {
@@ -81,6 +81,9 @@ export class Workers {
       const { status, messages } = await this.queue.receive(this.target(turn), 10);
       if (status !== 200) await pause(AGAIN_MS);
       const verbs = messages.map((message) => this.decide(message));
+      const chosen = messages.filter(({ offset }, at) => verbs[at] !== 'ack' && offset % 3 === 0);
+      // Some are cancelled while they run, and some while they wait for their retry.
+      for (const each of chosen) if (each.offset % 2 === 0) await this.cancel(each, turn);
       for (const verb of ['ack', 'nack'] as const) {
         await this.settle(
           verb,
@@ -88,7 +91,16 @@ export class Workers {
           turn + 1,
         );
       }
+      for (const each of chosen) if (each.offset % 2 === 1) await this.cancel(each, turn);
     }
+  }
+
+  /** Repeats the request until it has a result. */
+  private async cancel(message: Leased, turn: number): Promise<void> {
+    if (this.queue.cancel === undefined || this.state === 'stopped') return;
+    if (!isUndecided(await this.queue.cancel(this.target(turn), message))) return;
+    await pause(AGAIN_MS);
+    await this.cancel(message, turn + 1);
   }
 
   private decide(message: Leased): 'ack' | 'nack' | 'abandon' {

@@ -193,3 +193,54 @@ describe('the token of a message', () => {
     expect((await get(path, null)).code).toBe('AUTH.TOKEN_INVALID');
   });
 });
+
+describe('cancelling, through a process that does not own the queue', () => {
+  const cancel = async (id: string) => (await other.ask(queue, `messages/${id}/cancel`, {})).body;
+  const CANCELLED = { state: 'cancelled' };
+
+  it('ends ready, returned and delayed messages, and a repeat gets the same answer', async () => {
+    await publish('abd');
+    await publish('c', { extensions: { delayseconds: 600 } });
+    await other.settle(queue, 'nack', await other.receive(queue, 1), { delaySeconds: 600 });
+    await eventually(
+      () => get('c'),
+      ({ state }) => state === 'delayed',
+    );
+    for (const id of 'abcabc') {
+      expect(await cancel(id)).toEqual(CANCELLED);
+      expect(await get(id)).toMatchObject({ ...CANCELLED, finished: true });
+    }
+    expect(await other.poll(queue)).toMatchObject([{ event: { id: 'd' } }]);
+    await other.counts(queue, { ready: 0, delayed: 0, leased: 1 });
+  });
+
+  it.each(['ack', 'nack', 'reject'])(
+    'tells the worker, who keeps the key until its %s',
+    async (verb) => {
+      know(await owner.createQueue(queue.topic, { ordering: 'key' }));
+      await publish('ab');
+      const running = await other.receive(queue, 1);
+      expect(await cancel('a')).toEqual({ state: 'cancelling' });
+      const { body } = await other.ask(queue, 'extend', { receipts: [running[0]!.receipt] });
+      expect(body).toEqual({ results: [{ index: 0, ok: true, cancelled: true }] });
+      expect(await other.poll(queue)).toEqual([]);
+      expect(await other.settle(queue, verb, running)).toEqual(['ok']);
+      expect(await get('a')).toMatchObject(CANCELLED);
+      expect(await other.poll(queue)).toMatchObject([{ event: { id: 'b' } }]);
+    },
+  );
+
+  it.each([
+    ['ack', 'delivered'],
+    ['reject', 'dead-letter'],
+  ])('is too late after %s', async (verb, state) => {
+    await publish('a');
+    await other.settle(queue, verb, await other.receive(queue, 1));
+    expect(await cancel('a')).toMatchObject({
+      status: 409,
+      code: 'QUEUES.MESSAGE_FINISHED',
+      state,
+    });
+    expect(await get('a')).toMatchObject({ state });
+  });
+});

@@ -6,6 +6,9 @@ import type { Pending, Settler } from './settler.js';
 const PROGRESS_EVERY_MS = 250;
 const MAX_PROGRESS_BYTES = 1_024;
 
+/** Only an extension tells of a cancellation, so a handler that uses its signal needs them often. */
+const WATCH_EVERY_MS = 3_000;
+
 /** The error for a lease that has ended without a result. */
 export const leaseLost = (cause?: unknown): MillraceError =>
   new MillraceError(
@@ -70,11 +73,12 @@ export class Lease {
     this.#endsAt = (receivedAt < this.#extendAt ? since : receivedAt) + this.#lengthMs;
   }
 
-  /** Aborts when another worker may have the message. Most handlers never ask, and it is costly. */
+  /** Aborts when the handler should stop. Most handlers never ask, and it is costly. */
   get signal(): AbortSignal {
     if (this.#controller) return this.#controller.signal;
     this.#controller = new AbortController();
     if (this.revokedBy) this.#controller.abort(this.revokedBy);
+    this.#holder.onChange(this);
     return checkedBy(this.#controller.signal, () => this.isLost);
   }
 
@@ -120,7 +124,10 @@ export class Lease {
 
   get #extendAt(): number {
     if (this.#progress !== undefined) return this.#since + PROGRESS_EVERY_MS;
-    return this.#since + this.#lengthMs / 3;
+    return (
+      this.#since +
+      Math.min(this.#lengthMs / 3, this.#controller && !this.revokedBy ? WATCH_EVERY_MS : Infinity)
+    );
   }
 
   #extend(progress: unknown): void {
@@ -128,7 +135,10 @@ export class Lease {
     this.#extension = {
       receipt,
       isOpen: true,
-      resolve: (sentAt) => this.#countFrom(sentAt),
+      resolve: (sentAt, { cancelled }) => {
+        this.#countFrom(sentAt);
+        if (cancelled) this.#cancel();
+      },
       reject: (error) => {
         if (progress === undefined || (error as MillraceError).status !== 400)
           return this.#lose(error);
@@ -157,6 +167,12 @@ export class Lease {
       valueDropped(`The worker cannot send the progress: ${error}`),
       this.#message,
     );
+  }
+
+  /** The lease goes on, so the next job of its key waits until the handler has ended. */
+  #cancel(): void {
+    this.revokedBy ??= new MillraceError('CLIENT.JOB_CANCELLED', 'The job was cancelled.');
+    this.#controller?.abort(this.revokedBy);
   }
 
   #countFrom(since: number): void {

@@ -30,6 +30,7 @@ export interface Pending {
 
 /** The result for one receipt in a response. */
 export interface Result {
+  readonly cancelled?: true;
   readonly resultError?: string;
   readonly problem?: { status: number; code: string; detail?: string };
 }

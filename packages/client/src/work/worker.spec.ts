@@ -10,6 +10,8 @@ const takes =
   (seconds: number): WorkHandler =>
   () =>
     sleep(seconds * 1000);
+/** Stands for the status of an extension that succeeds, and whose job is cancelled. */
+const CANCELLED = -1;
 const hangs: WorkHandler = () => new Promise(() => {});
 const problem = (status: number) => ({ status, code: `STATUS_${status}`, detail: '' });
 const respond = (body: object, status = 200) =>
@@ -37,7 +39,11 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
     settlements.push(`${verb} ${receipts}`);
     return receipts
       .map((one) => statuses.get(`${verb} ${one}`))
-      .map((status) => ({ problem: status ? problem(status) : undefined }));
+      .map((status) =>
+        status === CANCELLED
+          ? { cancelled: true }
+          : { problem: status ? problem(status) : undefined },
+      );
   };
   const stop = new AbortController();
   async function fetch(url: string, init: RequestInit) {
@@ -196,6 +202,24 @@ describe('a worker', () => {
     expect(worker.settlements).toEqual(['ack a']);
   });
 
+  it("aborts a cancelled job's signal within seconds, and keeps its long lease while it cleans up", async () => {
+    let reason: unknown;
+    const handler: WorkHandler = async (_, { signal }) => {
+      await sleep(800_000, signal);
+      reason = signal.reason;
+      await sleep(250_000);
+      throw new Error('Aborted.', { cause: reason });
+    };
+    const worker = start(['a'], handler, {}, 600);
+    worker.statuses.set('extend a', CANCELLED);
+    await pass(4);
+    expect(reason).toMatchObject({ code: 'CLIENT.JOB_CANCELLED' });
+    await pass(250);
+    await worker.drain();
+    expect(worker.settlements).toEqual(['extend a', 'extend a', 'nack a']);
+    expect(worker.errors).toEqual([]);
+  });
+
   it('reports a stall once, and again if it returns or has another reason', async () => {
     const stalls: string[] = [];
     const responses = ['too-many-a', 'too-many-a', 'too-many-b', 'm!', 'too-many-b'];
@@ -229,7 +253,7 @@ describe('a worker', () => {
   });
 
   it.each([
-    [409, 10],
+    [409, 3],
     [503, 30],
   ])('aborts the handler whose extension gets %i after %i s', async (status, seconds) => {
     const signals: AbortSignal[] = [];

@@ -276,7 +276,10 @@ export class Worker<Data> {
     const failed = (error: unknown): void => {
       handlerEnded(job);
       if (job.result || !this.#jobs.has(job)) return;
-      if (error === undefined || error !== lease.revokedBy) this.#notify(error, message);
+      // Node's own functions wrap the reason of a signal.
+      const isAbort =
+        lease.revokedBy && [error, (error as Error | undefined)?.cause].includes(lease.revokedBy);
+      if (!isAbort) this.#notify(error, message);
       this.#finish(job, settlementFor(error));
     };
     const context = new HandlerContext(lease, queue);

@@ -363,6 +363,8 @@ export interface components {
                      * @enum {boolean}
                      */
                     readonly ready?: true;
+                    /** @description With messages of a queue that keeps results: the largest `result` of an ack. */
+                    readonly maxResultBytes?: number;
                     /**
                      * @description Why there are none.
                      * @enum {string}
@@ -383,6 +385,13 @@ export interface components {
                         readonly problem?: {
                             readonly [key: string]: unknown;
                         };
+                        /** @description The ack counts, but its result is not kept, for this reason. */
+                        readonly resultError?: string;
+                        /**
+                         * @description For `extend`: the message is cancelled. Stop the work, and then release it.
+                         * @enum {boolean}
+                         */
+                        readonly cancelled?: true;
                     }[];
                 };
             };
@@ -394,6 +403,17 @@ export interface components {
                     /** @enum {string} */
                     readonly verb: "ack" | "nack" | "release" | "extend" | "reject";
                     readonly receipts: readonly string[];
+                    /** @description For `extend`: how far the work is, as up to 1 KiB of JSON. */
+                    readonly progress?: unknown;
+                    /** @description For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`. */
+                    readonly result?: unknown;
+                    /** @description For `ack`, instead of `result`: an entry for each receipt, which may be empty. */
+                    readonly results?: readonly {
+                        /** @description Like `result`. */
+                        readonly value?: unknown;
+                        /** @description Why the worker cannot send the value. */
+                        readonly error?: string;
+                    }[];
                     /** @description For `nack`: how long the messages wait. Default: the queue's `backoffSeconds`. */
                     readonly delaySeconds?: number;
                     /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
@@ -411,6 +431,13 @@ export interface components {
                         readonly problem?: {
                             readonly [key: string]: unknown;
                         };
+                        /** @description The ack counts, but its result is not kept, for this reason. */
+                        readonly resultError?: string;
+                        /**
+                         * @description For `extend`: the message is cancelled. Stop the work, and then release it.
+                         * @enum {boolean}
+                         */
+                        readonly cancelled?: true;
                     }[];
                 };
             };

@@ -1,4 +1,4 @@
-import { Body, Controller, Get, Header, Param, Post, Query } from '@nestjs/common';
+import { Body, Controller, Get, Header, HttpCode, Param, Post, Query } from '@nestjs/common';
 import { ApiBody, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
 
 import { ClientGone } from '#common/http/client-gone.decorator.js';
@@ -14,10 +14,11 @@ import {
 } from '#shared/auth/read-token.dto.js';
 import { RequireScope, TakesReadToken } from '#shared/auth/require-scope.decorator.js';
 import { messageStateSchema, type MessageState } from '../domain/message-state.js';
+import { CancelMessage } from '../use-cases/cancel-message.js';
 import { FindMessage } from '../use-cases/find-message.js';
 import { FollowMessage } from '../use-cases/follow-message.js';
 import { IssueMessageToken } from '../use-cases/issue-message-token.js';
-import { FollowQuery, MessageQuery } from './messages.dto.js';
+import { cancelledSchema, type Cancelled, FollowQuery, MessageQuery } from './messages.dto.js';
 
 /** The routes for one message, by the id that its publisher gave the event. */
 @ApiTags('queues')
@@ -28,6 +29,7 @@ export class MessagesController {
     private readonly find: FindMessage,
     private readonly follow: FollowMessage,
     private readonly issueToken: IssueMessageToken,
+    private readonly cancelMessage: CancelMessage,
   ) {}
 
   @Get()
@@ -56,6 +58,26 @@ export class MessagesController {
     @Query() query: FollowQuery,
   ): Promise<MessageState> {
     return this.follow.execute(principal, id, { ...query, eventId }, gone);
+  }
+
+  @Post('cancel')
+  @HttpCode(200)
+  @RequireScope('consume')
+  @Explain({
+    summary: 'Cancel a message',
+    description:
+      'No worker gets the message from now on. A worker that has it learns of that when it extends its lease. For a finished message, the response is 409.',
+    response: { state: 'cancelled' },
+  })
+  @ApiResponse({ status: 200, schema: cancelledSchema })
+  async cancel(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('id') id: string,
+    @Param('eventId') eventId: string,
+    @Query() query: MessageQuery,
+  ): Promise<Cancelled> {
+    return { state: await this.cancelMessage.execute(principal, id, { ...query, eventId }, gone) };
   }
 
   @Post('tokens')

@@ -2,6 +2,7 @@ import { ApiHideProperty } from '@nestjs/swagger';
 import { Allow } from 'class-validator';
 
 import { OptionalText, QueryInteger } from '#common/http/fields.js';
+import * as s from '#common/json/schema.js';
 
 /** Completes an event's id, which is unique only within its source and tenant. */
 export class MessageQuery {
@@ -35,3 +36,12 @@ export class FollowQuery extends MessageQuery {
   @OptionalText(64, 'The `version` of the last response. Any change then ends the wait.')
   readonly after?: string;
 }
+
+/** Response of POST /v1/queues/{id}/messages/{eventId}/cancel. */
+export const cancelledSchema = s.object({
+  state: s.choice(
+    ['cancelled', 'cancelling'],
+    '`cancelling`: a worker still has the message. It ends with that lease.',
+  ),
+});
+export type Cancelled = s.Infer<typeof cancelledSchema>;

@@ -43,6 +43,8 @@ export class OwnerHandlers {
       }
       case 'settle':
         return owner.settle(call.leases, call.settlement);
+      case 'cancel':
+        return owner.cancel(call.message);
       case 'peek':
         return owner.peek(call.limit);
       case 'hold':

@@ -42,12 +42,16 @@ const CALL_BYTES = 256_000;
 export interface Settled {
   /** Why the settlement does not count; undefined: it does, and that is saved. */
   readonly errors: readonly (MillraceError | undefined)[];
+  /** The indexes of the extensions whose messages are cancelled. */
+  readonly cancelled: ReadonlySet<number>;
   readonly ackResults?: readonly (AckResult | null)[];
 }
 
 type ReceiptWithResult = Receipt & { readonly result?: AckResult | null };
 
-const errorOfResult: Readonly<Record<Exclude<SettleResult, 'done'>, new () => MillraceError>> = {
+const errorOfResult: Readonly<
+  Record<Exclude<SettleResult, 'done' | 'cancelled'>, new () => MillraceError>
+> = {
   dead: MessageDead,
   ended: LeaseEnded,
   'leased-again': LeasedAgain,
@@ -96,12 +100,14 @@ export class SettleMessages {
       ? this.ackInParts(uid, valid)
       : this.settle(uid, valid, settlement));
     let next = 0;
-    const errors = checked.map((each) => {
+    const cancelled = new Set<number>();
+    const errors = checked.map((each, index) => {
       if (each instanceof Error) return each;
       const result = results[next++]!;
+      if (result === 'cancelled') return void cancelled.add(index);
       return result === 'done' ? undefined : new errorOfResult[result]();
     });
-    return { errors, ackResults };
+    return { errors, ackResults, cancelled };
   }
 
   private async ackInParts(
@@ -160,10 +166,15 @@ function runsOf(receipts: readonly ReceiptWithResult[]): LeasedOffsets[] {
 }
 
 /** The results of a settlement, the same over REST and Kafka. */
-export const settleReply = ({ errors, ackResults }: Settled): SettleReply => ({
+export const settleReply = ({ errors, ackResults, cancelled }: Settled): SettleReply => ({
   results: errors.map((error, index) =>
     error === undefined
-      ? { index, ok: true, resultError: ackResults?.[index]?.error }
+      ? {
+          index,
+          ok: true,
+          cancelled: cancelled.has(index) || undefined,
+          resultError: ackResults?.[index]?.error,
+        }
       : { index, problem: problemOf(error).body },
   ),
 });

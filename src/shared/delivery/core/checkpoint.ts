@@ -73,6 +73,8 @@ export interface LeaseId {
   readonly number: number;
   /** The name of the worker that has it. */
   readonly worker?: string | undefined;
+  /** A user has cancelled the event. It ends with this lease. */
+  readonly cancelled?: true;
 }
 
 /** The newest lease of an event that waits again. Its worker may still extend it, or nack. */

@@ -240,3 +240,7 @@ export function textBytesOf({ summary, recordKey, tenant }: Delivery): number {
   const texts = [summary?.eventId, summary?.source, summary?.type, key, recordKey, tenant];
   return texts.reduce((bytes, text) => bytes + 2 * (text?.length ?? 0), 0);
 }
+
+/** A seek renames the topic id of dead letters, but their offsets still name the same events. */
+export const topicIdOf = ({ topicId, ofFormerTopic }: Delivery): string =>
+  ofFormerTopic ? topicId.replace(/#seek\d+$/, '') : topicId;

@@ -1,6 +1,6 @@
 import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
 import { OF_LANE, type EarlyCause } from './checkpoint.js';
-import type { Delivery } from './delivery.js';
+import { topicIdOf, type Delivery } from './delivery.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneKind } from './lane-options.js';
@@ -32,7 +32,7 @@ export class LaneOutcomes {
   /** Ends a withdrawn delivery that is cancelled or superseded. */
   endEarly(delivery: Delivery, cause: EarlyCause): void {
     if (delivery.state === 'finished') return;
-    this.journal.endedEarly(delivery, cause);
+    this.journal.endedEarly({ topicId: topicIdOf(delivery), offset: delivery.offset }, cause);
     this.endRequestedRetries([delivery]);
     this.countFailure(delivery);
     this.contents.close(delivery);

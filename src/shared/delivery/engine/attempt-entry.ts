@@ -4,7 +4,7 @@ import type { AttemptFault, DebugInfo } from '#kafka/contracts/delivery-shapes.j
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { AttemptRecorder, ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
-import type { Delivery } from '../core/delivery.js';
+import { topicIdOf, type Delivery } from '../core/delivery.js';
 import type { SubscriberLane } from './subscriber.js';
 
 /** A request or a lease that has ended. */
@@ -25,10 +25,6 @@ function triggerOf({ operationId, requestedRetry }: Delivery, isProbe: boolean):
   if (operationId !== null || requestedRetry?.state === 'running') return 'operation';
   return isProbe ? 'probe' : 'schedule';
 }
-
-/** A seek renames the topic id of dead letters, but their offsets still name the same events. */
-const topicIdOf = ({ topicId, ofFormerTopic }: Delivery): string =>
-  ofFormerTopic ? topicId.replace(/#seek\d+$/, '') : topicId;
 
 function namesOfDelivery(owned: SubscriberLane, delivery: Delivery): EventNames | undefined {
   const { record, summary } = delivery;

@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { hasStatus } from '../../api/client';
 import { Chip, Id, Loaded, Name, Section, SidePanel, Table, type Column } from '../../components';
 import { useSession } from '../session/session';
+import { CancelButton } from './cancel-button';
 import { EventDetails, StoredPayload, titleOf, useStoredEvent } from './event-content';
 import { EventName, PanelLink, placeText, readPlace, usePanel, type Place } from './event-name';
 import { isMatch, STATES, summaryOf } from './fate-words';
@@ -36,7 +37,16 @@ function Deliveries({ position, subscription }: Pick<Props, 'position' | 'subscr
       <Loaded query={query} what="the deliveries">
         {(fate) =>
           subscription ? (
-            fate.data.map((row) => <Steps key={row.subscription.id} row={row} />)
+            fate.data.map((row) => (
+              <div key={row.subscription.id} className="stack">
+                <Steps row={row} />
+                {row.subscription.kind === 'queue' && (
+                  <div className="row">
+                    <CancelButton row={row} position={position} />
+                  </div>
+                )}
+              </div>
+            ))
           ) : (
             <>
               {fate.data.some(isMatch) && (

@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { Chip, EventLink } from '../../components';
+import { CancelButton } from './cancel-button';
 import { meaningOf, STATES } from './fate-words';
 import { MatchReason } from './match-reason';
 import type { EventPosition, SubscriptionFate } from './queries';
@@ -113,6 +114,7 @@ export function FateRow({
         <MatchReason row={row} />
         <div className="row small">
           <Causes row={row} position={position} />
+          {kind === 'queue' && <CancelButton row={row} position={position} />}
           {canResend(row) && (
             <ResendButton
               subscription={row.subscription}

@@ -186,6 +186,24 @@ export class LeasingLane implements LaneKind {
     this.base.outcomes.delivered(delivery);
   }
 
+  /** Ends a waiting delivery. A leased one keeps its key and its places until its lease ends. */
+  cancel(delivery: Delivery): 'cancelled' | 'cancelling' {
+    if (delivery.lease === null) {
+      this.endCancelled(delivery);
+      return 'cancelled';
+    }
+    delivery.lease = { ...delivery.lease, cancelled: true };
+    delivery.lastLease = delivery.lease;
+    this.base.rows.keep(delivery);
+    return 'cancelling';
+  }
+
+  /** Like `ack`, with the fate `cancelled`. */
+  endCancelled(delivery: Delivery): void {
+    this.withdraw(delivery);
+    this.base.outcomes.endEarly(delivery, 'cancelled');
+  }
+
   /**
    * Whether the lane knows every event that a `delayed` row may have to wait for.
    * @param unreadFrom the first offset that the filter has not seen yet
@@ -324,6 +342,8 @@ export class LeasingLane implements LaneKind {
     if (state !== 'retry' || delivery === undefined) return;
     if (lease === undefined) return this.delays.admit(delivery);
     if (stored.wasPacked) this.young.unpacked(delivery);
+    const continues = delivery.state === 'retrying' && lease.seek === this.base.reading.seek;
+    if (lease.cancelled && !continues) return this.endCancelled(delivery);
     if (delivery.state !== 'retrying') return;
     if (lease.seek !== this.base.reading.seek) return this.base.order.wait(delivery, 0);
     this.base.order.withdraw(delivery);

@@ -42,6 +42,16 @@ describe('a debounced queue', () => {
     expect(await receive()).toEqual([2]);
   });
 
+  it('refuses to cancel a message that waits in the place of others', async () => {
+    await start(3);
+    await run.publish([EVENT, EVENT]);
+    await run.wait(1_100, null);
+    await run.crash();
+    await run.cancel(0);
+    await run.wait(3_000, null);
+    expect(await receive()).toEqual([1]);
+  });
+
   it('keeps maxSeconds through a handover, and reports no stall meanwhile', async () => {
     await start(10);
     for (let count = 0; count < 4; count += 1) {

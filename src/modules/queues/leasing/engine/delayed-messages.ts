@@ -1,5 +1,6 @@
 import type { AckResult, LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import type { GroupLimits } from '#shared/delivery/core/group-limits.js';
+import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { PendingBudget } from '#shared/delivery/core/pending-budget.js';
 import type { DelayedCounts, DelayedRows, SkippedGroups } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
@@ -131,6 +132,23 @@ export class DelayedMessages implements DelayKeeper {
       }
       if (!(await this.services.save())) return acks.map(() => 'not-saved');
       return acks.map((ack) => (isOwned(ack) ? results.get(nameOf(ack))! : 'elsewhere'));
+    });
+  }
+
+  /**
+   * Lets `end` finish a message that may be only a row. The caller saves that.
+   * @param end gets its `delayed` row, if it has one
+   * @throws an error of the store
+   */
+  withRow<Result>(
+    position: Parameters<DelayedRows['find']>[1],
+    end: (row: PendingRecord | undefined) => Result,
+  ): Promise<Result | 'not-saved'> {
+    return this.runAlone(async () => {
+      if (!(await this.services.save())) return 'not-saved';
+      const row = await this.services.delayedRows.find(this.queue.uid, position);
+      this.isUnsaved = true;
+      return end(row);
     });
   }
 

@@ -106,7 +106,7 @@ export class LaneLeases {
   readonly lane: LeasingLane;
   readonly results: LaneResults;
   /** Deliveries that become dead letters once their records are loaded. */
-  private readonly deadLettering = new Set<Delivery>();
+  readonly deadLettering = new Set<Delivery>();
   /** Records load one after the other: they may be large, and neighbours come from the cache. */
   private loading: Promise<unknown> = Promise.resolve();
   /** The numbers of leases that wait to be stored. No worker knows of them yet. */
@@ -197,7 +197,8 @@ export class LaneLeases {
       this.lane.noteEnd(ended, 'expiry');
       // A worker that could not settle must not cost its message a delivery.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
-      if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves()) {
+      if (ended.lastLease?.cancelled) this.endCancelled(ended, moment);
+      else if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves()) {
         const error = comesAlone(ended, this.policy()) ? EXPIRED_ALONE : EXPIRED;
         ended.expiredLeases += 1;
         void this.fail(ended, { error }, null, moment);
@@ -321,6 +322,7 @@ export class LaneLeases {
     moment: Moment,
     isLogged = false,
   ): Verdict | Promise<Verdict> {
+    if (id.cancelled && settlement.verb !== 'extend') return this.endCancelled(delivery, moment);
     this.lane.withdraw(delivery);
     switch (settlement.verb) {
       case 'nack':
@@ -331,7 +333,7 @@ export class LaneLeases {
       case 'extend':
         this.lane.lease(delivery, id, moment.now + (settlement.leaseMs ?? this.policy().leaseMs));
         if (settlement.progress !== undefined) this.lane.setProgress(delivery, settlement.progress);
-        return 'done';
+        return id.cancelled ? 'cancelled' : 'done';
       case 'release':
         this.release(delivery, moment);
         delivery.lastLease = delivery.leaseBefore;
@@ -405,6 +407,7 @@ export class LaneLeases {
   }
 
   private ack(delivery: Delivery, moment: Moment, result?: AckResult | null): Verdict {
+    if (delivery.lease?.cancelled) return this.endCancelled(delivery, moment);
     this.recordAck(delivery, moment, result);
     this.lane.ack(delivery);
     return 'done';
@@ -454,6 +457,13 @@ export class LaneLeases {
     if (delivery.state === 'dead-lettering') this.services.counts.deadLetters += 1;
     this.owned.deliveryEnded();
     return isLoaded ? 'done' : 'not-saved';
+  }
+
+  /** A cancelled message ends with its lease, whatever its worker says. */
+  private endCancelled(delivery: Delivery, moment: Moment): Verdict {
+    this.entryOf(delivery, moment)?.record('released');
+    this.lane.endCancelled(delivery);
+    return 'done';
   }
 
   /** Ends a lease without counting a delivery. */

@@ -57,6 +57,7 @@ const commands = [
     'wait',
     fc.tuple(fc.constantFrom(600, 1_100, 3_000, 11_000), fc.option(age, { freq: 2 })),
   ),
+  ...command(4, 'cancel', fc.tuple(age)),
   ...command(2, 'crash', fc.tuple()),
   ...command(1, 'handOver', fc.tuple()),
   ...command(1, 'ackAtFormerOwner', fc.tuple(age)),

@@ -33,6 +33,7 @@ import type { PullPolicy } from '../../domain/queue-policy.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
+import { Cancellations } from './cancellations.js';
 import { DelayedMessages, type LateAck } from './delayed-messages.js';
 import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
 import { withTenants } from './lane-results.js';
@@ -87,6 +88,7 @@ export class PullSubscriber extends Subscriber {
   readonly attemptTimeoutMs = 0;
   /** A lane rejoins the live reader only when the workers have taken all its events. */
   readonly waitsUntil = Infinity;
+  readonly cancellations: Cancellations;
   protected policy!: PullPolicy;
   /** By partition, in the order of their turns. */
   private readonly partitions = new Map<number, LaneLeases>();
@@ -117,6 +119,7 @@ export class PullSubscriber extends Subscriber {
     const { budget, partitions, groups } = this;
     const queue = { uid: state.uid, budget, partitions, groups, pump: () => void this.pump() };
     this.delayed = new DelayedMessages(queue, services);
+    this.cancellations = new Cancellations(queue, this.delayed, services);
     this.topicEnd = new TopicEnd(state.topic, services);
   }
 
@@ -267,7 +270,8 @@ export class PullSubscriber extends Subscriber {
             leases: lanes[at]!,
             result: runs[at]!.results?.[index],
           });
-        results.push(verdict === 'done' || verdict === 'settled' ? counted : verdict);
+        if (verdict === 'cancelled' && counted !== 'done') results.push(counted);
+        else results.push(verdict === 'done' || verdict === 'settled' ? counted : verdict);
       });
     }
     return ended.size === 0 ? results : this.settleRows(ended, results);

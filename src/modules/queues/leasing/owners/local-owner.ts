@@ -1,6 +1,8 @@
 import type { Counter } from 'prom-client';
 
 import type {
+  Cancellation,
+  CancelResult,
   QueueCounts,
   Demand,
   Hold,
@@ -80,6 +82,10 @@ export class LocalOwner implements QueueOwner {
       results.filter((result) => result === 'done').length,
     );
     return results;
+  }
+
+  cancel(message: Cancellation): Promise<CancelResult> {
+    return this.subscriber.cancellations.apply(message);
   }
 
   async peek(limit: number): Promise<string> {

@@ -1,4 +1,6 @@
 import type {
+  Cancellation,
+  CancelResult,
   QueueCounts,
   Demand,
   Hold,
@@ -22,6 +24,7 @@ export interface QueueOwner {
     leases: readonly LeasedOffsets[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]>;
+  cancel(message: Cancellation): Promise<CancelResult>;
   /** The response with the messages that wait for a worker, as JSON. */
   peek(limit: number): Promise<string>;
   counts(): Promise<QueueCounts>;

@@ -58,7 +58,7 @@ export class QueueSpans {
     const end = (resultAt: (index: number) => SettleResult | undefined): void => {
       for (const { span, index, key, offset } of spans) {
         const result = resultAt(index);
-        span?.end(result === 'done' ? undefined : result);
+        span?.end(result === 'done' || result === 'cancelled' ? undefined : result);
         // After `not-saved`, the worker tries again.
         if (verb !== 'extend' && result !== 'not-saved') this.forget(key, offset);
       }

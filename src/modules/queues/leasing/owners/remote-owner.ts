@@ -3,6 +3,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { WaitQueue } from '#common/async/wait-queue.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import type {
+  Cancellation,
+  CancelResult,
   QueueCounts,
   Demand,
   Hold,
@@ -50,6 +52,10 @@ export class RemoteOwner implements QueueOwner {
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
     return this.send({ name: 'settle', leases, settlement });
+  }
+
+  cancel(message: Cancellation): Promise<CancelResult> {
+    return this.send({ name: 'cancel', message });
   }
 
   peek(limit: number): Promise<string> {

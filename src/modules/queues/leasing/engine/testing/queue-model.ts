@@ -1,4 +1,4 @@
-import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { CancelResult, Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import { promise } from '#shared/delivery/core/testing/ledger.js';
 import type { SimulatedEvent } from '#shared/delivery/engine/testing/engine-simulation.js';
 import type { LeasedEvent } from './leased-event.js';
@@ -34,6 +34,8 @@ interface Message extends Pick<SimulatedEvent, 'key' | 'tenant'> {
     | undefined;
   firstDeliveredAt?: number;
   hasSuperseded?: boolean;
+  /** It is finished when its lease ends. */
+  isCancelling?: boolean;
 }
 
 /** A plain queue in memory. It checks what the real one answers. Times are Unix milliseconds. */
@@ -65,6 +67,7 @@ export class QueueModel {
     const { fate, lease, due, count, key, tenant } = message;
     promise(fate === 'open' || fate === 'unsure', `${offset} is ${fate}, but came back`);
     promise(message.isWanted || message.hasStaleFilter, `the filter excludes ${offset}`);
+    promise(!message.isCancelling, `${offset} is cancelled, but came back`);
     promise(lease === undefined, `two workers have ${offset}`);
     promise(due <= now, `${offset} came too early`);
     promise(fate === 'unsure' || leased.deliveryCount === count + 1, `${offset} has a wrong count`);
@@ -111,11 +114,12 @@ export class QueueModel {
       result === expected || isAny,
       `${settlement.verb} of ${leased.offset}: ${result}, not ${expected}`,
     );
-    if (result !== 'done') return;
+    if (result !== 'done' && result !== 'cancelled') return;
     if (settlement.verb === 'extend') {
       if (message.lease) message.lease.endsAt = now + settlement.leaseMs!;
       return;
     }
+    if (message.isCancelling) return this.endCancelled(message);
     if (settlement.verb === 'nack') this.noteEnd(message);
     else message.ended = undefined;
     message.lease = undefined;
@@ -135,6 +139,20 @@ export class QueueModel {
     successor.hasSuperseded = true;
   }
 
+  /** @param isReachable false: a changed filter may keep the owner from finding it now */
+  cancelled(offset: number, result: CancelResult, isReachable: boolean): void {
+    const message = this.messages[offset]!;
+    // The checkpoint of the request may have superseded it in turn.
+    if (result === 'successor' && message.hasSuperseded && message.fate === 'finished') return;
+    const ifWaiting = message.hasSuperseded && message.count === 0 ? 'successor' : 'cancelled';
+    const ifOpen = message.lease ? 'cancelling' : ifWaiting;
+    const expected = message.fate === 'open' ? ifOpen : 'absent';
+    const isAny = message.fate === 'unsure' || (result === 'absent' && !isReachable);
+    promise(result === expected || isAny, `cancel of ${offset}: ${result}, not ${expected}`);
+    if (result === 'cancelling') message.isCancelling = true;
+    if (result === 'cancelled') this.endCancelled(message);
+  }
+
   /** An ack got no `ok`. */
   doubt(leased: LeasedEvent): void {
     const message = this.messages[leased.offset]!;
@@ -149,6 +167,10 @@ export class QueueModel {
   expire(now: number): void {
     for (const message of this.messages) {
       if (message.lease === undefined || message.lease.endsAt > now) continue;
+      if (message.isCancelling) {
+        this.endCancelled(message);
+        continue;
+      }
       this.noteEnd(message);
       message.expired += 1;
       this.fail(message, now);
@@ -159,6 +181,7 @@ export class QueueModel {
   crash(storedBefore: number, isStored: (leased: LeasedEvent) => boolean): void {
     for (const [offset, message] of this.messages.entries()) {
       if (message.lease === undefined || isStored(message.lease.of)) continue;
+      promise(!message.isCancelling, `the cancelled lease of ${offset} was not stored`);
       promise(message.lease.since > storedBefore, `the old lease of ${offset} was not stored`);
       message.lease = undefined;
     }
@@ -177,20 +200,25 @@ export class QueueModel {
         lease: undefined,
         ended: undefined,
         hasSuperseded: false,
+        isCancelling: false,
       };
     }
   }
 
   private expected(
     leased: LeasedEvent,
-    { lease, fate }: Message,
+    { lease, fate, isCancelling }: Message,
     { verb }: Settlement,
   ): SettleResult {
     if (this.receipts.indexOf(leased) < this.validFrom) return 'outdated';
-    if (lease?.of === leased) return 'done';
+    if (lease?.of === leased) return isCancelling && verb === 'extend' ? 'cancelled' : 'done';
     if (verb !== 'ack') return 'ended';
     if (lease !== undefined) return 'leased-again';
     return fate === 'dead' ? 'dead' : 'done';
+  }
+
+  private endCancelled(message: Message): void {
+    Object.assign(message, { fate: 'finished', lease: undefined, ended: undefined });
   }
 
   private noteEnd(message: Message): void {

@@ -104,6 +104,19 @@ export class QueueRun {
     this.checkConcurrency();
   }
 
+  /** Cancels a message in any state. @param age 0: the newest message */
+  async cancel(age: number): Promise<void> {
+    const { messages } = this.model;
+    const offset = messages.length - 1 - (age % messages.length);
+    if (!messages[offset]?.isWanted) return;
+    const { owner, state } = this.simulation;
+    const filterRevision = state.filters.at(-1)!.number;
+    const message = { topicId: TOPIC_ID, partition: 0, offset, filterRevision };
+    const result = await owner.subscriber.cancellations.apply(message);
+    this.noteSuperseded();
+    this.model.cancelled(offset, result, state.filters.length === 1);
+  }
+
   /** An ack waits for a slow store. Another worker must not get the key's next message meanwhile. */
   async ackSlowly(age: number, outcome: WriteOutcome, crashes: boolean): Promise<void> {
     const leased = this.receiptOf(age);

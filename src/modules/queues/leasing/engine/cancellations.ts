@@ -1,0 +1,93 @@
+import type { Cancellation, CancelResult } from '#kafka/contracts/lease-shapes.js';
+import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
+import { topicIdOf, type Delivery } from '#shared/delivery/core/delivery.js';
+import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
+import type { DelayedMessages, DelayedQueue } from './delayed-messages.js';
+import type { LaneLeases } from './lane-leases.js';
+
+/** Cancels the messages of a queue: in memory, in the log, or in a `delayed` row. */
+export class Cancellations {
+  constructor(
+    private readonly queue: DelayedQueue,
+    private readonly delayed: DelayedMessages,
+    private readonly services: SubscriberServices,
+  ) {}
+
+  /** Cancels a message, and waits until that is saved. @throws an error of the store */
+  async apply(message: Cancellation): Promise<CancelResult> {
+    const leases = this.queue.partitions.get(message.partition);
+    if (leases === undefined || !this.owns(leases, message)) return 'elsewhere';
+    const ofCopies = setAsideCopiesOf(leases, message).map((copy) => cancelRead(leases, copy));
+    const delivery = leases.lane.find(message);
+    const direct = delivery ? cancelRead(leases, delivery) : cancelUnread(leases, message);
+    leases.owned.deliveryEnded();
+    const inRow = (row?: PendingRecord) => this.cancelDeferred(leases, message, row);
+    const result = direct === 'absent' ? await this.delayed.withRow(message, inRow) : direct;
+    this.queue.pump();
+    if (!(await this.services.save())) return 'not-saved';
+    // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
+    if (!this.owns(leases, message)) return 'elsewhere';
+    const isEnded = result === 'cancelled' || result === 'absent';
+    return isEnded && ofCopies.includes('cancelling') ? 'cancelling' : result;
+  }
+
+  private owns(leases: LaneLeases, { partition, topicId }: Cancellation): boolean {
+    const { mayDeliver, owner } = leases.owned;
+    return (
+      this.queue.partitions.get(partition) === leases && mayDeliver && owner.topicId === topicId
+    );
+  }
+
+  private cancelDeferred(
+    leases: LaneLeases,
+    message: Cancellation,
+    row?: PendingRecord,
+  ): CancelResult {
+    if (!this.owns(leases, message)) return 'elsewhere';
+    const { lane, owned } = leases;
+    if (row !== undefined) lane.recall(row, this.services.clock.monotonicMs());
+    const delivery = lane.find(message);
+    if (delivery === undefined) return 'absent';
+    lane.delays.keys.returned(delivery);
+    const result = isMoving(delivery) ? lane.cancel(delivery) : cancelRead(leases, delivery);
+    owned.deliveryEnded();
+    return result;
+  }
+}
+
+/** A running search for due rows could bring such a delivery back. */
+const isMoving = ({ state }: Delivery): boolean => state === 'deferring' || state === 'recalling';
+
+const hasEnded = ({ deadLettering }: LaneLeases, delivery: Delivery): boolean =>
+  delivery.state === 'acknowledged' ||
+  delivery.state === 'dead-lettering' ||
+  deadLettering.has(delivery);
+
+/** Redriven dead letters of the event from before a seek. */
+function setAsideCopiesOf(
+  { lane: { base } }: LaneLeases,
+  { topicId, offset }: Cancellation,
+): Delivery[] {
+  if (base.reading.seek === 0) return [];
+  return [...base.contents.deliveries].filter(
+    (each) => each.ofFormerTopic && each.offset === offset && topicIdOf(each) === topicId,
+  );
+}
+
+function cancelRead(leases: LaneLeases, delivery: Delivery): CancelResult {
+  if (isMoving(delivery) || hasEnded(leases, delivery)) return 'absent';
+  const { burst, lease, attempts } = delivery;
+  // Nobody has cancelled the earlier changes of its key, and they would end with it.
+  if (burst?.hasSuperseded && lease === null && attempts === 0) return 'successor';
+  return leases.lane.cancel(delivery);
+}
+
+function cancelUnread({ lane, owned }: LaneLeases, message: Cancellation): CancelResult {
+  const { contents, reading, journal } = lane.base;
+  if (contents.isSettled(message.offset, owned.owner.liveOffset)) return 'absent';
+  // The search for the events that an outdated filter has missed would bring it back.
+  if (reading.filterRevision < message.filterRevision) return 'absent';
+  lane.settleUnread(message.offset);
+  journal.endedEarly(message, 'cancelled');
+  return 'cancelled';
+}

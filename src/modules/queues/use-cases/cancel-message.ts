@@ -1,0 +1,55 @@
+import { Injectable } from '@nestjs/common';
+
+import { sleep } from '#common/async/wait.js';
+import { isUnfinished } from '#kafka/contracts/delivery-status.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { MessageFinished, MessageSupersedes, ResultsNotSaved } from '../domain/queues.errors.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
+import { FindMessage, type MessageName } from './find-message.js';
+import { FollowMessage } from './follow-message.js';
+
+const ASK_AGAIN_MS = 200;
+
+/** Cancels one message of a queue. The answer is saved, and a repeat changes nothing. */
+@Injectable()
+export class CancelMessage {
+  constructor(
+    private readonly find: FindMessage,
+    private readonly follow: FollowMessage,
+    private readonly owners: QueueOwners,
+  ) {}
+
+  /**
+   * @returns `cancelling` if a worker still has the message
+   * @throws MessageFinished, MessageSupersedes, OwnerUnavailable, ResultsNotSaved,
+   *   and the errors of `FindMessage`
+   */
+  async execute(
+    principal: Principal,
+    id: string,
+    name: MessageName,
+    gone: AbortSignal,
+  ): Promise<'cancelled' | 'cancelling'> {
+    const found = await this.find.execute(principal, id, name, gone);
+    const placed = { ...name, ...found.position, waitSeconds: 0 };
+    let tries = 0;
+    return this.owners.with(found.queue.uid, async (owner) => {
+      // Since the last try, a truncated log may have given the offset to another event.
+      const { queue, position } =
+        tries++ === 0 ? found : await this.find.execute(principal, id, placed, gone);
+      const result = await owner.cancel({ ...position, filterRevision: newestRevision(queue) });
+      if (result === 'not-saved') throw new ResultsNotSaved();
+      if (result === 'elsewhere') throw new OwnerUnavailable();
+      if (result === 'successor') throw new MessageSupersedes();
+      if (result !== 'absent') return result;
+      const { state } = await this.follow.execute(principal, id, placed, gone);
+      if (state === 'cancelled') return state;
+      if (!isUnfinished(state)) throw new MessageFinished(state);
+      // The owner has yet to learn of a redrive, a seek or a new filter, so it is asked again.
+      await sleep(ASK_AGAIN_MS, gone);
+      throw new OwnerUnavailable();
+    });
+  }
+}
