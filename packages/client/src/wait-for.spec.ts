@@ -27,7 +27,11 @@ describe('waitFor', () => {
 
   it('is not handled if a later page has a failure, or if nothing matches', async () => {
     expect((await waitFor([page('written', 'next'), page('skipped')])).handled).toBe(false);
-    expect(await waitFor([page('not-matched')])).toEqual({ handled: false, outcomes: [] });
+    expect(await waitFor([page('not-matched')])).toEqual({
+      handled: false,
+      error: { code: 'CLIENT.NOT_HANDLED', message: "The event's state is not-matched." },
+      outcomes: [],
+    });
   });
 
   it('lets 500 calls take turns, also behind events that never finish', async () => {

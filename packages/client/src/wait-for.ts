@@ -31,7 +31,7 @@ export interface Finished<Result = unknown> {
   readonly handled: boolean;
   /** The handler's return value, from the first queue that has kept one. */
   readonly result?: Result;
-  /** The last error of the first outcome that is no success, or why a result was not kept. */
+  /** Why it is not handled, such as a dead letter's last error, or why a result was not kept. */
   readonly error?: { readonly code: string; readonly message: string };
   readonly outcomes: readonly Outcome[];
 }
@@ -46,10 +46,13 @@ function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
   const failed = outcomes.filter((outcome) => !isSuccess(outcome));
   const message = outcomes.find(({ resultError }) => resultError)?.resultError;
   const dropped = message ? { code: 'CLIENT.VALUE_DROPPED', message } : undefined;
+  const handled = outcomes.length > 0 && failed.length === 0;
+  const state = failed[0]?.state ?? 'not-matched';
+  const unhandled = { code: 'CLIENT.NOT_HANDLED', message: `The event's state is ${state}.` };
   return {
-    handled: outcomes.length > 0 && failed.length === 0,
+    handled,
     result: outcomes.find(({ result }) => result !== undefined)?.result as Result | undefined,
-    error: failed.find(({ error }) => error)?.error ?? dropped,
+    error: handled ? dropped : (failed.find(({ error }) => error)?.error ?? unhandled),
     outcomes,
   };
 }

@@ -14,7 +14,7 @@ async function work(
   count: number,
   handler: WorkHandler,
   maxResultBytes?: number,
-  refuses = (_: Body) => false,
+  refuses: (body: Body) => boolean = () => false,
 ) {
   const ready = Array.from({ length: count }, (_, at) => ({ receipt: `${at}`, leaseSeconds: 30 }));
   const [bodies, errors]: [Body[], string[]] = [[], []];
