@@ -512,9 +512,19 @@ describe('a queue', () => {
       expect(idsOf(value!.messages)).toEqual(['a']);
       const receipts = [value!.messages[0]!.receipt, 'none'];
       expect(
-        (await program.command(settleMessages, { id, verb: 'ack', receipts })).value,
+        (
+          await program.command(settleMessages, {
+            id,
+            verb: 'ack',
+            receipts,
+            results: [{ value: 1 }, {}],
+          })
+        ).value,
       ).toMatchObject({
-        results: [{ ok: true }, { problem: { code: 'QUEUES.RECEIPT_INVALID' } }],
+        results: [
+          { ok: true, resultError: expect.stringContaining('resultSeconds') },
+          { problem: { code: 'QUEUES.RECEIPT_INVALID' } },
+        ],
       });
       await owner.counts(queue, { backlog: 0 });
       expect((await program.command(receiveMessages, { id, ack: receipts })).value).toMatchObject({

@@ -26,7 +26,7 @@ async function work(
       return respond({ messages: ready.splice(0), maxResultBytes });
     }
     const body: Body = JSON.parse(init.body as string);
-    if (refuses(body)) return respond({ status: 400, code: 'REFUSED' }, 400);
+    if (refuses(body)) return respond({ status: 400, code: 'REFUSED', detail: '' }, 400);
     bodies.push(body);
     return respond({
       results: body.receipts.map((_, at) => ({ resultError: body.results?.[at]?.error })),
