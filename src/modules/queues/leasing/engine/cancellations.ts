@@ -1,6 +1,8 @@
 import type { Cancellation, CancelResult } from '#kafka/contracts/lease-shapes.js';
 import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import { topicIdOf, type Delivery } from '#shared/delivery/core/delivery.js';
+import type { GroupedEvent } from '#shared/delivery/core/flood.js';
+import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import type { DelayedMessages, DelayedQueue } from './delayed-messages.js';
 import type { LaneLeases } from './lane-leases.js';
@@ -13,13 +15,14 @@ export class Cancellations {
     private readonly services: SubscriberServices,
   ) {}
 
-  /** Cancels a message, and waits until that is saved. @throws an error of the store */
+  /** Cancels a message, and waits until that is saved. @throws an error of the store or the log */
   async apply(message: Cancellation): Promise<CancelResult> {
     const leases = this.queue.partitions.get(message.partition);
+    const event = leases && (await this.groupsOf(leases, message));
     if (leases === undefined || !this.owns(leases, message)) return 'elsewhere';
     const ofCopies = setAsideCopiesOf(leases, message).map((copy) => cancelRead(leases, copy));
     const delivery = leases.lane.find(message);
-    const direct = delivery ? cancelRead(leases, delivery) : cancelUnread(leases, message);
+    const direct = delivery ? cancelRead(leases, delivery) : cancelUnread(leases, message, event);
     leases.owned.deliveryEnded();
     const inRow = (row?: PendingRecord) => this.cancelDeferred(leases, message, row);
     const result = direct === 'absent' ? await this.delayed.withRow(message, inRow) : direct;
@@ -29,6 +32,20 @@ export class Cancellations {
     if (!this.owns(leases, message)) return 'elsewhere';
     const isEnded = result === 'cancelled' || result === 'absent';
     return isEnded && ofCopies.includes('cancelling') ? 'cancelling' : result;
+  }
+
+  /** Reads the tenant and the key of an event that may wait in a flood. */
+  private async groupsOf(
+    { lane, owned }: LaneLeases,
+    message: Cancellation,
+  ): Promise<GroupedEvent | undefined> {
+    if (!lane.base.floods.isOn || lane.find(message)?.lease) return undefined;
+    try {
+      return (await this.services.records.fromLog(owned, message)).grouped;
+    } catch (error) {
+      if (error instanceof RecordMissing) return undefined;
+      throw error;
+    }
   }
 
   private owns(leases: LaneLeases, { partition, topicId }: Cancellation): boolean {
@@ -82,9 +99,14 @@ function cancelRead(leases: LaneLeases, delivery: Delivery): CancelResult {
   return leases.lane.cancel(delivery);
 }
 
-function cancelUnread({ lane, owned }: LaneLeases, message: Cancellation): CancelResult {
-  const { contents, reading, journal } = lane.base;
-  if (contents.isSettled(message.offset, owned.owner.liveOffset)) return 'absent';
+function cancelUnread(
+  { lane, owned }: LaneLeases,
+  message: Cancellation,
+  event?: GroupedEvent,
+): CancelResult {
+  const { contents, floods, reading, journal } = lane.base;
+  const isInFlood = event !== undefined && floods.has(event);
+  if (!isInFlood && contents.isSettled(message.offset, owned.owner.liveOffset)) return 'absent';
   // The search for the events that an outdated filter has missed would bring it back.
   if (reading.filterRevision < message.filterRevision) return 'absent';
   lane.settleUnread(message.offset);

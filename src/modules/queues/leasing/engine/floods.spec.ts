@@ -74,6 +74,14 @@ describe('a flood in a queue with limits', () => {
     await run.drain();
   });
 
+  it('lets go of a cancelled message, also after a crash', async () => {
+    await start({ perTenant: ONE }, eventsOf(9, 'a'));
+    await receive();
+    await run.cancel(1);
+    expect(run.simulation.store.model.lane?.floods?.except).toEqual([7]);
+    await run.drain();
+  });
+
   it('records a gap for its expired part, and goes on after that', async () => {
     await start({ perTenant: ONE }, eventsOf(20, 'a'));
     await receive();
