@@ -16,6 +16,7 @@ class FakeQueue {
   status = 200;
   latencyMs = 0;
   isOrdered = false;
+  maxResultBytes: number | undefined;
   private arrival = new AbortController();
 
   constructor(private waiting: number) {}
@@ -30,6 +31,7 @@ class FakeQueue {
     this.requests += 1;
     if (this.latencyMs) await sleep(this.latencyMs);
     if (this.status !== 200) return respond({ code: 'FAILED' }, this.status);
+    if (verb === 'ack') await sleep(10);
     const results = (body.ack ?? body.receipts ?? []).map(() => ({}));
     if (verb === 'release') this.released += results.length;
     else this.acked += results.length;
@@ -37,7 +39,8 @@ class FakeQueue {
     const length = Math.min(body.max ?? 0, this.ready);
     const messages = Array.from({ length }, () => ({ receipt: `${this.leased++}` }));
     this.waiting -= length;
-    return respond({ messages, results, ready: body.max === 0 && this.ready > 0 });
+    const { maxResultBytes } = this;
+    return respond({ messages, results, maxResultBytes, ready: body.max === 0 && this.ready > 0 });
   }
 
   private get ready(): number {
@@ -57,7 +60,7 @@ function start(waiting: number[], options: WorkOptions = {}, list: WorkQueues = 
   const stop = new AbortController();
   const started: string[] = [];
   const done = new Millrace({ fetch, onRetry() {} })
-    .work(list, (_, { queue }) => started.push(queue) && sleep(1_000), {
+    .work(list, (_, { queue }) => started.push(queue) && sleep(1_000).then(() => 'sent'), {
       signal: stop.signal,
       onError() {},
       ...options,
@@ -92,6 +95,18 @@ describe('a worker with several queues', () => {
     u.isOrdered = true;
     await pass(2.5);
     expect(started()).toBe('ububub');
+    await drain();
+  });
+
+  it('keeps that place while a result is saved, but not through an outage', async () => {
+    const { u, started, drain } = start([9, 1_000], { concurrency: 2 });
+    Object.assign(u, { isOrdered: true, maxResultBytes: 100 });
+    await pass(2.5);
+    expect(started()).toBe('ubbubu');
+    u.status = 503;
+    await pass(1.2);
+    expect(started()).toBe('bb');
+    u.status = 200;
     await drain();
   });
 

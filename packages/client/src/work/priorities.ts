@@ -3,12 +3,16 @@ import type { Received, Receiver } from './receiver.js';
 
 /** The other queues wait this long for a response. Millrace may first read for 2 s. */
 const PATIENCE_MS = 2_500;
+/** A place waits no longer than this for a settlement, so an unreachable queue cannot keep it. */
+const RESERVE_MS = 500;
 
 interface QueueState<Data> {
   readonly receiver: Receiver<Data>;
   /** `failed`: it gets no turn until a watch succeeds. `late`: its response is overdue. */
   status: 'ready' | 'empty' | 'failed' | 'late';
   isWatched: boolean;
+  /** Whether a place was reserved for it since its last turn. */
+  isOwedTurn?: boolean;
   failures: number;
   /** How long its last successful request took. */
   tookMs: number;
@@ -23,11 +27,13 @@ export interface PrioritiesOwner<Data> {
   onResponse(receiver: Receiver<Data>, received: Received<Data>): void;
   /** Gets an error that a retry cannot cure. */
   onError(error: unknown): void;
+  /** A reserved place has become free. */
+  onFree(): void;
 }
 
 /** An ack may free the next message of its key, so it also earns its queue a turn. */
-const wantsTurn = ({ status, receiver }: QueueState<unknown>): boolean =>
-  status === 'ready' || (status === 'empty' && receiver.keptAcks > 0);
+const wantsTurn = ({ status, receiver, isOwedTurn }: QueueState<unknown>): boolean =>
+  status === 'ready' || (status === 'empty' && (isOwedTurn || receiver.keptAcks > 0));
 
 /**
  * Chooses the queue for a worker's free places (docs/design/node-client.md). It leases from one queue
@@ -38,6 +44,7 @@ export class Priorities<Data> {
   readonly #owner: PrioritiesOwner<Data>;
   readonly #queues: QueueState<Data>[];
   readonly #background = new Set<Promise<unknown>>();
+  readonly #reservations = new Set<ReturnType<typeof setTimeout>>();
 
   constructor(connection: Connection, receivers: Receiver<Data>[], owner: PrioritiesOwner<Data>) {
     this.#connection = connection;
@@ -51,6 +58,27 @@ export class Priorities<Data> {
   /** Whether some queue may have a message. */
   get hasNext(): boolean {
     return this.#queues.some(wantsTurn);
+  }
+
+  /** The number of places that `reserve` keeps. */
+  get reserved(): number {
+    return this.#reservations.size;
+  }
+
+  /**
+   * Keeps a place while a settlement takes its own route, because it may free the next message of a key.
+   * @returns a function to call when the settlement is saved
+   */
+  reserve(receiver: Receiver<Data>): () => void {
+    const free = (): void => {
+      clearTimeout(timer);
+      if (!this.#reservations.delete(timer)) return;
+      this.#queues.find((each) => each.receiver === receiver)!.isOwedTurn = true;
+      this.#owner.onFree();
+    };
+    const timer = setTimeout(free, RESERVE_MS);
+    this.#reservations.add(timer);
+    return free;
   }
 
   /** Asks the queue whose turn it is. Needs `hasNext`. @returns undefined if it fails or is late */
@@ -92,6 +120,7 @@ export class Priorities<Data> {
 
   async #take(queue: QueueState<Data>, max: number): Promise<Received<Data> | undefined> {
     const askedAt = performance.now();
+    queue.isOwedTurn = false;
     try {
       const received = await queue.receiver.take(max);
       const { length } = received.messages;

@@ -42,6 +42,8 @@ interface Job<Data> {
   isRunning: boolean;
   /** Set if its handler has outlived its lease or its time. */
   endOverdue?: () => void;
+  /** Set if its place is reserved while its result is saved. */
+  freePlace?: () => void;
   /** When the worker gives up its handler or, after that, its result. */
   giveUpAt: number;
   /** Its result, once it has one. */
@@ -69,6 +71,8 @@ export class Worker<Data> {
   readonly #stallReasons = new Map<string, string | undefined>();
   /** One for each queue. */
   #receivers: Receiver<Data>[] = [];
+  /** Only with several queues. */
+  #priorities: Priorities<Data> | undefined;
   #isStopping = false;
   /** Lets `until` check its condition again. */
   #wake = (): void => {};
@@ -172,19 +176,21 @@ export class Worker<Data> {
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
   }
 
-  /** Here an unsaved result takes no place. Otherwise an unreachable queue could keep them all. */
+  /** Here an unsaved result takes a place only while `Priorities` reserves it. */
   async #pollSeveral(concurrency: number): Promise<void> {
     const priorities = new Priorities(this.#connection, this.#receivers, {
       stopping: this.#stopping.signal,
       onError: (error) => this.#fail(error),
+      onFree: () => this.#wake(),
       onResponse: (receiver, received) => {
         for (const job of this.#acceptAll(receiver, received, performance.now()))
           this.#finish(job, { verb: 'release' });
         this.#wake();
       },
     });
+    this.#priorities = priorities;
     while (!this.#isStopping) {
-      let free = concurrency;
+      let free = concurrency - priorities.reserved;
       for (const { result } of this.#jobs) if (!result) free -= 1;
       if (free > 0 && priorities.hasNext) {
         const askedAt = performance.now();
@@ -333,12 +339,16 @@ export class Worker<Data> {
       },
     };
     if (settlement.verb === 'ack' && !entry) job.receiver.ack(job.result);
-    else job.receiver.settler.send(settlement, job.result);
+    else {
+      job.receiver.settler.send(settlement, job.result);
+      if (settlement.verb !== 'release') job.freePlace ??= this.#priorities?.reserve(job.receiver);
+    }
     this.#wake();
   }
 
   #remove(job: Job<Data>): void {
     this.#jobs.delete(job);
+    job.freePlace?.();
     this.#wake();
   }
 
