@@ -111,6 +111,14 @@ describe("a message's state, through a process that does not own its queue", () 
     }
   });
 
+  it("is that of a reminder's newest firing, by the id that it was scheduled with", async () => {
+    await publish(['cart~1', 'cart~2'], { extensions: { scheduledid: 'cart' } });
+    await publish(['cart~3']);
+    const { partition, offset } = await get('cart~2');
+    for (const path of ['cart', `cart?partition=${partition}&offset=${offset}`])
+      expect(await get(path)).toMatchObject({ state: 'pending', offset });
+  });
+
   it("hides events that the queue's tenant or filter excludes", async () => {
     await publish('c', { tenant: 'rival' });
     await publish('d', { tenant: 'acme', type: 'other' });

@@ -49,6 +49,10 @@ export interface FoundMessage {
   readonly messageId: string;
 }
 
+/** An event that was scheduled with `replace` also has its publisher's id (ADR 240). */
+const hasId = (event: CloudEvent, id: string): boolean =>
+  event.id === id || (event.id.startsWith(id) && event.extensions['scheduledid'] === id);
+
 /** Finds a queue's message by the id of its event, without an index (ADR 242). */
 @Injectable()
 export class FindMessage {
@@ -94,7 +98,8 @@ export class FindMessage {
       return at && this.read(queue, topic, at);
     });
     const isNamed =
-      found?.event.id === eventId &&
+      found !== undefined &&
+      hasId(found.event, eventId) &&
       found.event.source === (source ?? found.event.source) &&
       found.event.tenant === (tenant ?? found.event.tenant);
     // After a truncation of the log, another event can have the token's offset.
@@ -114,7 +119,7 @@ export class FindMessage {
       // Decoding changes none of the three.
       const event = fromRecord(record);
       const isNamed =
-        event.id === wanted.id && event.source === wanted.source && event.tenant === wanted.tenant;
+        hasId(event, wanted.id) && event.source === wanted.source && event.tenant === wanted.tenant;
       return isNamed && this.eventFor(queue, record).then(Boolean);
     });
     const progress = await search.run(AbortSignal.timeout(READ_MS), searches.get(key));
