@@ -59,6 +59,18 @@ export function describeCommands(app: () => SchedulerApp): void {
       expect(await app().list(topic)).toMatchObject([{ type: 'new' }]);
     });
 
+    it('replace nothing for a sender that wants no reply', async () => {
+      const { mock } = jest.spyOn(RequestProcessor.prototype, 'process');
+      const request = { topic, events: [eventOf('a')], delaySeconds: 86_400, replace: true };
+      await program.command(scheduleEvents, request);
+      const at = mock.calls.findLastIndex(([{ contract }]) => contract === scheduleEvents);
+      const [route, record] = mock.calls[at]!;
+      const scheduling = jest.spyOn(ScheduleEvents.prototype, 'execute');
+      const headers = { authorization: record.headers['authorization']! };
+      await processRecord.call(mock.contexts[at], route, { ...record, headers, rawHeaders: [] });
+      expect(scheduling).not.toHaveBeenCalled();
+    });
+
     it('cancel an event whose own command is not finished yet', async () => {
       const [begun, released] = [pDefer(), pDefer()];
       jest.spyOn(RequestProcessor.prototype, 'process').mockImplementation(async function (

@@ -1,6 +1,7 @@
 import { jest } from '@jest/globals';
 
 import { messageId } from '#common/events/message-id.js';
+import { OutgoingMessages } from '#kafka/transport/outbox/outgoing-messages.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { eventually } from '../../support/eventually.js';
 import { eventOf, FAR, NOW, type SchedulerApp } from './scheduler-app.js';
@@ -56,11 +57,18 @@ export function describeReplacing(
       expect(await app().drained(topic)).toEqual([old.eventId, last.eventId]);
     });
 
-    it('repairs a failed event', async () => {
+    it('repairs a failed event, and the audit log says so', async () => {
       await app().client.must('POST', `/v1/topics/${topic}/events?id=a&source=/shop`, { json: {} });
       await app().scheduleBatch(topic, NOW, [eventOf('a')]);
       await app().until(topic, 'a', 'failed');
+      const announced = jest.spyOn(OutgoingMessages.prototype, 'event');
       expect(await replace(NOW)).toMatchObject({ replaced: 'failed', error: null });
+      expect(announced.mock.calls.map(([, , entry]) => entry)).toContainEqual(
+        expect.objectContaining({
+          action: 'scheduled-event.deleted',
+          subject: expect.objectContaining({ topic, id: 'a' }),
+        }),
+      );
       expect(await app().drained(topic)).toHaveLength(2);
     });
 

@@ -30,8 +30,8 @@ export interface Addition {
   readonly outcome: 'added' | 'duplicate' | 'taken';
   /** The event that has the id now. */
   readonly scheduled: ScheduledEvent;
-  /** The status of the event whose place it has taken. */
-  readonly replaced?: ScheduledEvent['status'] | undefined;
+  /** The event whose place it has taken. */
+  readonly replaced?: ScheduledEvent | undefined;
 }
 
 /** The event that has an id. */
@@ -150,7 +150,7 @@ function additionsOf(
     const { fingerprint: _, ...last } = stored.get(row.messageId)!;
     const scheduled = last.uid === row.uid ? last : replacedAtOnce(row, last);
     owners.set(row.messageId, { ...scheduled, fingerprint: row.fingerprint });
-    return { outcome: 'added', scheduled, replaced: owner?.status };
+    return { outcome: 'added', scheduled, replaced: owner };
   });
 }
 

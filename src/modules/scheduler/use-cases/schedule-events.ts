@@ -210,7 +210,7 @@ export class ScheduleEvents {
     const startedAt = this.clock.monotonicMs();
     const answers = await this.storing.execute(
       group.flatMap(({ entries }) => entries.filter(isEntry)),
-      group[0]!.request.principal.tenant,
+      group[0]!.request.principal,
       (proposed) => group.forEach((checked) => approve(checked, proposed, group.length === 1)),
     );
     // The dispatcher's next regular look would be too late for an event that is due before it.

@@ -4,8 +4,11 @@ import type { EntityManager } from 'typeorm';
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idempotency-key.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { MAX_DAILY_BYTES, tenantLimits, type ScheduledEvent } from '../domain/scheduled-event.js';
 import { IdTaken, TenantFull } from '../domain/scheduler.errors.js';
 import type { NewScheduledEvent } from '../persistence/insert-events.js';
@@ -16,7 +19,11 @@ import {
 } from '../persistence/scheduled-event.store.js';
 
 /** A stored event. `duplicate` says that an earlier request had scheduled it already. */
-export type Accepted = ScheduledEvent & Pick<Addition, 'replaced'> & { readonly duplicate?: true };
+export type Accepted = ScheduledEvent & {
+  readonly duplicate?: true;
+  /** The status of the event whose place it has taken. */
+  readonly replaced?: ScheduledEvent['status'];
+};
 
 /** A stored event, or why it was refused. */
 export type Outcome = Accepted | MillraceError;
@@ -45,7 +52,8 @@ const asDuplicate = (outcome: Outcome): Outcome =>
   isAccepted(outcome) ? { ...outcome, duplicate: true } : outcome;
 
 function outcomeOf({ outcome, scheduled, replaced }: Addition): Outcome {
-  if (outcome === 'added') return replaced ? { ...scheduled, replaced } : scheduled;
+  if (outcome === 'added')
+    return replaced ? { ...scheduled, replaced: replaced.status } : scheduled;
   if (outcome === 'duplicate') return asDuplicate(scheduled);
   const { id, status, publishAt } = scheduled;
   return new IdTaken(
@@ -72,32 +80,39 @@ export class StoreScheduledEvents {
   ) {}
 
   /**
-   * @param tenant the API key's, whose limits apply
+   * @param principal the caller, whose tenant's limits apply
    * @param approve sees the answers before the commit; if it throws, nothing is stored
    * @throws TenantDeleted, TransportUnavailable, DatabaseUnavailable
    */
   async execute(
     entries: readonly Entry[],
-    tenant: string | null,
+    principal: Principal,
     approve: (answers: Answers) => void,
   ): Promise<Answers> {
+    const { tenant } = principal;
     try {
-      return await this.unitOfWork.runWithoutWaiting(async ({ manager }) => {
+      return await this.unitOfWork.runWithoutWaiting(async (transaction) => {
+        const { manager } = transaction;
         // This refuses a deleted tenant, and makes sure that a concurrent deletion finds the new rows.
         await this.fence.pass(
           manager,
           entries.flatMap(({ events }) => events.map(({ event }) => event.tenant)),
         );
-        const { answers, remembered } = await this.insert(manager, entries);
+        const { answers, remembered, additions } = await this.insert(manager, entries);
         const full = tenant === null ? undefined : await this.charge(manager, tenant, remembered);
         const final = full ? withoutNewEvents(answers, full) : answers;
         approve(final);
         if (full) throw new Rollback(final);
+        for (const { replaced } of additions) {
+          if (replaced?.status !== 'failed') continue;
+          const subject = subjectOf('scheduled-event', replaced);
+          recordAction(transaction, auditEntry(principal, 'scheduled-event.deleted', subject));
+        }
         return final;
       });
     } catch (error) {
       if (!(error instanceof Rollback)) throw error;
-      return error.answers ?? this.execute(entries, tenant, approve);
+      return error.answers ?? this.execute(entries, principal, approve);
     }
   }
 
@@ -135,7 +150,7 @@ export class StoreScheduledEvents {
       const isRepeat = fingerprint === entry.idempotency!.fingerprint;
       answers.set(entry, isRepeat ? answer.map(asDuplicate) : [new IdempotencyKeyReused()]);
     }
-    return { answers, remembered };
+    return { answers, remembered, additions };
   }
 
   /** Counts what a tenant's keys have added. @returns an error if that exceeds a limit */
