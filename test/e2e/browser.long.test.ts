@@ -30,10 +30,20 @@ const clientPage = (url: string, stream: string) => `<script type="module">
     await send('/shown?3', event.id);
 </script>`;
 
+/** Shows the newest state of one job. */
+const jobPage = (url: string) => `<body><script type="module">
+  import { Millrace } from './client/index.js';
+  const token = async () => (await fetch('/job-token')).text();
+  for await (const { version, ...job } of new Millrace({ url: '${url}' }).followJob('pdf', 'pdf-7', { token }))
+    document.body.textContent = JSON.stringify(job);
+</script>`;
+
 describe('pages in Chromium', () => {
   let millrace: TestMillrace;
   let browser: Browser;
+  let origin: string;
   let tokens = 0;
+  let jobTokens = 0;
   const shown: Record<string, string[]> = { '/shown?1': [], '/shown?2': [], '/shown?3': [] };
 
   const answer = async (request: IncomingMessage): Promise<readonly [string, string | Buffer]> => {
@@ -42,6 +52,14 @@ describe('pages in Chromium', () => {
     if (url.startsWith('/client/'))
       return ['text/javascript', await readFile(join(CLIENT, basename(url)))];
     if (url === '/client-page') return ['text/html', clientPage(millrace.url, 'live')];
+    if (url === '/job-page') return ['text/html', jobPage(millrace.url)];
+    if (url === '/job-token') {
+      jobTokens += 1;
+      return [
+        'text/plain',
+        await millrace.client.jobToken('pdf', 'pdf-7', { expiresInSeconds: 5 }),
+      ];
+    }
     if (request.method === 'GET') return ['text/html', PAGE];
     shown[url]?.push(await text(request));
     if (url !== '/stream-url') return ['text/plain', ''];
@@ -60,7 +78,7 @@ describe('pages in Chromium', () => {
 
   beforeAll(async () => {
     await once(pages.listen(0, '127.0.0.1'), 'listening');
-    const origin = `http://127.0.0.1:${(pages.address() as AddressInfo).port}`;
+    origin = `http://127.0.0.1:${(pages.address() as AddressInfo).port}`;
     millrace = await startMillrace({
       definitions: {
         topics: { orders: {} },
@@ -94,5 +112,34 @@ describe('pages in Chromium', () => {
       (counts) => counts.every((count) => count >= published.length),
     );
     for (const ids of Object.values(shown)) expect(ids.toSorted()).toEqual(published.toSorted());
+  });
+
+  it('follow one job from its wait to its result, from one token to the next', async () => {
+    const { client } = millrace;
+    await client.subscriptions.ensureQueue('pdf', { topic: 'pdfs', queue: { resultSeconds: 60 } });
+    await client.publish('pdfs', { id: 'pdf-7', data: {} });
+    const page = await browser.newPage();
+    const shows = (job: object) =>
+      eventually(
+        () => page.textContent('body'),
+        (body) => body === JSON.stringify(job),
+      );
+    await page.goto(`${origin}/job-page`, { waitUntil: 'commit' });
+    await shows({ state: 'pending', finished: false });
+    await eventually(() => jobTokens > 1, Boolean);
+    const stop = new AbortController();
+    const working = client.work(
+      'pdf',
+      async (_, { progress }) => {
+        progress(50);
+        await shows({ state: 'leased', finished: false, progress: 50 });
+        return 'may.pdf';
+      },
+      { signal: stop.signal },
+    );
+    await shows({ state: 'delivered', finished: true, result: 'may.pdf' }).finally(() =>
+      stop.abort(),
+    );
+    await working;
   });
 });

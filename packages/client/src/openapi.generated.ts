@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 879192b5ebe2d0c5a31f423f28394fecaef401e0badd2e78cae2e8b6c4251898
+ * Source: 00bace30316181bacc4dee31358fb24a9143bd3ca1b7b990b04631b8bbdaf46f
  */
 export interface paths {
     "/livez": {
@@ -5047,6 +5047,14 @@ export interface components {
             state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed";
             /** @description Nothing more happens to the message unless a user asks for it. */
             finished: boolean;
+            /** @description The newest progress, while the message is leased. */
+            progress?: unknown;
+            /** @description The result of its ack, for the queue's `resultSeconds`. */
+            result?: unknown;
+            /** @description Why the result of a success is missing. */
+            resultError?: string;
+            /** @description The later event of the same key and partition. */
+            supersededByOffset?: number;
             error?: {
                 code: string;
                 message: string;

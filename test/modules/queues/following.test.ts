@@ -75,7 +75,7 @@ beforeAll(async () => {
   other = await QueuesApp.start(bed);
   other.know(queue);
 });
-beforeEach(async () => void know(await owner.createQueue(queue.topic)));
+beforeEach(async () => void know(await owner.createQueue(queue.topic, { resultSeconds: 60 })));
 afterEach(() => void jest.restoreAllMocks());
 afterAll(async () => {
   await Promise.all([owner.stop(), other.stop()]);
@@ -89,8 +89,13 @@ describe("a message's state, through a process that does not own its queue", () 
     expect(await get('a%2F1')).toMatchObject({ state: 'pending', finished: false });
     const read = searchedRecords();
     const leased = await owner.receive(queue, 1);
-    const end = await during(() => owner.settle(queue, 'ack', leased), 'a%2F1?');
-    expect(end).toMatchObject({ state: 'delivered', finished: true });
+    const report = (progress: number) => owner.settle(queue, 'extend', leased, { progress });
+    await report(0);
+    const { version, progress } = await get('a%2F1');
+    const next = await during(() => report(50), `a%2F1?after=${version}`);
+    expect([progress, next.progress, next.state]).toEqual([0, 50, 'leased']);
+    const end = await during(() => owner.settle(queue, 'ack', leased, { result: 7 }), 'a%2F1?');
+    expect(end).toMatchObject({ state: 'delivered', finished: true, result: 7 });
     expect(read).toEqual([]);
   });
 
@@ -182,6 +187,20 @@ describe('the token of a message', () => {
     expect((await get(`../peek${query}`, null)).code).toBe('AUTH.KEY_MISSING');
     know(await owner.createQueue(queue.topic));
     expect((await get(`h${query}`, null)).code).toBe('SUBSCRIPTIONS.NOT_FOUND');
+  });
+
+  it('shows that it was superseded, but nothing of its successor', async () => {
+    const debounce = { seconds: 0.3, maxSeconds: 60 };
+    know(await owner.createQueue(queue.topic, { debounce, resultSeconds: 60 }));
+    await publish('lm');
+    const leased = await owner.receive(queue, 1);
+    await owner.settle(queue, 'ack', leased, { result: 7 });
+    expect((await get('l?waitSeconds=30')).supersededByOffset).toBe(leased[0]!.offset);
+    expect(await get(`l?access_token=${await tokenFor('l')}`, null)).toEqual({
+      state: 'superseded',
+      finished: true,
+      version: expect.any(String),
+    });
   });
 
   it('does not show another event that has taken its offset', async () => {

@@ -16,6 +16,10 @@ export const messageStateSchema = s.named('MessageState', {
     "As in an event's fate. `leased`: it runs. `delivered`: it has succeeded. `dead-letter`: it has failed for good.",
   ),
   finished: s.boolean('Nothing more happens to the message unless a user asks for it.'),
+  progress: s.optional(s.anyValue('The newest progress, while the message is leased.')),
+  result: s.optional(s.anyValue("The result of its ack, for the queue's `resultSeconds`.")),
+  resultError: s.optional(s.string('Why the result of a success is missing.')),
+  supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),
   error: s.optional(s.object({ code: s.string(), message: s.string() })),
   partition: s.optional(s.integer()),
   offset: s.optional(s.integer()),
@@ -25,15 +29,23 @@ export type MessageState = s.Infer<typeof messageStateSchema>;
 
 /** What a caller sees of a message. A token sees no error, because its text can contain anything. */
 export function messageState(
-  { state, error }: DeliveryStatus,
+  { state, progress, result, resultError, supersededByOffset, error }: DeliveryStatus,
   { partition, offset }: ChosenEvent,
   caller: 'key' | 'token',
 ): MessageState {
   const forKeys = {
+    resultError,
+    supersededByOffset,
     error: error && { code: error.code, message: error.message },
     partition,
     offset,
   };
-  const shown = { state, finished: !isUnfinished(state), ...(caller === 'key' && forKeys) };
+  const shown = {
+    state,
+    finished: !isUnfinished(state),
+    progress,
+    result,
+    ...(caller === 'key' && forKeys),
+  };
   return { ...shown, version: hash('sha256', JSON.stringify(shown)).slice(0, 16) };
 }
