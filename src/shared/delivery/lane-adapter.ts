@@ -33,6 +33,7 @@ import { unpackFloods } from './persistence/lanes.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { SeekStore } from './persistence/seeks.js';
 import { laneStatus, type LaneStatusRow } from './status/lane-status.js';
+import { limitAmong } from './status/limit-waits.js';
 import { SubscriptionProgress } from './status/subscription-progress.js';
 
 const SEEK_WAIT_MS = 3_000;
@@ -98,18 +99,27 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     position: EventPosition,
     row: LaneStatusRow,
   ): Promise<DeliveryStatus> {
-    const isInFlood = !!row.floods && (await this.isIn(unpackFloods(row.floods), position));
+    const flood = row.floods
+      ? await this.waitIn(unpackFloods(row.floods), subscription, position)
+      : undefined;
     const policy = this.policies.policyOf(subscription);
     return laneStatus(
-      { subscription, policy, position, isInFlood, now: this.clock.now().getTime() },
-      row,
+      { subscription, policy, position, isInFlood: !!flood, now: this.clock.now().getTime() },
+      { ...row, awaitedLimit: row.awaitedLimit ?? flood?.limit },
     );
   }
 
-  /** Only the event's tenant and key can tell, so it reads the event. @throws LogUnavailable */
-  private async isIn(floods: StoredFloods, position: EventPosition): Promise<boolean> {
-    if (!waitsIn(floods, position.offset)) return false;
+  /**
+   * What an event waits for in a flood; undefined: it is in none. Only its tenant and key can tell,
+   * so it reads the event.
+   * @throws LogUnavailable, DatabaseUnavailable
+   */
+  private async waitIn(floods: StoredFloods, { uid }: SubscriptionState, position: EventPosition) {
+    if (!waitsIn(floods, position.offset)) return undefined;
     const record = await findRecord(this.log, position, READ_WITHIN_MS);
-    return waitsIn(floods, position.offset, record && ReadEvent.of(record).grouped);
+    const event = record && ReadEvent.of(record).grouped;
+    if (!waitsIn(floods, position.offset, event)) return undefined;
+    const groups = await this.limitReports.groups(uid, position.partition);
+    return { limit: event && limitAmong(groups, event) };
   }
 }

@@ -52,11 +52,12 @@ export class LimitWatch {
     );
     return lanes.map(({ lane, owner }) => {
       const waits = limitWaitsOf(lane);
+      const isHeld = waits.limited > 0 || !lane.floods.isEmpty;
       return {
         uid: state.uid,
         partition: owner.name.partition,
         ...waits,
-        limitedAt: waits.limited > 0 && (keepsUp || busy > 0) ? now : null,
+        limitedAt: (waits.limited > 0 && keepsUp) || (isHeld && busy > 0) ? now : null,
         onlyLimitedAt: waits.limited > 0 && keepsUp ? now : null,
         // A producer's timestamp may lie in any future.
         withoutTenantAt: tenant && Math.min(tenant, now),

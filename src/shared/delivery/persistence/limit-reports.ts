@@ -3,7 +3,7 @@ import type { DataSource } from 'typeorm';
 import { columnsOf } from '#common/database/columns-of.js';
 import { isRecent } from '#common/database/deadlines.js';
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { LimitStats } from '#kafka/contracts/limit-stats.js';
+import type { LimitedGroup, LimitStats } from '#kafka/contracts/limit-stats.js';
 import {
   keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
@@ -80,6 +80,16 @@ export class LimitReportStore {
       lastWithoutTenantAt: iso(perTenant && rows[0]?.withoutTenantAt),
       lastWithoutKeyAt: iso((perKey || debounce) && rows[0]?.withoutKeyAt),
     };
+  }
+
+  /** The largest groups that wait in one partition. */
+  async groups(uid: string, partition: number): Promise<readonly LimitedGroup[]> {
+    const [row] = await this.dataSource.query<Pick<LimitReport, 'groups'>[]>(
+      `SELECT groups FROM limit_reports r
+       WHERE subscription_uid = $1 AND partition = $2 AND ${GOES_ON}`,
+      [uid, partition],
+    );
+    return row?.groups ?? [];
   }
 
   private upsert(rows: readonly ReturnType<typeof rowOf>[]): Promise<void> {

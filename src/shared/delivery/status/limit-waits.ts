@@ -1,6 +1,7 @@
 /** Finds out who waits for which limit. Pure. */
 import type { LimitedGroup, LimitSetting } from '#kafka/contracts/limit-stats.js';
 import type { Delivery } from '../core/delivery.js';
+import { groupOf, type GroupedEvent } from '../core/flood.js';
 import type { Lane } from '../core/lane.js';
 import { keyOf, tenantOf } from '../core/order-key.js';
 
@@ -20,10 +21,13 @@ export interface LimitWaits {
   readonly offsets: Partial<Record<LimitSetting, number[]>>;
 }
 
-function groupOf([{ scope, name, limit }, waiting]: [Line, number]): LimitedGroup {
+const shownKeyOf = (orderKey: string): string =>
+  Buffer.from(keyOf(orderKey).slice(0, SHOWN_KEY_BYTES), 'latin1').toString();
+
+function shownGroupOf([{ scope, name, limit }, waiting]: [Line, number]): LimitedGroup {
   if (scope === 'perTenant')
     return { limit: `${scope}.${limit}`, tenant: name, key: null, waiting };
-  const key = Buffer.from(keyOf(name).slice(0, SHOWN_KEY_BYTES), 'latin1').toString();
+  const key = shownKeyOf(name);
   return { limit: `${scope}.${limit}`, tenant: tenantOf(name) ?? null, key, waiting };
 }
 
@@ -31,14 +35,35 @@ function groupOf([{ scope, name, limit }, waiting]: [Line, number]): LimitedGrou
 export function limitWaitsOf(lane: Lane): LimitWaits {
   const lines = new Map<Line, number>();
   const offsets: LimitWaits['offsets'] = {};
-  const { size: limited } = lane.order.limits;
-  for (const { waitsFor, offset } of limited > 0 ? lane.contents.deliveries : []) {
+  const flooded = { perTenant: new Map<unknown, number>(), perKey: new Map<unknown, number>() };
+  for (const { scope, name, count } of lane.floods.all) flooded[scope].set(name, count);
+  let limited = 0;
+  for (const delivery of lane.order.limits.size > 0 ? lane.contents.deliveries : []) {
+    const { waitsFor, offset } = delivery;
     if (waitsFor === undefined) continue;
-    lines.set(waitsFor, (lines.get(waitsFor) ?? 0) + 1);
+    let count = 1;
+    // A flood waits for the same limit as the first waiting delivery of its group.
+    for (const scope of ['perKey', waitsFor.scope] as const) {
+      const name = groupOf(scope, delivery);
+      count += flooded[scope].get(name) ?? 0;
+      flooded[scope].delete(name);
+    }
+    limited += count;
+    lines.set(waitsFor, (lines.get(waitsFor) ?? 0) + count);
     (offsets[`${waitsFor.scope}.${waitsFor.limit}`] ??= []).push(offset);
   }
   const longest = [...lines].sort((a, b) => b[1] - a[1]).slice(0, GROUPS_OF_A_LANE);
-  return { limited, groups: longest.map(groupOf), offsets };
+  return { limited, groups: longest.map(shownGroupOf), offsets };
+}
+
+/** The limit that an event's key or tenant waits for, if one of them is among the groups. */
+export function limitAmong(
+  groups: readonly LimitedGroup[],
+  { tenant, recordKey }: GroupedEvent,
+): LimitSetting | undefined {
+  const find = (key: string | null) =>
+    groups.find((each) => each.tenant === (tenant ?? null) && each.key === key);
+  return (find(recordKey && shownKeyOf(recordKey)) ?? find(null))?.limit;
 }
 
 /** Adds up the groups of several lanes, and returns those with the most events. */

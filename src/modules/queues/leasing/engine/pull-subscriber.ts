@@ -289,10 +289,12 @@ export class PullSubscriber extends Subscriber {
     const lanes = [...this.partitions.values()];
     const counting = countsOf(lanes, this.services.records, this.now, this.isFull);
     const [counts, { due, notDue, blocked }] = await Promise.all([counting, this.delayed.count()]);
-    const available = counts.available + (this.budget.exhausted ? 0 : due);
+    // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
+    const available = counts.available + (this.budget.exhausted || counts.limited ? 0 : due);
     return {
       ...counts,
       ready: counts.ready + due,
+      limited: counts.limited && counts.limited + due,
       delayed: counts.delayed + notDue,
       blocked: counts.blocked + blocked,
       available,

@@ -26,7 +26,7 @@ export async function countsOf(
   const stopped: number[] = [];
   const dueTimes: Promise<number>[] = [];
   for (const leases of lanes) {
-    const { position, order, rows } = leases.owned.lane;
+    const { position, order, rows, floods } = leases.owned.lane;
     const { name } = leases.owned.owner;
     unreadFrom[name.partition] = leases.unreadFrom;
     // Due messages join the lines of their limits only when somebody looks for the next one.
@@ -37,9 +37,15 @@ export async function countsOf(
     const ofLane = countMessages([...leases.lane.messageStates(now)], room);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
       counts[state] += ofLane[state];
+    const flooded = floods.all.reduce((sum, { count }) => sum + count, 0);
+    const limitedFloods = limited - order.limits.size;
+    // The other floods wait for earlier messages of their groups, or remain from former limits.
+    counts.ready += limitedFloods;
+    counts[order.limits.isOn ? 'blocked' : 'ready'] += flooded - limitedFloods;
+    if (!order.limits.isOn && !isFull) counts.available += flooded;
     const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;
     // Unread messages behind limited ones mostly wait for the same limits.
-    if (isFull || rows.full || limited > 0 || !(moves || leases.catchesUp))
+    if (isFull || rows.full || limited + flooded > 0 || !(moves || leases.catchesUp))
       stopped.push(name.partition);
     for (const delivery of ofLane.oldest) {
       const loading = eventOf(leases, delivery, records);

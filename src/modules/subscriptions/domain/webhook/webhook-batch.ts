@@ -1,5 +1,5 @@
 import * as s from '#common/json/schema.js';
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import { flowOf, type FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
 import {
   webhookBatchLimits,
@@ -18,11 +18,12 @@ export type WebhookBatchInput = s.SettingsOf<typeof webhookBatchSchema.propertie
  */
 export function designWebhookBatch(
   input: WebhookBatchInput | null,
-  { ordering, perTenant, perKey }: FlowSettings & { readonly ordering: WebhookOrdering },
+  { ordering, ...flow }: FlowSettings & { readonly ordering: WebhookOrdering },
 ): WebhookBatch | null {
   if (input === null) return null;
   if (ordering === 'key') throw new WebhookBatchConflict('ordering: key');
-  if (perTenant || perKey) throw new WebhookBatchConflict(perTenant ? 'perTenant' : 'perKey');
+  for (const [name, value] of Object.entries(flowOf(flow)))
+    if (value) throw new WebhookBatchConflict(name);
   const limits = s.withDefaults(webhookBatchSchema.properties, input);
   for (const [name, { type, minimum, maximum }] of Object.entries(webhookBatchLimits)) {
     const value = limits[name as keyof typeof webhookBatchLimits];

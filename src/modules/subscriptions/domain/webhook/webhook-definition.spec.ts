@@ -52,8 +52,10 @@ describe("a webhook's definition", () => {
     expect(designWebhook(said)).toEqual(said);
   });
 
-  it.each(['perTenant', 'perKey'])('cannot have batches and %s', (name) => {
-    expect(() => designWebhook({ url, batch: {}, [name]: { concurrency: 1 } })).toThrow(name);
+  it.each(['perTenant', 'perKey', 'debounce'])('cannot have batches and %s', (name) => {
+    expect(() => designWebhook({ url, batch: {}, [name]: { concurrency: 1, seconds: 1 } })).toThrow(
+      name,
+    );
   });
 
   it('can have no retries', () => {

@@ -114,7 +114,9 @@ function Waiting({ stats }: { stats: SubscriptionStats }) {
             label="Waiting"
             count={stats.pending.retrying + stats.pending.parked}
             hint={
-              stats.pending.parked > 0 && `${formatCount(stats.pending.parked)} behind their key`
+              stats.pending.parked > 0 &&
+              !stats.limited &&
+              `${formatCount(stats.pending.parked)} behind their key`
             }
             tab="waiting"
           />

@@ -163,9 +163,12 @@ function* ofWebhook(
       'deliveries',
     );
   } else if (!full && !stats.limited && lagOf(stats) > 0) yield webhookPace(stats, webhook);
-  if (retrying + parked > 0) {
+  // Events that wait for a limit can be parked too, although nothing has failed.
+  if (retrying > 0 || parked > (stats.limited ?? 0)) {
     const behind =
-      parked > 0 ? `, ${formatCount(parked)} of them behind an earlier event of their key` : '';
+      parked > 0 && !stats.limited
+        ? `, ${formatCount(parked)} of them behind an earlier event of their key`
+        : '';
     yield finding(
       'warn',
       `${plural(retrying + parked, 'event waits', 'events wait')}${behind}.`,
