@@ -63,3 +63,16 @@ const OBSERVED = new Set(
 /** The part of a subscription's, schedule's or source's view that its definition sets. */
 export const definedPartOf = (view: object): Record<string, unknown> =>
   Object.fromEntries(Object.entries(view).filter(([field]) => !OBSERVED.has(field)));
+
+/** Whether a subscription has values that Millrace never shows. */
+export const hasHiddenValues = ({ webhook, batch }: SubscriptionDefinition): boolean =>
+  Object.keys(webhook?.headers ?? {}).length > 0 ||
+  Boolean(webhook?.oauth2 ?? webhook?.clientCertificate ?? batch?.files?.s3?.secretAccessKey);
+
+/** How long a subscription holds back a new event, in seconds. */
+export const delayOf = ({ queue, webhook }: SubscriptionDefinition): number =>
+  Math.max(queue?.delaySeconds ?? 0, (queue ?? webhook)?.debounce?.seconds ?? 0);
+
+/** Like `delayOf`, with the pauses before retries. */
+export const longestWaitOf = (body: SubscriptionDefinition): number =>
+  Math.max(delayOf(body), ...(body.queue?.backoffSeconds ?? []));

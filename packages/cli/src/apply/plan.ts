@@ -4,7 +4,10 @@ import { isDeepStrictEqual } from 'node:util';
 
 import {
   definedPartOf,
+  delayOf,
+  hasHiddenValues,
   isMapping,
+  longestWaitOf,
   sections,
   type Definitions,
   type Fault,
@@ -205,10 +208,6 @@ function planSchemas(name: string, { schemas = {} }: TopicDefinition, state: Sta
   return { changes, notes };
 }
 
-const hasHiddenValues = ({ webhook, batch }: SubscriptionDefinition): boolean =>
-  Object.keys(webhook?.headers ?? {}).length > 0 ||
-  Boolean(webhook?.oauth2 ?? webhook?.clientCertificate ?? batch?.files?.s3?.secretAccessKey);
-
 const retentionChangeOf = (change: Change): Difference | undefined =>
   change.kind === 'topic'
     ? change.differences?.find(({ field }) => field === 'retentionSeconds')
@@ -217,12 +216,6 @@ const retentionChangeOf = (change: Change): Difference | undefined =>
 /** The value that a change gives to an existing topic's `requireTenant`; undefined: it stays. */
 const newRequireTenantOf = (change: Change | undefined): unknown =>
   change?.differences?.find(({ field }) => field === 'requireTenant')?.to;
-
-const delayOf = ({ queue, webhook }: SubscriptionDefinition): number =>
-  Math.max(queue?.delaySeconds ?? 0, (queue ?? webhook)?.debounce?.seconds ?? 0);
-
-const longestWaitOf = (body: SubscriptionDefinition): number =>
-  Math.max(delayOf(body), ...(body.queue?.backoffSeconds ?? []));
 
 /** The retention that a change gives to a topic, in seconds; undefined: it sets none. */
 function newRetentionOf(change: Change | undefined): number | undefined {
