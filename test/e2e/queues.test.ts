@@ -1,6 +1,7 @@
 import type { DeadLetterSummary } from '#kafka/contracts/delivery-shapes.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
+import { reachesFate } from '../support/fate.js';
 import { labels } from '../support/labelled-receiver.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { finished } from './support/operations.js';
@@ -146,6 +147,23 @@ describe('a queue', () => {
     );
     expect(await worker.post('ack', { receipts: [leased[0]!.receipt] })).toMatchObject(outdated);
     expect(await worker.lease(1)).toMatchObject([{ event: { data: 'k1' }, deliveryCount: 1 }]);
+  });
+});
+
+describe('a debounced queue', () => {
+  it('names the successor of a skipped message, and ends its wait on request', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const id = await millrace().createQueue(topic, { queue: { debounce: { seconds: 600 } } });
+    const worker = new QueueWorker(millrace(), id);
+    const [first, last] = await publishLabels(millrace(), topic, 'k1', 'k2');
+    expect((await worker.receive()).messages).toEqual([]);
+    expect(await millrace().library().waitFor(first!)).toMatchObject({
+      handled: false,
+      outcomes: [{ state: 'superseded', supersededByOffset: 1, deliveredAt: null }],
+    });
+    await reachesFate(millrace(), last!, id, { state: 'delayed' });
+    await manage(worker, 'retry-now', { messageIds: [last!.messageId] });
+    expect(labelsOf(await worker.lease(1))).toEqual(['k2']);
   });
 });
 

@@ -60,6 +60,7 @@ export class WatchedQueue {
     private readonly ordered: boolean,
     private readonly keepsResults: boolean,
     private readonly concurrency: ConcurrencyChecker,
+    private readonly debounced: boolean,
   ) {}
 
   /** Creates a queue whose messages, unless told otherwise, never become dead letters. */
@@ -76,10 +77,12 @@ export class WatchedQueue {
       ...settings,
     };
     const { perTenant, perKey } = settings;
-    const id = `${topic}-${perTenant || perKey ? 'limited' : 'ordering'}-${queue.ordering}`;
+    const debounced = settings.debounce != null;
+    const feature = debounced ? 'debounced' : perTenant || perKey ? 'limited' : 'ordering';
+    const id = `${topic}-${feature}-${queue.ordering}`;
     const most = {
       tenant: perTenant?.concurrency ?? Infinity,
-      key: perKey?.concurrency ?? Infinity,
+      key: debounced ? 1 : (perKey?.concurrency ?? Infinity),
     };
     await call(target, 'POST', '/v1/subscriptions', {
       id,
@@ -90,9 +93,10 @@ export class WatchedQueue {
     });
     return new WatchedQueue(
       id,
-      queue.ordering === 'key',
+      queue.ordering === 'key' || debounced,
       settings.resultSeconds != null,
       new ConcurrencyChecker(most),
+      debounced,
     );
   }
 
@@ -166,11 +170,11 @@ export class WatchedQueue {
 
   /** The faults so far. Messages that are not finished yet count as lost. */
   faults(published: readonly Message[]): string[] {
-    const { id, ordered, received, acks, unexpected } = this;
+    const { id, ordered, debounced, received, acks, unexpected } = this;
     const faults = [
       ...unexpected,
       ...this.concurrency.faults,
-      ...checkQueue(published, { ordered, received, acks }),
+      ...checkQueue(published, { ordered, debounced, received, acks }),
     ];
     return faults.map((fault) => `${id}: ${fault}`);
   }

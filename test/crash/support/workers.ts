@@ -122,7 +122,7 @@ export class Workers {
 
 /**
  * Runs `disturb` while a new topic is published to, and workers empty queues of it: one with
- * ordering, one without, and one with limits for each tenant and key.
+ * ordering, one without, one with limits for each tenant and key, and one with debounce.
  * @param disturb gets a function that resolves when all queues have finished more messages
  * @param targets the processes that workers use
  * @returns the faults
@@ -142,12 +142,15 @@ export async function faultsOfQueues(
       perKey: { concurrency: 2, maxPerSecond: null },
     }),
   ];
-  const teams = queues.map((queue) => new Workers(queue, targets));
+  const debounce = { seconds: 0.3, maxSeconds: 1.5 };
+  const debounced = await WatchedQueue.create(millrace, topic, { debounce });
+  const teams = [debounced, ...queues].map((queue) => new Workers(queue, targets));
   const isAhead = (count: number) =>
     queues.some(({ finished }) => count - finished > LARGEST_BACKLOG);
   const tenantOf = (key: string) => `tenant-${key.at(-1)}`;
   const load = new Load(millrace, { topic, keys: 24, batch: 2, pauseMs: 400, isAhead, tenantOf });
-  const flow = () => Promise.all(teams.map((team) => team.flow()));
+  // The debounced queue skips most messages.
+  const flow = () => Promise.all(teams.map((team, at) => team.flow(at === 0 ? 5 : ACKS_BETWEEN)));
   try {
     await flow();
     await disturb(flow);

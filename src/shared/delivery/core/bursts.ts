@@ -33,8 +33,8 @@ export class Bursts {
   readonly waiting = new DueHeap<Delivery>();
   /** None of these becomes ready before the lane has read up to here; undefined: not chosen yet. */
   readTo: number | undefined;
-  /** The size of the records that were read since the last stored checkpoint. */
-  unsavedBytes = 0;
+  /** The size of the records that no stored checkpoint has taken out of memory yet. */
+  private unsavedBytes = 0;
   private bytes = 0;
 
   constructor(private readonly options?: BurstOptions) {}
@@ -91,6 +91,13 @@ export class Bursts {
     if (this.all.delete(delivery)) this.bytes -= bytesOf(delivery);
     this.fresh.delete(delivery);
     this.waiting.delete(delivery);
+  }
+
+  /** A checkpoint is stored, so only the records of deliveries without rows still wait in memory. */
+  stored(): void {
+    this.unsavedBytes = 0;
+    for (const { state, bytes } of this.fresh)
+      if (state !== 'in-flight') this.unsavedBytes += bytes;
   }
 
   /** Lets the first delivery of a key wait until that key is quiet. */

@@ -108,7 +108,7 @@ export class LaneCheckpoints {
       else if (this.mayUnload(delivery)) this.order.unload(delivery);
       else delivery.record?.detach?.();
     });
-    this.order.bursts.unsavedBytes = 0;
+    this.order.bursts.stored();
     this.contents.stopSkipping(coveredBelow);
     for (const delivery of ended) this.contents.leave(delivery);
     this.kind.onStored?.(changes);

@@ -85,8 +85,8 @@ export class LaneDebounce {
   }
 
   /**
-   * Prepares a checkpoint. A live lane collapses a key only when one of its events needs a row, so
-   * a burst writes one row a second. @param readBefore see `Lane.review`
+   * Prepares a checkpoint. A key collapses only when one of its events needs a row, or memory is
+   * short. So a burst writes one row a second. @param readBefore see `Lane.review`
    */
   review(readBefore: number): void {
     const { fresh, awaitsCheckpoint } = this.bursts;
@@ -94,9 +94,10 @@ export class LaneDebounce {
     if (awaitsCheckpoint) this.lane.journal.rowMoved();
     if (fresh.size + this.behindReady.length === 0) return;
     const { position, contents } = this.lane;
-    const isCrowded =
-      awaitsCheckpoint || contents.withoutRow.size > this.options.limits.maxWaiting / 2;
-    const before = position.followsLive && !isCrowded ? readBefore : Infinity;
+    const isCrowded = position.followsLive
+      ? contents.withoutRow.size > this.options.limits.maxWaiting / 2
+      : !this.lane.wantsMore;
+    const before = awaitsCheckpoint || isCrowded ? Infinity : readBefore;
     const old = [...fresh].filter((each) => each.readAt <= before && isWaiting(each));
     this.collapse([...this.behindReady.splice(0), ...old]);
     for (const delivery of old) if (fresh.has(delivery)) this.store(delivery);

@@ -99,6 +99,17 @@ describe('a debounced webhook', () => {
     expect(hook.accepted).toEqual(range(570, 600));
   });
 
+  it('writes one row for each key of a backlog, however many checkpoints come meanwhile', async () => {
+    await start(0);
+    await hook.change('paused');
+    publish(90, (at) => `k${at % 3}`);
+    const checkpointing = () => hook.owner.save().then(() => undefined);
+    Object.defineProperty(hook, 'fetching', { get: checkpointing });
+    await hook.change('active');
+    while (hook.store.model.earlyEnds.size < 87) await hook.pass(0);
+    expect(new Set(hook.store.model.earlyEnds.values())).toEqual(new Set([87, 88, 89]));
+  });
+
   it('goes on while more keys wait than it may have rows, and bounds them', async () => {
     await start(60, 5, { lookAhead: 12 });
     publish(50, (at) => `k${at}`);
