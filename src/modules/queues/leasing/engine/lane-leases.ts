@@ -9,7 +9,7 @@ import type {
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
-import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
+import type { LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { GroupedEvent } from '#shared/delivery/core/flood.js';
 import { AttemptEntry, countDelivered } from '#shared/delivery/engine/attempt-entry.js';
@@ -23,6 +23,7 @@ import type { PullPolicy } from '../../domain/queue-policy.js';
 import { EXPIRED, EXPIRED_ALONE, failureOf, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { backoffAfter, comesAlone } from '../core/redelivery.js';
+import { mapInOrderOf, maySettleLate } from '../core/settlements.js';
 import { LaneResults } from './lane-results.js';
 
 /**
@@ -56,21 +57,6 @@ const LAST_LEASE_MS = 1_000;
 const compare = (one: LeaseId, other: LeaseId): number =>
   one.ownerEpoch - other.ownerEpoch || one.number - other.number;
 
-/** Whether a worker may still say this about a delivery whose newest lease has ended. */
-function maySettleLate(
-  { state, due }: Delivery,
-  { by }: EndedLease,
-  { verb }: Settlement,
-  now: number,
-): boolean {
-  // In other states, another delivery has its key, or it is on its way to a worker.
-  if (state !== 'retrying' && state !== 'ready') return false;
-  // An extension that a nack has overtaken must not replace the pause.
-  if (verb === 'extend') return by !== 'nack' || (due ?? 0) <= now;
-  // Messages that do not fit into the response are released, and must not count.
-  return verb === 'nack' || (verb === 'release' && by === 'receive');
-}
-
 const fitOneRun = (one: Delivery, other: Delivery): boolean =>
   one.attempts === other.attempts &&
   one.rowHasRecord === other.rowHasRecord &&
@@ -89,17 +75,6 @@ export const momentOf = (clock: Clock): Moment => ({
   now: clock.now().getTime(),
   mono: clock.monotonicMs(),
 });
-
-/** Like `map`. Releases are applied backwards, because each goes to the front of its lane. */
-export function mapInOrderOf<Item, Result>(
-  { verb }: Settlement,
-  items: readonly Item[],
-  apply: (item: Item, index: number) => Result,
-): Result[] {
-  if (verb !== 'release') return items.map(apply);
-  const last = items.length - 1;
-  return items.map((_, index) => apply(items[last - index]!, last - index)).toReversed();
-}
 
 /** Starts and ends the leases of one lane. */
 export class LaneLeases {
