@@ -1,5 +1,4 @@
 /** A flood is the waiting events of one tenant or key, stored as one range of offsets. Pure. */
-import type { Delivery } from './delivery.js';
 
 /** Whether a group is a tenant or a key. */
 export type FloodScope = 'perTenant' | 'perKey';
@@ -60,6 +59,9 @@ export function floodsBefore(stored: StoredFloods | undefined, end: number) {
   return all?.length ? { all, except: stored!.except.filter((each) => each < end) } : undefined;
 }
 
+/** A delivery, as `GroupSizes` uses it. */
+type Counted = GroupedEvent & { countedIn: number };
+
 /** Counts the deliveries that a lane has of each group in one scope. */
 export class GroupSizes {
   private readonly sizes = new Map<string, number>();
@@ -74,15 +76,15 @@ export class GroupSizes {
   }
 
   /** Counts a delivery, unless it counts already. */
-  add(delivery: Delivery): void {
+  add(delivery: Counted): void {
     if ((delivery.countedIn & this.bit) === 0) this.change(delivery, 1);
   }
 
-  delete(delivery: Delivery): void {
+  delete(delivery: Counted): void {
     if ((delivery.countedIn & this.bit) !== 0) this.change(delivery, -1);
   }
 
-  private change(delivery: Delivery, by: 1 | -1): void {
+  private change(delivery: Counted, by: 1 | -1): void {
     const name = groupOf(this.scope, delivery);
     if (name === undefined) return;
     delivery.countedIn ^= this.bit;
