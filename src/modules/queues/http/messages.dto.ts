@@ -9,7 +9,7 @@ export class MessageQuery {
   @OptionalText(4_096, "The event's source. Default: /topics/{topic}.")
   readonly source?: string;
 
-  @OptionalText(249, "The event's tenant. Default: that of the queue, or none.")
+  @OptionalText(4_096, "The event's tenant. Default: that of the queue, or none.")
   readonly tenant?: string;
 
   @QueryInteger({ minimum: 0, description: 'See `offset`.' })

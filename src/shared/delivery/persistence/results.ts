@@ -10,6 +10,8 @@ export const RESULTS_AT_ONCE = 1_000;
 const KEY = `subscription_uid, topic_id, partition, "offset"`;
 const KEY_FIELDS = ['subscriptionUid', 'topicId', 'partition', 'offset'] as const;
 const HAS_RESULT = `(w.value IS NOT NULL OR w.error IS NOT NULL)`;
+/** An event's tenant can be too long for an index. A registered one has up to 256 characters. */
+const TENANT = `left(tenant, 300)`;
 
 const REPLACE = `
   WITH w (${KEY}, tenant, value, error, seconds) AS (
@@ -19,7 +21,7 @@ const REPLACE = `
     DELETE FROM results WHERE (${KEY}) IN (SELECT ${KEY} FROM w WHERE NOT ${HAS_RESULT})
   )
   INSERT INTO results (${KEY}, tenant, value, error, expires_at)
-  SELECT ${KEY}, tenant, value, error, now() + make_interval(secs => seconds)
+  SELECT ${KEY}, ${TENANT}, value, error, now() + make_interval(secs => seconds)
   FROM w WHERE ${HAS_RESULT} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (${KEY}) DO UPDATE
   SET tenant = excluded.tenant, value = excluded.value, error = excluded.error,

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 
 import { ResultStore } from '#modules/queues/persistence/result.store.js';
 import type { ResultWrite } from '#shared/delivery/core/checkpoint.js';
@@ -50,6 +50,12 @@ describe('stored results', () => {
     expect(await shown()).toBe('2');
     await write({ json: undefined });
     expect(await shown()).toBeUndefined();
+  });
+
+  it('do not fail their checkpoint if the name of the tenant is very long', async () => {
+    const { write, shown } = await setUp();
+    await write({ tenant: randomBytes(3_000).toString('base64') });
+    expect(await shown()).toBe('1');
   });
 
   it('cannot be overwritten by a former owner', async () => {
