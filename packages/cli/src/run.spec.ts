@@ -109,7 +109,12 @@ describe('millrace publish', () => {
 
 describe('millrace publish --wait', () => {
   it.each([
-    ['--wait', 403, { code: 'AUTH.SCOPE_MISSING', detail: 'It needs manage.' }, 'needs manage'],
+    [
+      '--wait-for mail',
+      403,
+      { code: 'AUTH.SCOPE_MISSING', detail: 'It needs manage.' },
+      'needs manage',
+    ],
     ['--wait-for mail', 200, { topic: 'other' }, 'mail does not read the topic t'],
   ])('publishes nothing if %s cannot work', async (option, status, body, reason) => {
     const methods: unknown[] = [];
@@ -129,6 +134,7 @@ describe('millrace publish --wait', () => {
     const told = pDefer<string>();
     const stderr = new Writable({ write: (text) => told.resolve(String(text)) });
     const fetch: Host['fetch'] = async (url) => {
+      expect(url).not.toContain('/subscriptions');
       if (!url.includes('/fate')) return Response.json({ ...stored, events: [stored] });
       if (url.includes('waitSeconds=0'))
         return fate({ state: 'retrying', error: { message: 'down' } });

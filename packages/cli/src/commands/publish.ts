@@ -162,10 +162,8 @@ function sendLine(
     : client.schedule(topic, whole, { ...options, ...timing, replace });
 }
 
-/** Fails before the event is stored if the key may not wait, or if a name is wrong. */
+/** Fails before the event is stored if a name is wrong, or if the key may not check that. */
 async function requireWaitable({ client, signal }: Session, { topic, waiting }: Publication) {
-  // Checking the names, and showing why a webhook fails, need the scope of this list.
-  await client.request('GET', '/v1/subscriptions', { query: { limit: 1 }, signal });
   for (const id of waiting?.subscriptions ?? [])
     if ((await client.subscriptions.get(id, { signal })).topic !== topic)
       throw new Failure('usage', `The subscription ${id} does not read the topic ${topic}.`);
