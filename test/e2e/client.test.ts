@@ -29,13 +29,14 @@ const setUp = async (ids = '') => {
 
 // Publishing and reading with `@millrace/client`.
 describe('the client', () => {
-  it("gives a job's progress, and its result or last error, to its publisher only", async () => {
+  it("gives a job's progress, and its result or last error, only to a key that may consume", async () => {
     const { client, topic } = await setUp();
     const id = `${topic}-jobs`;
-    await client.subscriptions.ensureQueue(id, { topic, queue: { resultSeconds: 600 } });
-    const [publisher, manager] = await Promise.all(
-      (['publish', 'manage'] as const).map(async (scope) =>
-        millrace().library({ apiKey: await millrace().createKey({ scopes: [scope] }) }),
+    const queue = { resultSeconds: 600, deadLetterTopic: await millrace().createTopic() };
+    await client.subscriptions.ensureQueue(id, { topic, queue });
+    const [publisher, manager, writer] = await Promise.all(
+      [['publish', 'consume'], ['publish', 'manage'], ['publish']].map(async (scopes) =>
+        millrace().library({ apiKey: await millrace().createKey({ scopes }) }),
       ),
     );
     const [good, bad] = await Promise.all(
@@ -57,7 +58,15 @@ describe('the client', () => {
       { handled: true, result: { url: '/7.pdf' }, outcomes: [{ attempts: [] }] },
       { handled: false, error: { message: 'It is bad.' } },
     ]);
-    expect(await manager!.waitFor(good!, only)).toMatchObject({ handled: true, result: undefined });
+    const moved = await eventually(
+      () => publisher!.waitFor(bad!, only),
+      ({ outcomes }) => outcomes[0]!.state === 'dead-letter-removed',
+    );
+    expect(moved.error).toMatchObject({ message: 'It is bad.' });
+    const hidden = { result: undefined, error: { message: expect.stringContaining('consume') } };
+    for (const other of [manager!, writer!])
+      expect(await other.waitFor(good!, only)).toMatchObject({ handled: true, ...hidden });
+    expect(await writer!.waitFor(bad!, only)).toMatchObject({ handled: false, ...hidden });
     const guess = (messageId?: string) => publisher!.waitFor({ ...good!, messageId }, only);
     await expect(guess(bad!.messageId)).rejects.toMatchObject({ status: 404 });
     await expect(guess()).rejects.toMatchObject({ code: 'AUTH.SCOPE_MISSING' });

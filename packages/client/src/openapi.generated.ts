@@ -13284,7 +13284,7 @@ export interface operations {
                             /** @enum {string} */
                             heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
                             error?: components["schemas"]["AttemptFaultView"];
-                            /** @description A leased message's newest progress. It and the next two need the scope `consume`, or `publish` with `messageId`. */
+                            /** @description A leased message's newest progress. It and `result` need the scope `consume`. */
                             progress?: unknown;
                             /** @description The result of a delivered message, for the queue's `resultSeconds`. */
                             result?: unknown;

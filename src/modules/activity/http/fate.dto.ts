@@ -78,9 +78,7 @@ const subscriptionFate = s.object({
   heldBy: s.optional(s.choice(holds)),
   error: s.optional(attemptFaultSchema),
   progress: s.optional(
-    s.anyValue(
-      "A leased message's newest progress. It and the next two need the scope `consume`, or `publish` with `messageId`.",
-    ),
+    s.anyValue("A leased message's newest progress. It and `result` need the scope `consume`."),
   ),
   result: s.optional(
     s.anyValue("The result of a delivered message, for the queue's `resultSeconds`."),

@@ -1,10 +1,13 @@
 import type { Page } from '#common/collections/paging.js';
 import type { SubscriptionFate } from './subscription-fate.js';
 
+/** Stands in for a result or an error's text that the key may not read. */
+export const NEEDS_CONSUME = 'The key needs the scope consume to read what the worker reported.';
+
 const isWanted = ({ match }: SubscriptionFate): boolean =>
   match.result !== 'filtered' && match.result !== 'other-tenant';
 
-function outcomeOnly(fate: SubscriptionFate): SubscriptionFate {
+function outcomeOnly(fate: SubscriptionFate, showsValues: boolean): SubscriptionFate {
   const { subscription, state, finished, next, deliveredAt, progress, result, resultError } = fate;
   const match = { ...fate.match, filter: null };
   const outcome = { subscription, match, state, finished, next, deliveredAt };
@@ -16,7 +19,7 @@ function outcomeOnly(fate: SubscriptionFate): SubscriptionFate {
     progress,
     result,
     resultError,
-    error,
+    error: error && !showsValues ? { code: error.code, message: NEEDS_CONSUME } : error,
     attempts: [],
     hasEarlierAttempts: false,
   };
@@ -26,14 +29,16 @@ function outcomeOnly(fate: SubscriptionFate): SubscriptionFate {
  * A page of a fate for the event's publisher: the outcomes, without filters and attempts.
  * @param areNamed whether the caller has named the subscriptions. Otherwise it learns only of those
  *   that want the event, which come first.
+ * @param showsValues whether it may read payloads, which a worker's error can quote
  */
 export function publisherView(
   { data, nextCursor }: Page<SubscriptionFate>,
   areNamed: boolean,
+  showsValues: boolean,
 ): Page<SubscriptionFate> {
   const shown = areNamed ? data : data.filter(isWanted);
   return {
-    data: shown.map(outcomeOnly),
+    data: shown.map((fate) => outcomeOnly(fate, showsValues)),
     nextCursor: shown.length < data.length ? null : nextCursor,
   };
 }

@@ -1,5 +1,6 @@
 import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
 import type { Attempt } from '../attempts/attempt.js';
 import type { Match } from './match.js';
 import { isFinished, outcomeOf, type Outcome } from './outcome.js';
@@ -47,10 +48,15 @@ export function subscriptionFate(
   const deliveredAt = attempts.findLast((each) => each.status === 'delivered')?.at ?? null;
   const succeeded = deliveredAt !== null;
   const outcome = outcomeOf({ subscription, match: match.result, deliveryStatus, succeeded });
+  // A dead letter takes its error along when it is moved or deleted.
+  const lastError =
+    outcome.state === 'dead-letter-removed' &&
+    attempts.findLast((each) => each.status === 'dead-lettered')?.error;
   return {
     subscription: { id, kind, tenant, status },
     match,
     ...outcome,
+    ...(lastError && { error: briefError(lastError) }),
     finished: isFinished(outcome.state),
     deliveredAt,
     attempts: attempts.slice(-SHOWN_ATTEMPTS),

@@ -26,7 +26,7 @@ import { GetFate, type Fate } from './get-fate.js';
 
 /** The pause after a reply that came at once, but did not end the wait. */
 const ASK_AGAIN_MS = 250;
-/** So many pauses give the attempt log time to prove the success of a `passed` event. */
+/** So many pauses give the attempt log time to show a success, or a removed dead letter's error. */
 const PAUSES_FOR_LOG = 8;
 
 /** A caller's question about an event. */
@@ -81,7 +81,10 @@ export class AwaitFate implements OnModuleDestroy {
         present().every(({ uid, id }) => !open.has(uid) || listed.has(id)) &&
         fate.data.every((each) => each.finished);
       const awaitsLog =
-        pauses < PAUSES_FOR_LOG && fate.data.some(({ state }) => state === 'passed');
+        pauses < PAUSES_FOR_LOG &&
+        fate.data.some(
+          ({ state, error }) => state === 'passed' || (state === 'dead-letter-removed' && !error),
+        );
       if ((finished && !awaitsLog) || leftMs() === 0) return { ...fate, finished };
       await pause(ASK_AGAIN_MS);
     }

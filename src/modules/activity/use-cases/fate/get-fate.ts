@@ -23,7 +23,7 @@ import { AttemptLog } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import { matchPage, type MatchPage, type MatchQuery } from '../../domain/fate/match-page.js';
 import { explainMatch, type LocatedEvent } from '../../domain/fate/match.js';
-import { publisherView } from '../../domain/fate/publisher-view.js';
+import { NEEDS_CONSUME, publisherView } from '../../domain/fate/publisher-view.js';
 import {
   mayGetEvent,
   subscriptionFate,
@@ -43,12 +43,12 @@ export interface Fate extends Omit<MatchPage, 'data'>, KeyFields {
   readonly finished?: boolean;
 }
 
-/** A worker's values are as private as the event's payload. */
+/** A worker's values are as private as the payload. Whoever guesses an id knows its message id. */
 const withoutValues = (fate: SubscriptionFate): SubscriptionFate => ({
   ...fate,
   progress: undefined,
   result: undefined,
-  resultError: undefined,
+  resultError: fate.result !== undefined || fate.resultError ? NEEDS_CONSUME : undefined,
 });
 
 /** Joins an event's matches, its attempts, and the present state of its deliveries. */
@@ -72,7 +72,7 @@ export class GetFate {
     chosen: ChosenEvent,
     query: MatchQuery,
   ): Promise<Fate> {
-    const [{ uid, stored, isPublisher }, completeSince] = await Promise.all([
+    const [{ uid, stored }, completeSince] = await Promise.all([
       this.locate(principal, topic, chosen, query),
       this.attempts.completeSince(),
     ]);
@@ -80,14 +80,15 @@ export class GetFate {
     const { event, record } = stored;
     const showsValues = hasScope(principal, 'consume');
     const fates = await this.fatesOf(principal, page.data, stored, showsValues);
-    const shown = { ...page, data: showsValues || isPublisher ? fates : fates.map(withoutValues) };
+    const shown = { ...page, data: showsValues ? fates : fates.map(withoutValues) };
     return {
       messageId: event && messageId(topic, event),
       ...(event && showsValues ? keyFieldsOf(event) : { key: null }),
       storedAt: (record && recordTime(record.timestamp)) ?? null,
       attemptsCompleteSince: completeSince?.toISOString() ?? null,
       ...shown,
-      ...(!hasScope(principal, 'manage') && publisherView(shown, query.subscription !== undefined)),
+      ...(!hasScope(principal, 'manage') &&
+        publisherView(shown, query.subscription !== undefined, showsValues)),
     };
   }
 
@@ -112,7 +113,7 @@ export class GetFate {
       stored.event !== null &&
       messageId(topic, stored.event) === query.messageId;
     if (!isPublisher && !hasScope(principal, 'manage')) throw new EventNotFound();
-    return { uid, stored, isPublisher };
+    return { uid, stored };
   }
 
   private async fatesOf(
