@@ -18,7 +18,7 @@ export interface DebounceOptions {
 }
 
 /** The part of `LaneOptions` that `Bursts` uses. */
-interface BurstOptions {
+export interface BurstOptions {
   readonly debounce?: DebounceOptions;
   readonly limits: Readonly<Record<'catchUpWaiting' | 'lookAhead' | 'maxWaitingBytes', number>>;
   readonly mayLookAhead?: () => boolean;
@@ -37,7 +37,11 @@ export class Bursts {
   private unsavedBytes = 0;
   private bytes = 0;
 
-  constructor(private readonly options?: BurstOptions) {}
+  /** @param held the deliveries that wait until the lane has read again for a newer filter */
+  constructor(
+    private readonly held: ReadonlySet<Delivery>,
+    private readonly options?: BurstOptions,
+  ) {}
 
   get isOn(): boolean {
     return this.options?.debounce?.settings() != null;
@@ -50,7 +54,9 @@ export class Bursts {
 
   /** Their memory, as it counts against the quota `look_ahead_bytes`. A few are always allowed. */
   get lookAheadBytes(): number {
-    return this.all.size > (this.options?.limits.catchUpWaiting ?? 0) ? this.bytes : 0;
+    // Held deliveries wait for the reader, so they alone must never stop it.
+    const free = this.all.size - this.held.size;
+    return free > (this.options?.limits.catchUpWaiting ?? 0) ? this.bytes : 0;
   }
 
   /** Whether the lane must stop reading until some of them have ended. */
@@ -69,10 +75,11 @@ export class Bursts {
   begin(delivery: Delivery, timestamp: number): void {
     // A producer's timestamp may lie in any future.
     const at = Math.min(timestamp < 0 ? Infinity : timestamp, this.options!.debounce!.now());
+    const notBefore = delivery.due ?? 0;
     delivery.burst = {
-      firstAt: at,
+      firstAt: Math.max(at, notBefore),
       lastAt: at,
-      notBefore: delivery.due ?? 0,
+      notBefore,
       hasSuperseded: false,
     };
   }

@@ -97,8 +97,9 @@ export interface PackedLeases {
 
 /** The events of a key for which one debounced delivery stands. */
 export interface Burst {
-  /** When the log stored the first of them, and the delivery's own. */
+  /** When the first of them could have run: its timestamp, or the end of its delay. */
   readonly firstAt: number;
+  /** The timestamp of the delivery's own event. */
   readonly lastAt: number;
   /** The end of a queue's delay; 0: it has none. */
   readonly notBefore: number;

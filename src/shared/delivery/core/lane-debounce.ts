@@ -23,6 +23,12 @@ interface DebouncedLane {
   readonly wantsMore: boolean;
 }
 
+/** Deliveries of one key, and the earliest `firstAt` of their bursts. */
+interface Part {
+  readonly members: Delivery[];
+  firstAt: number;
+}
+
 /**
  * Whether a delivery may supersede others, or be superseded. A due time without a burst may belong
  * to an attempt of a former owner.
@@ -134,28 +140,27 @@ export class LaneDebounce {
     if (position.nextOffset >= bursts.readTo! || rows.full) return true;
     if (this.lane.wantsMore || bursts.awaitsCheckpoint) return false;
     for (const each of contents.withoutRow) {
-      const makesRoom = each.state !== 'blocked' && !bursts.isFull;
+      // A tenant that waits for its limit must not hold up the keys of others.
+      const goesSoon = isWaiting(each) && each.state !== 'blocked' && !each.waitsFor;
+      const makesRoom = goesSoon && !bursts.isFull;
       if (makesRoom || rows.has(each) || (bursts.fresh.has(each) && isWaiting(each))) return false;
     }
     return true;
   }
 
-  /** Supersedes all untried deliveries of these deliveries' keys, except the newest of each. */
+  /** Supersedes the untried deliveries of the same keys, except the newest of each part. */
   private collapse(deliveries: readonly Delivery[]): void {
     if (!this.bursts.isOn) return;
     const { order } = this.lane;
     const keys = new Set(deliveries.map(({ orderKey }) => orderKey));
-    const lines = [...keys].flatMap((key) => {
-      const line = this.lineOf(key)
-        .filter(isUntried)
-        .sort((one, other) => other.offset - one.offset);
-      const [newest, ...older] = line;
+    const now = this.options.debounce!.now();
+    const parts = [...keys].flatMap((key) => this.partsOf(key, now));
+    const lines = parts.flatMap(({ members, firstAt }) => {
+      const [newest, ...older] = members.toReversed();
       if (newest?.burst == null || older.length === 0) return [];
-      const firstAt = line.reduce((at, { burst }) => Math.min(at, burst?.firstAt ?? at), Infinity);
       newest.burst = { ...newest.burst, firstAt, hasSuperseded: true };
       return [{ newest, older }];
     });
-    const now = this.options.debounce!.now();
     const notQuiet = lines.filter(({ newest }) => this.bursts.dueOf(newest) > now);
     const outdated = notQuiet.flatMap(({ older }) => older);
     order.debounceAgain(outdated.filter(({ state, burst }) => state === 'ready' && burst !== null));
@@ -163,6 +168,25 @@ export class LaneDebounce {
       for (const delivery of older) this.supersede(delivery, newest);
       this.store(newest);
     }
+  }
+
+  /**
+   * Splits a key's untried deliveries, oldest first, into parts that may each collapse. A delivery
+   * begins a new part if its delay would keep the earlier ones waiting beyond `maxSeconds`.
+   */
+  private partsOf(orderKey: string | null, now: number): readonly Part[] {
+    const maxMs = this.options.debounce!.settings()!.maxSeconds * 1_000;
+    const line = this.lineOf(orderKey).filter(isUntried);
+    const parts: Part[] = [];
+    for (const delivery of line.sort((one, other) => one.offset - other.offset)) {
+      const { firstAt = Infinity, notBefore = 0 } = delivery.burst ?? {};
+      let part = parts.at(-1);
+      if (part === undefined || notBefore > Math.max(now, part.firstAt + maxMs))
+        parts.push((part = { members: [], firstAt }));
+      part.members.push(delivery);
+      part.firstAt = Math.min(part.firstAt, firstAt);
+    }
+    return parts;
   }
 
   private supersede(delivery: Delivery, newest: Delivery): void {

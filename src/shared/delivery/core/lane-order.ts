@@ -1,4 +1,4 @@
-import { Bursts } from './bursts.js';
+import { Bursts, type BurstOptions } from './bursts.js';
 import type { Delivery } from './delivery.js';
 import { DueHeap } from './due-heap.js';
 import type { GroupLimits } from './group-limits.js';
@@ -31,6 +31,7 @@ export class LaneOrder {
    */
   readonly held = new HeldKeys();
   readonly limits: LaneLimiter;
+  readonly bursts: Bursts;
   /** Called before a delivery is chosen, while some are debounced. */
   beforeChoice: ((now: number) => void) | undefined;
   private readonly ready = new TenantTurns();
@@ -48,8 +49,9 @@ export class LaneOrder {
       onLimited?(delivery: Delivery): void;
     },
     groups?: GroupLimits,
-    readonly bursts = new Bursts(),
+    options?: BurstOptions,
   ) {
+    this.bursts = new Bursts(this.held.withRow, options);
     this.limits = new LaneLimiter(groups, (delivery) => {
       if (delivery.state === 'ready') this.ready.put(delivery);
       else this.dues.set(delivery, AT_ONCE);

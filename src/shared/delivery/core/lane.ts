@@ -1,4 +1,3 @@
-import { Bursts } from './bursts.js';
 import type { PendingRecord } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
 import { LaneCheckpoints } from './lane-checkpoints.js';
@@ -46,7 +45,7 @@ export class Lane {
     this.subscriptionUid = subscriptionUid;
     this.position = new LanePosition(from, row?.reason ?? 'start', liveOffset, putEpoch);
     if (row?.settled != null) this.position.formerlySettled = new FormerlySettled(row.settled);
-    this.order = new LaneOrder(budget, this.position, kind, options.groups, new Bursts(options));
+    this.order = new LaneOrder(budget, this.position, kind, options.groups, options);
     this.journal = new LaneJournal({ subscriptionUid, summarise, keepsRecords });
     this.rows = new LaneRows(this.journal, this.order, budget);
     const basics = [this.position, this.order, this.journal] as const;

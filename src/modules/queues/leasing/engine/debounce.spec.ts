@@ -64,6 +64,23 @@ describe('a debounced queue', () => {
     expect(await receive()).toEqual([3]);
   });
 
+  it('runs a key that keeps changing, although each change has a delay', async () => {
+    await start(3);
+    for (let count = 0; count < 8; count += 1) {
+      expect(await receive()).toEqual([]);
+      await run.publish([{ ...EVENT, delayMs: 10_000 }]);
+      await run.wait(2_000, null);
+    }
+    expect(await receive()).toEqual([3]);
+  });
+
+  it('does not postpone a change for a successor with a long delay', async () => {
+    await start(3);
+    await run.publish([EVENT, EVENT, { ...EVENT, delayMs: 3_600_000 }]);
+    await run.wait(3_000, null);
+    expect(await receive()).toEqual([1]);
+  });
+
   it('supersedes nothing for a message that it refuses', async () => {
     await start(1);
     await run.publish([EVENT, { ...EVENT, delayMs: -1 }]);

@@ -166,6 +166,28 @@ describe('a debounced webhook', () => {
     expect(hook.accepted).toEqual([1]);
   });
 
+  it('reads again for a late filter while as many keys wait as it may have', async () => {
+    await start(60, 20, { lookAhead: 2 });
+    await hook.add(1, { type: 'other' });
+    publish(12, (at) => `k${at}`);
+    await hook.pass(1_100, 2);
+    const revision = { number: 2, from: { 0: 0 }, filter: { exact: { type: 't' } } };
+    hook.state = { ...hook.state, filters: [...hook.state.filters, revision] };
+    await hook.change();
+    await hook.pass(60_000, 2);
+    expect(hook.accepted).toEqual(range(0, 13));
+  });
+
+  it("sends a quiet key while another tenant's backlog waits for its limit", async () => {
+    await start(5, 20, { lookAhead: 12, maxWaiting: 5 });
+    hook.policy = { ...hook.policy, perTenant: { concurrency: null, maxPerSecond: 0.01 } };
+    await hook.change();
+    await hook.add(1, { ...key, tenant: 'a' });
+    await hook.add(200, { tenant: 'b' });
+    await hook.pass(2_500, 2);
+    expect(hook.accepted).toEqual([0, 1]);
+  });
+
   it('ends each key with its last change, whatever happens', async () => {
     const steps = {
       publish: async (n: number) => publish(n, (at) => `k${(n * at) % 7}`),
