@@ -21,6 +21,7 @@ interface DebouncedLane {
   readonly contents: LaneContents;
   readonly outcomes: LaneOutcomes;
   readonly wantsMore: boolean;
+  wantsFeeding(liveOffset: number): boolean;
 }
 
 /** Deliveries of one key, and the earliest `firstAt` of their bursts. */
@@ -135,7 +136,7 @@ export class LaneDebounce {
     const { position, contents, rows } = this.lane;
     const log = this.options.debounce!.log();
     bursts.readTo = log && Math.min(bursts.readTo ?? Infinity, log.endOffset);
-    if (log === undefined) return false;
+    if (log === undefined || this.lane.wantsFeeding(bursts.readTo!)) return false;
     if (position.followsLive) return log.liveOffset >= bursts.readTo!;
     if (position.nextOffset >= bursts.readTo! || rows.full) return true;
     if (this.lane.wantsMore || bursts.awaitsCheckpoint) return false;

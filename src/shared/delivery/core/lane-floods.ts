@@ -13,6 +13,7 @@ import {
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneKind, LaneOptions, Offer } from './lane-options.js';
+import type { LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneRows } from './pending-budget.js';
 
@@ -49,6 +50,7 @@ export class LaneFloods {
     private readonly options: LaneOptions,
     private readonly kind: LaneKind,
     private readonly position: LanePosition,
+    private readonly order: LaneOrder,
     private readonly journal: LaneJournal,
     private readonly rows: LaneRows,
     private readonly contents: LaneContents,
@@ -58,6 +60,11 @@ export class LaneFloods {
 
   get isEmpty(): boolean {
     return this.floods.size === 0;
+  }
+
+  /** Whether a tenant has a flood. */
+  get hasTenants(): boolean {
+    return this.byName.perTenant.size > 0;
   }
 
   /** Whether the lane has floods, or may get some. */
@@ -215,7 +222,10 @@ export class LaneFloods {
     let window = Math.min(floodWindow, (SHARED_WINDOWS * floodWindow - deliveries.size) * SHARE);
     if (scope === 'perKey' && limits?.perTenant) window *= SHARE;
     const running = limits?.[scope]?.concurrency ?? 0;
-    return groupSizes[scope].of(name) / (Math.max(window, floodWindow * LEAST) + running);
+    const filled = groupSizes[scope].of(name) / (Math.max(window, floodWindow * LEAST) + running);
+    // A flood from former settings must not act as a limit. It goes on whenever little is ready.
+    const isLeftOver = scope === 'perTenant' ? !limits?.perTenant : this.order.bursts.isOn;
+    return isLeftOver ? Math.min(filled, this.order.size / floodWindow) : filled;
   }
 
   private startIfFull(scope: FloodScope, event: GroupedEvent): Flood | undefined {

@@ -50,14 +50,7 @@ export class Lane {
     this.rows = new LaneRows(this.journal, this.order, budget);
     const basics = [this.position, this.order, this.journal] as const;
     this.contents = new LaneContents(options, kind, ...basics, this.rows);
-    this.floods = new LaneFloods(
-      options,
-      kind,
-      this.position,
-      this.journal,
-      this.rows,
-      this.contents,
-    );
+    this.floods = new LaneFloods(options, kind, ...basics, this.rows, this.contents);
     this.reading = new LaneReading(options, ...basics, this.rows, this.contents, this.floods);
     this.outcomes = new LaneOutcomes(kind, ...basics, this.rows, this.contents, this.reading);
     this.checkpoints = new LaneCheckpoints(
@@ -102,7 +95,8 @@ export class Lane {
    */
   feedsUntil(liveOffset: number): number {
     if (this.kind.isSearching || !this.reading.hasRowsFor('feeding')) return 0;
-    return this.position.followsLive ? liveOffset : this.position.nextOffset;
+    if (this.order.bursts.isFull || this.order.bursts.awaitsCheckpoint) return 0;
+    return Math.min(liveOffset, this.position.followsLive ? Infinity : this.position.nextOffset);
   }
 
   /** Whether a flood has room for further events. */

@@ -184,7 +184,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   offerOf(read: ReadEvent): Offer | undefined {
     if (!this.subscriber.matches(this.owner.topicId, read)) return undefined;
     const { offset, orderKey: recordKey } = read;
-    const tenant = this.subscriber.takesTurns ? read.event.tenant : undefined;
+    // A tenant's flood must still find its events after a webhook has changed to batches.
+    const needsTenant = this.subscriber.takesTurns || this.lane.floods.hasTenants;
+    const tenant = needsTenant ? read.event.tenant : undefined;
     if (this.subscriber.hasFlowControl) this.subscriber.limitWatch.check(read);
     const first = this.subscriber.firstDue(read);
     const due = typeof first === 'number' ? first : null;

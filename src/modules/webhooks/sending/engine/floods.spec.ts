@@ -78,6 +78,40 @@ describe('a flood in a webhook with limits', () => {
     expect([simulation.accepted, simulation.rows.length]).toEqual([[100], 3]);
   });
 
+  describe('after the limits are switched off', () => {
+    let simulation: BatchSimulation;
+    beforeEach(async () => {
+      simulation = await limitedWebhook();
+      simulation.policy = { ...simulation.policy, ordered: false };
+      await simulation.change();
+      simulation.reply = () => 500;
+      await simulation.add(30, { tenant: 'a', key: 'k' });
+      simulation.reply = () => 200;
+      simulation.policy = { ...simulation.policy, perTenant: null };
+    });
+    afterEach(() => simulation.kill());
+
+    it('goes into batches', async () => {
+      simulation.batch = { maxEvents: 8, maxBytes: 10_000, maxWaitMs: 0 };
+      await simulation.change();
+      await simulation.pass(3_000, 3);
+      expect(simulation.accepted).toEqual(range(0, 30));
+    });
+
+    it('does not wait for the failed events of its tenant', async () => {
+      await simulation.change();
+      expect(simulation.accepted).toEqual(range(3, 30));
+    });
+
+    it('collapses under debounce', async () => {
+      const debounce = { seconds: 0, maxSeconds: 60 };
+      simulation.policy = { ...simulation.policy, ordered: true, debounce };
+      await simulation.change();
+      await simulation.pass(3_000, 3);
+      expect(simulation.accepted).toEqual([0, 1, 2, 29]);
+    });
+  });
+
   it('loses and reorders nothing, and repeats only after a crash or a new filter', async () => {
     const name = fc.oneof(
       fc.constantFrom('publish', 'publish', 'wait'),
