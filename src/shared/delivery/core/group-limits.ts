@@ -99,13 +99,14 @@ export class GroupLimits {
     });
   }
 
-  /** Starts or stops a claim's attempt. @param tokens taken from its buckets; -1 returns one */
-  setRunning(claim: Claim, isRunning: boolean, tokens: number): void {
+  /** Starts or stops a claim's attempt. @param movesTokens whether it takes or returns tokens */
+  setRunning(claim: Claim, isRunning: boolean, movesTokens: boolean): void {
     claim.isRunning = isRunning;
     for (const scope of SCOPES) {
       const group = claim[scope];
       if (group === undefined) continue;
-      group.count(isRunning ? 1 : -1, tokens);
+      group.count(isRunning ? 1 : -1);
+      if (movesTokens) group.moveToken(claim);
       this.plan(group);
     }
   }

@@ -40,8 +40,7 @@ export class LaneLimiter {
   /** Starts the attempt of a delivery for which `reserve` has just returned true. */
   start({ claim }: Delivery): void {
     if (claim === undefined || claim.isRunning) return;
-    claim.hasPaid = true;
-    this.groups!.setRunning(claim, true, 1);
+    this.groups!.setRunning(claim, true, true);
   }
 
   /** Whether a lease that has ended may go on without exceeding a concurrency. */
@@ -55,14 +54,14 @@ export class LaneLimiter {
     this.release(delivery);
     delivery.claim = new Claim(delivery, this, false);
     this.groups!.force(delivery.claim);
-    this.groups!.setRunning(delivery.claim, true, 0);
+    this.groups!.setRunning(delivery.claim, true, false);
   }
 
   /** Takes back a start. The delivery keeps its places. @param isUnused returns its tokens too */
   stop(delivery: Delivery, isUnused = false): void {
     const { claim } = delivery;
     if (this.isClosed) return this.release(delivery);
-    if (claim?.isRunning) this.groups!.setRunning(claim, false, isUnused && claim.hasPaid ? -1 : 0);
+    if (claim?.isRunning) this.groups!.setRunning(claim, false, isUnused);
   }
 
   /** Frees the places of a delivery, or takes it out of its line. */

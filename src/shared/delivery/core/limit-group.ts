@@ -22,8 +22,8 @@ export class Claim<Item extends Member = Member> {
   previous: Claim | undefined;
   next: Claim | undefined;
   isRunning = false;
-  /** Whether its attempt has taken tokens. */
-  hasPaid = false;
+  /** When its attempt took tokens, monotonic; undefined: it took none. */
+  paidAt: number | undefined;
 
   /** @param wasScheduled whether the delivery has waited for a time, as a retry does */
   constructor(
@@ -117,10 +117,17 @@ export class Group {
   }
 
   /** Turns a reservation into a running attempt (1), or back (-1). */
-  count(change: 1 | -1, tokens: number): void {
+  count(change: 1 | -1): void {
     this.running += change;
     this.reserved -= change;
-    this.bucket?.started(this.time.now(), tokens);
+  }
+
+  /** Takes a token for a claim that has started, or returns that of one that has stopped. */
+  moveToken(claim: Claim): void {
+    if (this.bucket === undefined) return;
+    const now = this.time.now();
+    if (claim.isRunning) this.bucket.started((claim.paidAt = now));
+    else if (claim.paidAt !== undefined) this.bucket.refund(claim.paidAt, now);
   }
 
   dismiss({ isRunning }: Claim): void {

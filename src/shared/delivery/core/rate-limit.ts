@@ -41,11 +41,16 @@ export class RateLimit {
     this.perMs = perMs;
   }
 
-  /** An attempt starts, at `nextAt` or later. @param tokens -1 takes a start back */
-  started(now: number, tokens = 1): void {
+  /** An attempt starts, at `nextAt` or later. */
+  started(now: number): void {
     if (this.perMs === null) return;
     this.fill(now, this.perMs);
-    this.tokens -= tokens;
+    this.tokens -= 1;
+  }
+
+  /** Returns the token of a start, unless time has replaced it. Old tokens would make a burst. */
+  refund(startedAt: number, now: number): void {
+    if (this.perMs !== null && (now - startedAt) * this.perMs < 1) this.tokens += 1;
   }
 
   private fill(now: number, perMs: number): void {

@@ -2,6 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 
 import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import type { WriteOutcome } from '#shared/delivery/engine/testing/memory-store.js';
+import { runsOf } from './testing/leased-event.js';
 import { QueueRun, type RunOptions } from './testing/queue-run.js';
 
 const JOB = { tenant: 'a', key: undefined, type: 't', delayMs: 0, bytes: 100 };
@@ -64,6 +65,28 @@ describe('a queue with limits for each tenant', () => {
     run.simulation.partitionCount = 2;
     expect(await received(AbortSignal.timeout(2))).toEqual([]);
     run.simulation.partitionCount = 1;
+    expect(await received()).toEqual([0]);
+  });
+
+  it('extends a running lease while a partition is missing', async () => {
+    await start(ONE);
+    const runs = runsOf(await run.receive(1));
+    const extend = () =>
+      run.simulation.owner.subscriber.settle(runs, { verb: 'extend', leaseMs: 1_000 });
+    run.simulation.partitionCount = 2;
+    expect(await extend()).toEqual(['done']);
+    await run.wait(3_000, null);
+    expect(await extend()).toEqual(['elsewhere']);
+  });
+
+  it('keeps the rate when workers release old leases', async () => {
+    await start({ concurrency: null, maxPerSecond: 1 });
+    expect(await received()).toEqual([0]);
+    await run.wait(1_100, null);
+    expect(await received()).toEqual([1]);
+    await run.settle(1, { verb: 'release' });
+    expect(await received()).toEqual([]);
+    await run.wait(1_000, null);
     expect(await received()).toEqual([0]);
   });
 

@@ -237,9 +237,12 @@ export class PullSubscriber extends Subscriber {
     if (runs.some(({ results }) => results)) runs = await withTenants(runs, this.partitions);
     // A late extension takes a place, which a lease of a missing lane may have.
     const mustWait = settlement.verb === 'extend' && this.lacksLeases;
-    const lanes = runs.map(({ lease }) =>
-      mustWait ? undefined : this.partitions.get(lease.partition),
-    );
+    const lanes = runs.map(({ lease: { partition, topicId }, offsets }) => {
+      const leases = this.partitions.get(partition);
+      const waits =
+        mustWait && offsets.some((offset) => !leases?.lane.find({ topicId, offset })?.lease);
+      return waits ? undefined : leases;
+    });
     const moment = momentOf(this.services.clock);
     const applied = mapInOrderOf(
       settlement,

@@ -213,11 +213,11 @@ export class PushSubscriber extends Subscriber {
     this.breaker.started();
     try {
       const preparing = this.prepare(owned, delivery);
-      if (preparing !== undefined) {
-        await preparing;
-        if (!this.maySendNow(owned, delivery)) return this.cancelAttempt(owned, delivery);
-      }
+      if (preparing !== undefined) await preparing;
       const startedAt = this.services.clock.monotonicMs();
+      const hasOldTokens = startedAt - (delivery.claim?.paidAt ?? Infinity) > LONGEST_LOAD_MS;
+      if (preparing !== undefined && (hasOldTokens || !this.maySendNow(owned, delivery)))
+        return this.cancelAttempt(owned, delivery);
       const { accepts, bulk } = this.services;
       if (accepts.pause !== undefined || this.isBulk(owned)) {
         // The wait counts as time of the attempt, so the limit does not rise because of it.

@@ -61,6 +61,28 @@ describe('the tenants of a webhook', () => {
     expect(simulation.accepted).toEqual([1, 2, 3]);
   });
 
+  it('keep to their rate after a slow database has delayed many attempts', async () => {
+    const simulation = new BatchSimulation();
+    simulation.batch = undefined;
+    simulation.reply = () => 500;
+    await simulation.takeOver();
+    await simulation.add(3, { tenant: 'a' });
+    simulation.reply = () => 200;
+    simulation.policy = { ...simulation.policy, perTenant: { concurrency: null, maxPerSecond: 1 } };
+    const { records } = simulation.store;
+    let respond!: () => void;
+    const response = new Promise<void>((resolve) => (respond = resolve));
+    simulation.store.records = (...query) => response.then(() => records(...query));
+    await simulation.crash();
+    await simulation.pass(5_000, 4);
+    respond();
+    await simulation.pass(0);
+    expect(simulation.accepted).toHaveLength(1);
+    await simulation.pass(1_000, 2);
+    await simulation.kill();
+    expect(simulation.accepted).toEqual([0, 1, 2]);
+  });
+
   it('take turns', async () => {
     const simulation = new BatchSimulation(1_000, { catchUpBytes: 8_000 });
     simulation.batch = undefined;
