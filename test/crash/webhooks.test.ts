@@ -4,7 +4,7 @@ import { Audience, characters } from './support/audience.js';
 import { Load } from './support/load.js';
 import { createLoadTopic, RealMillrace, type Part } from './support/real-millrace.js';
 
-const { ordered, unordered, failing, hanging, hopeless } = characters;
+const { ordered, unordered, limited, failing, hanging, hopeless } = characters;
 const KEYS = 8;
 const PAUSE_MS = 50;
 const EVENTS_BETWEEN = 150;
@@ -36,7 +36,7 @@ describe('kill -9 while webhooks are delivered', () => {
 
   it('of each part loses no event, keeps the order of each key, and causes only necessary duplicates', async () => {
     await createLoadTopic(millrace, 'killed', []);
-    const invited = [ordered, unordered, failing, hanging, hopeless];
+    const invited = [ordered, unordered, limited, failing, hanging, hopeless];
     audience = await Audience.invite(millrace, 'killed', invited);
     const load = new Load(millrace, { topic: 'killed', keys: KEYS, pauseMs: PAUSE_MS });
     const disturbances: Disturbance[] = [];

@@ -63,6 +63,13 @@ const without = (...names: readonly string[]) =>
   good.filter(({ key, sequence }) => !names.includes(key + sequence));
 
 describe('the checker of webhooks', () => {
+  it('finds requests above the rate of their key', () => {
+    const faultsAt = (maxPerSecond: number) =>
+      faultsOf(good, { perKey: { concurrency: 1, maxPerSecond } });
+    expect(faultsAt(0.5)).toEqual([]);
+    expect(faultsAt(0.1)).toContain('rate: a#3 came too early');
+  });
+
   it('finds nothing if every promise was kept', () => {
     expect(checkWebhook(acknowledged, testimony)).toEqual({
       faults: [],

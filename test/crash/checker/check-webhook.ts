@@ -38,6 +38,7 @@ export interface Disturbance {
 export interface Testimony {
   /** Whether it requires the order of each key. */
   readonly ordered: boolean;
+  readonly perKey?: { readonly concurrency: 1; readonly maxPerSecond: number } | undefined;
   readonly attempts: readonly Attempt[];
   /** Message ids of its dead letters. */
   readonly deadLetters: readonly string[];
@@ -151,6 +152,23 @@ function crowding({ attempts, disturbances }: Testimony): readonly string[] {
   });
 }
 
+/**
+ * Requests of one key that came faster than its token bucket allows, away from disturbances. Each
+ * starts after the one before it has arrived, so a slow receiver cannot make them seem faster.
+ */
+function aboveRate({ attempts, disturbances }: Testimony, perSecond: number): readonly string[] {
+  const burst = 1 + perSecond / 10;
+  const count = Math.ceil(burst) + 1;
+  return [...groupBy(attempts.toSorted(coming), ({ key }) => key).values()].flatMap((ofKey) =>
+    ofKey.slice(count).flatMap((last, at) => {
+      const [since, until] = [ofKey[at]!.came.ms, last.came.ms];
+      if (disturbances.some(({ from, to }) => since <= to && until >= from)) return [];
+      const allowed = burst + ((until - since) * perSecond) / 1_000;
+      return count > allowed ? [`rate: ${nameOf(last)} came too early`] : [];
+    }),
+  );
+}
+
 const endOf = ({ ended }: Attempt): number => ended?.place ?? Infinity;
 
 /** A delivery that was followed by another one of the same event. */
@@ -209,13 +227,14 @@ export function checkWebhook(
   testimony: Testimony,
 ): WebhookVerdict {
   const fates = fatesOf(acknowledged, testimony);
-  const { ordered, attempts, deadLetters, disturbances } = testimony;
+  const { ordered, perKey, attempts, deadLetters, disturbances } = testimony;
   const repeats = repeatsOf(fates, disturbances);
   return {
     faults: [
       ...lost(fates),
       ...strangers(fates),
       ...(ordered ? [...disorder(fates), ...crowding(testimony)] : []),
+      ...(perKey ? [...crowding(testimony), ...aboveRate(testimony, perKey.maxPerSecond)] : []),
       ...unexplained(repeats),
     ],
     attempts: attempts.length,

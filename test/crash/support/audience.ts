@@ -20,6 +20,11 @@ const oneIn = (n: number, { key, sequence }: { key: number; sequence: number }):
 export const characters = {
   ordered: { name: 'ordered', settings: { ordering: 'key' } },
   unordered: { name: 'unordered', settings: { ordering: 'none' } },
+  limited: {
+    name: 'limited',
+    settings: { ordering: 'none', perKey: { concurrency: 1, maxPerSecond: 12 } },
+    manner: (delivery) => ({ status: 200, afterMs: oneIn(20, delivery) ? 400 : 0 }),
+  },
   failing: {
     name: 'failing',
     settings: { ordering: 'key' },
@@ -131,6 +136,7 @@ export class Audience {
     for (const { character, webhook, witness } of this.members) {
       const verdict = checkWebhook(acknowledged, {
         ordered: character.settings.ordering === 'key',
+        perKey: character.settings.perKey,
         attempts: witness.attempts,
         deadLetters: await webhook.deadLetters(),
         disturbances,

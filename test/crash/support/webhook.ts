@@ -6,6 +6,7 @@ import { call } from './rest.js';
 export interface WebhookSettings {
   readonly ordering?: 'none' | 'key';
   readonly maxInFlight?: number;
+  readonly perKey?: { readonly concurrency: 1; readonly maxPerSecond: number };
   readonly timeoutSeconds?: number;
   readonly batch?: { readonly maxEvents: number; readonly maxSeconds: number };
   /** Default: six pauses of a second. */
