@@ -132,7 +132,7 @@ const loads = {
 
 answerCalls({
   async measure({ system, target, load, ...options }) {
-    const queue = await systems[system].open(target, `jobs-${Date.now()}`);
+    const queue = await systems[system].open(target, `jobs-${Date.now()}`, options);
     const figures = await loads[load](queue, options);
     await queue.remove();
     return figures;

@@ -26,6 +26,14 @@ const forSeconds = (load, seconds) => (entrant, scale) =>
 const backlog = (concurrency) => (entrant, scale) =>
   run(entrant, 'backlog', { count: thousands(50_000 * scale), concurrency });
 
+/** A backlog over 10,000 keys with a limit for each. Millrace also runs it without the limit. */
+async function limitedByKey(entrant, scale) {
+  const options = { count: thousands(30_000 * scale), concurrency: 64, hasKeys: true };
+  const figures = await run(entrant, 'backlog', { ...options, perKey: { concurrency: 2 } });
+  if (entrant.system !== 'millrace') return figures;
+  return { ...figures, plain: (await run(entrant, 'backlog', options)).perSecond };
+}
+
 /** Measures a new installation of the entrant's build, right after its start. */
 const afterStart = (measure) => async (entrant, scale) => {
   const server = await systems[entrant.system].start({ root: entrant.server.target.root });
@@ -93,6 +101,16 @@ export const scenarios = {
     systems: [...BUILDS, 'graphile', 'floor'],
     measure: backlog(500),
     rows: [rate('a backlog, concurrency 500', { graphile: 1.5 })],
+  },
+  'per-key': {
+    systems: ['millrace', 'pg-boss-12'],
+    measure: limitedByKey,
+    rows: [
+      {
+        ...rate('a backlog, two at once for each key', { plain: 0.7, 'pg-boss-12': 5 }),
+        own: { plain: 'no limit' },
+      },
+    ],
   },
   keyed: {
     systems: [...BUILDS, 'bullmq', 'floor'],

@@ -15,23 +15,27 @@ import { floor } from './floor.mjs';
 
 /** Later versions need a newer Node.js than Millrace does. */
 const GRAPHILE = 'graphile-worker@0.17.3';
+/** pg-boss 10 has no groups. This version asks for Node 22, but runs this load on Node 20. */
+const PG_BOSS_WITH_GROUPS = 'pg-boss@12.40.0';
 /** Graphile Worker's options for the highest rate. */
 const BATCHING = { localQueue: { size: 500 }, completeJobBatchDelay: 0, failJobBatchDelay: 0 };
 
 const aborted = (signal) => signal.aborted || once(signal, 'abort');
 const eventOf = (data) => ({ type: 'job', data });
+const keyOf = ({ n }) => `customer-${n % 10_000}`;
 const fail = (error) => {
   throw error;
 };
 
-async function openMillrace({ origin, apiKey, root }, name) {
+async function openMillrace({ origin, apiKey, root }, name, { hasKeys, perKey }) {
   const { Millrace } = await import(join(root, 'packages/client/dist/index.js'));
   const client = new Millrace({ url: origin, apiKey, onRetry: ({ error }) => fail(error) });
-  await client.subscriptions.ensureQueue(name, { topic: name });
+  await client.subscriptions.ensureQueue(name, { topic: name, queue: perKey && { perKey } });
   const [path, params] = ['/v1/topics/{topic}/scheduled-events', { topic: name }];
   const scheduled = async (query) => (await client.request('GET', path, { params, query })).data;
   return {
-    add: (data) => client.publish(name, eventOf(data)),
+    add: (data) =>
+      client.publish(name, hasKeys ? { ...eventOf(data), key: keyOf(data) } : eventOf(data)),
     addOnce: (data, idempotencyKey) => client.publish(name, eventOf(data), { idempotencyKey }),
     schedule: (data, publishAt) => client.schedule(name, eventOf(data), { publishAt }),
     work: (handle, { concurrency, signal }) =>
@@ -66,10 +70,10 @@ async function openBullmq(connection, name) {
   };
 }
 
-async function startGraphile() {
-  await loadPackage(GRAPHILE);
+async function startOnPostgres(title) {
+  await loadPackage(title);
   const { url, pid, stop } = await startSyncedPostgres();
-  return { title: GRAPHILE, target: { url }, processes: { Postgres: pid }, stop };
+  return { title, target: { url }, processes: { Postgres: pid }, stop };
 }
 
 async function openGraphile({ url: connectionString }, identifier) {
@@ -118,11 +122,41 @@ async function openPgBoss({ url: connectionString }, name) {
   };
 }
 
+async function openPgBossGroups({ url: connectionString }, name, { perKey }) {
+  const { PgBoss } = await loadPackage(PG_BOSS_WITH_GROUPS);
+  const boss = await new PgBoss({ connectionString, supervise: false, schedule: false }).start();
+  await boss.createQueue(name);
+  return {
+    addAll: (payloads) =>
+      boss.insert(
+        name,
+        payloads.map((data) => ({ data, group: { id: keyOf(data) } })),
+      ),
+    prepare: () => boss.getDb().executeSql('VACUUM ANALYZE'),
+    /** Its best case: full batches without a polling interval. */
+    async work(handle, { concurrency: batchSize, signal }) {
+      const options = { batchSize, groupConcurrency: perKey.concurrency };
+      while (!signal.aborted) {
+        const jobs = await boss.fetch(name, options);
+        for (const { data } of jobs) handle(data);
+        const ids = jobs.map(({ id }) => id);
+        await (ids.length === 0 ? pause(10) : boss.complete(name, ids));
+      }
+    },
+    remove: () => boss.deleteAllJobs().then(() => boss.stop({ graceful: false })),
+  };
+}
+
 export const systems = {
   millrace: { name: 'Millrace', start: millrace.start, open: openMillrace },
   before: { name: 'the earlier build', start: millrace.start, open: openMillrace },
   bullmq: { name: 'BullMQ', start: bullmq.start, open: openBullmq },
-  graphile: { name: 'Graphile Worker', start: startGraphile, open: openGraphile },
+  graphile: { name: 'Graphile Worker', start: () => startOnPostgres(GRAPHILE), open: openGraphile },
   'pg-boss': { name: 'pg-boss', start: pgBoss.start, open: openPgBoss },
+  'pg-boss-12': {
+    name: 'pg-boss 12',
+    start: () => startOnPostgres(PG_BOSS_WITH_GROUPS),
+    open: openPgBossGroups,
+  },
   floor: { name: 'the floor', ...floor },
 };
