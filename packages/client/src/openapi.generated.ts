@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 00bace30316181bacc4dee31358fb24a9143bd3ca1b7b990b04631b8bbdaf46f
+ * Source: d98e3fde48c0508ac74f786a787a9123efd1c3224a893015dfcd53425077f8e3
  */
 export interface paths {
     "/livez": {

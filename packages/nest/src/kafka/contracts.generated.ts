@@ -280,6 +280,27 @@ export interface components {
                     readonly deadLetters: number;
                     /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                     readonly oldestAgeSeconds: number;
+                    /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
+                    readonly limited?: number;
+                    /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
+                    readonly limitedGroups?: readonly {
+                        /** @enum {string} */
+                        readonly limit: "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
+                        readonly tenant: string | null;
+                        /** @description Its first 200 bytes. Null for a tenant's limit, and for the scope `read`. */
+                        readonly key: string | null;
+                        readonly waiting: number;
+                    }[];
+                    /**
+                     * Format: date-time
+                     * @description The newest event that `perTenant` did not apply to.
+                     */
+                    readonly lastWithoutTenantAt?: string;
+                    /**
+                     * Format: date-time
+                     * @description The newest event that `perKey` or `debounce` did not apply to.
+                     */
+                    readonly lastWithoutKeyAt?: string;
                     /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                     readonly undecodable?: {
                         /** @description Those that it got as bytes. */
@@ -374,7 +395,7 @@ export interface components {
                      * @description Why there are none although messages wait.
                      * @enum {string}
                      */
-                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
+                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit" | "limited";
                     /** @description The reason in words, and how to end it. */
                     readonly message?: string;
                     /** @description The result for each receipt in `ack`, in the same order. Each is final. */
@@ -1136,7 +1157,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1485,7 +1506,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -2150,7 +2171,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2215,7 +2236,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2264,7 +2285,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2436,7 +2457,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
