@@ -283,7 +283,8 @@ export class LaneJournal {
       expiredLeases: delivery.expiredLeases || undefined,
       firstDeliveredAt: delivery.firstDeliveredAt ?? undefined,
       endedLease: delivery.endedLease ?? undefined,
-      burst: (isWaiting(delivery) && delivery.burst) || undefined,
+      // A released message waits again in the place of those that it has superseded.
+      burst: ((isWaiting(delivery) || delivery.lease) && delivery.burst) || undefined,
       record: isStored ? record : null,
       summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
       error: delivery.error,

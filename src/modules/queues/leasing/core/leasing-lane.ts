@@ -349,6 +349,7 @@ export class LeasingLane implements LaneKind {
     this.base.order.withdraw(delivery);
     delivery.lease = lease;
     delivery.lastLease = lease;
+    delivery.due = due;
     this.leases.set(delivery, due ?? 0);
     this.base.order.limits.occupy(delivery);
   }

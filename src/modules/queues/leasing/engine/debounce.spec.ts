@@ -50,6 +50,10 @@ describe('a debounced queue', () => {
     await run.cancel(0);
     await run.wait(3_000, null);
     expect(await receive()).toEqual([1]);
+    await run.crash();
+    await run.settle(0, { verb: 'release' });
+    await run.cancel(0);
+    expect(await receive()).toEqual([1]);
   });
 
   it('keeps maxSeconds through a handover, and reports no stall meanwhile', async () => {
