@@ -135,6 +135,7 @@ export function encodeEvent(
   id: string | undefined,
   options?: EventOptions,
 ): string {
+  if (Array.isArray(event)) throw eventInvalid('it is a list. Make one call for each event');
   const { type, source, data, key, subject, time, tenant, extensions } = event;
   const unknown =
     Object.keys(event).find((name) => !FIELDS.has(name)) ??

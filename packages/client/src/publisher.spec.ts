@@ -220,6 +220,10 @@ describe('publish', () => {
     });
   });
 
+  it.each<[object]>([[[]], [[{ data: 1 }]]])('rejects the list %j', async (list) => {
+    await expect(setUp().millrace.publish('t', list)).rejects.toThrow('one call for each event');
+  });
+
   it('spells an unknown field as an extension', async () => {
     const event: object = { orderId: 60 };
     await expect(setUp().millrace.publish('t', event)).rejects.toThrow('as "orderid"');
