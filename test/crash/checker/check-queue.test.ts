@@ -1,5 +1,6 @@
 import { ConcurrencyChecker } from './check-concurrency.js';
 import { checkQueue, type Ack, type Message, type Received } from './check-queue.js';
+import { RateChecker } from './check-rate.js';
 
 const first: Message = { messageId: 'first', key: 'a', partition: 0, offset: 0 };
 const second: Message = { ...first, messageId: 'second', offset: 1 };
@@ -41,6 +42,19 @@ describe('the checker of queues', () => {
     lease('l', 12);
     lease('l', 13);
     expect([...checker.faults]).toEqual(['concurrency: 3 of a', 'concurrency: 2 of l']);
+  });
+
+  it.each([
+    [{}, 1],
+    [{ cameAt: 100 }, 0],
+    [{ tenant: 'b' }, 0],
+    [{ owner: 'next' }, 0],
+  ])('counts a lease with %j after a full burst as %i faults of the rate', (change, faults) => {
+    const checker = new RateChecker(10);
+    const lease = { tenant: 'a', owner: 'first', askedAt: 0, cameAt: 0 };
+    for (let count = 0; count < 10; count += 1) checker.received(lease);
+    checker.received({ ...lease, ...change });
+    expect(checker.faults.size).toBe(faults);
   });
 
   it('lets debounce skip only a message that never came and is not the last of its key', () => {

@@ -8,6 +8,7 @@ import {
   type Message,
   type Received,
 } from '../checker/check-queue.js';
+import { RateChecker } from '../checker/check-rate.js';
 import type { Target } from './load.js';
 import { call } from './rest.js';
 
@@ -43,6 +44,9 @@ const NO_RESPONSE = 0;
 /** Whether a request with this status may have had no effect, and must be sent again. */
 export const isUndecided = (status: number): boolean => status === NO_RESPONSE || status === 503;
 
+/** A receipt begins with its topic, partition, seek and owner's epoch. */
+const ownerOf = (receipt: string): string => receipt.split('~', 5).join();
+
 /** The REST routes of a queue. Records every response for the checker. */
 export class WatchedQueue {
   /** Results `ok` of acks so far. */
@@ -60,6 +64,7 @@ export class WatchedQueue {
     private readonly ordered: boolean,
     private readonly keepsResults: boolean,
     private readonly concurrency: ConcurrencyChecker,
+    private readonly rate: RateChecker,
     private readonly debounced: boolean,
   ) {}
 
@@ -96,6 +101,7 @@ export class WatchedQueue {
       queue.ordering === 'key' || debounced,
       settings.resultSeconds != null,
       new ConcurrencyChecker(most),
+      new RateChecker(perTenant?.maxPerSecond),
       debounced,
     );
   }
@@ -103,6 +109,7 @@ export class WatchedQueue {
   /** Waits up to a second for messages. */
   async receive(target: Target, max: number): Promise<{ status: number; messages: RestLease[] }> {
     const askedAt = this.tick();
+    const began = performance.now();
     const answer = await this.post(target, 'receive', { max, waitSeconds: 1 });
     const cameAt = this.tick();
     const messages = (answer.messages ?? []).map(({ event, ...rest }) => ({
@@ -113,6 +120,9 @@ export class WatchedQueue {
     }));
     for (const each of messages)
       this.concurrency.received({ ...each, endsAt: Date.parse(each.leaseExpiresAt) }, Date.now());
+    const times = { askedAt: began, cameAt: performance.now() };
+    for (const { tenant, receipt } of messages)
+      this.rate.received({ tenant, owner: ownerOf(receipt), ...times });
     this.received.push(...messages.map((message) => ({ ...message, askedAt, cameAt })));
     this.allow([200], answer.status, answer);
     return { status: answer.status, messages };
@@ -174,6 +184,7 @@ export class WatchedQueue {
     const faults = [
       ...unexpected,
       ...this.concurrency.faults,
+      ...this.rate.faults,
       ...checkQueue(published, { ordered, debounced, received, acks }),
     ];
     return faults.map((fault) => `${id}: ${fault}`);

@@ -138,7 +138,7 @@ export async function faultsOfQueues(
     await WatchedQueue.create(millrace, topic, { ordering: 'key', resultSeconds: 3_600 }),
     await WatchedQueue.create(millrace, topic, { ordering: 'none' }),
     await WatchedQueue.create(millrace, topic, {
-      perTenant: { concurrency: 4, maxPerSecond: 100 },
+      perTenant: { concurrency: 4, maxPerSecond: 20 },
       perKey: { concurrency: 2, maxPerSecond: null },
     }),
   ];

@@ -34,11 +34,19 @@ async function deliveries({ request }: Session, { id, kind, queue }: Subscriptio
   const params = { id };
   const found: Unfinished[] = [];
   const question = kind === 'queue' ? 'Does a worker run, and return?' : 'Does its URL respond?';
+  // The counts come first, so that the list has every failure that they include.
+  const counts =
+    (queue?.perTenant ?? queue?.perKey) &&
+    (await request('GET', '/v1/queues/{id}/stats', { params }));
+  const isBlocked =
+    counts && counts.blocked > 0 && counts.ready + counts.leased + counts.unread === 0;
   const events = await entriesOf(async (query) => {
     const page = await request('GET', '/v1/subscriptions/{id}/waiting', { params, query });
     for (const { partition, floorOffset, behind } of query.cursor ? [] : page.partitions!) {
       const text = `partition ${partition} is unfinished from offset ${floorOffset}.`;
-      if (behind?.reason !== 'breaker') found.push({ text: `${text} ${question}` });
+      if (isBlocked && behind && page.data.length > 0)
+        found.push({ text: `${text} It waits for earlier messages.`, needs: 'time' });
+      else if (behind?.reason !== 'breaker') found.push({ text: `${text} ${question}` });
       else found.push({ text: `${text} Its breaker is open.`, needs: 'time' });
     }
     return page;

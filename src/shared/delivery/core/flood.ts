@@ -9,7 +9,7 @@ export interface Flood {
   readonly name: string;
   from: number;
   until: number;
-  /** How many events wait. Events that were cancelled or have expired may still count. */
+  /** How many events wait. Events that were resent or have expired may still count. */
   count: number;
 }
 

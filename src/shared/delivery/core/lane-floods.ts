@@ -97,7 +97,9 @@ export class LaneFloods {
   }
 
   /** Takes an event out of its flood, if it has one, because it has ended or has a row. */
-  exclude(offset: number): void {
+  exclude(offset: number, event?: GroupedEvent): void {
+    const flood = event && this.holding(event);
+    if (flood !== undefined && flood.count > 0) flood.count -= 1;
     if (this.mayHave(offset)) this.addException(offset);
   }
 

@@ -37,6 +37,8 @@ export class LaneOrder {
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
   private readonly dues = new DueHeap<Delivery>();
+  /** These run although they still wait in the lines of their keys. See `resume`. */
+  private readonly outOfTurn = new Set<Delivery>();
   private retryTurn = false;
   private blockedBytes = 0;
 
@@ -169,6 +171,10 @@ export class LaneOrder {
   /** Puts the delivery before the other ready ones of its tenant. */
   putFirst(delivery: Delivery): void {
     if (this.held.has(delivery)) return this.giveWay(delivery);
+    if (this.endOutOfTurn(delivery)) {
+      this.limits.release(delivery);
+      return this.block(delivery);
+    }
     delivery.state = 'ready';
     this.limits.stop(delivery);
     if (this.limits.reserve(delivery)) this.ready.putFirst(delivery);
@@ -179,6 +185,7 @@ export class LaneOrder {
     this.limits.release(delivery);
     delivery.due = due;
     if (this.held.has(delivery)) return this.giveWay(delivery);
+    if (this.endOutOfTurn(delivery)) return this.block(delivery);
     delivery.state = 'retrying';
     if (delivery.burst !== null) this.bursts.waiting.delete(delivery);
     this.dues.set(delivery, delivery.skipsSchedule ? AT_ONCE : due);
@@ -197,6 +204,17 @@ export class LaneOrder {
       this.blockedBytes -= delivery.bytes;
     }
     this.dues.delete(delivery);
+    delivery.state = 'in-flight';
+  }
+
+  /**
+   * Makes a restored delivery `in-flight`, because its lease goes on. A key can have several leases
+   * from before it was ordered. Each keeps its place in the key's line.
+   */
+  resume(delivery: Delivery): void {
+    if (delivery.state !== 'blocked') return this.withdraw(delivery);
+    this.blockedBytes -= delivery.bytes;
+    this.outOfTurn.add(delivery);
     delivery.state = 'in-flight';
   }
 
@@ -268,6 +286,7 @@ export class LaneOrder {
     this.limits.release(delivery);
     this.dues.delete(delivery);
     this.held.delete(delivery);
+    if (this.endOutOfTurn(delivery)) this.keys.withdraw(delivery);
     const next = this.keys.leave(delivery);
     if (next !== undefined) this.unblock(next);
     return next;
@@ -356,6 +375,11 @@ export class LaneOrder {
     }
   }
 
+  /** @returns whether the delivery ran out of turn */
+  private endOutOfTurn(delivery: Delivery): boolean {
+    return this.outOfTurn.size > 0 && this.outOfTurn.delete(delivery);
+  }
+
   private block(delivery: Delivery): void {
     delivery.state = 'blocked';
     this.blockedBytes += delivery.bytes;
@@ -370,6 +394,7 @@ export class LaneOrder {
 
   /** No earlier delivery of the key is left, so this one becomes ready or waits until it is due. */
   private unblock(delivery: Delivery): void {
+    if (this.endOutOfTurn(delivery)) return;
     if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
     if (delivery.burst !== null) this.bursts.wait(delivery);
     else if (delivery.due !== null) this.wait(delivery, delivery.due);

@@ -96,6 +96,13 @@ const LOWEST_DELAYED = `(
     ORDER BY "offset" LIMIT 1) AS lowest
   WHERE l.subscription_uid = uid)`;
 
+/** The oldest parked event of each partition. The window of a flood is older than its range. */
+const LOWEST_PARKED = `(
+  SELECT json_object_agg(partition, json_build_array(topic_id, "offset")) FROM (
+    SELECT partition, topic_id, min("offset") AS "offset"
+    FROM pending_records JOIN partition_floors USING (topic, partition, topic_id)
+    WHERE subscription_uid = uid AND state = 'parked' GROUP BY 1, 2) AS lowest)`;
+
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
 export const laneTables: KindTables = {
   status: {
@@ -107,6 +114,7 @@ export const laneTables: KindTables = {
     manager.query(
       `SELECT uid, positions, waiting, retrying, "deadLetters", "failingSince", failure, stall,
          "limitedAt", "onlyLimitedAt", debounced,
+         CASE WHEN waiting > 0 AND limited.uid IS NOT NULL THEN ${LOWEST_PARKED} END AS parked,
          least(untried_due, delayed_due) AS "firstDue",
          CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
        FROM (

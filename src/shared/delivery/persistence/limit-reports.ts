@@ -24,7 +24,8 @@ export const AWAITED_LIMIT = `(
 
 /** SQL: the `BacklogFacts` about the limits of the subscriptions `$1`. */
 export const LIMIT_FACTS = `
-  SELECT subscription_uid AS uid, max(limited_at) AS "limitedAt", max(only_limited_at) AS "onlyLimitedAt"
+  SELECT subscription_uid AS uid, json_object_agg(partition, limited_at) AS "limitedAt",
+    max(only_limited_at) AS "onlyLimitedAt"
   FROM limit_reports WHERE subscription_uid = ANY ($1) GROUP BY 1`;
 
 function rowOf(report: LimitReport) {

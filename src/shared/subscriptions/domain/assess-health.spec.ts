@@ -139,11 +139,26 @@ describe("a subscription's health", () => {
   it('raises no alert while events wait for a limit, but does when its workers have gone', () => {
     const queue = new Checked({});
     queue.at(0);
-    queue.facts = { limitedAt: START + 399_000, onlyLimitedAt: START + 399_000 };
+    queue.facts = { limitedAt: { 0: START + 399_000 }, onlyLimitedAt: START + 399_000 };
     expect(queue.at(400)).toBe('behind limited');
-    queue.facts = { ...queue.facts, limitedAt: START + 799_000 };
+    queue.facts = { ...queue.facts, limitedAt: { 0: START + 799_000 } };
     expect([queue.at(800), queue.alerts]).toEqual(['behind slow', []]);
     expect(queue.at(1_100)).toBe('stalled no-progress');
+  });
+
+  it('stalls although events of another partition wait for a limit', () => {
+    const queue = new Checked();
+    queue.facts = { limitedAt: { 0: null, 1: START + 399_000 } };
+    expect(queue.at(0, 400)).toBe('stalled no-progress');
+  });
+
+  it.each(['queue', 'webhook'])('warns before a parked event of a limited %s expires', (kind) => {
+    const limited = new Checked({ kind });
+    limited.retention = { ms: 800_000, bytes: Infinity };
+    limited.facts = { positions: { 0: ['log', 10] }, parked: { 0: ['log', 3] } };
+    expect([limited.at(0, 399), limited.at(400)]).toEqual(['healthy', 'behind short-retention']);
+    expect(limited.watch.isCaughtUp(limited.state, { uid: 'a', ...limited.facts })).toBe(false);
+    expect([limited.health.losesAt, limited.alerts]).toEqual([iso(800), ['expiring']]);
   });
 
   it('stalls and warns if no worker takes a delayed message that its position has passed', () => {

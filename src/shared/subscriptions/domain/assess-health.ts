@@ -183,8 +183,7 @@ function standstill(
   if (wait.offlineSince !== null && now - wait.offlineSince >= limits.failsAfterMs)
     return verdict('stalled', 'partition-offline', 'Kafka does not serve all of its topic.');
   if (status !== 'active' || wait.unmovedSince === null) return undefined;
-  // A tenant or key at its limit holds the position, although the subscription works.
-  const unmovedSince = Math.max(wait.unmovedSince, Date.parse(since), facts.limitedAt ?? 0);
+  const unmovedSince = Math.max(wait.unmovedSince, Date.parse(since));
   // Only progress ends a standstill. Another process may have watched it for longer than this one.
   const lasts = (reason: HealthReason, ms: number): boolean =>
     now - unmovedSince >= ms ||

@@ -25,8 +25,13 @@ export interface BacklogFacts {
   readonly delayed?: Readonly<
     Record<string, readonly [topicId: string, offset: number, due: number]>
   > | null;
-  /** When events last waited for a limit while the consumer worked or had nothing to get, Unix ms. */
-  readonly limitedAt?: number | null;
+  /** With limits: the lowest parked event by partition. Only the log has its record. */
+  readonly parked?: Readonly<Record<string, readonly [topicId: string, offset: number]>> | null;
+  /**
+   * By partition: when events last waited for a limit while the consumer worked or had nothing to
+   * get, in Unix milliseconds.
+   */
+  readonly limitedAt?: Readonly<Record<string, number | null>> | null;
   /** When events last waited for a limit, and none for the consumer, Unix milliseconds. */
   readonly onlyLimitedAt?: number | null;
   readonly hasReader?: boolean;

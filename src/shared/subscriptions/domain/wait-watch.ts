@@ -31,8 +31,8 @@ export interface Place {
   sample?: Sample & Place['range'] & { readonly takenAt: number };
 }
 
-/** The oldest delayed message of a queue in one partition. Its position has passed it. */
-interface DelayedPlace extends Place {
+/** The oldest delayed or parked event of one partition. The position has passed it. */
+interface PassedPlace extends Place {
   readonly offset: number;
   readonly due: number;
 }
@@ -65,7 +65,8 @@ function lifeOf({ sample, range }: Place, retention: Retention | undefined, now:
 /** Follows the positions of one subscription from check to check. Pure. */
 export class WaitWatch {
   standings: readonly Standing[] = [];
-  private delayed: readonly DelayedPlace[] = [];
+  private delayed: readonly PassedPlace[] = [];
+  private parked: readonly PassedPlace[] = [];
   /** The earliest due time of the delayed messages, and since when no worker has taken one. */
   private firstDue: { readonly at: number; readonly unmovedSince: number } | undefined;
   private offlineSince: number | null = null;
@@ -75,7 +76,7 @@ export class WaitWatch {
 
   /** The places that need a sample. */
   get waiting(): readonly Place[] {
-    return [...this.standings.filter(({ waits }) => waits), ...this.delayed];
+    return [...this.standings.filter(({ waits }) => waits), ...this.delayed, ...this.parked];
   }
 
   /** @param partitions how many the topic has */
@@ -88,12 +89,14 @@ export class WaitWatch {
     const isOffline = ends === undefined || ends.offsets.size < partitions;
     this.offlineSince = isOffline ? (this.offlineSince ?? now) : null;
     const known = new Map(this.standings.map((each) => [each.partition, each]));
-    const { delayed, firstDue } = this;
-    [this.standings, this.delayed, this.firstDue] = [[], [], undefined];
+    const { delayed, parked, firstDue } = this;
+    [this.standings, this.delayed, this.parked, this.firstDue] = [[], [], [], undefined];
     if (ends === undefined || starts?.topicId !== ends.topicId) return;
     const { topicId } = ends;
     const begin = this.wasStalled ? 0 : now;
     this.wasStalled = false;
+    // A tenant or key at its limit holds the position, although the subscription works.
+    const limitedAt = (partition: number): number => facts.limitedAt?.[partition] ?? 0;
     this.standings = Array.from(ends.offsets, ([partition, to]): Standing => {
       const before = known.get(partition);
       const position = positionOf(state, facts, partition);
@@ -107,20 +110,26 @@ export class WaitWatch {
         position,
         range: { topicId, from, to },
         positionSince: isSame ? before.positionSince : now,
-        unmovedSince: hasWaited ? before.unmovedSince : begin,
+        unmovedSince: Math.max(hasWaited ? before.unmovedSince : begin, limitedAt(partition)),
         waits,
         startOffset,
         epoch: isSame ? before.epoch : undefined,
         sample: waits ? before?.sample : undefined,
       };
     });
+    this.parked = passedPlaces(facts.parked, this.standings, parked, now);
     if (state.kind !== 'queue' || !facts.firstDue) return;
-    this.delayed = delayedPlaces(facts, this.standings, delayed, now);
+    this.delayed = passedPlaces(facts.delayed, this.standings, delayed, now);
     const at = facts.firstDue.getTime();
     const isUnmoved =
       firstDue?.at === at &&
       delayed.every(({ partition, offset }) => facts.delayed?.[partition]?.[1] === offset);
-    this.firstDue = isUnmoved ? firstDue : { at, unmovedSince: Math.max(at, begin) };
+    const since = isUnmoved ? firstDue.unmovedSince : Math.max(at, begin);
+    // Delayed messages stay in their rows while their group waits in any partition.
+    this.firstDue = {
+      at,
+      unmovedSince: Math.max(since, ...Array.from(ends.offsets.keys(), limitedAt)),
+    };
   }
 
   /** The result of the last `observe`, with the samples that were set since. */
@@ -133,6 +142,8 @@ export class WaitWatch {
       return { oldestAt: at, unmovedSince, losesAt, expiringAt: (at + losesAt) / 2 };
     });
     times.push(...this.delayedTimes(retention, now));
+    for (const life of this.parked.map((place) => lifeOf(place, retention, now)))
+      if (life) times.push({ losesAt: life.losesAt, expiringAt: (life.at + life.losesAt) / 2 });
     const earliest = (field: keyof Times): number | null => {
       const time = Math.min(...times.map((each) => each[field] ?? Infinity));
       return time < now + A_CENTURY_MS ? Math.round(time) : null;
@@ -146,7 +157,7 @@ export class WaitWatch {
       isComplete:
         this.offlineSince === null &&
         this.standings.every(({ waits, sample }) => waits === false || sample !== undefined) &&
-        this.delayed.every(({ sample }) => sample !== undefined),
+        [...this.delayed, ...this.parked].every(({ sample }) => sample !== undefined),
     };
   }
 
@@ -182,7 +193,7 @@ export class WaitWatch {
 
   /** Whether the subscription is at the end of every partition, and will read what comes next. */
   isCaughtUp(state: SubscriptionState, facts: BacklogFacts): boolean {
-    return isReading(state, facts) && this.isAtAllEnds;
+    return isReading(state, facts) && !facts.parked && this.isAtAllEnds;
   }
 
   /** Whether the subscription is a queue that has no message in any state. */
@@ -202,17 +213,17 @@ export class WaitWatch {
   }
 }
 
-function delayedPlaces(
-  { delayed }: BacklogFacts,
+function passedPlaces(
+  byPartition: BacklogFacts['delayed' | 'parked'],
   standings: readonly Standing[],
-  earlier: readonly DelayedPlace[],
+  earlier: readonly PassedPlace[],
   now: number,
-): readonly DelayedPlace[] {
+): readonly PassedPlace[] {
   const known = new Map(earlier.map((each) => [each.partition, each]));
   return standings.flatMap(({ partition, range, startOffset }) => {
-    const lowest = delayed?.[partition];
+    const lowest = byPartition?.[partition];
     if (lowest === undefined) return [];
-    const [topicId, offset, due] = lowest;
+    const [topicId, offset, due = 0] = lowest;
     const from = Math.max(offset, startOffset);
     if (topicId !== range.topicId || from >= range.to) return [];
     const before = known.get(partition);

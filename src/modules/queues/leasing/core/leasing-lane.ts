@@ -1,6 +1,7 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import { Delivery } from '#shared/delivery/core/delivery.js';
+import type { GroupedEvent } from '#shared/delivery/core/flood.js';
 import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
 import type { LaneKind, LaneOptions, Offer } from '#shared/delivery/core/lane-options.js';
 import { Lane } from '#shared/delivery/core/lane.js';
@@ -251,12 +252,12 @@ export class LeasingLane implements LaneKind {
    * Applies a late ack of an event that the lane has not read yet, for example after a change of
    * owner. The event gets a `done` row, so the lane skips it later.
    */
-  settleUnread(offset: number): void {
+  settleUnread(offset: number, event?: GroupedEvent): void {
     const { topicId } = this.options;
     const delivery = new Delivery({ topicId, offset, recordKey: null, ordered: false, readAt: 0 });
     delivery.state = 'acknowledged';
     this.acknowledged.add(delivery);
-    this.base.floods.exclude(offset);
+    this.base.floods.exclude(offset, event);
     this.base.contents.deliveries.add(delivery);
     this.base.rows.keep(delivery);
   }
@@ -342,11 +343,12 @@ export class LeasingLane implements LaneKind {
     if (state !== 'retry' || delivery === undefined) return;
     if (lease === undefined) return this.delays.admit(delivery);
     if (stored.wasPacked) this.young.unpacked(delivery);
-    const continues = delivery.state === 'retrying' && lease.seek === this.base.reading.seek;
+    const waits = delivery.state === 'retrying' || delivery.state === 'blocked';
+    const continues = waits && lease.seek === this.base.reading.seek;
     if (lease.cancelled && !continues) return this.endCancelled(delivery);
-    if (delivery.state !== 'retrying') return;
-    if (lease.seek !== this.base.reading.seek) return this.base.order.wait(delivery, 0);
-    this.base.order.withdraw(delivery);
+    if (!continues && delivery.state === 'retrying') this.base.order.wait(delivery, 0);
+    if (!continues) return;
+    this.base.order.resume(delivery);
     delivery.lease = lease;
     delivery.lastLease = lease;
     delivery.due = due;

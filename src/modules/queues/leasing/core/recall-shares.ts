@@ -4,6 +4,8 @@ import type { Delivery } from '#shared/delivery/core/delivery.js';
 /** How many recalled messages of one tenant, and of one key, may wait in memory. */
 const OF_TENANT = 100;
 const OF_KEY = 20;
+/** The share of either once half of the room is taken, so that hundreds of groups fit. */
+const SMALL_SHARE = 4;
 
 type Member = Pick<Delivery, 'tenant' | 'recordKey'>;
 
@@ -14,24 +16,36 @@ type Member = Pick<Delivery, 'tenant' | 'recordKey'>;
 export class RecallShares {
   private readonly tenants = new Map<string, number>();
   private readonly keys = new Map<string, number>();
+  private total = 0;
 
-  constructor(private readonly settings: FlowSettings) {}
+  /** @param room how many recalled messages the queue may have */
+  constructor(
+    private readonly settings: FlowSettings,
+    private readonly room: number,
+  ) {}
 
   /** The tenants and the order keys that have used over half of their share. */
   get crowded(): { readonly tenants: readonly string[]; readonly keys: readonly string[] } {
     const above = (counts: Map<string, number>, share: number): string[] =>
-      [...counts].flatMap(([name, count]) => (count > share / 2 ? [name] : []));
+      [...counts].flatMap(([name, count]) => (count > this.shareOf(share) / 2 ? [name] : []));
     return { tenants: above(this.tenants, OF_TENANT), keys: above(this.keys, OF_KEY) };
   }
 
-  /** Counts a message if its shares have room. @returns whether they have */
-  add({ tenant, recordKey }: Member): boolean {
-    const ofTenant = this.settings.perTenant && tenant ? (this.tenants.get(tenant) ?? 0) + 1 : 0;
-    const ofKey =
-      this.settings.perKey && recordKey !== null ? (this.keys.get(recordKey) ?? 0) + 1 : 0;
-    if (ofTenant > OF_TENANT || ofKey > OF_KEY) return false;
-    if (ofTenant > 0) this.tenants.set(tenant!, ofTenant);
-    if (ofKey > 0) this.keys.set(recordKey!, ofKey);
-    return true;
+  /** Whether the shares of a message's tenant and key have room for it. */
+  hasRoomFor({ tenant, recordKey }: Member): boolean {
+    const ofTenant = tenant ? (this.tenants.get(tenant) ?? 0) : 0;
+    const ofKey = recordKey === null ? 0 : (this.keys.get(recordKey) ?? 0);
+    return ofTenant < this.shareOf(OF_TENANT) && ofKey < this.shareOf(OF_KEY);
+  }
+
+  add({ tenant, recordKey }: Member): void {
+    const { settings, tenants, keys } = this;
+    this.total += 1;
+    if (settings.perTenant && tenant) tenants.set(tenant, (tenants.get(tenant) ?? 0) + 1);
+    if (settings.perKey && recordKey !== null) keys.set(recordKey, (keys.get(recordKey) ?? 0) + 1);
+  }
+
+  private shareOf(full: number): number {
+    return this.total < this.room / 2 ? full : SMALL_SHARE;
   }
 }

@@ -109,7 +109,7 @@ function cancelUnread(
   if (!isInFlood && contents.isSettled(message.offset, owned.owner.liveOffset)) return 'absent';
   // The search for the events that an outdated filter has missed would bring it back.
   if (reading.filterRevision < message.filterRevision) return 'absent';
-  lane.settleUnread(message.offset);
+  lane.settleUnread(message.offset, event);
   journal.endedEarly(message, 'cancelled');
   return 'cancelled';
 }

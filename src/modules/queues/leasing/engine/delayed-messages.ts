@@ -169,18 +169,24 @@ export class DelayedMessages implements DelayKeeper {
     return this.services.clock.now().getTime();
   }
 
-  /** Recalled messages leave rows for others. The next part comes when half of them are gone. */
+  /** Recalled messages leave rows for others. */
+  private get mostRecalled(): number {
+    return Math.ceil(this.services.maxPending / 2);
+  }
+
+  /** The next part comes when half of the room is free. Limited messages stay, so then a tenth will do. */
   private get room(): number {
-    const { budget, partitions } = this.queue;
-    const most = Math.ceil(this.services.maxPending / 2);
+    const { budget, groups, partitions } = this.queue;
+    const most = this.mostRecalled;
     let recalled = 0;
     for (const { lane } of partitions.values()) recalled += lane.delays.recalledCount;
-    return recalled > most / 2 ? 0 : Math.min(most - recalled, budget.maximum - budget.held);
+    if (recalled > most * (groups.isOn ? 0.9 : 0.5)) return 0;
+    return Math.min(most - recalled, budget.maximum - budget.held);
   }
 
   private get shares(): RecallShares {
     const { groups, partitions } = this.queue;
-    const shares = new RecallShares(groups.settings);
+    const shares = new RecallShares(groups.settings, this.mostRecalled);
     for (const { lane } of groups.isOn ? partitions.values() : [])
       for (const delivery of lane.delays.allRecalled) shares.add(delivery);
     return shares;
@@ -249,10 +255,12 @@ export class DelayedMessages implements DelayKeeper {
         continue;
       }
       const recordKey = record.orderKey?.toString('latin1') ?? null;
-      if (!shares.add({ tenant: record.tenant, recordKey })) {
+      const member = { tenant: record.tenant, recordKey };
+      if (!shares.hasRoomFor(member)) {
         this.deferred(record.due ?? 0);
         continue;
       }
+      shares.add(member);
       leases.lane.recall(record, clock.monotonicMs());
       leases.owned.progressed();
       this.isUnsaved = true;

@@ -48,6 +48,9 @@ describe('a flood in a queue with limits', () => {
   it('leaves maxOutstanding to others if all its messages fail', async () => {
     await start({ perTenant: ONE, maxOutstanding: 5 }, eventsOf(20, 'a'));
     while ((await receive()).length > 0) await run.settle(0, { verb: 'nack', delayMs: 9_000 });
+    // The test kit concludes from these counts that only time helps.
+    const counts = await run.simulation.owner.subscriber.counts();
+    expect(counts).toMatchObject({ ready: 0, leased: 0, blocked: 17, unreadFrom: { 0: 20 } });
     await run.publish(eventsOf(1, 'b'));
     expect(await receive()).toEqual([20]);
     await run.drain();
@@ -78,6 +81,7 @@ describe('a flood in a queue with limits', () => {
     await start({ perTenant: ONE }, eventsOf(9, 'a'));
     await receive();
     await run.cancel(1);
+    expect(await run.simulation.owner.subscriber.counts()).toMatchObject({ ready: 7, leased: 1 });
     expect(run.simulation.store.model.lane?.floods?.except).toEqual([7]);
     await run.drain();
   });

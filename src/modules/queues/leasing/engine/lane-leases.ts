@@ -369,7 +369,7 @@ export class LaneLeases {
       const { contents, floods } = this.lane.base;
       const waits = (event && floods.has(event)) || !contents.isSettled(offset, liveOffset);
       if (lease.topicId !== topicId || !waits) return 'settled';
-      this.lane.settleUnread(offset);
+      this.lane.settleUnread(offset, event);
       this.recordAck(this.lane.find(position)!, this.moment, result);
       return 'done';
     }

@@ -1,5 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
+import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import type { WriteOutcome } from '#shared/delivery/engine/testing/memory-store.js';
 import { runsOf } from './testing/leased-event.js';
@@ -117,6 +118,49 @@ describe('a queue with limits for each tenant', () => {
     expect([first.length, first.at(-1)]).toEqual([2, 230]);
     await run.drain();
   });
+
+  it('lets a delayed message pass the floods of several tenants', async () => {
+    run = new QueueRun({ ordered: false, maxOutstanding: 1_000, maxPending: 120, perTenant: ONE });
+    await run.simulation.takeOver();
+    const tenants = [...`${'a'.repeat(40)}${'b'.repeat(30)}${'c'.repeat(30)}d`];
+    await run.publish(tenants.map((tenant) => ({ ...JOB, tenant, delayMs: 9_000 })));
+    while (run.simulation.store.model.delayed.length < tenants.length) {
+      await received(AbortSignal.timeout(2));
+      await run.wait(0, null);
+    }
+    await run.wait(9_000, null);
+    // Each tenant may need a search of its own.
+    const offsets: number[] = [];
+    for (let search = 0; search < 4; search += 1) offsets.push(...(await received()));
+    expect(offsets).toContain(100);
+  });
+
+  it.each([{ ordered: true }, { debounce: { seconds: 0, maxSeconds: 1 } }])(
+    'keeps all leases of a key through a handover after a change to %j',
+    async (change) => {
+      const perTenant = { ...ONE, concurrency: 5 };
+      run = new QueueRun({ ordered: false, maxOutstanding: 1_000, perTenant });
+      const { simulation } = run;
+      await simulation.takeOver();
+      await run.publish([...'kkkkk'].map((key) => ({ ...JOB, key })));
+      expect(await received()).toEqual([0, 1, 2, 3, 4]);
+      simulation.policy = { ...simulation.policy, ...change };
+      await run.handOver();
+      await run.publish([JOB, { ...JOB, key: 'k' }]);
+      expect(await received()).toEqual([]);
+      const end = async (offset: number, settlement: Settlement = { verb: 'ack' }) => {
+        const age = run.model.receipts.toReversed().findIndex((each) => each.offset === offset);
+        await run.settle(age, settlement);
+        return received();
+      };
+      // A message that returns waits for the turn of its key.
+      expect(await end(2, { verb: 'nack', delayMs: 0 })).toEqual([5]);
+      expect(await end(3, { verb: 'release' })).toEqual([]);
+      expect([await end(4), await end(0)]).toEqual([[], []]);
+      expect(await end(1)).toEqual([2]);
+      await run.drain();
+    },
+  );
 
   it('counts a redriven message that has no key', async () => {
     await start(ONE);
