@@ -10,6 +10,7 @@ describe('an owner that loses its queue during a request', () => {
       const emptied = {
         counts: async () => ({ ready: 0 }),
         peek: () => [],
+        state: { kind: 'queue', settings: {} },
       } as unknown as PullSubscriber;
       const request = new LocalOwner(emptied, () => isOwned, {} as never, {} as never)[call](10);
       isOwned = false;
