@@ -6,5 +6,6 @@ import '../cluster.test.js';
 import '../topics.test.js';
 import '../publishing.test.js';
 import '../streams.test.js';
+import '../queue-settings.test.js';
 import '../queues.test.js';
 import '../sqs.test.js';

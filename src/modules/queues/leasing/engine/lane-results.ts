@@ -3,7 +3,6 @@ import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 
 const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
@@ -64,7 +63,7 @@ export class LaneResults {
   }
 }
 
-/** Applies `LaneResults.withTenants` to each run. @throws like that, or OwnerUnavailable */
+/** Applies `LaneResults.withTenants` to each run that has a lane. @throws like that */
 export async function withTenants(
   runs: readonly LeasedOffsets[],
   partitions: ReadonlyMap<number, { readonly results: LaneResults }>,
@@ -72,8 +71,7 @@ export async function withTenants(
   const completed: LeasedOffsets[] = [];
   for (const run of runs) {
     const lane = partitions.get(run.lease.partition);
-    if (lane === undefined) throw new OwnerUnavailable();
-    completed.push(await lane.results.withTenants(run));
+    completed.push(lane ? await lane.results.withTenants(run) : run);
   }
   return completed;
 }

@@ -234,10 +234,13 @@ export class PullSubscriber extends Subscriber {
     runs: readonly LeasedOffsets[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
-    if (runs.some(({ results }) => results)) runs = await withTenants(runs, this.partitions);
+    const asked = runs.some(({ results }) => results) ? new Map(this.partitions) : undefined;
+    if (asked) runs = await withTenants(runs, asked);
     // A late extension takes a place, which a lease of a missing lane may have.
     const mustWait = settlement.verb === 'extend' && this.lacksLeases;
     const lanes = runs.map(({ lease: { partition, topicId }, offsets }) => {
+      // A lane that has arrived meanwhile would store results without their tenants.
+      if (asked?.has(partition) === false) return undefined;
       const leases = this.partitions.get(partition);
       const waits =
         mustWait && offsets.some((offset) => !leases?.lane.find({ topicId, offset })?.lease);

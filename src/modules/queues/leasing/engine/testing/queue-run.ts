@@ -288,9 +288,10 @@ export class QueueRun {
           `the progress of ${offset} is not stored`,
         );
       if (!hasResults || verdicts[index] === 'not-saved') continue;
-      const { fate, tenant = null, isWanted } = this.model.messages[offset]!;
+      const { fate, tenant = null, isWanted, isCancelling } = this.model.messages[offset]!;
       const result = stored.results.get(offset);
-      if (!isDone || fate === 'finished')
+      // A cancelled message keeps no result, even if its worker finishes.
+      if (!isDone || fate === 'finished' || isCancelling)
         promise(result === before.get(offset), `a stale ack changed the result of ${offset}`);
       else if (isWanted) {
         const isOwn = fate === 'unsure' || result?.json === JSON.stringify(name);
