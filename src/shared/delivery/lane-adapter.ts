@@ -110,7 +110,7 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
   }
 
   /**
-   * What an event waits for in a flood; undefined: it is in none. Only its tenant and key can tell,
+   * The limit of an event's flood; undefined: it is in none. Only its tenant and key can tell,
    * so it reads the event.
    * @throws LogUnavailable, DatabaseUnavailable
    */

@@ -20,7 +20,7 @@ interface QueueState<Data> {
   pass: number;
 }
 
-/** What `Priorities` needs of its worker. */
+/** A worker, as `Priorities` uses it. */
 export interface PrioritiesOwner<Data> {
   readonly stopping: AbortSignal;
   /** Gets a response that is not for a free place. It must release the messages, if there are any. */

@@ -27,7 +27,7 @@ export const messageStateSchema = s.named('MessageState', {
 });
 export type MessageState = s.Infer<typeof messageStateSchema>;
 
-/** What a caller sees of a message. A token sees no error, because its text can contain anything. */
+/** A message's state for a caller. A token sees no error, because its text can contain anything. */
 export function messageState(
   { state, progress, result, resultError, supersededByOffset, error }: DeliveryStatus,
   { partition, offset }: ChosenEvent,

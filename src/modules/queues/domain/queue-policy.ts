@@ -105,7 +105,7 @@ export const millisecondsOf = (seconds: number | null | undefined): number | nul
 const keptStack = (stack: SettleRequest['stack']): string | undefined =>
   stack ? shortened(stack, queueLimits.stackLength) : undefined;
 
-/** What a worker's request says about each of its leases. @throws RequestInvalid */
+/** Turns a worker's request into the settlement of its leases. @throws RequestInvalid */
 export function settlementOf({
   verb,
   progress,

@@ -13,7 +13,7 @@ export class MessageNotFound extends errorClass('QUEUES.MESSAGE_NOT_FOUND', 'not
     const tenant = searched?.tenant ? `the tenant ${searched.tenant}` : 'no tenant';
     super(
       searched
-        ? `The queue has no event with this id, the source ${searched.source} and ${tenant}. Give the source and tenant that you published it with.`
+        ? `The queue has no event with this id, the source ${searched.source} and ${tenant}. Give the source and tenant that you published it with. A scheduled event is in no queue before its time.`
         : 'The queue has no such event at this position. It may have expired.',
     );
   }

@@ -7,7 +7,7 @@ const MOST_WINDOWS = 5;
 /** An estimate of the memory of a delivery whose record is not loaded. */
 const bytesOf = ({ recordKey }: Delivery): number => 1024 + (recordKey?.length ?? 0);
 
-/** What a lane needs to debounce its keys. */
+/** A lane's dependencies for debouncing. */
 export interface DebounceOptions {
   settings(): Debounce | null | undefined;
   /** The live reader's next offset, and the end of the log; undefined: the subscription rests. */

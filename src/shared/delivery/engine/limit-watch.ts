@@ -7,7 +7,7 @@ import { limitWaitsOf, type LimitWaits } from '../status/limit-waits.js';
 import type { DeliveryLog } from './ports.js';
 import type { ReadEvent } from './read-event.js';
 
-/** What limits and debounce do in one lane. Times are Unix milliseconds; null: the stored one stays. */
+/** The effect of limits and debounce on a lane. Times are Unix milliseconds; null: the stored one stays. */
 export interface LimitReport extends LimitWaits {
   readonly uid: string;
   readonly partition: number;

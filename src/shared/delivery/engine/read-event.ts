@@ -95,7 +95,7 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return key === null ? null : orderKeyOf(key, this.event.tenant);
   }
 
-  /** What decides whether it belongs to a flood. */
+  /** The fields that decide whether it belongs to a flood. */
   get grouped(): GroupedEvent {
     return { offset: this.offset, tenant: this.event.tenant, recordKey: this.orderKey };
   }

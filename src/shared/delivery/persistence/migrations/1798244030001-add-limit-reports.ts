@@ -1,6 +1,6 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** Who waits for which limit, for each lane. `groups` is `json`, because a key may contain a NUL. */
+/** Stores the waiting groups of each lane. `groups` is `json`, because a key may contain a NUL. */
 export class AddLimitReports1798244030001 implements MigrationInterface {
   readonly name = 'AddLimitReports1798244030001';
 
