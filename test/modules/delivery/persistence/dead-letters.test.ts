@@ -163,7 +163,14 @@ describe('the pending records of a subscription', () => {
     const waiting = new WaitingStore(schema.dataSource);
     const [a, b] = [Buffer.from('a'), Buffer.from('b')];
     const parked = (offset: number, orderKey: Buffer) =>
-      retry(uid, offset, { state: 'parked', orderKey, attempts: 0, due: null, error: null });
+      retry(uid, offset, {
+        state: 'parked',
+        orderKey,
+        attempts: 0,
+        due: null,
+        error: null,
+        summary: summaryAt(offset),
+      });
     const { partition } = await written({
       writes: [
         retry(uid, 1, { orderKey: a, summary: summaryAt(1) }),
@@ -171,7 +178,9 @@ describe('the pending records of a subscription', () => {
         parked(3, a),
         dead(uid, 4, { orderKey: b }),
         parked(5, b),
-        retry(randomUUID(), 6, { orderKey: a }),
+        retry(randomUUID(), 6, { orderKey: a, summary: summaryAt(6) }),
+        // A lease that a new owner has just restored has no summary yet.
+        retry(uid, 7),
       ],
     });
     const [first, second, third] = await waiting.list(uid, 3);

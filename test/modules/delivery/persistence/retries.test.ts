@@ -15,6 +15,7 @@ import {
   lane,
   openDeliverySchema,
   retry,
+  summaryAt,
   TOPIC_ID,
 } from './delivery-schema.js';
 
@@ -95,7 +96,9 @@ describe('requested retries', () => {
     const [a, b] = [{ orderKey: Buffer.from('a') }, { orderKey: Buffer.from('b') }];
     const parked = { ...a, state: 'parked', record: null, due: null } as const;
     const { ask, asked } = await written(
-      [retry(uid, 1, a), retry(uid, 2, b), retry(uid, 3, parked), retry(uid, 4, parked)],
+      [retry(uid, 1, a), retry(uid, 2, b), retry(uid, 3, parked), retry(uid, 4, parked)].map(
+        (row) => ({ ...row, summary: summaryAt(row.offset) }),
+      ),
       uid,
     );
     const [, , third] = await new WaitingStore(schema.dataSource).list(uid, 10);
