@@ -84,6 +84,7 @@ const SLOW = [
   // Repeats in a further layout.
   'e2e/read-your-writes',
   'split/gateway',
+  'crash/queue-kills',
   // Repeats over TLS, and in a browser.
   'crash/secured-kafka',
   'e2e/browser',
@@ -91,7 +92,7 @@ const SLOW = [
   'e2e/openapi-tools',
   'crash/alerts',
   'sources/provider-sdks',
-  // Long runs: installs, builds, floods and demos.
+  // Long runs: installs, builds, floods, demos and backups.
   'e2e/tarballs',
   'idle',
   'split/steps',
@@ -100,6 +101,7 @@ const SLOW = [
   'conformance/bad-peers',
   'crash/abuse',
   'crash/shop',
+  'crash/backup',
 ].map((name) => `${name}.long`);
 const GROUPS = new URL('test/e2e/groups/', import.meta.url);
 /** The e2e files that a group imports, and runs on one installation. */
