@@ -34,6 +34,7 @@ import { CreateSubscriptions1798228800003 } from './persistence/migrations/17982
 import { AddHealth1798243220000 } from './persistence/migrations/1798243220000-add-health.js';
 import { AddDecoding1798243540000 } from './persistence/migrations/1798243540000-add-decoding.js';
 import { AddOffsetHistory1798243820000 } from './persistence/migrations/1798243820000-add-offset-history.js';
+import { AddMixedOffsets1798244080000 } from './persistence/migrations/1798244080000-add-mixed-offsets.js';
 import { CountSkipped1798243780000 } from './persistence/migrations/1798243780000-count-skipped.js';
 import { NameAssessments1798243620003 } from './persistence/migrations/1798243620003-name-assessments.js';
 import { OperationStore } from './persistence/operations.js';
@@ -89,6 +90,7 @@ export class SubscriptionKitModule {
       NameAssessments1798243620003,
       CountSkipped1798243780000,
       AddOffsetHistory1798243820000,
+      AddMixedOffsets1798244080000,
       ...options.migrations,
     ];
     return {

@@ -35,6 +35,7 @@ export const recordedAt = (offset: string): string => `CASE
   WHEN history.succeeded @> ${offset} THEN 'succeeded'
   WHEN history.removed @> ${offset} THEN 'dead-letter-removed'
   WHEN ${offset} < history.unknown_before THEN 'passed'
+  WHEN ${offset} < history.sought_offset AND history.mixed @> ${offset} THEN 'passed'
   WHEN ${offset} < history.sought_offset OR history.skipped @> ${offset} THEN 'skipped' END`;
 
 const ROW = `subscription_uid = $1 AND topic_id = $2 AND partition = $3`;
@@ -73,6 +74,7 @@ export async function recordSeek(
   const passed = `${below('$6')} - ${below(from)} - $7::int8multirange
     - int8multirange(int8range($9, $10)) + $8::int8multirange`;
   const changes = `sought_offset = $4, skipped = '{}', ${READS_AGAIN},
+    mixed = range_merge(mixed, int8range($9, $10)),
     succeeded = succeeded + (${passed} - skipped - removed - ${below('unknown_before')})`;
   const values = [target.offset, start, until, setOf(except), setOf(alsoPassed)];
   await grow(manager, target, 'succeeded', changes, [
@@ -80,17 +82,12 @@ export async function recordSeek(
     mixed?.from ?? 0,
     mixed?.until ?? 0,
   ]);
-  if (mixed === undefined || target.offset <= mixed.from) return;
-  await manager.query(
-    `UPDATE offset_history SET unknown_before = greatest(unknown_before, $4) WHERE ${ROW}`,
-    [...keyOf(target), Math.min(mixed.until, target.offset)],
-  );
 }
 
 /** Forgets the offsets from the cut of a truncated log on, because they name other events now. */
 export async function recordCut(manager: EntityManager, cut: SubscriptionOffset): Promise<void> {
   await manager.query(
-    `UPDATE offset_history SET ${READS_AGAIN},
+    `UPDATE offset_history SET ${READS_AGAIN}, mixed = mixed * int8range(NULL, $4),
        succeeded = succeeded * ${below('$4')}, skipped = skipped * ${below('$4')},
        sought_offset = CASE WHEN sought_offset > $4 THEN $4 ELSE sought_offset END
      WHERE ${ROW}`,

@@ -22,6 +22,7 @@ import type { ChosenRecord } from '#shared/delivery/persistence/redrive.store.js
 import { AddHealth1798243220000 } from '#shared/subscriptions/persistence/migrations/1798243220000-add-health.js';
 import { AddDecoding1798243540000 } from '#shared/subscriptions/persistence/migrations/1798243540000-add-decoding.js';
 import { AddOffsetHistory1798243820000 } from '#shared/subscriptions/persistence/migrations/1798243820000-add-offset-history.js';
+import { AddMixedOffsets1798244080000 } from '#shared/subscriptions/persistence/migrations/1798244080000-add-mixed-offsets.js';
 import { CountSkipped1798243780000 } from '#shared/subscriptions/persistence/migrations/1798243780000-count-skipped.js';
 import { NameAssessments1798243620003 } from '#shared/subscriptions/persistence/migrations/1798243620003-name-assessments.js';
 import { freshDatabase } from '../../../support/fresh-database.js';
@@ -50,6 +51,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
       NameAssessments1798243620003,
       CountSkipped1798243780000,
       AddOffsetHistory1798243820000,
+      AddMixedOffsets1798244080000,
     ],
   };
   await migrateSchema(database.url, schema);

@@ -13,6 +13,7 @@ import {
 } from '#shared/delivery/status/lane-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { AddOffsetHistory1798243820000 } from '#shared/subscriptions/persistence/migrations/1798243820000-add-offset-history.js';
+import { AddMixedOffsets1798244080000 } from '#shared/subscriptions/persistence/migrations/1798244080000-add-mixed-offsets.js';
 import { KEPT_RANGES } from '#shared/subscriptions/persistence/offset-history.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import {
@@ -56,7 +57,12 @@ async function subscribe() {
     reach: (floor: number, more?: Partial<PartitionCheckpoint>) =>
       store.write([checkpoint(at, ownerEpoch, { floor, lanes: [lane(uid)], ...more })]),
     removeDead: async () => letters.removeMoved(uid, await letters.list(uid, 2 * KEPT_RANGES)),
-    async seek(until: number, to: number, except: number[] = []) {
+    async seek(
+      until: number,
+      to: number,
+      except: number[] = [],
+      mixed?: { from: number; until: number },
+    ) {
       const operation = { id: randomUUID(), subscriptionUid: uid, type: 'seek' } as const;
       await new SeekStore(dataSource).ask(operation, {
         ...at,
@@ -65,7 +71,12 @@ async function subscribe() {
       });
       const [seek] = await store.seeks([at]);
       const row = lane(uid, { fromOffset: to, reason: 'seek' });
-      await store.seek({ seek: seek!, ownerEpoch, row, passed: { start: 1, until, except } });
+      await store.seek({
+        seek: seek!,
+        ownerEpoch,
+        row,
+        passed: { start: 1, until, except, mixed },
+      });
     },
   };
 }
@@ -81,6 +92,18 @@ describe('the outcome of a passed event', () => {
     expect(await states(1, 2, 3, 6)).toBe('delivered skipped pending pending');
     await seek(4, 9);
     expect(await states(3, 4, 6, 8)).toBe('delivered skipped delivered skipped');
+  });
+
+  it('stays unknown within a flood through seeks back and ahead, unless it is replayed', async () => {
+    const { reach, seek, states } = await subscribe();
+    await reach(7);
+    await seek(7, 2, [], { from: 3, until: 6 });
+    await reach(4);
+    expect(await states(3, 4)).toBe('delivered pending');
+    await seek(4, 9);
+    expect(await states(0, 3, 4, 5, 6, 7)).toBe(
+      'skipped delivered passed passed delivered skipped',
+    );
   });
 
   it('is no success after its dead letter is removed, until a resend or a replay is one', async () => {
@@ -149,6 +172,7 @@ describe('the outcome of a passed event', () => {
     await schema.dataSource.transaction(async ({ queryRunner }) => {
       await migration.down(queryRunner!);
       await migration.up(queryRunner!);
+      await new AddMixedOffsets1798244080000().up(queryRunner!);
     });
     await reach(4, { ends: [end(uid, 2, true)] });
     await seek(4, 5);
