@@ -10,6 +10,8 @@ export interface QueueFacts {
   readonly hasWaiting: boolean;
   /** Whether the topic has unread messages, and no lane has room to read them. */
   readonly cannotRead: boolean;
+  /** Whether a lane has unread messages, and debounces as many keys as it may. */
+  readonly cannotDebounce: boolean;
   /** Whether messages wait for an earlier one of their key. */
   readonly hasBlocked: boolean;
   /** Whether messages wait for `perTenant` or `perKey`. */
@@ -67,6 +69,12 @@ export function holdOf(facts: QueueFacts): QueueHold | undefined {
   }
   if (hasWaiting && facts.isRateLimited)
     return { reason: 'rate-limit', message: 'The queue keeps to its maxPerSecond.', stalls: false };
+  if (facts.cannotDebounce) {
+    return stall(
+      'too-many-waiting',
+      'So many debounced keys wait that the queue cannot read further, for any tenant. Shorten the debounce, or raise the limits that these keys wait for.',
+    );
+  }
   if (facts.hasLimited) {
     const message = 'The waiting messages belong to tenants or keys that are at their limits.';
     return { reason: 'limited', message, stalls: false };

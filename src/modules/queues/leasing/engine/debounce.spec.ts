@@ -92,6 +92,16 @@ describe('a debounced queue', () => {
     expect(await receive()).toEqual([0]);
   });
 
+  it('reports a stall while it has no room for further keys', async () => {
+    await start(60);
+    for (let at = 0; at < 70; at += 1) {
+      await run.publish([{ ...EVENT, key: `k${at}` }]);
+      await run.wait(100, null);
+    }
+    expect(await receive()).toEqual([]);
+    expect(run.simulation.owner.subscriber.hold()?.reason).toBe('too-many-waiting');
+  });
+
   it('serves others while more keys wait than maxOutstanding', async () => {
     await start(60);
     for (let at = 0; at < 40; at += 1) {

@@ -115,12 +115,16 @@ export function laneFactsOf(
   );
   const isBusy = ({ lane }: LaneLeases): boolean => lane.wantsMore || lane.isInterrupted;
   const cannotRead = unread.length > 0 && !unread.some(isBusy);
+  // Without room for rows, a flood is not fed.
+  const hasWaiting = ({ lane: { base } }: LaneLeases): boolean =>
+    base.order.hasReady(now) || (budget.exhausted && !base.floods.isEmpty);
   let scheduled = 0;
   for (const { lane } of lanes) scheduled += lane.scheduled;
   return {
     scheduled,
-    hasWaiting: unread.length > 0 || lanes.some(({ lane }) => lane.base.order.hasReady(now)),
+    hasWaiting: unread.length > 0 || lanes.some(hasWaiting),
     cannotRead,
+    cannotDebounce: unread.some(({ lane }) => lane.base.order.bursts.isFull),
     hasLimited: lanes.some(({ lane }) => lane.base.order.limits.size > 0),
     waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
     // Messages that are not due matter only if they keep the queue from reading others.
