@@ -1,11 +1,9 @@
 /** A flood is the waiting events of one tenant or key, stored as one range of offsets. Pure. */
-
-/** Whether a group is a tenant or a key. */
-export type FloodScope = 'perTenant' | 'perKey';
+import type { Scope } from './limit-group.js';
 
 /** The group's events from `from` on and before `until` wait in the log, without a delivery. */
 export interface Flood {
-  readonly scope: FloodScope;
+  readonly scope: Scope;
   readonly name: string;
   from: number;
   until: number;
@@ -31,7 +29,7 @@ export interface GroupedEvent {
 const KEY_BYTES = 256;
 
 /** The name of an event's group; undefined: it has none in this scope. */
-export function groupOf(scope: FloodScope, { tenant, recordKey }: GroupedEvent) {
+export function groupOf(scope: Scope, { tenant, recordKey }: GroupedEvent) {
   if (scope === 'perTenant') return tenant;
   return recordKey?.slice(0, recordKey.indexOf('\0') + KEY_BYTES);
 }
@@ -67,7 +65,7 @@ export class GroupSizes {
   private readonly sizes = new Map<string, number>();
   private readonly bit: number;
 
-  constructor(private readonly scope: FloodScope) {
+  constructor(private readonly scope: Scope) {
     this.bit = scope === 'perTenant' ? 1 : 2;
   }
 

@@ -62,7 +62,7 @@ describe('limits for each tenant and key', () => {
     const two = new TwoLanes({ perTenant: atOnce(2), perKey: atOnce(1) }, 'own');
     for (const [at, key] of ['k', 'k', 'l', 'm'].entries()) two.add(at % 2, undefined, key);
     expect(two.take()).toEqual([0, 2]);
-    expect([...two.groups.waiting()]).toMatchObject([
+    expect(two.all.flatMap(({ waitsFor }) => waitsFor ?? [])).toMatchObject([
       { scope: 'perKey', name: 'k', limit: 'concurrency', running: 1, waiting: 1 },
       { scope: 'perTenant', name: 'own', limit: 'concurrency', running: 2, waiting: 1 },
     ]);

@@ -1,20 +1,10 @@
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import { DueHeap } from './due-heap.js';
-import { Group, type Claim, type LimitName, type Scope } from './limit-group.js';
+import { Group, type Claim, type Scope } from './limit-group.js';
 
 /** Of each scope, this many groups without deliveries remember that their bucket is empty. */
 const MOST_RESTING = 100_000;
 const SCOPES = ['perKey', 'perTenant'] as const;
-
-/** A tenant or a key whose deliveries wait for a limit. */
-export interface WaitingGroup {
-  readonly scope: Scope;
-  /** The tenant, or the order key. */
-  readonly name: string;
-  readonly limit: LimitName;
-  readonly running: number;
-  readonly waiting: number;
-}
 
 /** Dependencies of `GroupLimits`. Times are monotonic milliseconds. */
 export interface GroupLimitsOptions {
@@ -56,19 +46,6 @@ export class GroupLimits {
     const groups = SCOPES.flatMap((scope) => [...this.groups[scope].values()]);
     for (const group of groups) group.configure(this.settings[group.scope]);
     for (const group of groups) this.serve(group);
-  }
-
-  /** How many deliveries wait in the line of a tenant, or of an order key. */
-  waitingIn(scope: Scope, name: string): number {
-    return this.groups[scope].get(name)?.waiting ?? 0;
-  }
-
-  /** The groups that have a line. */
-  *waiting(): IterableIterator<WaitingGroup> {
-    for (const scope of SCOPES) {
-      for (const { name, limit, running, waiting } of this.groups[scope].values())
-        if (waiting > 0) yield { scope, name, limit, running, waiting };
-    }
   }
 
   /** Reserves the places that a claim lacks. @returns false if it waits in a line instead */

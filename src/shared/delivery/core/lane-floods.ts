@@ -6,7 +6,6 @@ import {
   rangeOf,
   spans,
   type Flood,
-  type FloodScope,
   type GroupedEvent,
   type StoredFloods,
 } from './flood.js';
@@ -15,6 +14,7 @@ import type { LaneJournal } from './lane-journal.js';
 import type { LaneKind, LaneOptions, Offer } from './lane-options.js';
 import type { LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
+import type { Scope } from './limit-group.js';
 import type { LaneRows } from './pending-budget.js';
 
 /** The lane's row lists all floods, so their number has a limit. */
@@ -173,10 +173,11 @@ export class LaneFloods {
 
   /**
    * Feeds the floods that go on in a range of the log, as far as their windows have room.
-   * @param offers the events of that range for which `has` may return true, by offset
+   * @param offers the events of that range for which `has` may return true, by offset. It takes no
+   *   more of them once all windows are full.
    * @param admit gives an event to the lane
    */
-  feed(from: number, until: number, offers: readonly Offer[], admit: (offer: Offer) => void): void {
+  feed(from: number, until: number, offers: Iterable<Offer>, admit: (offer: Offer) => void): void {
     const moving = new Set(this.all.filter((flood) => flood.from >= from && flood.from < until));
     for (const offer of offers) {
       const flood = this.holding(offer);
@@ -184,6 +185,7 @@ export class LaneFloods {
       if (this.filled(flood.scope, flood.name) >= 1) {
         moving.delete(flood);
         this.advance(flood, offer.offset);
+        if (moving.size === 0) break;
         continue;
       }
       flood.count -= 1;
@@ -199,12 +201,12 @@ export class LaneFloods {
     for (const flood of moving) this.advance(flood, until);
   }
 
-  private of(scope: FloodScope, event: GroupedEvent): Flood | undefined {
+  private of(scope: Scope, event: GroupedEvent): Flood | undefined {
     const floods = this.byName[scope];
     return floods.size === 0 ? undefined : floods.get(groupOf(scope, event));
   }
 
-  private endingBefore(scope: FloodScope, event: GroupedEvent): Flood | undefined {
+  private endingBefore(scope: Scope, event: GroupedEvent): Flood | undefined {
     const flood = this.of(scope, event);
     return flood !== undefined && flood.until <= event.offset ? flood : undefined;
   }
@@ -217,7 +219,7 @@ export class LaneFloods {
   }
 
   /** How full a group's window is; 1: full. Windows shrink as the lane fills, so many floods fit. */
-  private filled(scope: FloodScope, name: string): number {
+  private filled(scope: Scope, name: string): number {
     const { floodWindow } = this.options.limits;
     const { deliveries, groupSizes } = this.contents;
     const limits = this.options.floodLimits?.();
@@ -230,7 +232,7 @@ export class LaneFloods {
     return isLeftOver ? Math.min(filled, this.order.size / floodWindow) : filled;
   }
 
-  private startIfFull(scope: FloodScope, event: GroupedEvent): Flood | undefined {
+  private startIfFull(scope: Scope, event: GroupedEvent): Flood | undefined {
     const limits = this.options.floodLimits?.();
     // Order by key is a limit of one at a time.
     const isLimited = limits && (limits[scope] ?? (scope === 'perKey' && this.options.ordered()));

@@ -85,7 +85,7 @@ export class Lane {
   }
 
   /** Takes the events that the reader of floods has found in a range of offsets. */
-  feed(from: number, until: number, offers: readonly Offer[], readAt: number): void {
+  feed(from: number, until: number, offers: Iterable<Offer>, readAt: number): void {
     this.floods.feed(from, until, offers, (offer) => this.admitTracked(offer, readAt));
   }
 

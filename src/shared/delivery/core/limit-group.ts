@@ -3,8 +3,6 @@ import { RateLimit } from './rate-limit.js';
 
 /** The setting that limits a group. */
 export type Scope = 'perKey' | 'perTenant';
-/** One of the two limits of a group. */
-export type LimitName = keyof GroupLimit;
 
 /** The properties of a delivery that name its groups. */
 interface Member {
@@ -77,7 +75,7 @@ export class Group {
   }
 
   /** The limit that its line waits for. */
-  get limit(): LimitName {
+  get limit(): keyof GroupLimit {
     return this.running + this.reserved >= this.concurrency ? 'concurrency' : 'maxPerSecond';
   }
 

@@ -64,11 +64,8 @@ export class FloodReader implements LoopOwner {
   }
 
   take({ records, nextOffset }: LogSlice): void {
-    const { floods } = this.owned.lane;
     const events = this.decoding.eventsOf(this.beforeEnd(records));
-    const offers = events
-      .filter((read) => floods.has(read.grouped))
-      .flatMap((read) => this.owned.offerOf(read) ?? []);
+    const offers = this.offersOf(events);
     this.feed(Math.min(records[events.length]?.offset ?? nextOffset, this.end), offers);
   }
 
@@ -99,13 +96,21 @@ export class FloodReader implements LoopOwner {
     return records.filter(({ offset }) => offset < end);
   }
 
+  /** Parses each event only on demand, because a small window takes few events of a slice. */
+  private *offersOf(events: readonly ReadEvent[]): Iterable<Offer> {
+    for (const read of events) {
+      const offer = this.owned.lane.floods.has(read.grouped) && this.owned.offerOf(read);
+      if (offer) yield offer;
+    }
+  }
+
   private wanted(preferred?: number): number | undefined {
     const { lane, subscriber, mayDeliver } = this.owned;
     if (!mayDeliver || !subscriber.readsOn) return undefined;
     return lane.floods.nextOffset(this.end, preferred);
   }
 
-  private feed(until: number, offers: readonly Offer[]): void {
+  private feed(until: number, offers: Iterable<Offer>): void {
     const { lane, owner, subscriber } = this.owned;
     lane.feed(this.offset, until, offers, owner.services.clock.monotonicMs());
     this.offset = until;

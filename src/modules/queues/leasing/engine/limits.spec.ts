@@ -172,6 +172,6 @@ describe('a queue with limits for each tenant', () => {
     await run.simulation.kill();
     await run.simulation.takeOver();
     expect(await received()).toEqual([]);
-    expect(run.simulation.owner.subscriber.groups.waitingIn('perTenant', 'a')).toBe(1);
+    expect(run.simulation.owner.subscriber.groups['groups'].perTenant.get('a')?.waiting).toBe(1);
   });
 });
