@@ -34,6 +34,7 @@ export const clearSubscriptions = clearing('subscriptions', 'subscriptions');
 export const clearSources = clearing('sources', 'sources');
 export const clearScheduler = clearing('scheduler', 'schedules and scheduled events');
 export const clearJobs = clearing('batches', 'batch jobs');
+export const clearResults = clearing('queues', 'job results');
 export const clearSchemaFaults = {
   ...clearing('ingest', 'schema faults'),
   carriesEvents: true as const,

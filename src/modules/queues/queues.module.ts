@@ -8,8 +8,11 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import { queueHealthReported } from '#kafka/contracts/health.contracts.js';
 import { queueRequests } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { clearResults } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
@@ -41,13 +44,17 @@ import { SweepResults } from './use-cases/sweep-results.js';
 /** Gives the delivery engine the policy of each queue. */
 @Injectable()
 class QueuePolicies implements DeliveryPolicies<PullPolicy> {
-  constructor(@InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>) {}
+  constructor(
+    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    private readonly tenants: TenantDirectory,
+  ) {}
 
   /** @throws TypeError for another kind, which the directory of this module never returns */
   policyOf(subscription: SubscriptionState): PullPolicy {
     if (subscription.kind !== 'queue') throw new TypeError(`${subscription.id} is not a queue.`);
     const { settings, topicUid } = subscription;
-    return queuePolicy(settings, () => this.topics.get(topicUid)?.retentionSeconds);
+    const policy = queuePolicy(settings, () => this.topics.get(topicUid)?.retentionSeconds);
+    return { ...policy, isDeleted: (tenant) => this.tenants.isDeleted(tenant) };
   }
 }
 
@@ -75,6 +82,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         PurgeController,
         QueuesHandlers,
         OwnerHandlers,
+        tenantDeletionHandlers(clearResults, ResultStore),
       ],
       providers: [
         {

@@ -92,6 +92,20 @@ describe('the deletion of a tenant', () => {
     expect(await remove(tenant)).toMatchObject({ tenantUid });
   });
 
+  it("ends only when its results have left the operator's queues", async () => {
+    const tenant = uniqueName('tenant');
+    const database = get<DataSource>(queues!, getDataSourceToken('queues'));
+    await database.query(
+      `INSERT INTO results (subscription_uid, topic_id, partition, "offset", tenant, value, expires_at)
+       SELECT gen_random_uuid(), 'id', 0, n, CASE n WHEN 0 THEN 'stays' ELSE $1 END, '1', 'infinity'
+       FROM generate_series(0, 1500) AS n`,
+      [tenant],
+    );
+    await remove(tenant);
+    expect((await finished(tenant)).modules.map(({ module }) => module)).toContain('queues');
+    expect(await database.query(`SELECT tenant FROM results`)).toEqual([{ tenant: 'stays' }]);
+  });
+
   it('finds what a transaction creates at the same moment', async () => {
     const tenant = uniqueName('tenant');
     const store = get<ScheduleStore>(others, ScheduleStore);

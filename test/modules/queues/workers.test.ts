@@ -10,6 +10,7 @@ import {
 } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
+import { SweepResults } from '#modules/queues/use-cases/sweep-results.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { DeliverAgain } from '#shared/delivery/use-cases/deliver-again.js';
@@ -121,7 +122,18 @@ describe('progress and results', () => {
       Promise.all(messages.map(async (each) => (await statusOf(queue, each)).result));
     expect(await shown()).toEqual([1, 2]);
     other.apply(tenantsState, 'uid', { id: 'leaves', status: 'deleting', limits: {} } as never);
+    other.app.get(SweepResults, { strict: false }).added(Infinity);
     expect(await eventually(shown, ([first]) => first === undefined)).toEqual([undefined, 2]);
+  });
+
+  it('are not kept for a tenant that is deleted while its job runs', async () => {
+    const queue = await create({ resultSeconds: 600 });
+    await owner.publish(queue, 'a', { tenant: 'left' });
+    const messages = await owner.receive(queue, 1);
+    owner.apply(tenantsState, 'left', { id: 'left', status: 'deleted', limits: {} } as never);
+    await owner.settle(queue, 'ack', messages, { result: 1 });
+    const { result, resultError } = await statusOf(queue, messages[0]!);
+    expect([result, resultError]).toEqual([undefined, expect.stringContaining('is deleted')]);
   });
 });
 

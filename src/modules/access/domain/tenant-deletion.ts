@@ -3,6 +3,7 @@ import type { ModuleName } from '#kafka/contracts/module-names.js';
 import {
   clearActivity,
   clearJobs,
+  clearResults,
   clearScheduler,
   clearSchemaFaults,
   clearSources,
@@ -16,6 +17,7 @@ export const clearRequests = [
   clearSources,
   clearScheduler,
   clearJobs,
+  clearResults,
   clearSchemaFaults,
   clearActivity,
 ] as const;

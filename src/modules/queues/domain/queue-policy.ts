@@ -20,6 +20,8 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
   readonly maxOutstanding: number;
   /** How long the results of acks are kept; null or undefined: not at all. */
   readonly resultSeconds?: number | null;
+  /** Whether a tenant is deleted. Its events are still delivered, but their results are not kept. */
+  readonly isDeleted?: (tenant: string) => boolean;
 }
 
 /** Messages that failed together must not all return at the same moment. */

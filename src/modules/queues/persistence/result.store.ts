@@ -1,6 +1,8 @@
 import type { DataSource } from 'typeorm';
 
 import { mayHaveRows } from '#common/database/row-probe.js';
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { removeResults, RESULTS_AT_ONCE } from '#shared/delivery/persistence/results.js';
 import { RESULT_ROW_BYTES } from '../domain/results.js';
 
@@ -29,6 +31,17 @@ export class ResultStore {
 
   async removeOfTenant(tenant: string): Promise<void> {
     await this.remove(`tenant = $1`, [tenant]);
+  }
+
+  /** Runs one step of a tenant's deletion. @returns how many results it has deleted */
+  deleteOfTenant({ manager }: UnitOfWorkTransaction, { id }: ClearRequest): Promise<number> {
+    return removeResults(manager, `tenant = $1`, [id]);
+  }
+
+  /** Whether the tenant has no result left. A step skips those that another transaction has locked. */
+  async confirmDeletion({ id }: ClearRequest): Promise<boolean> {
+    const sql = `SELECT FROM results WHERE tenant = $1 LIMIT 1`;
+    return (await this.dataSource.query<unknown[]>(sql, [id])).length === 0;
   }
 
   /** The space that each holder uses. */

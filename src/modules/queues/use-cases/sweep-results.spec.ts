@@ -18,7 +18,7 @@ describe('the sweep of results', () => {
     const sweep = new SweepResults(
       store as never,
       { isDeleted: () => false } as never,
-      { onChange() {} } as never,
+      {} as never,
       { dataDir: '', resultBytes: 1_000 },
       registry as never,
       { add: ({ run }: { run(): unknown }) => ({ wake: () => runs.push(run()) }) } as never,

@@ -43,7 +43,6 @@ export class SweepResults {
       everyMs: EVERY_MS,
       run: () => this.execute(),
     });
-    table.onChange((_uid, tenant) => tenant?.status === 'deleting' && this.task.wake());
   }
 
   /** Counts new results. Many start a sweep early, so a fast worker stays near the limit. */

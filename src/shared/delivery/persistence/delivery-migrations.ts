@@ -1,3 +1,4 @@
+import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { CreateDelivery1798228800002 } from './migrations/1798228800002-create-delivery.js';
 import { AddSeekEpochs1798243210002 } from './migrations/1798243210002-add-seek-epochs.js';
 import { DropEndpointReports1798243220001 } from './migrations/1798243220001-drop-endpoint-reports.js';
@@ -26,6 +27,7 @@ export const deliveryMigrations = [
   OrderByTenant1798243240000,
   CountExpiredLeases1798243250000,
   DefaultFirstEpoch1798243370000,
+  CreateTenantFence1798243440000,
   TimeFailingEndpoints1798243470000,
   TimeFirstDeliveries1798243560000,
   AddEndedLeasesAndMoves1798243560001,

@@ -65,6 +65,7 @@ describe("delivery's tables", () => {
     'results',
     'seeks',
     'stalls',
+    'tenant_fences',
     'undecodable',
   ];
 

@@ -6,6 +6,7 @@ import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 
 const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
+const TENANT_GONE = "The event's tenant is deleted, so its result was not kept.";
 
 /** Adds the results of a lane's acks to the checkpoints that store these acks (ADR 241). */
 export class LaneResults {
@@ -45,10 +46,11 @@ export class LaneResults {
 
   /** Call it in the same turn as the ack. An ack without a result removes that of an earlier run. */
   acked(delivery: Delivery, result: AckResult | null | undefined): void {
-    const seconds = this.policy().resultSeconds;
+    const { resultSeconds: seconds, isDeleted } = this.policy();
     if (seconds == null) return;
     const { journal, subscriptionUid } = this.owned.lane;
-    journal.result({ ...delivery.nameFor(subscriptionUid), ...result, seconds });
+    const kept = result?.tenant && isDeleted?.(result.tenant) ? { error: TENANT_GONE } : result;
+    journal.result({ ...delivery.nameFor(subscriptionUid), ...kept, seconds });
   }
 
   private async tenantAt(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<string | null> {
