@@ -146,13 +146,6 @@ export interface Cancellation extends Pick<LeaseName, 'topicId' | 'partition'> {
 
 /**
  * `cancelled`: the message has ended. `cancelling`: it ends with its lease. Both are saved.
- * `successor`: it stays, because it has superseded others and has not run yet.
  * `absent`: it is finished, or the owner cannot reach it at this moment. Others: see `SettleResult`.
  */
-export type CancelResult =
-  | 'cancelled'
-  | 'cancelling'
-  | 'successor'
-  | 'absent'
-  | 'elsewhere'
-  | 'not-saved';
+export type CancelResult = 'cancelled' | 'cancelling' | 'absent' | 'elsewhere' | 'not-saved';

@@ -87,10 +87,3 @@ export class MessageFinished extends errorClass('QUEUES.MESSAGE_FINISHED', 'conf
     super(`It is too late to cancel the message. Its state is "${state}".`, { state });
   }
 }
-
-/** Cancelling a debounced message would also drop the messages that it has superseded. */
-export class MessageSupersedes extends errorClass('QUEUES.MESSAGE_SUPERSEDES', 'conflict') {
-  constructor() {
-    super('The message has superseded earlier ones of its key, and must run in their place.');
-  }
-}

@@ -5,7 +5,7 @@ import { isUnfinished } from '#kafka/contracts/delivery-status.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
-import { MessageFinished, MessageSupersedes, ResultsNotSaved } from '../domain/queues.errors.js';
+import { MessageFinished, ResultsNotSaved } from '../domain/queues.errors.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { FindMessage, type MessageName } from './find-message.js';
 import { FollowMessage } from './follow-message.js';
@@ -23,8 +23,7 @@ export class CancelMessage {
 
   /**
    * @returns `cancelling` if a worker still has the message
-   * @throws MessageFinished, MessageSupersedes, OwnerUnavailable, ResultsNotSaved,
-   *   and the errors of `FindMessage`
+   * @throws MessageFinished, OwnerUnavailable, ResultsNotSaved, and the errors of `FindMessage`
    */
   async execute(
     principal: Principal,
@@ -42,7 +41,6 @@ export class CancelMessage {
       const result = await owner.cancel({ ...position, filterRevision: newestRevision(queue) });
       if (result === 'not-saved') throw new ResultsNotSaved();
       if (result === 'elsewhere') throw new OwnerUnavailable();
-      if (result === 'successor') throw new MessageSupersedes();
       if (result !== 'absent') return result;
       const { state } = await this.follow.execute(principal, id, placed, gone);
       if (state === 'cancelled') return state;

@@ -76,12 +76,7 @@ export class Bursts {
     // A producer's timestamp may lie in any future.
     const at = Math.min(timestamp < 0 ? Infinity : timestamp, this.options!.debounce!.now());
     const notBefore = delivery.due ?? 0;
-    delivery.burst = {
-      firstAt: Math.max(at, notBefore),
-      lastAt: at,
-      notBefore,
-      hasSuperseded: false,
-    };
+    delivery.burst = { firstAt: Math.max(at, notBefore), lastAt: at, notBefore };
   }
 
   add(delivery: Delivery): void {

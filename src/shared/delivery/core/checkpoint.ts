@@ -103,7 +103,6 @@ export interface Burst {
   readonly lastAt: number;
   /** The end of a queue's delay; 0: it has none. */
   readonly notBefore: number;
-  readonly hasSuperseded: boolean;
 }
 
 /** The new state of a pending record. */

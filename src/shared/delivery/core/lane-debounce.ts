@@ -159,7 +159,7 @@ export class LaneDebounce {
     const lines = parts.flatMap(({ members, firstAt }) => {
       const [newest, ...older] = members.toReversed();
       if (newest?.burst == null || older.length === 0) return [];
-      newest.burst = { ...newest.burst, firstAt, hasSuperseded: true };
+      newest.burst = { ...newest.burst, firstAt };
       return [{ newest, older }];
     });
     const notQuiet = lines.filter(({ newest }) => this.bursts.dueOf(newest) > now);

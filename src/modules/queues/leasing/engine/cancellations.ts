@@ -93,9 +93,6 @@ function setAsideCopiesOf(
 
 function cancelRead(leases: LaneLeases, delivery: Delivery): CancelResult {
   if (isMoving(delivery) || hasEnded(leases, delivery)) return 'absent';
-  const { burst, lease, attempts } = delivery;
-  // Nobody has cancelled the earlier changes of its key, and they would end with it.
-  if (burst?.hasSuperseded && lease === null && attempts === 0) return 'successor';
   return leases.lane.cancel(delivery);
 }
 

@@ -42,18 +42,26 @@ describe('a debounced queue', () => {
     expect(await receive()).toEqual([2]);
   });
 
-  it('refuses to cancel a message that waits in the place of others', async () => {
+  it('cancels a successor for good, and runs the next change of its key', async () => {
     await start(3);
     await run.publish([EVENT, EVENT]);
     await run.wait(1_100, null);
     await run.crash();
     await run.cancel(0);
-    await run.wait(3_000, null);
-    expect(await receive()).toEqual([1]);
     await run.crash();
-    await run.settle(0, { verb: 'release' });
+    await run.wait(3_000, null);
+    expect(await receive()).toEqual([]);
+    await run.publish([EVENT]);
+    await run.wait(3_000, null);
+    expect(await receive()).toEqual([2]);
+  });
+
+  it('runs a change that a cancelled message had not superseded yet', async () => {
+    await start(3);
+    await run.publish([EVENT, EVENT]);
     await run.cancel(0);
-    expect(await receive()).toEqual([1]);
+    await run.wait(3_000, null);
+    expect(await receive()).toEqual([0]);
   });
 
   it('keeps maxSeconds through a handover, and reports no stall meanwhile', async () => {

@@ -142,10 +142,7 @@ export class QueueModel {
   /** @param isReachable false: a changed filter may keep the owner from finding it now */
   cancelled(offset: number, result: CancelResult, isReachable: boolean): void {
     const message = this.messages[offset]!;
-    // The checkpoint of the request may have superseded it in turn.
-    if (result === 'successor' && message.hasSuperseded && message.fate === 'finished') return;
-    const ifWaiting = message.hasSuperseded && message.count === 0 ? 'successor' : 'cancelled';
-    const ifOpen = message.lease ? 'cancelling' : ifWaiting;
+    const ifOpen = message.lease ? 'cancelling' : 'cancelled';
     const expected = message.fate === 'open' ? ifOpen : 'absent';
     const isAny = message.fate === 'unsure' || (result === 'absent' && !isReachable);
     promise(result === expected || isAny, `cancel of ${offset}: ${result}, not ${expected}`);
