@@ -2,8 +2,11 @@ import { jest } from '@jest/globals';
 
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import { NewestRecordSearch } from '#kafka/client/newest-record-search.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { MessageState } from '#modules/queues/domain/message-state.js';
+import { ResultStore } from '#modules/queues/persistence/result.store.js';
 import { ReadTokens } from '#shared/auth/read-tokens.js';
+import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed, type TestBed } from '../../support/module-app.js';
@@ -97,6 +100,19 @@ describe("a message's state, through a process that does not own its queue", () 
     const end = await during(() => owner.settle(queue, 'ack', leased, { result: 7 }), 'a%2F1?');
     expect(end).toMatchObject({ state: 'delivered', finished: true, result: 7 });
     expect(read).toEqual([]);
+  });
+
+  it('keeps the last error of a moved dead letter, until its tenant goes', async () => {
+    jest.spyOn(IngestClient.prototype, 'publish').mockResolvedValue({} as never);
+    owner.apply(topicsState, 'uid', { name: 'failed', deduplicationSeconds: null } as never);
+    know(await owner.createQueue(queue.topic, { deadLetterTopic: 'failed' }));
+    await publish('z', { tenant: 'acme' });
+    await owner.settle(queue, 'reject', await owner.receive(queue, 1), { reason: 'It is bad.' });
+    const read = () => get('z?tenant=acme');
+    const { error, result } = await eventually(read, ({ state }) => state.endsWith('removed'));
+    expect([error?.message, result]).toEqual(['It is bad.', undefined]);
+    await owner.app.get(ResultStore, { strict: false }).removeOfTenant('acme');
+    expect(await read()).not.toHaveProperty('error');
   });
 
   it('tells sources and tenants apart, and takes the newest copy of any partition', async () => {

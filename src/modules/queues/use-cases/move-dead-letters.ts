@@ -30,6 +30,8 @@ import { QueueMover, type MoverPorts } from '../leasing/engine/queue-mover.js';
 
 /** How often a mover checks, in memory, whether a retry is due. */
 const CHECK_EVERY_MS = 1_000;
+/** How long a queue without `resultSeconds` keeps the last error of a moved letter. */
+const ERROR_SECONDS = 3_600;
 
 type Queue = SubscriptionOf<'queue'>;
 
@@ -112,6 +114,7 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
         movedEvent(await this.movable(uid, route, read), id, attempts),
       publish: (event, key) =>
         this.ingest.publish({ topic, principal, event, deduplication: { key, windowSeconds } }),
+      errorSeconds: () => this.directory.find(uid)?.settings.resultSeconds ?? ERROR_SECONDS,
       count: (moved, failed) => {
         this.count(moved, failed);
         if (moved > 0) this.delivery.rowsRemoved(uid);

@@ -9,6 +9,7 @@ import type {
   DebugInfo,
   EventSummary,
 } from '#kafka/contracts/delivery-shapes.js';
+import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
   OFFSET_COLUMNS,
@@ -19,6 +20,7 @@ import type { KeptRecord } from '../core/checkpoint.js';
 import { shareFloorsOfLanes } from './floors.js';
 import { RECORD_COLUMNS, recordOf, type RecordColumns } from './kept-records.js';
 import { SETTLED } from './pending-records.js';
+import { writeResults } from './results.js';
 import { PASSED, WITH_POSITIONS } from './row-sweep.js';
 
 /** Whether a text from outside can be the id of a row. */
@@ -32,6 +34,9 @@ export interface StoredDeadLetter {
   /** Only `find` reads it. */
   readonly debug?: DebugInfo | undefined;
 }
+
+/** A dead letter that a topic has taken, with the tenant of its event. */
+export type MovedLetter = DeadLetterSummary & { readonly tenant?: string };
 
 /** A position in a list of dead letters: after this one. */
 export interface DeadLetterPosition {
@@ -127,20 +132,28 @@ export class DeadLetterStore {
   async remove(subscriptionUid: string, id: string, onRemoved?: InTransaction): Promise<boolean> {
     if (!isRowId(id)) return false;
     return this.dataSource.transaction(async (manager) => {
-      const isRemoved = await removeDead(manager, subscriptionUid, 'e.id = $2::bigint', [id]);
-      if (isRemoved) await onRemoved?.(manager);
-      return isRemoved;
+      const removed = await removeDead(manager, subscriptionUid, 'e.id = $2::bigint', [id]);
+      if (removed.length > 0) await onRemoved?.(manager);
+      return removed.length > 0;
     });
   }
 
-  /** Like `remove`, for those of these letters that have stayed dead since they were read. */
-  async removeMoved(subscriptionUid: string, letters: readonly DeadLetterSummary[]): Promise<void> {
+  /**
+   * Like `remove`, for those of these letters that have stayed dead since they were read.
+   * @param seconds how long the status of each event still shows its last error
+   */
+  async removeMoved(uid: string, letters: readonly MovedLetter[], seconds: number): Promise<void> {
     if (letters.length === 0) return;
     const condition = `e.id = ANY ($2::bigint[])
       AND e.dead_at = ($3::timestamptz[])[array_position($2::bigint[], e.id)]`;
-    await this.dataSource.transaction((manager) =>
-      removeDead(manager, subscriptionUid, condition, columnsOf(letters, 'id', 'deadAt')),
-    );
+    await this.dataSource.transaction(async (manager) => {
+      const removed = await removeDead(manager, uid, condition, columnsOf(letters, 'id', 'deadAt'));
+      const errors = removed.map((row) => {
+        const { tenant, error } = letters.find(({ id }) => id === row.id)!;
+        return { ...row, tenant, json: JSON.stringify(briefError(error)), seconds };
+      });
+      await writeResults(manager, errors, { failed: true });
+    });
   }
 
   /** Stores why dead letters were not moved. It skips those that somebody is changing. */
@@ -155,19 +168,21 @@ export class DeadLetterStore {
   }
 }
 
-/** Removes dead letters, and records that they were no successes. @returns whether there were any */
+type RemovedRow = SubscriptionOffset & { readonly id: string };
+
+/** Removes dead letters, and records that they were no successes. */
 async function removeDead(
   manager: EntityManager,
   uid: string,
   condition: string,
   values: readonly unknown[],
-): Promise<boolean> {
+): Promise<readonly RemovedRow[]> {
   await keepSubscriptions(manager);
   // A seek must see either the letter or the record of its removal.
   await shareFloorsOfLanes(manager, uid);
-  const removed = await manager.query<SubscriptionOffset[]>(removing(condition), [uid, ...values]);
+  const removed = await manager.query<RemovedRow[]>(removing(condition), [uid, ...values]);
   await recordOffsets(manager, 'removed', removed);
-  return removed.length > 0;
+  return removed;
 }
 
 /** The statement that removes the dead letters `e` of the subscription $1 that meet a condition. */

@@ -16,6 +16,7 @@ import { AddEarlyEnds1798244020000 } from './migrations/1798244020000-add-early-
 import { AddBursts1798244020001 } from './migrations/1798244020001-add-bursts.js';
 import { AddResults1798244050000 } from './migrations/1798244050000-add-results.js';
 import { KeepDebugInfo1798244070000 } from './migrations/1798244070000-keep-debug-info.js';
+import { KeepLastErrors1798244070001 } from './migrations/1798244070001-keep-last-errors.js';
 import { AddLimitReports1798244030001 } from './migrations/1798244030001-add-limit-reports.js';
 
 /** The migrations of the engine's tables. */
@@ -38,5 +39,6 @@ export const deliveryMigrations = [
   AddBursts1798244020001,
   AddResults1798244050000,
   KeepDebugInfo1798244070000,
+  KeepLastErrors1798244070001,
   AddLimitReports1798244030001,
 ];

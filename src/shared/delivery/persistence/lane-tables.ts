@@ -65,7 +65,7 @@ const PENDING = `(
     AND split_part(e.topic_id, '#seek', 1) = asked.topic_id) AS pending`;
 
 const RESULT = `(
-  SELECT json_build_object('json', r.value, 'error', r.error) FROM results r
+  SELECT json_build_object('json', r.value, 'error', r.error, 'failed', r.failed) FROM results r
   WHERE r.subscription_uid = asked.uid AND r.topic_id = asked.topic_id
     AND r.partition = asked.partition AND r."offset" = asked."offset" AND r.expires_at > now()) AS result`;
 

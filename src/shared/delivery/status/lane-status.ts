@@ -41,8 +41,8 @@ export interface LaneStatusRow extends StatusRow {
     readonly hasSettled: boolean;
   } | null;
   readonly earlyEnd?: EarlyCause | null;
-  /** The result of the event's newest ack, until it expires. */
-  readonly result?: { readonly json: string | null; readonly error: string | null } | null;
+  /** The result of the event's newest ack, or with `failed` its last error, until it expires. */
+  readonly result?: Readonly<{ json: string | null; error: string | null; failed: boolean }> | null;
   /** The limit that the event waited for at the owner's last report. */
   readonly awaitedLimit?: LimitSetting | null;
   /** Newest first. */
@@ -90,7 +90,9 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   }
   if (dead?.isSetAside === false) return { ...facts, state: 'dead-letter' };
   const status = { ...facts, ...offsetStatus(question, row) };
-  if (status.state !== 'delivered' || !row.result) return status;
+  if (status.state === 'dead-letter-removed' && row.result?.failed)
+    return { ...status, error: parsed(row.result.json) as DeliveryStatus['error'] };
+  if (status.state !== 'delivered' || !row.result || row.result.failed) return status;
   return { ...status, result: parsed(row.result.json), resultError: row.result.error ?? undefined };
 }
 

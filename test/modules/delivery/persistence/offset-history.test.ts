@@ -56,7 +56,7 @@ async function subscribe() {
     states: async (...offsets: number[]) => (await Promise.all(offsets.map(stateAt))).join(' '),
     reach: (floor: number, more?: Partial<PartitionCheckpoint>) =>
       store.write([checkpoint(at, ownerEpoch, { floor, lanes: [lane(uid)], ...more })]),
-    removeDead: async () => letters.removeMoved(uid, await letters.list(uid, 2 * KEPT_RANGES)),
+    removeDead: async () => letters.removeMoved(uid, await letters.list(uid, 2 * KEPT_RANGES), 60),
     async seek(
       until: number,
       to: number,

@@ -22,7 +22,9 @@ class Run {
       },
       removeMoved: async (_, moved) => {
         if (!this.removes) throw new Error('Postgres is down.');
-        this.letters = this.letters.filter(({ summary }) => !moved.includes(summary));
+        this.letters = this.letters.filter(
+          ({ summary }) => !moved.some(({ id }) => id === summary.id),
+        );
       },
       setMoveErrors: async () => undefined,
     },
@@ -32,6 +34,7 @@ class Run {
       if (this.refusals.has(id)) throw this.refusals.get(id);
       this.topic.set(key, id);
     },
+    errorSeconds: () => 1,
     count: () => undefined,
     warn: () => undefined,
     monotonicMs: () => this.now,

@@ -8,6 +8,7 @@ import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import {
   FIRST_DEAD,
   type DeadLetterStore,
+  type MovedLetter,
   type StoredDeadLetter,
 } from '#shared/delivery/persistence/dead-letter.store.js';
 import { isFinal } from '#shared/publishing/is-final.js';
@@ -25,6 +26,8 @@ export interface MoverPorts {
   eventOf(read: ReadEvent, letter: DeadLetterSummary): Promise<CloudEvent>;
   /** Like `IngestClient.publish`. */
   publish(event: CloudEvent, deduplicationKey: string): Promise<unknown>;
+  /** How long the last error of a moved letter is kept. */
+  errorSeconds(): number;
   /** Gets the numbers of letters after each page. */
   count(moved: number, failed: number): void;
   warn(reason: string): void;
@@ -115,6 +118,7 @@ export class QueueMover {
         if (event.status === 'rejected') throw event.reason;
         // A redriven event keeps its row, so the id alone would drop its next dead letter.
         await this.ports.publish(event.value, `dead letter ${this.uid} ${id} ${deadAt}`);
+        return event.value;
       } catch (error) {
         this.hasFailed = true;
         if (orderKey !== null && holdsKey(error)) this.held.set(orderKey, error);
@@ -127,14 +131,14 @@ export class QueueMover {
   /** Removes the moved letters, and notes why the others stay. @returns how many have moved */
   private async record(
     letters: readonly StoredDeadLetter[],
-    outcomes: readonly PromiseSettledResult<void>[],
+    outcomes: readonly PromiseSettledResult<CloudEvent>[],
   ): Promise<number> {
-    const moved: DeadLetterSummary[] = [];
+    const moved: MovedLetter[] = [];
     const errors = new Map<string, AttemptFault>();
     for (const [at, { summary }] of letters.entries()) {
       const outcome = outcomes[at]!;
       if (outcome.status === 'fulfilled') {
-        moved.push(summary);
+        moved.push({ ...summary, tenant: outcome.value.tenant });
         continue;
       }
       const { code, detail: message } = problemOf(outcome.reason).body;
@@ -142,7 +146,7 @@ export class QueueMover {
       errors.set(summary.id, { code, message });
       this.warn(outcome.reason);
     }
-    await this.ports.store.removeMoved(this.uid, moved);
+    await this.ports.store.removeMoved(this.uid, moved, this.ports.errorSeconds());
     this.ports.count(moved.length, letters.length - moved.length);
     await this.ports.store.setMoveErrors(errors);
     return moved.length;
