@@ -135,7 +135,6 @@ export function encodeEvent(
   id: string | undefined,
   options?: EventOptions,
 ): string {
-  if (Array.isArray(event)) throw eventInvalid('it is a list. Make one call for each event');
   const { type, source, data, key, subject, time, tenant, extensions } = event;
   const unknown =
     Object.keys(event).find((name) => !FIELDS.has(name)) ??
@@ -170,4 +169,9 @@ export function encodeEvent(
   } catch (error) {
     throw eventInvalid(messageOf(error), error);
   }
+}
+
+/** Call it before you copy an event: the copy of a list is an object. @throws MillraceError */
+export function refuseList(event: NewEvent): void {
+  if (Array.isArray(event)) throw eventInvalid('it is a list. Make one call for each event');
 }

@@ -1,7 +1,7 @@
 /** `@millrace/client/outbox`: events that are committed together with the application's rows. */
 import { requireThat } from './errors.js';
 import type { AnyEvents, NewEventOf } from './event-map.js';
-import { encodeEvent, type NewEvent } from './events.js';
+import { encodeEvent, refuseList, type NewEvent } from './events.js';
 import type { Millrace } from './millrace.js';
 import { checkEvent } from './outbox/check-event.js';
 import { relay, type RelayOptions } from './outbox/relay.js';
@@ -36,6 +36,7 @@ export interface Outbox<Events = AnyEvents> {
  * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID
  */
 export function encodeCheckedEvent(topic: string, event: NewEvent): { id: string; json: string } {
+  refuseList(event);
   const id = event.id ?? crypto.randomUUID();
   const traced = withCallersTrace({ ...event, time: event.time ?? new Date() });
   const json = encodeEvent(topic, traced, id);

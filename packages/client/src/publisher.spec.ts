@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm';
 
 import { Millrace, type CloudEvent, type MillraceOptions, type Retry } from './index.js';
 import { addressOf } from './jobs.js';
-import { outbox } from './outbox.js';
+import { encodeCheckedEvent, outbox } from './outbox.js';
 import { hang, problem, refuse } from './testing/responses.js';
 
 type Answer = (init: RequestInit) => Response | Promise<Response>;
@@ -326,6 +326,13 @@ describe('the trace of an event', () => {
     await finish([trace.run('alone', () => publish('a'))]);
     expect(sent[0]!.map((event) => event['traceparent'])).toEqual([...ids, undefined, 'own']);
     expect(requests).toEqual([undefined, 'alone']);
+  });
+
+  it('does not turn a list into an event', async () => {
+    const list: object = [];
+    const publishing = trace.run('x', () => setUp().millrace.publish('t', list));
+    await expect(publishing).rejects.toThrow('it is a list');
+    expect(() => encodeCheckedEvent('t', list)).toThrow('it is a list');
   });
 
   it("is that of the outbox's add, and never that of its relay", async () => {

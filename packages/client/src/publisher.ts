@@ -1,6 +1,12 @@
 import type { Connection } from './connection.js';
 import { messageOf, MillraceError, requireThat, warn } from './errors.js';
-import { encodeEvent, type EventOptions, type NewEvent, type Published } from './events.js';
+import {
+  encodeEvent,
+  refuseList,
+  type EventOptions,
+  type NewEvent,
+  type Published,
+} from './events.js';
 import type { components } from './openapi.generated.js';
 import { onAbort } from './signals.js';
 import { TopicSender, type Pending, type Route } from './topic-sender.js';
@@ -128,6 +134,7 @@ export class Publisher {
     let cancel: (() => void) | undefined;
     try {
       signal?.throwIfAborted();
+      refuseList(event);
       const json = encodeEvent(topic, withCallersTrace(event), id, options);
       const bytes = byteLength(json);
       if (this.#pendingBytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
