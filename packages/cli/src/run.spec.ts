@@ -38,6 +38,26 @@ function serving(...bodies: string[]) {
   return { fetch, asked };
 }
 
+describe('millrace jobs show', () => {
+  const error = { message: 'It is bad.' };
+  const show = (attempts: Response) => {
+    const responses = [Response.json({ state: 'retrying', error }), attempts];
+    return millrace('jobs show q 7', { fetch: async () => responses.shift()! });
+  };
+
+  it('adds the stack of the last failure', async () => {
+    const { stdout } = await show(
+      Response.json({ data: [{ error, debug: { stack: 'at a.js' } }] }),
+    );
+    expect(stdout).toContain('at a.js');
+  });
+
+  it('shows the state to a key that may not read attempts', async () => {
+    const { stdout } = await show(Response.json({ code: 'AUTH.SCOPE_MISSING' }, { status: 403 }));
+    expect(stdout).toContain('It is bad.');
+  });
+});
+
 describe('millrace subscriptions', () => {
   it("reads a webhook's credentials from variables and files", async () => {
     const file = join(folder, 'client.pem');

@@ -2,7 +2,9 @@ import { jest } from '@jest/globals';
 
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import { NewestRecordSearch } from '#kafka/client/newest-record-search.js';
+import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { TransportRegistry } from '#kafka/transport/transport-registry.js';
 import type { MessageState } from '#modules/queues/domain/message-state.js';
 import { ResultStore } from '#modules/queues/persistence/result.store.js';
 import { ReadTokens } from '#shared/auth/read-tokens.js';
@@ -104,7 +106,7 @@ describe("a message's state, through a process that does not own its queue", () 
 
   it('keeps the last error of a moved dead letter, until its tenant goes', async () => {
     jest.spyOn(IngestClient.prototype, 'publish').mockResolvedValue({} as never);
-    owner.apply(topicsState, 'uid', { name: 'failed', deduplicationSeconds: null } as never);
+    owner.apply(topicsState, 'uid', { name: 'failed' } as never);
     know(await owner.createQueue(queue.topic, { deadLetterTopic: 'failed' }));
     await publish('z', { tenant: 'acme' });
     await owner.settle(queue, 'reject', await owner.receive(queue, 1), { reason: 'It is bad.' });
@@ -249,10 +251,15 @@ describe('cancelling, through a process that does not own the queue', () => {
       () => get('c'),
       ({ state }) => state === 'delayed',
     );
+    const { unitOfWork } = other.app.get(TransportRegistry, { strict: false }).find('queues')!;
+    const written = jest.spyOn(unitOfWork['messages'], 'event');
     for (const id of 'abcabc') {
       expect(await cancel(id)).toEqual(CANCELLED);
       expect(await get(id)).toMatchObject({ ...CANCELLED, finished: true });
     }
+    const entries = written.mock.calls.filter(([contract]) => contract === actionRecorded);
+    const entry = { action: 'message.cancelled', subject: { id: queue.id } };
+    expect(entries.map((call) => call[2])).toMatchObject([entry, entry, entry]);
     expect(await other.poll(queue)).toMatchObject([{ event: { id: 'd' } }]);
     await other.counts(queue, { ready: 0, delayed: 0, leased: 1 });
   });

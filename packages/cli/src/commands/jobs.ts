@@ -1,7 +1,8 @@
+import { MillraceError } from '@millrace/client';
 import type { Command } from 'commander';
 
 import type { Session } from '../session.js';
-import { examples, facts } from '../text.js';
+import { examples, facts, printableLines } from '../text.js';
 
 const PATH = '/v1/queues/{id}/messages/{eventId}';
 
@@ -25,7 +26,24 @@ export function addJobs(program: Command, session: () => Session): void {
 
 async function show(session: Session, params: { id: string; eventId: string }, query: object) {
   const job = await session.request('GET', PATH, { params, query });
-  await session.show(job, facts({ ...job, error: job.error?.message, version: null }));
+  const { error, partition, offset } = job;
+  const debug = error && (await lastFailureOf(session, params.id, { partition, offset }))?.debug;
+  const text = facts({ ...job, error: error?.message, worker: debug?.worker, version: null });
+  const stack = debug?.stack ? `\n\n${printableLines(debug.stack)}` : '';
+  await session.show({ ...job, debug }, text + stack);
+}
+
+/** The job's state is shown also if the key may not read the attempt log, or its module is off. */
+async function lastFailureOf(session: Session, id: string, query: object) {
+  try {
+    const path = '/v1/subscriptions/{id}/attempts';
+    const { data } = await session.request('GET', path, { params: { id }, query });
+    return data.find(({ error }) => error);
+  } catch (error) {
+    if (!(error instanceof MillraceError)) throw error;
+    session.note(`The stack trace is not available. ${error.message}`);
+    return undefined;
+  }
 }
 
 async function cancel(session: Session, params: { id: string; eventId: string }, query: object) {

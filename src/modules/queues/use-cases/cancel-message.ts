@@ -2,9 +2,13 @@ import { Injectable } from '@nestjs/common';
 
 import { sleep } from '#common/async/wait.js';
 import { isUnfinished } from '#kafka/contracts/delivery-status.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { MessageFinished, ResultsNotSaved } from '../domain/queues.errors.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { FindMessage, type MessageName } from './find-message.js';
@@ -19,6 +23,7 @@ export class CancelMessage {
     private readonly find: FindMessage,
     private readonly follow: FollowMessage,
     private readonly owners: QueueOwners,
+    @InjectUnitOfWork('queues') private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /**
@@ -33,6 +38,17 @@ export class CancelMessage {
   ): Promise<'cancelled' | 'cancelling'> {
     const found = await this.find.execute(principal, id, name, gone);
     const placed = { ...name, ...found.position, waitSeconds: 0 };
+    const isCancelled = async (): Promise<boolean> => {
+      const { state } = await this.follow.execute(principal, id, placed, gone);
+      if (state !== 'cancelled' && !isUnfinished(state)) throw new MessageFinished(state);
+      return state === 'cancelled';
+    };
+    if (await isCancelled()) return 'cancelled';
+    // The owner's checkpoint makes the change. The entry comes first, so that no crash loses it.
+    const { messageId } = found;
+    const subject = subjectOf('subscription', found.queue);
+    const entry = auditEntry(principal, 'message.cancelled', subject, { messageId });
+    await this.unitOfWork.runWithoutWaiting(async (tx) => recordAction(tx, entry));
     let tries = 0;
     return this.owners.with(found.queue.uid, async (owner) => {
       // Since the last try, a truncated log may have given the offset to another event.
@@ -42,9 +58,7 @@ export class CancelMessage {
       if (result === 'not-saved') throw new ResultsNotSaved();
       if (result === 'elsewhere') throw new OwnerUnavailable();
       if (result !== 'absent') return result;
-      const { state } = await this.follow.execute(principal, id, placed, gone);
-      if (state === 'cancelled') return state;
-      if (!isUnfinished(state)) throw new MessageFinished(state);
+      if (await isCancelled()) return 'cancelled';
       // The owner has yet to learn of a redrive, a seek or a new filter, so it is asked again.
       await sleep(ASK_AGAIN_MS, gone);
       throw new OwnerUnavailable();

@@ -48,6 +48,7 @@ const ACTIONS: Record<Entry['action'], string> = {
   'subscription.flushed': 'Flushed files',
   'subscription.deleted': 'Deleted a subscription',
   'dead-letter.deleted': 'Deleted a dead letter',
+  'message.cancelled': 'Cancelled a message',
   'secret.read': 'Read a secret',
   'secret.rotated': 'Rotated a secret',
   'schedule.created': 'Created a schedule',
