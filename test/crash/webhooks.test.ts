@@ -1,10 +1,10 @@
 import { eventually } from '../support/eventually.js';
 import type { Disturbance } from './checker/check-webhook.js';
-import { Audience, characters } from './support/audience.js';
+import { Audience, characters, tenantOf } from './support/audience.js';
 import { Load } from './support/load.js';
 import { createLoadTopic, RealMillrace, type Part } from './support/real-millrace.js';
 
-const { ordered, unordered, limited, failing, hanging, hopeless } = characters;
+const { ordered, unordered, limited, tenants, debounced, failing, hanging, hopeless } = characters;
 const KEYS = 8;
 const PAUSE_MS = 50;
 const EVENTS_BETWEEN = 150;
@@ -36,9 +36,9 @@ describe('kill -9 while webhooks are delivered', () => {
 
   it('of each part loses no event, keeps the order of each key, and causes only necessary duplicates', async () => {
     await createLoadTopic(millrace, 'killed', []);
-    const invited = [ordered, unordered, limited, failing, hanging, hopeless];
+    const invited = [ordered, unordered, limited, tenants, debounced, failing, hanging, hopeless];
     audience = await Audience.invite(millrace, 'killed', invited);
-    const load = new Load(millrace, { topic: 'killed', keys: KEYS, pauseMs: PAUSE_MS });
+    const load = new Load(millrace, { topic: 'killed', keys: KEYS, pauseMs: PAUSE_MS, tenantOf });
     const disturbances: Disturbance[] = [];
     for (const part of PARTS) {
       await eventually(() => load.count, moreThan(load.count + EVENTS_BETWEEN), 60);
@@ -48,6 +48,7 @@ describe('kill -9 while webhooks are delivered', () => {
     const acknowledged = await load.stop();
     await audience.drain();
     expect((await audience.check(acknowledged, disturbances)).faults).toEqual([]);
+    expect(audience.witness(debounced).taken).toBeLessThan(acknowledged.length);
   }, 600_000);
 
   it('leaves a Millrace that stops with exit code 0', async () => {

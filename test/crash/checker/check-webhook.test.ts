@@ -70,6 +70,19 @@ describe('the checker of webhooks', () => {
     expect(faultsAt(0.1)).toContain('rate: a#3 came too early');
   });
 
+  it('finds concurrent requests of one tenant', () => {
+    expect(faultsOf(good, { tenantOf: (key) => key })).toEqual([]);
+    expect(faultsOf(good, { tenantOf: () => 'one' })).toEqual(['crowd: b#1 came during a#1']);
+  });
+
+  it('lets debounce skip only untried events, and requires the newest one to come last', () => {
+    const debounced = (...attempts: Attempt[]) => faultsOf(attempts, { debounced: true }).join();
+    expect(debounced(...without('b0', 'b2'))).toBe('');
+    expect(debounced(...without('b4'))).toContain('lost: b#4');
+    expect(debounced(...without('b0'), attempt('b0', 3, 4, 500))).toContain('lost: b#0');
+    expect(debounced(...good, attempt('b3', 24))).toBe('stale: b#3 came last');
+  });
+
   it('finds nothing if every promise was kept', () => {
     expect(checkWebhook(acknowledged, testimony)).toEqual({
       faults: [],

@@ -39,6 +39,9 @@ export interface Testimony {
   /** Whether it requires the order of each key. */
   readonly ordered: boolean;
   readonly perKey?: { readonly concurrency: 1; readonly maxPerSecond: number } | undefined;
+  /** The tenant of a key, if each tenant may have one request at a time. */
+  readonly tenantOf?: ((key: string) => string) | undefined;
+  readonly debounced?: boolean;
   readonly attempts: readonly Attempt[];
   /** Message ids of its dead letters. */
   readonly deadLetters: readonly string[];
@@ -135,11 +138,37 @@ const disorder = (fates: readonly Fate[]): readonly string[] =>
       });
   });
 
-/** Concurrent requests of one key, unless a disturbance lies between them. */
-function crowding({ attempts, disturbances }: Testimony): readonly string[] {
+/** The newest event of each key. */
+const newestOf = (fates: readonly Fate[]): readonly Fate[] =>
+  [...groupBy(fates, ({ event }) => event.key).values()].map((ofKey) =>
+    ofKey.reduce((one, other) => (other.event.sequence > one.event.sequence ? other : one)),
+  );
+
+/** The events that debounce must not skip. A new owner may not know of an unsaved attempt. */
+function notSuperseded(fates: readonly Fate[], { disturbances }: Testimony): readonly Fate[] {
+  const newest = newestOf(fates);
+  const isSaved = ({ came, ended = came }: Attempt): boolean =>
+    !disturbances.some(({ writtenUntil, to }) => ended.ms >= writtenUntil && came.ms <= to);
+  return fates.filter(
+    (fate) => newest.includes(fate) || fate.successes.length > 0 || fate.attempts.some(isSaved),
+  );
+}
+
+/** Keys whose last request was not that of their newest event. */
+const stale = (fates: readonly Fate[], { attempts }: Testimony): readonly string[] =>
+  newestOf(fates).flatMap(({ event }) => {
+    const last = attempts.toSorted(coming).findLast(({ key }) => key === event.key) ?? event;
+    return last.sequence < event.sequence ? [`stale: ${nameOf(last)} came last`] : [];
+  });
+
+/** Concurrent requests of one key or group, unless a disturbance lies between them. */
+function crowding(
+  { attempts, disturbances }: Testimony,
+  groupOf = (key: string) => key,
+): readonly string[] {
   const isExcused = (open: Attempt, next: Attempt): boolean =>
     disturbances.some(({ from, to }) => open.came.ms <= to && next.came.ms >= from);
-  return [...groupBy(attempts, ({ key }) => key).values()].flatMap((ofKey) => {
+  return [...groupBy(attempts, ({ key }) => groupOf(key)).values()].flatMap((ofKey) => {
     let open: Attempt | undefined;
     return ofKey.toSorted(coming).flatMap((next) => {
       const former = open;
@@ -220,20 +249,24 @@ const unexplained = (repeats: readonly Repeated[]): readonly string[] =>
  * Compares the acknowledged events with those that a webhook's receiver saw. Every event was
  * delivered or is a dead letter, under the message id that publish returned. With order by key, no
  * event was sent before or during an earlier one of its key, unless a disturbance lies between
- * them. No event was repeated whose delivery was saved before a disturbance.
+ * them. No event was repeated whose delivery was saved before a disturbance. Debounce may skip
+ * events, but each key ends with its newest one.
  */
 export function checkWebhook(
   acknowledged: readonly Acknowledged[],
   testimony: Testimony,
 ): WebhookVerdict {
-  const fates = fatesOf(acknowledged, testimony);
-  const { ordered, perKey, attempts, deadLetters, disturbances } = testimony;
+  const { ordered, perKey, tenantOf, debounced, attempts, deadLetters, disturbances } = testimony;
+  const all = fatesOf(acknowledged, testimony);
+  const fates = debounced ? notSuperseded(all, testimony) : all;
   const repeats = repeatsOf(fates, disturbances);
   return {
     faults: [
       ...lost(fates),
       ...strangers(fates),
-      ...(ordered ? [...disorder(fates), ...crowding(testimony)] : []),
+      ...(debounced ? stale(fates, testimony) : []),
+      ...(tenantOf ? crowding(testimony, tenantOf) : []),
+      ...(ordered || debounced ? [...disorder(fates), ...crowding(testimony)] : []),
       ...(perKey ? [...crowding(testimony), ...aboveRate(testimony, perKey.maxPerSecond)] : []),
       ...unexplained(repeats),
     ],

@@ -16,6 +16,9 @@ export interface Character {
 const oneIn = (n: number, { key, sequence }: { key: number; sequence: number }): boolean =>
   (sequence + 5 * key) % n === 0;
 
+/** Spreads the keys of a load over four tenants. */
+export const tenantOf = (key: string): string => `tenant-${Number(key.split('-').at(-1)) % 4}`;
+
 /** Receivers of webhooks: quick, slow, failing and hanging ones. */
 export const characters = {
   ordered: { name: 'ordered', settings: { ordering: 'key' } },
@@ -24,6 +27,20 @@ export const characters = {
     name: 'limited',
     settings: { ordering: 'none', perKey: { concurrency: 1, maxPerSecond: 12 } },
     manner: (delivery) => ({ status: 200, afterMs: oneIn(20, delivery) ? 400 : 0 }),
+  },
+  /** Its load needs `tenantOf`. */
+  tenants: {
+    name: 'tenants',
+    settings: { ordering: 'none', perTenant: { concurrency: 1 } },
+    manner: (delivery) => ({ status: 200, afterMs: oneIn(20, delivery) ? 200 : 0 }),
+  },
+  debounced: {
+    name: 'debounced',
+    settings: { ordering: 'none', debounce: { seconds: 0.2, maxSeconds: 0.5 } },
+    manner: (delivery) =>
+      oneIn(7, delivery) && delivery.attempt === 1
+        ? 500
+        : { status: 200, afterMs: oneIn(5, delivery) ? 700 : 0 },
   },
   failing: {
     name: 'failing',
@@ -137,6 +154,8 @@ export class Audience {
       const verdict = checkWebhook(acknowledged, {
         ordered: character.settings.ordering === 'key',
         perKey: character.settings.perKey,
+        tenantOf: character.settings.perTenant && tenantOf,
+        debounced: character.settings.debounce !== undefined,
         attempts: witness.attempts,
         deadLetters: await webhook.deadLetters(),
         disturbances,

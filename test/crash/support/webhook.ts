@@ -7,6 +7,8 @@ export interface WebhookSettings {
   readonly ordering?: 'none' | 'key';
   readonly maxInFlight?: number;
   readonly perKey?: { readonly concurrency: 1; readonly maxPerSecond: number };
+  readonly perTenant?: { readonly concurrency: 1 };
+  readonly debounce?: { readonly seconds: number; readonly maxSeconds: number };
   readonly timeoutSeconds?: number;
   readonly batch?: { readonly maxEvents: number; readonly maxSeconds: number };
   /** Default: six pauses of a second. */
