@@ -33,6 +33,8 @@ const definitions: Definitions = {
       kind: 'webhook',
       webhook: {
         url: 'http://127.0.0.1:1',
+        ordering: 'key',
+        perTenant: { concurrency: 1 },
         headers: { 'x-team': 'shop' },
         retry: { scheduleSeconds: [3600] },
       },
@@ -97,6 +99,17 @@ describe('idle, makeDue and receiver', () => {
     await millrace.makeDue();
     await millrace.idle();
     expect([mail.failed.length, mail.messages.length]).toEqual([2, 1]);
+  });
+
+  it('repeat a failed webhook event with a backlog that waits in the topic', async () => {
+    await millrace.reset();
+    mail.failNext(1, 503);
+    const event = { tenant: 'ada', key: 'k' };
+    await Promise.all(Array.from({ length: 60 }, () => publish('mail', event)));
+
+    await millrace.makeDue();
+    await millrace.idle();
+    expect([mail.failed.length, mail.messages.length]).toEqual([1, 60]);
   });
 
   it('end a schedule, a delay and a backoff in turn, and follow a dead letter', async () => {

@@ -5,6 +5,7 @@ import { NO_RECEIVER } from './webhooks.js';
 
 type Subscription = components['schemas']['SubscriptionView'];
 type WaitingEvent = components['schemas']['WaitingEventView'];
+type Position = { partition: number; offset: number };
 type Stats = Required<ResponseOf<'GET', '/v1/subscriptions/{id}/stats'>>;
 
 /** Work that is not finished. */
@@ -30,7 +31,9 @@ export async function unfinishedOf(session: Session, of: Subscription): Promise<
   }));
 }
 
-async function deliveries({ request }: Session, { id, kind, queue }: Subscription) {
+async function deliveries(session: Session, of: Subscription) {
+  const { request } = session;
+  const { id, kind, queue } = of;
   const params = { id };
   const found: Unfinished[] = [];
   const question = kind === 'queue' ? 'Does a worker run, and return?' : 'Does its URL respond?';
@@ -40,17 +43,22 @@ async function deliveries({ request }: Session, { id, kind, queue }: Subscriptio
     (await request('GET', '/v1/queues/{id}/stats', { params }));
   const isBlocked =
     counts && counts.blocked > 0 && counts.ready + counts.leased + counts.unread === 0;
+  let partitions: components['schemas']['WaitingEventPageView']['partitions'];
   const events = await entriesOf(async (query) => {
     const page = await request('GET', '/v1/subscriptions/{id}/waiting', { params, query });
-    for (const { partition, floorOffset, behind } of query.cursor ? [] : page.partitions!) {
-      const text = `partition ${partition} is unfinished from offset ${floorOffset}.`;
-      if (isBlocked && behind && page.data.length > 0)
-        found.push({ text: `${text} It waits for earlier messages.`, needs: 'time' });
-      else if (behind?.reason !== 'breaker') found.push({ text: `${text} ${question}` });
-      else found.push({ text: `${text} Its breaker is open.`, needs: 'time' });
-    }
+    partitions ??= page.partitions;
     return page;
   });
+  for (const { partition, floorOffset, behind } of partitions!) {
+    const listed = events.filter((each) => each.partition === partition);
+    const isHeld =
+      behind?.reason === 'full' && (await holdsBacklog(session, of, listed, floorOffset));
+    const text = `partition ${partition} is unfinished from offset ${floorOffset}.`;
+    if (isHeld || (isBlocked && behind && events.length > 0))
+      found.push({ text: `${text} It waits for earlier messages.`, needs: 'time' });
+    else if (behind?.reason !== 'breaker') found.push({ text: `${text} ${question}` });
+    else found.push({ text: `${text} Its breaker is open.`, needs: 'time' });
+  }
   // A queue without a worker reads its topic only for a request, such as this count.
   if (queue && found.length > 0) await request('GET', '/v1/queues/{id}/stats', { params });
   if (queue?.deadLetterTopic) {
@@ -61,6 +69,35 @@ async function deliveries({ request }: Session, { id, kind, queue }: Subscriptio
       });
   }
   return [...events.map((event) => explain(event, question)), ...found];
+}
+
+/**
+ * Whether the backlog of a webhook with limits belongs only to tenants or keys that wait for a time.
+ * @param listed the waiting events of one partition, by offset
+ */
+async function holdsBacklog(
+  session: Session,
+  of: Subscription,
+  listed: WaitingEvent[],
+  floor: number,
+) {
+  const { perTenant, perKey, debounce } = of.webhook ?? {};
+  if (!(perTenant ?? perKey) || debounce || !listed[0]) return false;
+  if (listed.some((event) => !explain(event, '').needs)) return false;
+  const { partition, offset: first } = listed[0];
+  const offsets = new Set(listed.map(({ offset }) => offset));
+  const newest = new Map<string, { offset: number; waits?: boolean }>();
+  const from = { partition, offset: Math.min(first, floor) };
+  for await (const { offset, event } of eventsFrom(session, of, from, of.filter ?? undefined)) {
+    const group = (perTenant && event.tenant) || `${event.tenant}\0${event.partitionkey}`;
+    newest.set(group, { offset, waits: offsets.has(offset) || newest.get(group)?.waits });
+  }
+  for (const { offset, waits } of newest.values()) {
+    if (offset < floor || offsets.has(offset)) continue;
+    const { state, heldBy } = (await fateOf(session, of, { partition, offset })) ?? {};
+    if (state !== 'delivered' && state !== 'dead-letter' && !(waits && heldBy)) return false;
+  }
+  return true;
 }
 
 function explain(event: WaitingEvent, question: string): Unfinished {
@@ -101,20 +138,31 @@ async function uncommitted(session: Session, stream: Subscription): Promise<Unfi
 async function firstMatch(
   session: Session,
   stream: Subscription,
-  { partition, offset: first }: { partition: number; offset: number },
+  from: Position,
   filter?: object,
 ): Promise<CloudEvent | undefined> {
-  const { request, client, signal } = session;
-  const { id, topic, raw } = stream;
-  const range = { partition, from: `offset:${partition}:${first}`, to: 'latest' };
-  for await (const { offset, event } of client.tail(topic, { ...range, filter, raw, signal })) {
-    const { data } = await request('GET', '/v1/topics/{topic}/events/{partition}/{offset}/fate', {
-      params: { topic, partition, offset },
-      query: { subscription: id },
-    });
-    if (data[0]?.match.result === 'matched') return event;
-    if (data[0]?.match.filter?.isCurrent && stream.filter && !filter)
-      return firstMatch(session, stream, { partition, offset }, stream.filter);
+  for await (const { offset, event } of eventsFrom(session, stream, from, filter)) {
+    const match = (await fateOf(session, stream, { ...from, offset }))?.match;
+    if (match?.result === 'matched') return event;
+    if (match?.filter?.isCurrent && stream.filter && !filter)
+      return firstMatch(session, stream, { ...from, offset }, stream.filter);
   }
   return undefined;
+}
+
+function eventsFrom(session: Session, { topic, raw }: Subscription, at: Position, filter?: object) {
+  const range = { partition: at.partition, from: `offset:${at.partition}:${at.offset}` };
+  return session.client.tail(topic, {
+    ...range,
+    to: 'latest',
+    filter,
+    raw,
+    signal: session.signal,
+  });
+}
+
+async function fateOf({ request }: Session, { id, topic }: Subscription, at: Position) {
+  const path = '/v1/topics/{topic}/events/{partition}/{offset}/fate';
+  return (await request('GET', path, { params: { topic, ...at }, query: { subscription: id } }))
+    .data[0];
 }
