@@ -85,8 +85,8 @@ export class Delivery implements Keyed {
   readonly topicId: string;
   readonly offset: number;
   readonly recordKey: string | null;
-  /** The key whose order it keeps; null: it waits for no other delivery. */
-  readonly orderKey: string | null;
+  /** The key whose order it keeps; null: it waits for no other delivery. See `LaneOrder.lineUp`. */
+  orderKey: string | null;
   readonly tenant: string | undefined;
   readonly sharesTurn: boolean;
   readonly readAt: number;

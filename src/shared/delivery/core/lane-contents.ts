@@ -130,6 +130,11 @@ export class LaneContents {
     return this.deliveries.at(offset) !== undefined || this.isSettled(offset, offset);
   }
 
+  /** Whether the lane has had the event, and ignores it when it reads it again. */
+  skips(offset: number): boolean {
+    return this.skip.has(offset);
+  }
+
   /** Whether an event without a delivery is settled or in a flood. Otherwise the lane will read it. */
   isSettled(offset: number, liveOffset: number): boolean {
     const { position } = this;

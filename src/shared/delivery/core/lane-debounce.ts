@@ -2,7 +2,7 @@ import type { Bursts } from './bursts.js';
 import type { Delivery } from './delivery.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal } from './lane-journal.js';
-import type { LaneOptions } from './lane-options.js';
+import type { LaneKind, LaneOptions, Offer } from './lane-options.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
 import type { LaneOutcomes } from './lane-outcomes.js';
 import type { LanePosition } from './lane-position.js';
@@ -14,6 +14,7 @@ const CHECK_AGAIN_MS = 50;
 
 /** The parts of a lane that debouncing uses. */
 interface DebouncedLane {
+  readonly kind: LaneKind;
   readonly position: LanePosition;
   readonly order: LaneOrder;
   readonly journal: LaneJournal;
@@ -68,11 +69,21 @@ export class LaneDebounce {
   }
 
   /** Notes an event that the lane has just read. */
-  offered(offset: number): void {
-    if (this.bursts.fresh.size === 0) return;
-    const delivery = this.lane.contents.deliveries.at(offset);
-    if (delivery && this.lane.order.before(delivery)?.state === 'ready')
-      this.behindReady.push(delivery);
+  offered({ offset, recordKey }: Offer): void {
+    if (this.bursts.all.size === 0 || recordKey === null) return;
+    const { contents, order, rows, kind } = this.lane;
+    const delivery = contents.deliveries.at(offset);
+    if (delivery && order.before(delivery)?.state === 'ready') this.behindReady.push(delivery);
+    const wasSent = delivery
+      ? !isUntried(delivery) && delivery.keepsOrder && rows.has(delivery)
+      : contents.skips(offset);
+    if (!wasSent || kind.mayCancel || !this.bursts.isOn) return;
+    // The lane reads again, for example for a new filter. No older event may follow this one.
+    const older = [...order.lastFirst(recordKey)].filter((each) => each.offset < offset);
+    for (const each of older.filter(isUntried)) {
+      order.withdraw(each);
+      this.end(each, offset);
+    }
   }
 
   /** Makes the deliveries of quiet keys ready. `LaneOrder` calls it before it chooses one. */
@@ -191,15 +202,19 @@ export class LaneDebounce {
   }
 
   private supersede(delivery: Delivery, newest: Delivery): void {
-    const { order, outcomes, contents } = this.lane;
+    const { order } = this.lane;
     // At the end of the ready list, a key that keeps changing would never get its turn.
     const isNext = order.before(newest) === delivery && newest.tenant === delivery.tenant;
     if (delivery.state === 'ready' && delivery.burst !== null && isNext)
       order.replace(delivery, newest);
     else order.withdraw(delivery);
-    outcomes.endEarly(delivery, newest.offset);
+    this.end(delivery, newest.offset);
+  }
+
+  private end(delivery: Delivery, successorOffset: number): void {
+    this.lane.outcomes.endEarly(delivery, successorOffset);
     // Nobody has had it, so its key need not wait for a checkpoint.
-    contents.leave(delivery);
+    this.lane.contents.leave(delivery);
     this.options.debounce!.onSuperseded();
   }
 

@@ -99,6 +99,8 @@ export interface LaneKind {
   readonly keysWaitForCheckpoint?: boolean;
   /** Whether a changed schedule applies only to later pauses. */
   readonly keepsDueTimes?: boolean;
+  /** Whether users can cancel events, so that one may end without an attempt or a successor. */
+  readonly mayCancel?: boolean;
   /** Whether it searches for events that a newer filter matches. Held deliveries wait meanwhile. */
   readonly isSearching?: boolean;
   /** Whether it has unfinished deliveries whose keys it does not know. All keys wait meanwhile. */

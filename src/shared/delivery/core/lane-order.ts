@@ -119,6 +119,24 @@ export class LaneOrder {
     for (const delivery of deliveries) this.held.add(delivery, true);
   }
 
+  /** Puts deliveries that have kept no order into the lines of their keys. Running ones go on. */
+  lineUp(deliveries: Iterable<Delivery>): void {
+    const blocked: Delivery[] = [];
+    for (const each of [...deliveries].sort((one, other) => one.offset - other.offset)) {
+      if (each.orderKey !== null || !(isWaiting(each) || each.state === 'in-flight')) continue;
+      each.orderKey = each.recordKey;
+      if (this.keys.enter(each)) continue;
+      if (each.state === 'in-flight') this.outOfTurn.add(each);
+      else blocked.push(each);
+    }
+    this.limits.releaseAll(blocked);
+    for (const each of blocked) {
+      this.dues.delete(each);
+      this.block(each);
+    }
+    this.ready.prune(({ state }) => state === 'ready');
+  }
+
   /** Counts the lane's deliveries against limits that were just switched on. */
   applyLimits(deliveries: Iterable<Delivery>): void {
     for (const each of deliveries) if (each.state === 'in-flight') this.limits.occupy(each);

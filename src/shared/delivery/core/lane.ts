@@ -154,7 +154,7 @@ export class Lane {
   private admit(offer: Offer, readAt: number): void {
     if (this.kind.offer) this.kind.offer(offer, readAt);
     else this.contents.offer(offer, readAt);
-    this.debounce.offered(offer.offset);
+    this.debounce.offered(offer);
   }
 
   private admitTracked(offer: Offer, readAt: number): void {

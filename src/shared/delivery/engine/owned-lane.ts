@@ -234,8 +234,11 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const { state, halted } = this.subscriber;
     const since = Date.parse(state.since);
     const { isOn } = this.lane.order.bursts;
-    // Waiting events are read again, so that a backlog from before collapses too.
-    if (isOn && !this.debounces) this.goBehind(this.lane.position.reason ?? 'full');
+    if (isOn && !this.debounces) {
+      this.lane.order.lineUp(this.lane.contents.deliveries);
+      // Waiting events are read again, so that a backlog from before collapses too.
+      this.goBehind(this.lane.position.reason ?? 'full');
+    }
     this.debounces = isOn;
     if (halted) this.lane.halt(since, this.owner.liveOffset);
     else this.lane.resume(since);

@@ -27,6 +27,7 @@ export class LeasingLane implements LaneKind {
   /** The lane that the shared engine runs. */
   readonly base: Lane;
   readonly reliesOnLog = true;
+  readonly mayCancel = true;
   readonly redrivesFollowPolicy = true;
   readonly keysWaitForCheckpoint = true;
   /** A worker may have chosen the pause, so a changed schedule applies only to later ones. */

@@ -42,6 +42,27 @@ describe('a debounced queue', () => {
     expect(await receive()).toEqual([2]);
   });
 
+  it.each([false, true])(
+    'waits for the leases from before debounce; crash: %s',
+    async (crashes) => {
+      run = new QueueRun({ ordered: false, maxOutstanding: 10 });
+      const { simulation } = run;
+      await simulation.takeOver();
+      await run.publish([EVENT, EVENT]);
+      expect(await receive()).toEqual([0, 1]);
+      simulation.policy = { ...simulation.policy, debounce: { seconds: 0, maxSeconds: 0 } };
+      simulation.announce();
+      await run.publish([EVENT, EVENT]);
+      await run.wait(0, null);
+      if (crashes) await run.crash();
+      for (const age of [1, 0]) {
+        expect(await receive()).toEqual([]);
+        await run.settle(age, ACK);
+      }
+      expect(await receive()).toEqual([3]);
+    },
+  );
+
   it('cancels a successor for good, and runs the next change of its key', async () => {
     await start(3);
     await run.publish([EVENT, EVENT]);

@@ -22,6 +22,16 @@ function respondLater() {
   hook.reply = () => new Promise((resolve) => open.push(resolve));
   return open;
 }
+/** Applies a new filter to all events so far. */
+function changeFilterLate(): void {
+  const { filters } = hook.state;
+  const revision = { number: filters.length + 1, from: { 0: 0 }, filter: { exact: { type: 't' } } };
+  hook.state = { ...hook.state, filters: [...filters, revision] };
+}
+function setDebounce(isOn: boolean): Promise<void> {
+  hook.policy = { ...hook.policy, debounce: isOn ? { seconds: 0, maxSeconds: 0 } : null };
+  return hook.change();
+}
 afterEach(() => hook.kill());
 
 describe('a debounced webhook', () => {
@@ -166,13 +176,58 @@ describe('a debounced webhook', () => {
     expect(hook.accepted).toEqual([1]);
   });
 
+  it.each(['runs', 'has ended', 'has ended before a crash'])(
+    'sends no older event for a late filter if the newest %s',
+    async (state) => {
+      await start(1);
+      const open = respondLater();
+      await hook.add(3, key);
+      await hook.pass(1_000);
+      hook.reply = () => 200;
+      let read: (() => void) | undefined;
+      if (state !== 'runs') hook.fetching = new Promise((resolve) => (read = resolve));
+      changeFilterLate();
+      await hook.change();
+      open[0]!(200);
+      await hook.pass(0);
+      const crashing = state.endsWith('crash') && hook.crash();
+      read?.();
+      await crashing;
+      await hook.pass(60_000, 2);
+      expect(hook.requests.flat()).toEqual([2]);
+      expect(hook.rows).toEqual([]);
+    },
+  );
+
+  it.each([false, true])(
+    'waits for the requests and retries from before debounce, which had batches: %s',
+    async (hadBatches) => {
+      await start(0);
+      if (hadBatches) hook.batch = { maxEvents: 2, maxBytes: 10_000, maxWaitMs: 10_000 };
+      await setDebounce(false);
+      hook.reply = () => 500;
+      await hook.add(2, key);
+      const open = respondLater();
+      await hook.add(2, key);
+      hook.reply = () => 200;
+      hook.batch = undefined;
+      await setDebounce(true);
+      await hook.add(2, key);
+      expect(hook.accepted).toEqual([]);
+      await hook.pass(5_000);
+      expect(hook.accepted).toEqual([0, 1]);
+      for (const respond of open) respond(500);
+      await hook.pass(5_000, 2);
+      expect(hook.requests.flat().slice(4)).toEqual([0, 1, 2, 3, 5]);
+    },
+  );
+
   it('reads again for a late filter while as many keys wait as it may have', async () => {
     await start(60, 20, { lookAhead: 2 });
     await hook.add(1, { type: 'other' });
     publish(12, (at) => `k${at}`);
     await hook.pass(1_100, 2);
-    const revision = { number: 2, from: { 0: 0 }, filter: { exact: { type: 't' } } };
-    hook.state = { ...hook.state, filters: [...hook.state.filters, revision] };
+    changeFilterLate();
     await hook.change();
     await hook.pass(60_000, 2);
     expect(hook.accepted).toEqual(range(0, 13));
@@ -194,6 +249,10 @@ describe('a debounced webhook', () => {
       keyless: (n: number) => hook.add(n),
       wait: (n: number) => hook.pass(n * 200),
       crash: () => hook.crash(),
+      filter() {
+        changeFilterLate();
+        return hook.change();
+      },
       store: async (n: number) => void (hook.store.outcome = n % 2 ? 'failed' : 'lost'),
       reply: async (n: number) => void (hook.reply = ([at]) => (at! % n === 1 ? 500 : 200)),
       pause: (n: number) => hook.change(n < 6 ? 'paused' : 'active'),
