@@ -11,6 +11,7 @@ import type { LaneRows } from './pending-budget.js';
 
 /** A due key waits for the readers, and they wake nobody for events that do not match. */
 const CHECK_AGAIN_MS = 50;
+const BACKLOG_ROW_DELAY_MS = 10_000;
 
 /** The parts of a lane that debouncing uses. */
 interface DebouncedLane {
@@ -66,6 +67,13 @@ export class LaneDebounce {
   get nextDue(): number | undefined {
     const { nextDue } = this.bursts.waiting;
     return nextDue === undefined ? undefined : Math.max(nextDue, this.checksAgainAt);
+  }
+
+  /** Rows can wait while the lane reads a backlog: it holds no floor, and successors may follow. */
+  get rowDelayMs(): number {
+    const log = this.bursts.isOn && this.options.debounce!.log();
+    const isReading = log && this.lane.position.isBefore(log.liveOffset) && this.lane.wantsMore;
+    return isReading ? BACKLOG_ROW_DELAY_MS : 0;
   }
 
   /** Notes an event that the lane has just read. */

@@ -271,7 +271,10 @@ export class LaneJournal {
     const { orderKey } = delivery;
     const isStored = state === 'dead' || (state === 'retry' && keepsRecords);
     return {
-      ...delivery.nameFor(subscriptionUid),
+      // V8 is slow to add many properties after a spread, so this does not use `nameFor`.
+      subscriptionUid,
+      topicId: delivery.topicId,
+      offset: delivery.offset,
       state,
       orderKey: storedOrderKey(delivery.recordKey),
       tenant: delivery.tenant,

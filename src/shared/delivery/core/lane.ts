@@ -124,9 +124,10 @@ export class Lane {
    * floor. They get a pending record, or the lane goes behind and reads them again later.
    */
   review(readBefore: number, liveOffset: number): void {
-    this.debounce.review(readBefore);
-    if (this.kind.review) this.kind.review(readBefore, liveOffset);
-    else this.reading.review(readBefore, liveOffset);
+    const before = readBefore - this.debounce.rowDelayMs;
+    this.debounce.review(before);
+    if (this.kind.review) this.kind.review(before, liveOffset);
+    else this.reading.review(before, liveOffset);
   }
 
   /** Whether the lane may follow the live reader again. */

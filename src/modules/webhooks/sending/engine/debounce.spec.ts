@@ -109,10 +109,12 @@ describe('a debounced webhook', () => {
     expect(hook.accepted).toEqual(range(570, 600));
   });
 
-  it('writes one row for each key of a backlog, however many checkpoints come meanwhile', async () => {
+  it('writes one row for each key of a slow backlog, however many checkpoints come meanwhile', async () => {
     await start(0);
     await hook.change('paused');
     publish(90, (at) => `k${at % 3}`);
+    await hook.pass(0);
+    hook.readMs = range(0, 30).map(() => 200);
     const checkpointing = () => hook.owner.save().then(() => undefined);
     Object.defineProperty(hook, 'fetching', { get: checkpointing });
     await hook.change('active');
