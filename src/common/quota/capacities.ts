@@ -37,7 +37,7 @@ const files = ({ openFiles }: ProcessLimits, part: number): number =>
 /** The most connections that the HTTP server accepts. */
 export const incomingConnectionsOf = (limits: ProcessLimits): number => files(limits, 1 / 2);
 
-/** Every resource that callers share, with its bound for the process. docs/quotas.md explains them. */
+/** Every resource that callers share, with its bound for the process. docs/reliability.md explains them. */
 export function capacitiesOf(limits: ProcessLimits) {
   const mebibytes = limits.memoryBytes / MIB;
   return {

@@ -29,7 +29,7 @@ describe.each(Object.entries(capacitiesOf(small)))('the resource %s', (resource,
   });
 
   it('is in the docs', () => {
-    expect(readFileSync('docs/quotas.md', 'utf8')).toContain(`| \`${resource}\``);
+    expect(readFileSync('docs/reliability.md', 'utf8')).toContain(`| \`${resource}\``);
   });
 });
 
