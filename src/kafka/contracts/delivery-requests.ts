@@ -7,6 +7,7 @@ import {
   offlineFields,
   pendingCountsSchema,
   progressSchema,
+  topicField,
   type ConfirmedRedrive,
   type DeadLetterSummary,
   type DeadLetterWithEvent,
@@ -95,10 +96,13 @@ export type RedriveRequest = s.Infer<typeof redriveRequest>;
 /** Selects events of the topic. */
 const resendRequest = s.closed({
   ...operationRequest.properties,
-  events: s.array(s.object({ partition: naturalNumber, offset: naturalNumber }), {
-    minItems: 1,
-    maxItems: 1_000,
-  }),
+  events: s.array(
+    s.object({ topic: topicField, partition: naturalNumber, offset: naturalNumber }),
+    {
+      minItems: 1,
+      maxItems: 1_000,
+    },
+  ),
 });
 export type ResendRequest = s.Infer<typeof resendRequest>;
 
@@ -112,6 +116,7 @@ export type RetryRequest = s.Infer<typeof retryRequest>;
 /** Moves a subscription to other offsets of its topic. */
 const seekRequest = s.closed({
   ...operationRequest.properties,
+  topic: topicField,
   topicId: s.string("Kafka's id of the topic that the offsets belong to."),
   offsets: s.record(naturalNumber),
   leaderEpochs: s.optional(leaderEpochsSchema),

@@ -6,8 +6,12 @@ import type { JsonCloudEvent } from './ingest.contracts.js';
 export const gapReasons = ['expired', 'truncated', 'deleted', 'unreadable'] as const;
 export type GapReason = (typeof gapReasons)[number];
 
+/** Says which topic a partition belongs to. */
+export const topicField = s.optional(s.string('Only for a webhook with `topics`.'));
+
 /** A range of offsets that a subscription did not get. */
 export const gapSchema = s.object({
+  topic: topicField,
   partition: s.integer(),
   fromOffset: s.integer(),
   toOffset: s.integer(),
@@ -96,6 +100,7 @@ export type WaitingEvent = s.Infer<typeof waitingEventSchema>;
 export const deadLetterSchema = s.named('DeadLetterSummaryView', {
   ...eventSummaryFields,
   ...positionFields,
+  topic: topicField,
   id: s.string(),
   attempts: s.integer(),
   deadAt: s.time(),
@@ -147,6 +152,7 @@ export type BehindReason = (typeof behindReasons)[number];
 
 /** A subscription's progress in one partition. */
 export const progressSchema = s.object({
+  topic: topicField,
   partition: s.integer(),
   floorOffset: s.integer('Every event before it is delivered or stored as a pending record.'),
   endOffset: s.integer("The topic's end (high watermark), including events of open transactions."),

@@ -63,6 +63,25 @@ const filterRevision = s.object({
 });
 export type FilterRevision = s.Infer<typeof filterRevision>;
 
+/** One of a webhook's topics, and where each of the webhook's filters begins to apply in it. */
+const subscribedTopic = s.object({
+  topic: s.string(),
+  topicUid: s.string(),
+  kafkaTopicId: s.string(),
+  start: offsets,
+  startEpochs: s.optional(leaderEpochsSchema),
+  revisions: s.array(
+    s.object({
+      number: s.integer({ minimum: 1, description: 'The number of one of `filters`.' }),
+      from: offsets,
+      leaderEpochs: s.optional(leaderEpochsSchema),
+      isRemoved: s.optional(s.boolean('Whether no event matches from these offsets on.')),
+    }),
+    { minItems: 1 },
+  ),
+});
+export type SubscribedTopic = s.Infer<typeof subscribedTopic>;
+
 /** The fields of a subscription's state that do not depend on its kind. */
 export const subscriptionBaseSchema = s.object({
   uid: s.string(),
@@ -77,6 +96,12 @@ export const subscriptionBaseSchema = s.object({
   start: s.annotated(offsets, 'First offsets. Partitions that are added later start at 0.'),
   startEpochs: s.optional(leaderEpochsSchema),
   filters: s.array(filterRevision, { minItems: 1, description: 'The last one is the present.' }),
+  topics: s.optional(
+    s.array(subscribedTopic, {
+      minItems: 1,
+      description: 'All topics of a webhook. They replace `topic` and all offsets beside it.',
+    }),
+  ),
   recordHeaders: s.array(s.string(), 'Record headers to deliver with events, in lower case.'),
   status: s.choice(subscriptionStatuses),
   reason: s.nullable(s.string()),

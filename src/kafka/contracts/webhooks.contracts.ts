@@ -6,7 +6,7 @@ import {
   kindRequests,
   type DeliveryStats,
 } from './delivery-requests.js';
-import { testDeliverySchema } from './delivery-shapes.js';
+import { testDeliverySchema, topicField } from './delivery-shapes.js';
 import { aboutSubscription, naturalNumber } from './request-schemas.js';
 
 /** The requests about webhook subscriptions. */
@@ -56,6 +56,7 @@ export const rebuiltRequestSchema = s.named('RebuiltRequestView', {
 export type RebuiltRequest = s.Infer<typeof rebuiltRequestSchema>;
 
 const attemptedEvent = aboutSubscription({
+  topic: topicField,
   topicId: s.string("Kafka's id of the topic."),
   partition: naturalNumber,
   offset: naturalNumber,

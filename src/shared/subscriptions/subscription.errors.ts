@@ -15,6 +15,13 @@ export class SubscriptionBroken extends errorClass('SUBSCRIPTIONS.BROKEN', 'conf
   }
 }
 
+/** A request with offsets does not name one of the subscription's topics. */
+export class TopicRequired extends errorClass('SUBSCRIPTIONS.TOPIC_REQUIRED', 'invalid') {
+  constructor() {
+    super("Offsets belong to one topic. Set `topic` to one of the subscription's topics.");
+  }
+}
+
 /** No operation has this id, or none that the caller may see. */
 export class OperationNotFound extends errorClass(
   'SUBSCRIPTIONS.OPERATION_NOT_FOUND',

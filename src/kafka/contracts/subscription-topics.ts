@@ -1,0 +1,48 @@
+/** Reads the state of a subscription topic by topic. These are no contracts. */
+import type { SubscribedTopic, SubscriptionState } from './subscriptions.contracts.js';
+
+/** The most entries that `topics` may have. */
+export const MAX_TOPICS = 32;
+
+/** The filter of a removed topic. No event has two types. */
+const NO_EVENT = { all: [{ exact: { type: 'removed' } }, { not: { exact: { type: 'removed' } } }] };
+
+type WithTopics = Pick<SubscriptionState, 'topic' | 'topics' | 'filters'>;
+
+/** States are immutable, and callers cache by their identity. */
+const knownViews = new WeakMap<WithTopics, readonly WithTopics[]>();
+
+function viewOf<State extends WithTopics>(state: State, entry: SubscribedTopic): State {
+  const { revisions, startEpochs, ...topic } = entry;
+  const filters = revisions.map(({ isRemoved, ...revision }) => {
+    const { filter } = state.filters.find(({ number }) => number >= revision.number)!;
+    return { ...revision, filter: isRemoved ? NO_EVENT : filter };
+  });
+  return { ...state, ...topic, startEpochs, filters };
+}
+
+/**
+ * The subscription once for each of its topics, with that topic's name, start and filters. It
+ * includes removed topics, because their earlier events are still delivered.
+ */
+export function topicViews<State extends WithTopics>(state: State): readonly State[] {
+  if (!state.topics) return [state];
+  const known = knownViews.get(state);
+  if (known !== undefined) return known as readonly State[];
+  const views = state.topics.map((entry) => viewOf(state, entry));
+  for (const each of [state, ...views]) knownViews.set(each, views);
+  return views;
+}
+
+/** The subscription in one topic; undefined: it does not read that topic. */
+export const inTopic = <State extends WithTopics>(state: State, name: string): State | undefined =>
+  topicViews(state).find(({ topic }) => topic === name);
+
+/** The names of the topics whose new events the subscription gets. */
+export const subscribedTopics = ({
+  topic,
+  topics,
+}: Omit<WithTopics, 'filters'>): readonly string[] =>
+  topics?.filter(({ revisions }) => !revisions.at(-1)?.isRemoved).map((each) => each.topic) ?? [
+    topic,
+  ];
