@@ -2,10 +2,9 @@ import { Controller, Get, Headers, Param, ParseIntPipe, Query, Res } from '@nest
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { messageOf } from '#common/errors/message-of.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
-import { parseExactly } from '#common/json/exact-numbers.js';
+import { parseFilterText } from '#common/http/filter-text.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
@@ -105,13 +104,4 @@ export class BrowseController {
 function naturalNumber(): ParseIntPipe {
   const invalid = () => new RequestInvalid('Partition and offset must be whole numbers.');
   return new ParseIntPipe({ exceptionFactory: invalid });
-}
-
-function parseFilterText(text: string | undefined): unknown {
-  if (text === undefined) return undefined;
-  try {
-    return parseExactly(text);
-  } catch (error) {
-    throw new RequestInvalid(`\`filter\` must be JSON: ${messageOf(error)}`);
-  }
 }

@@ -4,6 +4,7 @@ import { type EventPredicate } from '#common/events/filter/compile-filter.js';
 
 import { BoundedScan, peekUntil, type UnreadablePart } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import { ReverseScan } from '#kafka/client/reverse-scan.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';
@@ -19,7 +20,6 @@ import {
   wantedBy,
 } from '../reading/browse-start.js';
 import type { FoundEvent } from '../reading/reader-items.js';
-import { ReverseScan } from '../reading/reverse-scan.js';
 
 type Scan = BoundedScan | ReverseScan;
 
