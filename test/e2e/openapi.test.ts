@@ -34,6 +34,7 @@ const ROUTES = [
   'GET PATCH DELETE /v1/topics/{topic}/scheduled-events/{id}',
   'GET /v1/topics/{topic}/events/{partition}/{offset}',
   'GET /v1/topics/{topic}/events/{partition}/{offset}/fate',
+  'GET /v1/events',
   'GET /v1/events/{messageId}',
   'POST GET /v1/subscriptions',
   'PUT GET PATCH DELETE /v1/subscriptions/{id}',

@@ -131,6 +131,11 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/topics/{topic}/events': { scope: consume, limit: 'topic' },
   'GET /v1/topics/{topic}/events/{partition}/{offset}': { scope: consume, limit: 'topic' },
   'GET /v1/topics/{topic}/events/{partition}/{offset}/fate': { scope: manage, limit: 'topic' },
+  'GET /v1/events': {
+    scope: consume,
+    limit: 'topic',
+    request: ({ topic }) => ({ query: `?topic=${topic}` }),
+  },
   'GET /v1/events/{messageId}': {
     scope: consume,
     limit: 'topic',

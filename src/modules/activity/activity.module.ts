@@ -60,8 +60,9 @@ import { SampleTopics } from './use-cases/counters/sample-topics.js';
 import { SelectCounters } from './use-cases/counters/select-counters.js';
 import { SurveyBacklogs } from './use-cases/counters/survey-backlogs.js';
 import { AwaitFate } from './use-cases/fate/await-fate.js';
-import { FindEvent } from './use-cases/fate/find-event.js';
 import { GetFate } from './use-cases/fate/get-fate.js';
+import { ListEvents } from './use-cases/fate/list-events.js';
+import { SearchEvents } from './use-cases/fate/search-events.js';
 import { SendNotifications } from './use-cases/notifications/send-notifications.js';
 
 /** Shows what happened: attempts, an event's fate, counters, notifications and the audit log. */
@@ -136,7 +137,8 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     // Fate
     AwaitFate,
     DeliveryModules,
-    FindEvent,
+    ListEvents,
+    SearchEvents,
     GetFate,
     ReadableTopics,
     StoredEvents,

@@ -11,7 +11,7 @@ import {
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { DeliveryModules } from '#modules/activity/reading/delivery-modules.js';
-import type { FindResult } from '#modules/activity/use-cases/fate/find-event.js';
+import type { EventList } from '#modules/activity/use-cases/fate/list-events.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
@@ -30,7 +30,10 @@ const keyWith = (rights: Parameters<ModuleApp['createKey']>[0]) =>
   app.client.as(app.createKey(rights).key);
 const at = (offset: number) => ({ topic: topic.name, partition: 0, offset });
 
-function store(id: string, { tenant = 'acme', partition = 0, hours = 0 } = {}) {
+function store(
+  id: string,
+  { tenant = 'acme', partition = 0, hours = 0, now = Date.now(), value = '1' } = {},
+) {
   const headers = {
     ce_specversion: '1.0',
     ce_id: id,
@@ -38,10 +41,10 @@ function store(id: string, { tenant = 'acme', partition = 0, hours = 0 } = {}) {
     ce_type: 'paid',
     ce_tenant: tenant,
   };
-  const timestamp = String(hoursAgo(hours).getTime());
+  const timestamp = String(now - hours * 3_600_000);
   return producer.send({
     topic: topic.name,
-    messages: [{ value: '1', headers, partition, timestamp }],
+    messages: [{ value, headers, partition, timestamp }],
   });
 }
 
@@ -161,12 +164,12 @@ describe("an event's fate, without the modules that deliver", () => {
   });
 });
 
-describe('the search by message id', () => {
+describe('the search', () => {
   const pathOf = (id: string, tenant = 'acme') =>
     `/v1/events/${messageId(topic.name, { source: '/s', id, tenant })}?limit=1`;
 
   async function search(query = '', client = app.client, path = pathOf('a')) {
-    const pages: FindResult[] = [];
+    const pages: EventList[] = [];
     for (let cursor: string | null = ''; cursor !== null; cursor = pages.at(-1)!.nextCursor)
       pages.push(await client.must('GET', path + query + (cursor && `&cursor=${cursor}`)));
     const places = pages.flatMap(({ data }) =>
@@ -175,12 +178,12 @@ describe('the search by message id', () => {
     return { pages, places };
   }
 
-  it('finds each repeat in the range once, recent periods first', async () => {
+  it('finds each repeat in the range once, newest first', async () => {
     for (const hours of [30, 3, 3, 0]) await store('a', { hours });
     await store('b', { partition: 1, hours: -0.5 });
-    await store('a', { partition: 1 });
+    await store('a', { partition: 1, hours: -0.1 });
     const { pages, places } = await search();
-    expect(places).toEqual(['0/3', '1/1', '0/1', '0/2']);
+    expect(places).toEqual(['1/1', '0/3', '0/2', '0/1']);
     const { from, to } = pages[0]!.searched;
     expect([pages[0]!.searched.backTo, pages.at(-1)!.searched.backTo]).toEqual([to, from]);
     expect((await search(`&topic=${topic.name}&to=${hoursAgo(10).toISOString()}`)).places).toEqual([
@@ -190,6 +193,7 @@ describe('the search by message id', () => {
 
   it("finds nothing outside a key's tenant and topics, even with another key's cursor", async () => {
     for (const tenant of ['acme', 'globex']) await store('a', { tenant });
+    await store('older', { partition: 1, hours: 1 });
     const [ofAcme, ofGlobex] = [pathOf('a', 'acme'), pathOf('a', 'globex')];
     const globex = keyWith({ tenant: 'globex' });
     expect((await search('', globex, ofGlobex)).places).toEqual(['0/1']);
@@ -205,6 +209,56 @@ describe('the search by message id', () => {
     });
     expect((await elsewhere.call('GET', `${pathOf('a')}&topic=${topic.name}`)).status).toBe(403);
     expect((await app.client.call('GET', `${pathOf('b')}&cursor=${nextCursor}`)).status).toBe(400);
+  });
+
+  async function idsOf(query: string, client = app.client) {
+    const { pages } = await search(query, client, '/v1/events?');
+    return pages.flatMap(({ data }) => data.map(({ eventId }) => eventId)).join('');
+  }
+
+  it('merges topics and partitions by time, and selects by text, tenant, type and filter', async () => {
+    const first = topic.name;
+    await store('a', { hours: 50, value: '{"order":1042}' });
+    await store('c', { hours: 3, partition: 1 });
+    topic = await app.createTopic({ partitions: 34 });
+    await store('b', { hours: 4, tenant: 'globex', value: '{"order":1042}' });
+    await store('d', { hours: 2 });
+    const topics = [first, topic.name];
+    const key = keyWith({ topics });
+    for (const [query, ids] of Object.entries({
+      'limit=1': 'dcba',
+      'q=1042': 'ba',
+      'q=1042&tenant=acme': 'a',
+      'type=pa': '',
+      [`type=pa*&from=${hoursAgo(5).toISOString()}&to=${hoursAgo(2.5).toISOString()}`]: 'cb',
+      'filter={"exact":{"id":"c"}}': 'c',
+    }))
+      expect([query, await idsOf(query, key)]).toEqual([query, ids]);
+    const globex = keyWith({ topics, tenant: 'globex' });
+    expect([await idsOf('q=1042', globex), await idsOf('tenant=acme', globex)]).toEqual(['b', '']);
+    // More partitions have events than the search buffers.
+    for (let partition = 0; partition < 34; partition += 1) await store('x', { partition });
+    expect(await idsOf('limit=30', key)).toBe(`${'x'.repeat(34)}dcba`);
+  });
+
+  it.each([1, 3])('lists each event once in pages of %i, whatever its time', async (limit) => {
+    const now = Date.now();
+    for (const [index, hours] of [2, 2, 2, 2, -0.5, 1, 5, 7, 1, 1].entries())
+      await store(String(index), { now, hours, partition: index % 2 });
+    const ids = await idsOf(`topic=${topic.name}&limit=${limit}`);
+    expect(ids.split('').sort().join('')).toBe('0123456789');
+  });
+
+  it('continues after events have arrived and expired', async () => {
+    for (const id of 'abc') await store(id, { hours: 1 });
+    const path = `/v1/events?topic=${topic.name}&limit=1`;
+    const { nextCursor } = await app.client.must<EventList>('GET', path);
+    await store('d', { partition: 1 });
+    await expire(topic.name, 1);
+    expect(await app.client.must('GET', `${path}&cursor=${nextCursor}`)).toMatchObject({
+      data: [{ eventId: 'b' }],
+      nextCursor: null,
+    });
   });
 
   it('names a topic that Kafka cannot read', async () => {

@@ -3,6 +3,7 @@ import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { isMessageId } from '#common/events/message-id.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
+import { parseFilterText } from '#common/http/filter-text.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
@@ -13,13 +14,33 @@ import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { AwaitFate } from '../use-cases/fate/await-fate.js';
-import { FindEvent, type FindResult } from '../use-cases/fate/find-event.js';
 import { GetFate, type Fate } from '../use-cases/fate/get-fate.js';
+import { ListEvents, type EventList } from '../use-cases/fate/list-events.js';
 import { attemptExample, chosenEvent } from './attempt.dto.js';
-import { FateQuery, fateSchema, FindEventQuery, foundSchema } from './fate.dto.js';
+import { FateQuery, fateSchema, FindEventQuery, foundSchema, ListEventsQuery } from './fate.dto.js';
 
 const type = JSON.stringify(sample.event.type);
 const clause = { field: 'type', test: 'exact', negated: false, expected: type, found: type };
+const foundExample = {
+  ...sample.page({
+    ...sample.position,
+    storedAt: sample.at,
+    eventId: sample.event.id,
+    source: sample.event.source,
+    type: sample.event.type,
+    key: null,
+    tenant: null,
+    excerpt: '{"order":1042}',
+  }),
+  searched: {
+    from: sample.at,
+    to: sample.later,
+    backTo: sample.at,
+    topics: 1,
+    skippedTopics: [],
+  },
+};
+const DAY_MS = 24 * 3_600_000;
 
 /** Finds an event, and shows what became of it. */
 @ApiTags('activity')
@@ -29,7 +50,7 @@ export class FateController {
   constructor(
     private readonly getFate: GetFate,
     private readonly awaitFate: AwaitFate,
-    private readonly findEvent: FindEvent,
+    private readonly listEvents: ListEvents,
     private readonly quotas: Quotas,
   ) {}
 
@@ -86,29 +107,34 @@ export class FateController {
     );
   }
 
+  @Get('events')
+  @RequireScope('consume')
+  @Explain({
+    summary: 'Search the events of all topics',
+    description:
+      'Lists stored events by text, tenant, type and time, newest first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.',
+    response: foundExample,
+  })
+  @ApiOkResponse({ schema: foundSchema })
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Query() query: ListEventsQuery,
+  ): Promise<EventList> {
+    const range = { from: timeOf(query, 'from'), to: timeOf(query, 'to') };
+    const filter = parseFilterText(query.filter);
+    return this.quotas.scan(holderOf(principal), gone, () =>
+      this.listEvents.execute(principal, { ...query, ...range, text: query.q, filter }),
+    );
+  }
+
   @Get('events/:messageId')
   @RequireScope('consume')
   @Explain({
     summary: 'Find an event by its message id',
     description:
-      'Searches a time range for all stored copies of an event, recent times first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.',
-    response: {
-      ...sample.page({
-        ...sample.position,
-        storedAt: sample.at,
-        eventId: sample.event.id,
-        source: sample.event.source,
-        type: sample.event.type,
-        key: null,
-      }),
-      searched: {
-        from: sample.at,
-        to: sample.later,
-        backTo: sample.at,
-        topics: 1,
-        skippedTopics: [],
-      },
-    },
+      'Searches for all stored copies of an event, newest first. Without `from`, it goes back 24 hours. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.',
+    response: foundExample,
   })
   @ApiOkResponse({ schema: foundSchema })
   async find(
@@ -116,12 +142,12 @@ export class FateController {
     @ClientGone() gone: AbortSignal,
     @Param('messageId') messageId: string,
     @Query() query: FindEventQuery,
-  ): Promise<FindResult> {
+  ): Promise<EventList> {
     if (!isMessageId(messageId))
       throw new RequestInvalid('A message id is msg_ and 26 characters from a-z and 2-7.');
     const range = { from: timeOf(query, 'from'), to: timeOf(query, 'to') };
     return this.quotas.scan(holderOf(principal), gone, () =>
-      this.findEvent.execute(principal, messageId, { ...query, ...range }),
+      this.listEvents.execute(principal, { ...query, ...range, text: messageId, rangeMs: DAY_MS }),
     );
   }
 }

@@ -19,6 +19,8 @@ import { matchResults, unreadReasons, type MatchResult } from '../domain/fate/ma
 import { fateStates, nextSteps } from '../domain/fate/outcome.js';
 import { SHOWN_ATTEMPTS } from '../domain/fate/subscription-fate.js';
 
+const MAX_TEXT = 16 * 1024;
+
 const clause = s.object({
   field: s.string('An attribute, or `data` and a path into the payload.'),
   test: s.choice(dataTests),
@@ -128,7 +130,14 @@ export const fateSchema = s.object({
 /** The schema of a search's result. */
 export const foundSchema = s.object({
   data: s.array(
-    s.object({ ...eventSummaryFields, ...positionFields, topic: s.string(), storedAt }),
+    s.object({
+      ...eventSummaryFields,
+      ...positionFields,
+      topic: s.string(),
+      tenant: s.nullable(s.string()),
+      storedAt,
+      excerpt: s.nullable(s.string(), 'The payload around `q`, or its start. Null: it is binary.'),
+    }),
   ),
   nextCursor: s.nullable(
     s.string(),
@@ -170,12 +179,30 @@ export class FateQuery extends PageQuery {
 
 /** The query of `GET /v1/events/{messageId}`. */
 export class FindEventQuery extends PageQuery {
+  @OptionalText(MAX_TEXT, '`nextCursor` of the previous page.')
+  override readonly cursor?: string = undefined;
+
   @OptionalText(249, 'Default: all topics that the key may read.')
   readonly topic?: string;
 
-  @OptionalText(64, { format: 'date-time', description: 'Default: 24 hours before `to`.' })
+  @OptionalText(64, { format: 'date-time', description: 'Inclusive.' })
   readonly from?: string;
 
   @OptionalText(64, { format: 'date-time', description: 'Exclusive. Default: now.' })
   readonly to?: string;
+}
+
+/** The query of `GET /v1/events`. */
+export class ListEventsQuery extends FindEventQuery {
+  @OptionalText(1024, "A message id, or a part of an event's id, key, subject or payload.")
+  readonly q?: string;
+
+  @OptionalText(249, "Only this tenant's events.")
+  readonly tenant?: string;
+
+  @OptionalText(1024, 'Only events of this type. A final `*` stands for any rest.')
+  readonly type?: string;
+
+  @OptionalText(MAX_TEXT, 'A filter expression as JSON.')
+  readonly filter?: string;
 }

@@ -1,136 +1,183 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import pLimit from 'p-limit';
 
-import { BoundedScan } from '#kafka/client/bounded-scan.js';
-import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
-import {
-  LogError,
-  LogOffsetOutOfRange,
-  LogTopicGone,
-  LogUnavailable,
-} from '#kafka/client/log.errors.js';
-import {
-  afterTopic,
-  beforeTopic,
-  isComplete,
-  periodStart,
-  type SearchPosition,
-} from '../domain/fate/search-position.js';
+import { groupBy } from '#common/collections/group-by.js';
+import { millisecondsOf } from '#common/events/record-time.js';
+import type { EventLog, LogRecord, OffsetAt, TopicDescription } from '#kafka/client/event-log.js';
+import { LogError, LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
+import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
+import { tagOf, type SearchPosition } from '../domain/fate/search-position.js';
 
-/** Limits of one request. */
+/** Limits of one request. They count once the newest record of each partition is known. */
 const MAX_BYTES = 64 * 1024 * 1024;
 const MAX_MS = 1_000;
-/** Ends a read that brings nothing. It is later than MAX_MS, so a slow Kafka still allows progress. */
-const READ_WITHIN_MS = 10_000;
+/** Ends a phase that hangs. It is later than MAX_MS, so a slow Kafka still allows progress. */
+const PHASE_WITHIN_MS = 10_000;
+const PARALLEL_REQUESTS = 8;
+/** To bound the memory, further partitions drop their first records until it is their turn. */
+const BUFFERED_PARTITIONS = 32;
 /** Deliveries share the thread. */
 const RECORDS_PER_TURN = 200;
 
 /** What to search for. */
 export interface SearchTask<Found> {
-  /** Sorted. */
   readonly topics: readonly string[];
-  /** Whether the newest period ends with the log, whatever the clocks of producers say. */
-  readonly toEnd: boolean;
+  /** Unix milliseconds; 0: the start of the log. */
+  readonly from: number;
+  /** Whether to begin at the end of the log, whatever the clocks of producers say. */
+  readonly atEnd: boolean;
   readonly limit: number;
-  /** Returns undefined for other records. */
-  pick(record: LogRecord): Found | undefined;
+  /** Returns undefined for other records. @param ahead gives the partition's next records */
+  pick(
+    record: LogRecord,
+    topicId: string,
+    ahead: () => readonly LogRecord[],
+  ): Promise<Found | undefined>;
 }
 
-/** One request's part of a search through topics. */
+/** One partition of a search. */
+interface Source {
+  readonly topic: TopicDescription;
+  readonly scan: ReverseScan;
+  /** The time of its next record; undefined: this request reads no more of it. */
+  nextAt?: number;
+}
+
+/** One request's part of a search. It merges the partitions of all topics, newest record first. */
 export class LogSearch<Found> {
   readonly found: Found[] = [];
   /** Topics of which a part could not be read. */
   readonly skipped = new Set<string>();
-  private readonly endsAt = performance.now() + MAX_MS;
-  private records = 0;
-  private bytes = 0;
+  private sources: readonly Source[] = [];
+  private stalled!: AbortSignal;
+  /** Retention has deleted a range meanwhile. The next request looks up the new bounds. */
+  private isOutdated = false;
 
   constructor(
     private readonly log: EventLog,
     private readonly task: SearchTask<Found>,
-    public position: SearchPosition,
+    private readonly start: SearchPosition,
   ) {}
 
-  /** Moves `position` on, until the search is complete or has reached a limit. */
-  async run(): Promise<void> {
-    const { topics } = this.task;
-    do {
-      const isDone = !topics.includes(this.position.topic) || (await this.tryTopic());
-      if (isDone) this.position = afterTopic(this.position, topics);
-    } while (!isComplete(this.position) && !this.isSpent);
-  }
-
-  private get isSpent(): boolean {
-    return (
-      this.found.length >= this.task.limit ||
-      this.bytes >= MAX_BYTES ||
-      performance.now() > this.endsAt
+  /** Reads until it reaches a limit. @returns where to continue; undefined: it is complete */
+  async run(): Promise<SearchPosition | undefined> {
+    const opened = await this.inParallel(this.task.topics, (name) =>
+      this.orSkip(name, () => this.open(name)),
     );
+    this.sources = opened.flatMap((sources) => sources ?? []);
+    const unread = this.sources.filter(({ scan }) => !scan.finished);
+    await this.inParallel(unread, async (source, index) => {
+      source.nextAt = await this.orSkip(source.topic.name, () => this.nextTime(source));
+      if (index >= BUFFERED_PARTITIONS) await source.scan.close();
+    });
+    const backTo = await this.merge(unread);
+    for (const { topic, scan } of unread) if (scan.gaps.length > 0) this.skipped.add(topic.name);
+    return this.isOutdated || newestOf(unread) ? this.positionAt(backTo) : undefined;
   }
 
-  /** @returns whether the topic is done for this period */
-  private async tryTopic(): Promise<boolean> {
-    try {
-      return await this.searchTopic(this.position.topic);
-    } catch (error) {
-      if (!(error instanceof LogError)) throw error;
-      // Retention has deleted the range meanwhile. The next try looks up the new bounds.
-      if (error instanceof LogOffsetOutOfRange) return false;
-      if (!(error instanceof LogTopicGone)) this.skipped.add(this.position.topic);
-      return true;
-    }
-  }
-
-  private async searchTopic(name: string): Promise<boolean> {
-    const { admin } = this.log;
-    const topic = await admin.describeTopic(name);
-    if (topic === undefined) return true;
-    if (topic.id !== this.position.topicId)
-      this.position = { ...beforeTopic(this.position, name), topicId: topic.id };
-    const { to, backTo } = this.position;
-    const [starts, ends] = await Promise.all([
-      admin.offsets(name, { timestamp: periodStart(this.position) }),
-      admin.offsets(name, this.task.toEnd && backTo === to ? 'latest' : { timestamp: backTo }),
+  private async open(name: string): Promise<readonly Source[]> {
+    const topic = await this.log.admin.describeTopic(name);
+    if (topic === undefined) return [];
+    const { from, atEnd } = this.task;
+    const named = this.start.offsets.get(tagOf(topic.id));
+    const [starts, ends, latest] = await Promise.all([
+      this.offsets(name, from === 0 ? 'earliest' : { timestamp: from }),
+      this.offsets(name, atEnd ? 'latest' : { timestamp: this.start.backTo }),
+      // The log may have been truncated since the cursor was made.
+      named && this.offsets(name, 'latest'),
     ]);
-    while (this.position.partition < topic.partitions.length) {
-      const { partition, offset } = this.position;
-      const range = {
-        partition,
-        from: Math.max(offset, starts.get(partition) ?? 0),
-        to: ends.get(partition) ?? 0,
-      };
-      if (range.from < range.to && !(await this.read(new BoundedScan(this.log, topic, range))))
-        return false;
-      this.position = { ...this.position, partition: partition + 1, offset: 0 };
-    }
-    return true;
+    const sources = [...ends].flatMap(([partition, end]) => {
+      const to = Math.min(named?.get(partition) ?? end, latest?.get(partition) ?? end);
+      const first = starts.get(partition);
+      if (first === undefined) return [];
+      return { topic, scan: new ReverseScan(this.log, topic, { partition, from: first, to }) };
+    });
+    if (sources.length < topic.partitions.length) this.skipped.add(name);
+    return sources;
   }
 
-  /** @returns false if a limit has ended the scan */
-  private async read(scan: BoundedScan): Promise<boolean> {
-    const stalled = AbortSignal.timeout(READ_WITHIN_MS);
+  /** @returns the time that the search has reached */
+  private async merge(sources: readonly Source[]): Promise<number> {
+    this.stalled = AbortSignal.timeout(PHASE_WITHIN_MS);
+    const endsAt = performance.now() + MAX_MS;
+    let { backTo } = this.start;
+    let bytes = 0;
+    const takeFrom = async (source: Source): Promise<number | undefined> => {
+      const { scan, topic } = source;
+      const record = await scan.peek(this.stalled);
+      if (record === undefined) return undefined;
+      scan.take();
+      bytes += record.bytes;
+      const found = await this.task.pick(record, topic.id, () => scan.buffered);
+      if (found !== undefined) this.found.push(found);
+      return this.nextTime(source);
+    };
+    for (let count = 1; !this.isOutdated && this.found.length < this.task.limit; count += 1) {
+      const source = newestOf(sources);
+      if (source === undefined) break;
+      backTo = source.nextAt!;
+      source.nextAt = await this.orSkip(source.topic.name, () => takeFrom(source));
+      if (count % RECORDS_PER_TURN === 0) await nextTurn();
+      if (bytes >= MAX_BYTES || performance.now() > endsAt) break;
+    }
+    return Math.max(this.task.from, Math.min(backTo, this.start.to));
+  }
+
+  private async nextTime({ scan }: Source): Promise<number | undefined> {
+    const record = await scan.peek(this.stalled);
+    return record && Math.floor(millisecondsOf(record.timestamp));
+  }
+
+  /** Names the partitions that a lookup of the time would not bring back to where they are. */
+  private async positionAt(backTo: number): Promise<SearchPosition> {
+    const offsets = new Map<string, Map<number, number>>();
+    const topics = groupBy(this.sources, ({ topic }) => topic);
+    await this.inParallel([...topics], async ([{ name, id }, sources]) => {
+      const byTime = await this.orSkip(name, () => this.offsets(name, { timestamp: backTo }));
+      const others = sources
+        .filter(({ scan }) => scan.position !== byTime?.get(scan.partition))
+        .map(({ scan }) => [scan.partition, scan.position] as const);
+      if (others.length > 0) offsets.set(tagOf(id), new Map(others));
+    });
+    return { to: this.start.to, backTo, offsets };
+  }
+
+  /** The result lacks the partitions that have no leader. */
+  private offsets(topic: string, at: OffsetAt): Promise<ReadonlyMap<number, number>> {
+    return this.log.admin.offsets(topic, at, []);
+  }
+
+  private inParallel<Item, Result>(
+    items: readonly Item[],
+    work: (item: Item, index: number) => Promise<Result>,
+  ): Promise<Result[]> {
+    this.stalled = AbortSignal.timeout(PHASE_WITHIN_MS);
+    const limit = pLimit(PARALLEL_REQUESTS);
+    return Promise.all(items.map((item, index) => limit(work, item, index)));
+  }
+
+  /** Reports a topic that cannot be read as skipped, so that the others still have results. */
+  private async orSkip<Result>(
+    topic: string,
+    read: () => Promise<Result>,
+  ): Promise<Result | undefined> {
     try {
-      do {
-        const record = await scan.peek(stalled);
-        if (record === undefined) return true;
-        scan.take();
-        this.inspect(record);
-        if (this.records % RECORDS_PER_TURN === 0) await nextTurn();
-      } while (!this.isSpent);
-      return false;
+      this.stalled.throwIfAborted();
+      return await read();
     } catch (error) {
-      if (error !== stalled.reason) throw error;
-      throw new LogUnavailable('Kafka returns no records.', {}, { cause: error });
-    } finally {
-      if (scan.gaps.length > 0) this.skipped.add(this.position.topic);
-      this.position = { ...this.position, offset: scan.position };
-      await scan.close();
+      const isOutage = error instanceof LogError || error instanceof RegistryUnavailable;
+      if (!isOutage && error !== this.stalled.reason) throw error;
+      if (error instanceof LogOffsetOutOfRange) this.isOutdated = true;
+      else if (!(error instanceof LogTopicGone)) this.skipped.add(topic);
+      return undefined;
     }
   }
+}
 
-  private inspect(record: LogRecord): void {
-    this.records += 1;
-    this.bytes += record.bytes;
-    const found = this.task.pick(record);
-    if (found !== undefined) this.found.push(found);
-  }
+function newestOf(sources: readonly Source[]): Source | undefined {
+  let newest: Source | undefined;
+  for (const source of sources)
+    if ((source.nextAt ?? -Infinity) > (newest?.nextAt ?? -Infinity)) newest = source;
+  return newest;
 }

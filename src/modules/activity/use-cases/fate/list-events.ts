@@ -1,0 +1,51 @@
+import { Injectable } from '@nestjs/common';
+
+import { keyFieldsOf } from '#common/events/event-key.js';
+import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { messageId } from '#common/events/message-id.js';
+import { recordTime } from '#common/events/record-time.js';
+import type { ChosenEvent, EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { excerptOf } from '../../domain/fate/event-text.js';
+import { ReadableTopics } from '../../reading/readable-topics.js';
+import { SearchEvents, type Hit, type SearchQuery, type SearchResult } from './search-events.js';
+
+interface ListedEvent extends EventSummary, ChosenEvent {
+  readonly topic: string;
+  readonly tenant: string | null;
+  readonly storedAt: string | null;
+  readonly excerpt: string | null;
+}
+
+/** A search in one topic, or in all. */
+export type EventListQuery = SearchQuery & { readonly topic?: string; readonly filter?: unknown };
+/** The result of one request. */
+export type EventList = SearchResult<ListedEvent>;
+
+/** Searches the topics that a key may read, and sums up each event that it finds. */
+@Injectable()
+export class ListEvents {
+  constructor(
+    private readonly topics: ReadableTopics,
+    private readonly search: SearchEvents,
+  ) {}
+
+  /** @throws TopicForbidden, TopicNotFound, FilterInvalid, RequestInvalid, CursorInvalid */
+  async execute(principal: Principal, query: EventListQuery): Promise<EventList> {
+    const passes = compileFilter(query.filter);
+    const topics =
+      query.topic === undefined
+        ? await this.topics.names(principal)
+        : [(await this.topics.require(principal, query.topic)).name];
+    const page = await this.search.execute(principal, topics, query, ({ event }) => passes(event));
+    return { ...page, data: page.data.map((hit) => listed(hit, query.text)) };
+  }
+}
+
+function listed({ record, event }: Hit, text?: string): ListedEvent {
+  const { topic, partition, offset, timestamp } = record;
+  const { id: eventId, source, type, tenant = null } = event;
+  const names = { messageId: messageId(topic, event), eventId, source, type, tenant };
+  const place = { topic, partition, offset, storedAt: recordTime(timestamp) ?? null };
+  return { ...names, ...keyFieldsOf(event), ...place, excerpt: excerptOf(event, text) };
+}

@@ -1,0 +1,114 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import type { Page } from '#common/collections/paging.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { fromRecord } from '#common/events/codec/kafka-binding.js';
+import { isMessageId, messageId } from '#common/events/message-id.js';
+import { RequestInvalid } from '#common/http/request-errors.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import type { EventPosition } from '#kafka/contracts/delivery-status.js';
+import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
+import { readOnce, type RecordView } from '#shared/schema-registry/read-once.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { hasText, hasType } from '../../domain/fate/event-text.js';
+import { decodeSearch, encodeSearch } from '../../domain/fate/search-position.js';
+import { LogSearch, type SearchTask } from '../../reading/log-search.js';
+
+/** What to search for. Times are Unix milliseconds. */
+export interface SearchQuery {
+  /** A message id, or a part of an event's id, key, subject or payload. */
+  readonly text?: string;
+  readonly tenant?: string;
+  /** A final `*` stands for any rest. */
+  readonly type?: string;
+  readonly from?: number;
+  readonly to?: number;
+  /** How far a search without `from` goes back. Default: to the start of the log. */
+  readonly rangeMs?: number;
+  readonly limit: number;
+  readonly cursor?: string;
+}
+
+/** An event that a search has found. */
+export interface Hit {
+  readonly record: LogRecord;
+  readonly position: EventPosition;
+  /** As the viewer may see it, unlike `record`. */
+  readonly event: CloudEvent;
+}
+
+/** What one request has found, and how far the search has come. */
+export interface SearchResult<Found = Hit> extends Page<Found> {
+  readonly searched: Readonly<Record<'from' | 'to' | 'backTo', string>> & {
+    readonly topics: number;
+    readonly skippedTopics: readonly string[];
+  };
+}
+
+const timeOf = (ms: number): string => new Date(ms).toISOString();
+
+/** Searches topics, newest event first. No index exists, so each request reads a limited part. */
+@Injectable()
+export class SearchEvents {
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly decoder: RecordDecoder,
+  ) {}
+
+  /**
+   * @param topics the caller has checked that the viewer may read them
+   * @param accepts a further condition
+   * @throws RequestInvalid, CursorInvalid
+   */
+  async execute(
+    viewer: RecordView,
+    topics: readonly string[],
+    query: SearchQuery,
+    accepts: (hit: Hit) => boolean = () => true,
+  ): Promise<SearchResult> {
+    const { limit, cursor, rangeMs = Infinity } = query;
+    const name = JSON.stringify([query.text, query.tenant, query.type, query.from, query.to]);
+    const resumed = cursor === undefined ? undefined : decodeSearch(name, cursor);
+    const to = resumed?.to ?? query.to ?? this.clock.now().getTime();
+    // Kafka gives negative times other meanings.
+    const from = Math.max(0, query.from ?? to - rangeMs);
+    if (from >= to) throw new RequestInvalid('`from` must be before `to`, whose default is now.');
+    const atEnd = resumed === undefined && query.to === undefined;
+    const task = { topics, from, atEnd, limit, pick: this.picker(viewer, query, accepts) };
+    const search = new LogSearch(this.log, task, resumed ?? { to, backTo: to, offsets: new Map() });
+    const next = await search.run();
+    return {
+      data: search.found,
+      nextCursor: next === undefined ? null : encodeSearch(name, next),
+      searched: {
+        from: timeOf(from),
+        to: timeOf(to),
+        backTo: timeOf(next?.backTo ?? from),
+        topics: topics.length,
+        skippedTopics: [...search.skipped],
+      },
+    };
+  }
+
+  private picker(
+    viewer: RecordView,
+    { text, tenant, type }: SearchQuery,
+    accepts: (hit: Hit) => boolean,
+  ): SearchTask<Hit>['pick'] {
+    const isId = text !== undefined && isMessageId(text);
+    return async (record, topicId, ahead) => {
+      const { topic, partition, offset } = record;
+      // Decoding changes neither the tenant nor the message id, so other records do not need it.
+      if (tenant && !isOfTenant(tenant, record)) return undefined;
+      if (isId && messageId(topic, fromRecord(record)) !== text) return undefined;
+      // A match on the record's bytes would reveal fields that are hidden from the viewer.
+      const event = await readOnce(this.decoder, record, viewer, ahead);
+      if (event === undefined || (type && !hasType(event, type))) return undefined;
+      if (text && !isId && !hasText(event, text)) return undefined;
+      const hit = { record, event, position: { topic, topicId, partition, offset } };
+      return accepts(hit) ? hit : undefined;
+    };
+  }
+}
