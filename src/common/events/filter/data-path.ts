@@ -24,7 +24,8 @@ export const parseDataPath = (text: string, where: string): DataPath => {
   return steps;
 };
 
-const arrayIndex = /^(?:0|[1-9]\d{0,9})$/;
+/** Matches a step that can select an element of an array. */
+export const arrayIndex = /^(?:0|[1-9]\d{0,9})$/;
 
 const step = (value: unknown, name: string): unknown => {
   if (typeof value !== 'object' || value === null) return undefined;

@@ -1,0 +1,172 @@
+import * as fc from 'fast-check';
+
+import { ByteRange } from '../byte-range.js';
+import type { CloudEvent } from '../cloud-event.js';
+import { EventData } from '../event-data.js';
+import { valueAt } from '../filter/data-path.js';
+import { TransformInvalid } from './transform.errors.js';
+import { compileTransform, shapeEvent, transformFailureOf, type Transform } from './transform.js';
+
+/** The data lies between other bytes, as in a record. */
+function eventOf(payload: string | Buffer | undefined, type = 'application/json'): CloudEvent {
+  const bytes = Buffer.concat([Buffer.from('[['), Buffer.from(payload ?? ''), Buffer.from('{}')]);
+  const range = ByteRange.of(bytes).part(2, bytes.length - 4);
+  const data = payload === undefined ? undefined : EventData.at(range, type);
+  return { specversion: '1.0', id: '1', source: '/s', type: 'paid', extensions: { n: 7 }, data };
+}
+
+const cut = (transform: Transform, json: string, type?: string) =>
+  shapeEvent(transform, eventOf(json, type)).data?.bytes.toString();
+
+function rendered(transform: Transform, json: string | undefined, type?: string): string {
+  const { shape, render } = compileTransform(transform);
+  return render!(shape(eventOf(json, type))).toString();
+}
+
+const names = fc.constantFrom('a', 'b', 'é"', '0', '1', '__proto__');
+const paths = fc.array(names, { minLength: 1, maxLength: 3 });
+const space = fc.constantFrom('', '', ' ', '\n\t');
+const spaced = (text: fc.Arbitrary<string>) => fc.tuple(space, text, space).map((t) => t.join(''));
+const escaped = (name: string) =>
+  `"${name.replaceAll(/./g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`;
+const nameTexts = spaced(
+  names.chain((name) => fc.constantFrom(JSON.stringify(name), escaped(name))),
+);
+const scalars = fc.constantFrom('1.10', 'null', 'true', '"}],\\"\\\\\\n"', '"{{type}}😀"');
+
+/** JSON text with white space, and with repeated and escaped names. */
+function documents(depth = 3): fc.Arbitrary<string> {
+  const values = depth === 0 ? spaced(scalars) : fc.oneof(spaced(scalars), documents(depth - 1));
+  const members = fc.tuple(nameTexts, values).map((member) => member.join(':'));
+  return spaced(
+    fc.oneof(
+      fc.array(members, { maxLength: 5 }).map((all) => `{${all.join(',')}}`),
+      fc.array(values, { maxLength: 3 }).map((all) => `[${all.join(',')}]`),
+    ),
+  );
+}
+
+/** The same rules on parsed values. */
+function model(value: object, list: readonly string[][], keeps: boolean): unknown {
+  const passing = Array.isArray(value) ? list.filter(([first]) => !/^\d$/.test(first!)) : [];
+  const entries = Object.entries(value).flatMap(([name, child]): [string, unknown][] => {
+    const inside = [...passing, ...list.filter(([first]) => first === name).map((p) => p.slice(1))];
+    if (inside.some(({ length }) => length === 0)) return keeps ? [[name, child]] : [];
+    if (inside.length > 0 && typeof child === 'object' && child !== null)
+      return [[name, model(child, inside, keeps)]];
+    return keeps ? [] : [[name, child]];
+  });
+  return Array.isArray(value) ? entries.map(([, child]) => child) : Object.fromEntries(entries);
+}
+
+describe('omit and keep', () => {
+  it.each(['omit', 'keep'])('%s agrees with a model on parsed values', (mode) => {
+    fc.assert(
+      fc.property(documents(), fc.array(paths, { maxLength: 4 }), (text, list) => {
+        // Where `keep` drops the last value of a repeated name, a parser finds an earlier one.
+        const json = mode === 'keep' ? JSON.stringify(JSON.parse(text), null, 1) : text;
+        const transform = { [mode]: list.map((path) => path.join('.')) };
+        expect(JSON.stringify(JSON.parse(cut(transform, json)!))).toBe(
+          JSON.stringify(model(JSON.parse(json), list, mode === 'keep')),
+        );
+        expect(() => JSON.parse(cut(transform, text)!)).not.toThrow();
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  it.each([{ omit: ['a.pin'] }, { keep: ['/a/n'] }])(
+    '%j cuts each repeat, and keeps digits',
+    (t) => {
+      const json =
+        '{"a":{"pin":1,"n":1.10,"p\\u0069n":2},"\\u0061":[[{"n":1234567890123456789,"pin":3}]]}';
+      expect(cut(t, json)).toBe('{"a":{"n":1.10},"\\u0061":[[{"n":1234567890123456789}]]}');
+    },
+  );
+
+  it('cuts JSON that was sent as text, and leaves the original as it is', () => {
+    const event = eventOf('{"a":1,"b":2}', 'text/plain');
+    expect(shapeEvent({ omit: ['a'] }, event).data?.value).toBe('{"b":2}');
+    expect(event.data?.value).toBe('{"a":1,"b":2}');
+  });
+
+  it('withholds all data that is no JSON object or array', () => {
+    const payloads = fc.oneof(
+      documents(1).map((json) => json.trim().slice(0, -1)),
+      documents(1).map((json) => JSON.stringify(json)),
+      fc.uint8Array().map((bytes) => Buffer.from([0, ...bytes])),
+      space,
+    );
+    const types = fc.constantFrom('application/json', 'text/plain', 'image/png', '');
+    fc.assert(
+      fc.property(payloads, types, (payload, type) => {
+        const shaped = shapeEvent({ omit: ['a'] }, eventOf(payload, type));
+        expect([shaped.data, transformFailureOf(shaped)]).toEqual([undefined, 'not-json']);
+      }),
+    );
+  });
+
+  it('withholds data that is too deep on a path, and passes an event without data', () => {
+    const deep = `{"a":${'['.repeat(100)}${']'.repeat(100)}}`;
+    expect(transformFailureOf(shapeEvent({ omit: ['a.b'] }, eventOf(deep)))).toBe('too-deep');
+    expect(cut({ omit: ['b'] }, deep)).toBe(deep);
+    expect(shapeEvent({ keep: [] }, eventOf(undefined))).toEqual(eventOf(undefined));
+  });
+});
+
+describe('a template', () => {
+  it('always gives JSON with the value that a filter sees', () => {
+    const texts = fc.string({ unit: fc.constantFrom('"', '\\', '\n', ':', 'é'), minLength: 1 });
+    fc.assert(
+      fc.property(documents(), paths, texts, (json, path, text) => {
+        const place = `{{data.${path.join('.')}}}`;
+        const body = JSON.parse(rendered({ body: { [text]: [place, text + place] } }, json));
+        const value = valueAt(JSON.parse(json), path) ?? null;
+        const [alone, inText] = body[text] as [unknown, string];
+        const rest = inText.slice(text.length);
+        expect(alone).toEqual(value);
+        expect(typeof value === 'string' ? rest : JSON.parse(rest || 'null')).toEqual(value);
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  it('copies digits and attributes, and does not see omitted fields', () => {
+    const body = { id: '{{ data/a.b }}', text: '{{type}} {{n}}: {{data.sum}}{{data.pin}}' };
+    const json = '{"a.b":1234567890123456789,"sum":1.10,"pin":1}';
+    expect(rendered({ omit: ['pin'], body }, json)).toBe(
+      '{"id":1234567890123456789,"text":"paid 7: 1.10"}',
+    );
+  });
+
+  it.each([
+    ['{{data}}', 'a"b', 'text/plain', '{"a":"a\\"b"}'],
+    ['{{data.a}}', 'a', 'text/plain', 'not-json'],
+    ['{{data}}', 'a', 'image/png', 'not-json'],
+    ['{{type}}', 'a', 'image/png', '{"a":"paid"}'],
+    ['{{data.a}}', undefined, '', '{"a":null}'],
+  ])('fills %s with %s of type %s', (a, data, type, expected) => {
+    expect(rendered({ body: { a } }, data, type)).toBe(expected);
+  });
+
+  it('fails for withheld data, and for a body that is too large', () => {
+    expect(rendered({ keep: [], body: { a: '{{data}}' } }, '1')).toBe('not-json');
+    const body = { a: '{{data}}'.repeat(100) };
+    expect(rendered({ body }, `"${'x'.repeat(11_000)}"`)).toBe('too-large');
+  });
+});
+
+it.each<object>([
+  { omit: ['a'], keep: ['b'] },
+  { omitt: ['a'] },
+  { omit: 'a' },
+  { keep: [1] },
+  ...['', 'a..b', 'a.*.b', '/a/*', 'a[].b', 'a[0]', '$.a', '\0'].map((path) => ({ omit: [path] })),
+  { omit: Array.from({ length: 65 }, () => 'a') },
+  { body: '{}' },
+  { body: { '{{type}}': 1 } },
+  { body: { a: '{{order.id}}' } },
+  { body: { a: 2 ** 60 } },
+])('refuses the transform %j', (transform) => {
+  expect(() => compileTransform(transform)).toThrow(TransformInvalid);
+});
