@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: d98e3fde48c0508ac74f786a787a9123efd1c3224a893015dfcd53425077f8e3
+ * Source: 4498abee2eaf3b82447c3980292d4e0b7f762225b780087439e102f572f84923
  */
 export interface paths {
     "/livez": {
@@ -4449,6 +4449,12 @@ export interface components {
             finishedAt: string | null;
             partitions: components["schemas"]["SoughtPartitionView"][];
         };
+        UndeliveredView: {
+            /** @description Its own events that are neither delivered nor dead letters. */
+            events: number;
+            /** @description False: there are at least that many. */
+            isExact: boolean;
+        };
         LastFailureView: {
             /** Format: date-time */
             at: string;
@@ -4942,7 +4948,9 @@ export interface components {
             target: string | null;
             /** @description Null: its kind is `unavailable`. */
             health: components["schemas"]["HealthView"] | null;
-            /** @description Retries, parked events and the lag. A tenant's key gets it without the lag. Null: its kind is `unavailable`. */
+            /** @description Null: its kind is `unavailable`. */
+            undelivered: components["schemas"]["UndeliveredView"] | null;
+            /** @description The same as `undelivered.events`. */
             backlog: number | null;
             /** @description Events that were delivered. */
             delivered: number;
@@ -10036,6 +10044,11 @@ export interface operations {
                      *         "deadLetters": 0
                      *       },
                      *       "maxPending": 10000,
+                     *       "undelivered": {
+                     *         "events": 2,
+                     *         "isExact": true
+                     *       },
+                     *       "nextAttemptAt": null,
                      *       "failingSince": null,
                      *       "lastFailure": null
                      *     }
@@ -10057,6 +10070,7 @@ export interface operations {
                         }[];
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
                             /** @description Those that it got as bytes. */
@@ -10106,6 +10120,7 @@ export interface operations {
                          * @description The newest event that `perKey` or `debounce` did not apply to.
                          */
                         lastWithoutKeyAt?: string;
+                        undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
                             /** @description Those that it got as bytes. */
@@ -10173,8 +10188,14 @@ export interface operations {
                         failingSince: string | null;
                         /** @description The last failed attempt; null: none ever failed. */
                         lastFailure: components["schemas"]["LastFailureView"] | null;
+                        /**
+                         * Format: date-time
+                         * @description The next retry, or the next probe of an open breaker. Null: none is planned, or the webhook is not active.
+                         */
+                        nextAttemptAt: string | null;
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
                             /** @description Those that it got as bytes. */
@@ -10217,6 +10238,7 @@ export interface operations {
                         lastFailure: components["schemas"]["LastFailureView"] | null;
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
                             /** @description Those that it got as bytes. */
@@ -12812,6 +12834,10 @@ export interface operations {
                      *       "delivered": 95,
                      *       "failed": 5,
                      *       "deadLettered": 0,
+                     *       "undelivered": {
+                     *         "events": 25,
+                     *         "isExact": true
+                     *       },
                      *       "lag": 20,
                      *       "deadLetters": 0,
                      *       "flows": {
@@ -12854,7 +12880,11 @@ export interface operations {
                      *             "failed": 5,
                      *             "deadLetters": 0,
                      *             "lag": 20,
-                     *             "waiting": 5
+                     *             "waiting": 5,
+                     *             "undelivered": {
+                     *               "events": 25,
+                     *               "isExact": true
+                     *             }
                      *           }
                      *         ]
                      *       },
@@ -12887,6 +12917,7 @@ export interface operations {
                         failed: number;
                         /** @description Events that became dead letters. */
                         deadLettered: number;
+                        undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key. */
                         lag?: number;
                         /** @description Dead letters that exist now. */
@@ -12930,6 +12961,7 @@ export interface operations {
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
                                 failed: number;
+                                undelivered: components["schemas"]["UndeliveredView"];
                                 /** @description Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key. */
                                 lag?: number;
                                 /** @description Dead letters that exist now. */
@@ -12952,6 +12984,7 @@ export interface operations {
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
                                 failed: number;
+                                undelivered: components["schemas"]["UndeliveredView"];
                                 /** @description Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key. */
                                 lag?: number;
                                 /** @description Dead letters that exist now. */
@@ -12974,6 +13007,7 @@ export interface operations {
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
                                 failed: number;
+                                undelivered: components["schemas"]["UndeliveredView"];
                                 /** @description Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key. */
                                 lag?: number;
                                 /** @description Dead letters that exist now. */
@@ -13606,6 +13640,10 @@ export interface operations {
                      *             "since": "2026-03-02T09:30:00.000Z",
                      *             "losesAt": null,
                      *             "lastGap": null
+                     *           },
+                     *           "undelivered": {
+                     *             "events": 2,
+                     *             "isExact": true
                      *           },
                      *           "backlog": 2,
                      *           "delivered": 120,
@@ -15163,6 +15201,10 @@ export interface operations {
                      *       "delayed": 0,
                      *       "blocked": 0,
                      *       "backlog": 12,
+                     *       "undelivered": {
+                     *         "events": 12,
+                     *         "isExact": true
+                     *       },
                      *       "deadLetters": 0,
                      *       "oldestAgeSeconds": 4
                      *     }
@@ -15205,6 +15247,7 @@ export interface operations {
                          * @description The newest event that `perKey` or `debounce` did not apply to.
                          */
                         lastWithoutKeyAt?: string;
+                        undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
                             /** @description Those that it got as bytes. */

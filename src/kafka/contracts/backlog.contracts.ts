@@ -1,5 +1,6 @@
 import * as s from '#common/json/schema.js';
 import { defineEvent, defineRequest } from './contract.js';
+import type { Undelivered } from './delivery-shapes.js';
 import type { DeliveryHealth } from './health.contracts.js';
 import type { ModuleName } from './module-names.js';
 import { anyList } from './request-schemas.js';
@@ -8,6 +9,7 @@ import * as sample from './samples.js';
 /** The events that a subscription has not finished. */
 export interface Backlog {
   readonly uid: string;
+  readonly undelivered: Undelivered;
   /** Events of the topic (matching or not) from its floors or cursors to the end. */
   readonly lag: number;
   /** Scheduled retries and parked events. */

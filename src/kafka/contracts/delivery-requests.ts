@@ -8,6 +8,7 @@ import {
   pendingCountsSchema,
   progressSchema,
   topicField,
+  undeliveredSchema,
   type ConfirmedRedrive,
   type DeadLetterSummary,
   type DeadLetterWithEvent,
@@ -17,6 +18,7 @@ import {
   type OperationState,
   type RedriveCount,
   type SeekReply,
+  type Undelivered,
   type WaitingEvent,
 } from './delivery-shapes.js';
 import { deliveryStatusRequest } from './delivery-status.js';
@@ -46,12 +48,16 @@ const undecodableSchema = s.object(
 );
 export type Undecodable = s.Infer<typeof undecodableSchema>;
 
+/** A kind's stats with the count that the kit adds. */
+export type Counted<Stats> = Stats & { readonly undelivered: Undelivered };
+
 /** The stats of a kind as callers get them. A tenant gets `isCaughtUp` in place of positions. */
 export const shownStats = (fields: s.Fields, notes?: s.Notes): s.Schema<object> =>
   s.object(
     {
       ...fields,
       ...(fields['partitions'] && { partitions: s.optional(fields['partitions']) }),
+      undelivered: undeliveredSchema,
       undecodable: s.optional(undecodableSchema),
       isCaughtUp: s.optional(
         s.boolean(
@@ -132,6 +138,10 @@ export const deliveryStatsFields = {
   pending: pendingCountsSchema,
   maxPending: s.integer('Limit of pending records per process. Further events stay in the log.'),
   ...healthFields,
+  nextAttemptAt: s.nullable(
+    s.time(),
+    'The next retry, or the next probe of an open breaker. Null: none is planned, or the webhook is not active.',
+  ),
   ...offlineFields,
 };
 export type DeliveryStats = s.ObjectOf<typeof deliveryStatsFields>;
@@ -193,7 +203,7 @@ export interface StatsFormat {
 export function kindRequests<Stats>(owner: ModuleName, kind: string, stats: StatsFormat) {
   const request = requestsOf(owner);
   return {
-    stats: request<StatsRequest, Stats>(
+    stats: request<StatsRequest, Counted<Stats>>(
       'stats.get',
       stats.description,
       statsRequest,

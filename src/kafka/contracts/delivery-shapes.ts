@@ -193,6 +193,13 @@ export const pendingCountsSchema = s.object({
 });
 export type PendingCounts = s.Infer<typeof pendingCountsSchema>;
 
+/** How many events a subscription has yet to deliver. Its tenant may see that. */
+export const undeliveredSchema = s.named('UndeliveredView', {
+  events: s.integer('Its own events that are neither delivered nor dead letters.'),
+  isExact: s.boolean('False: there are at least that many.'),
+});
+export type Undelivered = s.Infer<typeof undeliveredSchema>;
+
 /** Work that continues after its request was answered. */
 export const operationSchema = s.named('OperationView', {
   id: s.string({ example: 'op-webhook-…' }),

@@ -5,6 +5,7 @@ import {
   deliveryRequests,
   kindRequests,
   shownStats,
+  type Counted,
   type AboutSubscription,
 } from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
@@ -48,13 +49,14 @@ const id = urlText("The queue's id.");
 const queueErrors = [...subscriptionErrors, 'SUBSCRIPTIONS.BROKEN', 'QUEUES.OWNER_UNAVAILABLE'];
 
 /** For the examples of the route and the command. */
-export const queueStatsExample: QueueStats = {
+export const queueStatsExample: Counted<QueueStats> = {
   ready: 9,
   unread: 0,
   leased: 3,
   delayed: 0,
   blocked: 0,
   backlog: 12,
+  undelivered: { events: 12, isExact: true },
   deadLetters: 0,
   oldestAgeSeconds: 4,
 };

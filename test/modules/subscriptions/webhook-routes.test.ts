@@ -56,10 +56,12 @@ describe('the routes under a webhook subscription', () => {
       json,
     });
 
+  const counted = { undelivered: { events: 3, isExact: true }, nextAttemptAt: null };
+
   it('return the stats and gaps of the module for the kind', async () => {
     const pending = { retrying: 1, parked: 2, deadLetters: 3 };
     const health = { failingSince: null, lastFailure: null };
-    const stats = { partitions: [], pending, maxPending: 10_000, ...health };
+    const stats = { partitions: [], pending, maxPending: 10_000, ...counted, ...health };
     app.webhooks.answers(webhookRequests.stats, () => stats);
     expect((await call('GET', 'stats')).body).toEqual(stats);
     expect(app.webhooks.asked(webhookRequests.stats).at(-1)).toEqual({
@@ -79,7 +81,14 @@ describe('the routes under a webhook subscription', () => {
     const error = { code: 'WEBHOOKS.STATUS', message: 'The receiver answered 422.', status: 422 };
     const lastFailure = { at: '2026-01-01T00:00:00Z', error: { ...error, answer: 'Bad card 41' } };
     const pending = { retrying: 1, parked: 0, deadLetters: 0 };
-    const stats = { partitions: [], pending, maxPending: 1, failingSince: null, lastFailure };
+    const stats = {
+      partitions: [],
+      pending,
+      maxPending: 1,
+      ...counted,
+      failingSince: null,
+      lastFailure,
+    };
     app.webhooks.answers(webhookRequests.stats, () => stats);
     expect((await call('GET', 'stats')).body).toEqual(stats);
     const { key } = app.createKey({ scopes: ['read'] });

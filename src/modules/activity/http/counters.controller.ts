@@ -29,6 +29,7 @@ const billing = {
   deadLetters: 0,
   lag: 20,
   waiting: 5,
+  undelivered: { events: 25, isExact: true },
 };
 
 /** What flows, fails and lags: now, and over the last hours. */
@@ -51,6 +52,7 @@ export class CountersController {
       topics: 1,
       subscriptions: 1,
       ...flow,
+      undelivered: billing.undelivered,
       lag: 20,
       deadLetters: 0,
       flows: { total: 1, data: [{ topic: 'orders', ...flow }] },

@@ -1,5 +1,6 @@
 import { OptionalText, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
+import { undeliveredSchema } from '#kafka/contracts/delivery-shapes.js';
 import { healthSchema } from '#kafka/contracts/health.contracts.js';
 import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
 import { LISTED } from '../domain/counters/attention.js';
@@ -15,6 +16,7 @@ const flow = {
 };
 
 const backlog = {
+  undelivered: undeliveredSchema,
   lag: s.optional(
     s.integer(
       "Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key.",

@@ -36,6 +36,7 @@ const subscription: SubscriptionFigures = {
   tenant: null,
   target: 'billing.example.com',
   health: healthySince(sample.at),
+  undelivered: { events: 2, isExact: true },
   backlog: 2,
   delivered: 120,
   failed: 5,

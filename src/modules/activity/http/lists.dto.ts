@@ -2,6 +2,7 @@ import { OptionalField, OptionalText } from '#common/http/fields.js';
 import { SortedQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { topicStateSchema } from '#kafka/contracts/catalog.contracts.js';
+import { undeliveredSchema } from '#kafka/contracts/delivery-shapes.js';
 import { healthSchema, type HealthState } from '#kafka/contracts/health.contracts.js';
 import { MAX_NAME, searchChoices, searchTexts } from '#kafka/contracts/subscription-shapes.js';
 import {
@@ -32,11 +33,8 @@ const subscription: s.Schema<SubscriptionFigures> = s.named('SubscriptionFigures
   tenant: s.nullable(s.string()),
   target: s.nullable(s.string("The host of a webhook's endpoint, or the destination of files.")),
   health: s.nullable(healthSchema, 'Null: its kind is `unavailable`.'),
-  backlog: s.nullable(
-    s.integer(
-      "Retries, parked events and the lag. A tenant's key gets it without the lag. Null: its kind is `unavailable`.",
-    ),
-  ),
+  undelivered: s.nullable(undeliveredSchema, 'Null: its kind is `unavailable`.'),
+  backlog: s.nullable(s.integer('The same as `undelivered.events`.')),
   delivered: s.integer('Events that were delivered.'),
   failed: s.integer('Failed attempts, once for each event.'),
   errorRate: s.nullable(s.number('The share of failed attempts, from 0 to 1; null: no attempts.')),

@@ -1,6 +1,6 @@
 import { Ajv } from 'ajv';
 
-import type { DeliveryStats } from '#kafka/contracts/delivery-requests.js';
+import type { Counted, DeliveryStats } from '#kafka/contracts/delivery-requests.js';
 import type { DeliveryGap, DeliveryProgress } from '#kafka/contracts/delivery-shapes.js';
 import type { StreamStats } from '#kafka/contracts/streams.contracts.js';
 import { gapsSchema, statsSchema } from './progress.dto.js';
@@ -16,14 +16,17 @@ const progress: DeliveryProgress = {
   lag: 12,
   behind: { fromOffset: 40, reason: 'breaker' },
 };
-const webhook: DeliveryStats = {
+const webhook: Counted<DeliveryStats> = {
+  nextAttemptAt: null,
+  undelivered: { events: 1, isExact: true },
   partitions: [progress, { ...progress, partition: 1, behind: null }],
   pending: { retrying: 1, parked: 0, deadLetters: 3 },
   maxPending: 10_000,
   failingSince: '2026-11-28T10:00:00.000Z',
   lastFailure: { at: '2026-11-28T10:00:00.000Z', error: { code: 'A.B', message: 'c' } },
 };
-const stream: StreamStats = {
+const stream: Counted<StreamStats> = {
+  undelivered: { events: 1, isExact: true },
   readers: 1,
   partitions: [
     { partition: 0, committedOffset: 1, startOffset: 0, endOffset: 2, lag: 1, leased: true },

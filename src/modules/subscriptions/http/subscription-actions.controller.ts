@@ -133,6 +133,8 @@ export class SubscriptionActionsController {
       partitions: [{ partition: 0, floorOffset: 40, endOffset: 42, lag: 2, behind: null }],
       pending: { retrying: 0, parked: 0, deadLetters: 0 },
       maxPending: 10_000,
+      undelivered: { events: 2, isExact: true },
+      nextAttemptAt: null,
       failingSince: null,
       lastFailure: null,
     },

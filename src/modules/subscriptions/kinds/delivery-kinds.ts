@@ -8,6 +8,7 @@ import {
 } from '#kafka/contracts/batches.contracts.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import type {
+  Counted,
   DeliveryRequests,
   DeliveryStats,
   KindRequests,
@@ -21,7 +22,7 @@ import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { UnsupportedByKind } from '../domain/subscription.errors.js';
 
 /** A subscription's progress, in the format of its kind. */
-export type SubscriptionStats = StreamStats | QueueStats | DeliveryStats | BatchStats;
+export type SubscriptionStats = Counted<StreamStats | QueueStats | DeliveryStats | BatchStats>;
 
 /** The requests that modules handle about their subscriptions. */
 interface AllRequests

@@ -23,6 +23,12 @@ export class GetWebhookStats {
     // Not earlier: rows that these floors rely on could be missing.
     const pending = await this.rows.pending(subscription.uid);
     const health = await this.endpoints.find(subscription.uid);
-    return { ...progress, pending, maxPending: this.limits.maxPending, ...health };
+    return {
+      ...progress,
+      pending,
+      maxPending: this.limits.maxPending,
+      ...health,
+      nextAttemptAt: null,
+    };
   }
 }

@@ -97,5 +97,7 @@ export function backlogOf(
   const waiting = facts.waiting ?? 0;
   const deadLetters = facts.deadLetters ?? 0;
   if (lag + waiting + deadLetters === 0 && health === null) return undefined;
-  return { uid: facts.uid, lag, waiting, deadLetters, health };
+  const takesAll = state.tenant === null && state.filters.every(({ filter }) => filter === null);
+  const undelivered = { events: waiting + (takesAll ? lag : 0), isExact: takesAll || lag === 0 };
+  return { uid: facts.uid, undelivered, lag, waiting, deadLetters, health };
 }

@@ -12,6 +12,7 @@ import {
 } from '#kafka/contracts/delivery-status.js';
 import { backlogOf } from '../domain/backlog.js';
 import { ownStats } from '../domain/own-stats.js';
+import { ALL_DELIVERED } from '../domain/undelivered.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { KindStore } from '../persistence/kind.store.js';
@@ -49,7 +50,13 @@ export class InspectSubscriptions {
       this.adapter.stats(subscription, ownEventsOnly),
       this.decoding.undecodable(subscriptionUid),
     ]);
-    return { ...(ownEventsOnly ? ownStats(stats) : stats), ...(undecodable && { undecodable }) };
+    const { facts, bounds } = (await this.read.execute([subscription]))[0]!;
+    const undelivered = backlogOf(subscription, facts, bounds)?.undelivered ?? ALL_DELIVERED;
+    return {
+      ...(ownEventsOnly ? ownStats(stats) : stats),
+      undelivered,
+      ...(undecodable && { undecodable }),
+    };
   }
 
   /**

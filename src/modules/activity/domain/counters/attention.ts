@@ -1,7 +1,9 @@
 import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
+import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import { healthStates, type Health, type HealthState } from '#kafka/contracts/health.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
+import { ALL_DELIVERED, sumUndelivered } from '#shared/subscriptions/domain/undelivered.js';
 
 /** The length of each list of the overview. */
 export const LISTED = 10;
@@ -29,6 +31,7 @@ export interface Top<Entry> {
 
 /** The subscriptions that need attention, worst first. */
 export interface Attention {
+  readonly undelivered: Undelivered;
   readonly lag?: number;
   readonly deadLetters: number;
   readonly health: Readonly<Record<HealthState, number>>;
@@ -50,13 +53,13 @@ export function topOf<Entry>(
 export const severity = { healthy: 0, paused: 1, behind: 2, disabled: 3, failing: 4, stalled: 5 };
 
 /** The state outweighs any backlog. */
-const healthWeight = ({ health: { state }, lag = 0, waiting }: Concern): number =>
-  state === 'healthy' ? 0 : severity[state] * 2 ** 44 + lag + waiting;
+const healthWeight = ({ health: { state }, undelivered }: Concern): number =>
+  state === 'healthy' ? 0 : severity[state] * 2 ** 44 + undelivered.events;
 
 /**
  * Ranks subscriptions by their backlogs and their failed attempts, both by uid.
  * @param now in Unix milliseconds
- * @param withLag false: the result has no lag, and its order does not depend on it
+ * @param withLag false: the result has no lag
  */
 export function attentionOf(
   subscriptions: readonly SubscriptionState[],
@@ -81,11 +84,13 @@ export function attentionOf(
       deadLetters,
       ...(withLag && { lag }),
       waiting,
+      undelivered: backlogs.get(uid)?.undelivered ?? ALL_DELIVERED,
     };
   });
   const count = (state: HealthState) => concerns.filter(({ health }) => health.state === state);
   return {
     ...(withLag && { lag: concerns.reduce((sum, { lag = 0 }) => sum + lag, 0) }),
+    undelivered: sumUndelivered(concerns.map(({ undelivered }) => undelivered)),
     deadLetters: concerns.reduce((sum, { deadLetters }) => sum + deadLetters, 0),
     health: Object.fromEntries(
       healthStates.map((state) => [state, count(state).length]),

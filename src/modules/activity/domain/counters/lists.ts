@@ -1,4 +1,5 @@
 import { contains, type Sorting } from '#common/collections/sorted-page.js';
+import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { Health } from '#kafka/contracts/health.contracts.js';
 import { originOf } from '#kafka/contracts/stored-url.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -47,7 +48,7 @@ export function isFoundBy(subscription: SubscriptionState, text: string): boolea
 export interface SubscriptionRow {
   readonly subscription: SubscriptionState;
   readonly health: Health | null;
-  readonly backlog: number | null;
+  readonly undelivered: Undelivered | null;
   readonly flow: Flow;
   /** In Unix milliseconds; null: never. */
   readonly deliveredAt: number | null;
@@ -61,7 +62,7 @@ export const subscriptionList = {
     health: (row) => row.health && severity[row.health.state],
     delivered: (row) => row.flow.delivered,
     errorRate: (row) => errorRateOf(row.flow),
-    backlog: (row) => row.backlog,
+    backlog: (row) => row.undelivered?.events ?? null,
     lastDelivery: (row) => row.deliveredAt,
   },
 } satisfies Sorting<SubscriptionRow, string>;

@@ -8,6 +8,7 @@ import {
   type PageRequest,
 } from '#common/collections/sorted-page.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { Health, HealthState } from '#kafka/contracts/health.contracts.js';
 import {
   subscriptionsState,
@@ -16,9 +17,10 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { seesSubscription, seesTopicFigures } from '#shared/auth/permissions.js';
+import { seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
+import { ALL_DELIVERED } from '#shared/subscriptions/domain/undelivered.js';
 import { NO_FLOW } from '../../domain/counters/counts.js';
 import {
   errorRateOf,
@@ -57,6 +59,7 @@ export interface SubscriptionFigures extends Pick<
   readonly name: string | null;
   readonly target: string | null;
   readonly health: Health | null;
+  readonly undelivered: Undelivered | null;
   readonly backlog: number | null;
   readonly delivered: number;
   readonly failed: number;
@@ -75,13 +78,13 @@ export interface SubscriptionList extends Page<SubscriptionFigures> {
 const uidsOf = (rows: readonly SubscriptionRow[]) =>
   rows.map(({ subscription }) => subscription.uid);
 
-function rowOf(subscription: SubscriptionState, survey: Survey, withLag: boolean): SubscriptionRow {
-  const { lag = 0, waiting = 0, health } = survey.backlogs.get(subscription.uid) ?? {};
+function rowOf(subscription: SubscriptionState, survey: Survey): SubscriptionRow {
+  const { undelivered = ALL_DELIVERED, health } = survey.backlogs.get(subscription.uid) ?? {};
   const isKnown = !survey.unavailable.includes(subscription.kind);
   return {
     subscription,
     health: isKnown || subscription.status !== 'active' ? healthOf(subscription, health) : null,
-    backlog: isKnown ? waiting + (withLag ? lag : 0) : null,
+    undelivered: isKnown ? undelivered : null,
     flow: NO_FLOW,
     deliveredAt: null,
   };
@@ -116,7 +119,7 @@ export class ListSubscriptionFigures {
     const from = minuteOf(this.clock.now().getTime()) - LIST_MINUTES + 1;
     const survey = await this.survey.execute(subscriptions, 'recent');
     const rows = subscriptions
-      .map((each) => rowOf(each, survey, seesTopicFigures(principal)))
+      .map((each) => rowOf(each, survey))
       .filter(({ health }) => passes(health?.state, request.health));
     const page = sortedPage(
       await this.withColumn(rows, request.sort, from),
@@ -151,7 +154,7 @@ export class ListSubscriptionFigures {
       this.counters.bySteps({ tenant: null, subjects }, from, TREND_STEP_MINUTES),
       this.lastDeliveries.find(subjects),
     ]);
-    return rows.map(({ subscription, health, backlog }) => {
+    return rows.map(({ subscription, health, undelivered }) => {
       const { uid, id, name = null, kind, topic, tenant } = subscription;
       const flow = trendOf(steps.get(uid), 'delivered');
       const at = times.get(uid);
@@ -164,7 +167,8 @@ export class ListSubscriptionFigures {
         tenant,
         target: targetOf(subscription),
         health,
-        backlog,
+        undelivered,
+        backlog: undelivered?.events ?? null,
         delivered: flow.delivered,
         failed: flow.failed,
         errorRate: errorRateOf(flow),
