@@ -2,7 +2,7 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Test files by how long they take, the longest first. */
 const ORDER = [
-  /\/((slow-)?pages\.long\.test|groups\/[\w-]+\.test|(three-brokers|batches\.long|kill-parts|crash\/backup)\.test|sqs\/clients\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
+  /\/((slow-)?pages\.long\.test|groups\/[\w-]+\.test|(three-brokers|batches\.long|kill-parts|backup\.long)\.test|sqs\/clients\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
   /\/(test\/(docs|crash)\/.*\.long|bad-peers\.long)\.test\.ts$/,
   /\.long\.test\.ts$/,
   /\/test\/crash\/[^/]+$|(-package|\/boundaries|e2e\/kafka-commands)\.test\.ts$/,
@@ -15,6 +15,9 @@ const ORDER = [
 const rankOf = ({ path }) => ORDER.findIndex((kind) => kind.test(path.replaceAll('\\', '/')));
 
 const isSplit = ({ context }) => context.config.globals.millraceLayout === 'split';
+
+/** This file allows no 503. Millrace rightly returns one if a split start leaves it no processor time. */
+const needsCalm = ({ path }) => path.endsWith('sqs.long.test.ts');
 
 /** Spreads some tests evenly among others. */
 const spread = (some, others) =>
@@ -33,7 +36,7 @@ export default class LongestFirst extends Sequencer {
     const sorted = super.sort(tests).sort((one, other) => rankOf(one) - rankOf(other));
     const others = sorted.filter((test) => !isSplit(test));
     const specs = others.filter((test) => rankOf(test) === ORDER.length - 1);
-    const files = others.filter((test) => !specs.includes(test));
-    return [...spread(sorted.filter(isSplit), files), ...specs];
+    const files = others.filter((test) => !specs.includes(test) && !needsCalm(test));
+    return [...spread(sorted.filter(isSplit), files), ...others.filter(needsCalm), ...specs];
   }
 }
