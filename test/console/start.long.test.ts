@@ -40,7 +40,7 @@ const HOUR = Array.from({ length: 60 }, (_, minute) => {
 
 // The overview. Keys with limits keep the other tests' figures out.
 describe('the overview', () => {
-  it('guides a newcomer, and shows the first events without a reload', async () => {
+  it('guides a newcomer to a delivery, and shows the first events without a reload', async () => {
     const { millrace } = harness;
     const topic = uniqueName('github');
     const page = await harness.open('/', {
@@ -55,6 +55,21 @@ describe('the overview', () => {
     await page.waitForURL(/#flows$/);
     await panel(page, 'Busiest topics').getByRole('link', { name: topic }).click();
     await page.getByRole('heading', { name: topic, level: 1 }).waitFor();
+
+    await page.goBack();
+    await link(page, 'Create a subscription').click();
+    await page.getByRole('button', { name: 'Create subscription' }).click();
+    await page.waitForURL('**/subscriptions/sub-*');
+    const queue = `/v1/queues/${page.url().split('/').at(-1)}`;
+    await page.goto('/console/');
+    await expectText(panel(page, 'First steps'), `${queue}/receive`);
+    const { messages } = await millrace.must<{ messages: { receipt: string }[] }>(
+      'POST',
+      `${queue}/receive`,
+      { json: { waitSeconds: 20 } },
+    );
+    await millrace.must('POST', `${queue}/ack`, { json: { receipts: [messages[0]!.receipt] } });
+    await expectText(page, 'Your first event has arrived.');
   });
 
   it('leads a tenant from each figure to its cause', async () => {
@@ -97,6 +112,8 @@ describe('the overview', () => {
       expect(await page.getByText(foreign).count()).toBe(0);
       await page.getByRole('figure', { name: 'Events per minute' }).locator('canvas').waitFor();
       expect(await page.getByRole('figure', { name: 'Lag' }).count()).toBe(0);
+      const topOf = async (name: string) => (await panel(page, name).boundingBox())!.y;
+      expect(await topOf('Dead letters')).toBeLessThan(await topOf('Activity'));
       await expectGoodLooks(page, 'start');
       await tenant.must('DELETE', `/v1/subscriptions/${stream}`);
       await expectText(
@@ -116,6 +133,7 @@ describe('the overview', () => {
       await link(page, '1 failing').click();
       await page.waitForURL(/health=failing/);
       await expectText(page.getByRole('table', { name: 'Subscriptions' }), webhook);
+      await expectText(page.getByRole('row', { name: webhook }), '2 dead letters');
     } finally {
       await receiver.close();
     }

@@ -283,9 +283,10 @@ describe('subscription list', () => {
     await millrace.must('POST', `/v1/subscriptions/${stream}/pause`);
     for (let n = 0; n < 10; n += 1) await millrace.publish(topic, { n });
     await expectText(page.getByRole('table'), 'Failing');
+    await expectText(page.getByRole('table'), 'Paused');
     expect(await rowsOf(page).allTextContents()).toEqual([stream, webhook]);
     await page.getByRole('button', { name: 'Show changes' }).click();
-    await expectRows(page, [queue, stream, webhook]);
+    await expectRows(page, [webhook, stream, queue]);
     await expectGoodLooks(page, 'subscriptions');
 
     await expectText(page.getByRole('table'), '100%');

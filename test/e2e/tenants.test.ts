@@ -120,6 +120,29 @@ describe('a tenant', () => {
     ]);
   });
 
+  it('comes first if it needs attention, across pages', async () => {
+    const [prefix, topic] = [uniqueName('worst'), await millrace().createTopic({ partitions: 1 })];
+    const [a, b, c, tenant] = [`${prefix}a`, `${prefix}b`, `${prefix}c`, `${prefix}d`];
+    for (const id of [a, b, c, tenant]) await put(id);
+    const paused = await subscribe(topic, {}, { tenant: c });
+    const dead = await subscribe(topic, { retry: { scheduleSeconds: [] } }, { tenant });
+    dead.respond(() => ({ status: 500 }));
+    await millrace().publish(topic, 'a', { tenant });
+    await dead.waitForDeadLetters(1);
+    for (const hook of [paused, dead]) await hook.turn('pause');
+    const from = async (cursor = ''): Promise<TenantDetailsView[]> => {
+      const path = `/v1/tenants?sort=health&limit=1&prefix=${prefix}${cursor}`;
+      const { data, nextCursor } = await millrace().must<TenantPage>('GET', path);
+      return [...data, ...(nextCursor ? await from(`&cursor=${nextCursor}`) : [])];
+    };
+    await untilMatches(
+      () => from(),
+      [{ id: tenant, deadLetters: 1 }, { id: c, deadLetters: 0 }, { id: a }, { id: b }],
+    );
+    const list = `/v1/activity/subscriptions?topic=${topic}&sort=health&order=desc&limit=1`;
+    await untilMatches(() => millrace().must('GET', list), { data: [{ tenant, deadLetters: 1 }] });
+  });
+
   it('gets no more endpoints than its limit, also from concurrent requests', async () => {
     const [tenant, topic] = [uniqueName('few'), await millrace().createTopic({ partitions: 1 })];
     const json = { topic, tenant, kind: 'webhook', webhook: { url: 'http://127.0.0.1:9/' } };

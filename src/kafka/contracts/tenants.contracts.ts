@@ -82,3 +82,21 @@ export const getTenantActivity = defineRequest({
   replySchema: s.object({ tenants: s.array(tenantActivitySchema) }),
   timeoutMs: FACTS_WITHIN_MS,
 });
+
+const tenantTroubleSchema = s.object({
+  id: s.string(),
+  urgency: s.annotated(count, 'The higher, the sooner somebody must act. 0: nothing is wrong.'),
+  deadLetters: s.nullable(count, 'Of all its subscriptions. null: unknown.'),
+});
+export type TenantTrouble = s.Infer<typeof tenantTroubleSchema>;
+
+/** `access` sends it once for a page of tenants, and once before that to sort them by health. */
+export const assessTenants = defineRequest({
+  name: 'activity.tenants.assess.v1',
+  owner: 'activity',
+  access: 'internal',
+  description: 'Assesses each tenant, in the order of the request, or else the most urgent ones.',
+  schema: s.closed({ ids: s.nullable(s.array(s.string())) }),
+  replySchema: s.object({ tenants: s.array(tenantTroubleSchema) }),
+  timeoutMs: FACTS_WITHIN_MS,
+});

@@ -51,6 +51,7 @@ import { ListAttempts } from './use-cases/attempts/list-attempts.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
 import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
 import { ListAuditEntries } from './use-cases/audit/list-audit-entries.js';
+import { AssessTenants } from './use-cases/counters/assess-tenants.js';
 import { GetOverview } from './use-cases/counters/get-overview.js';
 import { GetSeries } from './use-cases/counters/get-series.js';
 import { ListSubscriptionFigures } from './use-cases/counters/list-subscription-figures.js';
@@ -122,6 +123,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     ListAuditEntries,
     // Counters
     CounterStore,
+    AssessTenants,
     GetOverview,
     GetSeries,
     LastDeliveryStore,

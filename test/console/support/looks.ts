@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Frame, Locator, Page } from 'playwright-core';
 
 /** The window that pages open in. */
-export const DESKTOP = { width: 1280, height: 800 };
+export const DESKTOP = { width: 1366, height: 768 };
 const PHONE = { width: 375, height: 740 };
 
 const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');

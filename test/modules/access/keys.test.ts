@@ -49,7 +49,14 @@ describe('API keys', () => {
   it('read tenants while the modules that know their health are away', async () => {
     await access.must('PUT', '/v1/tenants/alone', { json: {} });
     expect(await access.must('GET', '/v1/tenants?prefix=alone')).toMatchObject({
-      data: [{ health: null, activity: null, unavailable: ['subscriptions', 'activity'] }],
+      data: [
+        {
+          health: null,
+          deadLetters: null,
+          activity: null,
+          unavailable: ['subscriptions', 'activity'],
+        },
+      ],
     });
   });
 

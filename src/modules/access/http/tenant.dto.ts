@@ -61,6 +61,9 @@ export class TenantListQuery extends PageQuery {
 
   @OptionalField(s.choice(tenantStatuses))
   readonly status?: TenantStatus;
+
+  @OptionalField(s.choice(['id', 'health'], 'Default: id. `health` puts the worst first.'))
+  readonly sort?: 'id' | 'health';
 }
 
 /** A tenant as `access` stores it. */
@@ -88,6 +91,7 @@ export const tenantDetailsSchema = s.named('TenantDetailsView', {
     }),
     'null: unknown.',
   ),
+  deadLetters: s.nullable(s.integer(), 'Of all its subscriptions. null: unknown.'),
   activity: s.nullable(tenantActivitySchema, 'Since it was registered. null: unknown.'),
   unavailable: s.array(
     s.choice(['subscriptions', 'activity']),
@@ -106,11 +110,12 @@ export const tenantView = (tenant: Tenant, reader: Pick<Principal, 'tenant'>): T
 
 /** Shows a tenant with its health and its last activity. */
 export const tenantDetailsView = (
-  { tenant, tally, activity }: FoundTenant,
+  { tenant, tally, activity, deadLetters }: FoundTenant,
   reader: Pick<Principal, 'tenant'>,
 ): TenantDetailsView => ({
   ...tenantView(tenant, reader),
   health: tally === undefined ? null : { state: worstState(tally), ...tally },
+  deadLetters,
   activity: activity ?? null,
   unavailable: [
     ...(tally === undefined ? (['subscriptions'] as const) : []),
@@ -139,6 +144,7 @@ export const detailsExample: TenantDetailsView = {
     endpoints: 2,
     subscriptions: { healthy: 1, behind: 0, failing: 1, stalled: 0, paused: 0, disabled: 0 },
   },
+  deadLetters: 0,
   activity: { lastPublishedAt: sample.later, lastDeliveredAt: sample.later },
   unavailable: [],
 };

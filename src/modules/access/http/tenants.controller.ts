@@ -43,7 +43,7 @@ export class TenantsController {
   @Explain({
     summary: 'List tenants',
     description:
-      "Returns the registered tenants, sorted by id, with their health and last activity. A tenant's key gets only its own.",
+      "Returns the registered tenants with their health and last activity. A tenant's key gets only its own.",
     response: sample.page(detailsExample),
   })
   @ApiResponse({ status: 200, schema: s.page(tenantDetailsSchema) })

@@ -15,11 +15,17 @@ export interface TenantSearch {
   readonly prefix?: string | undefined;
   readonly status?: TenantStatus | undefined;
   readonly afterId?: string | undefined;
+  /** Sorts by these numbers first, descending. A tenant whose id is missing has 0. */
+  readonly urgencies?: ReadonlyMap<string, number>;
+  /** The urgency that goes with `afterId`. */
+  readonly afterUrgency?: number | undefined;
 }
 
 /** The id's own collation knows only the cases of ASCII. */
 const HAS_PREFIX = `(starts_with(lower(t.id COLLATE "default"), lower(:prefix))
   OR starts_with(lower(t.name), lower(:prefix)))`;
+
+const URGENCY = 'coalesce(CAST(CAST(:urgencies AS jsonb) ->> t.id AS float8), 0)';
 
 /** Stores tenants and publishes them to every process, both in one transaction. */
 @Injectable()
@@ -30,14 +36,22 @@ export class TenantStore {
     return (await this.dataSource.manager.findOneBy(TenantEntity, { id })) ?? undefined;
   }
 
-  /** At most `limit` tenants, sorted by id. */
-  list({ id, prefix, status, afterId }: TenantSearch, limit: number): Promise<readonly Tenant[]> {
+  /** At most `limit` tenants, sorted by urgency and id. */
+  list(search: TenantSearch, limit: number): Promise<readonly Tenant[]> {
+    const { id, prefix, status, afterId, urgencies, afterUrgency } = search;
     const rows = this.dataSource.manager.createQueryBuilder(TenantEntity, 't');
     if (id !== undefined) rows.andWhere('t.id = :id', { id });
     if (prefix !== undefined) rows.andWhere(HAS_PREFIX, { prefix });
     if (status !== undefined) rows.andWhere('t.status = :status', { status });
-    if (afterId !== undefined) rows.andWhere('t.id > :afterId', { afterId });
-    return rows.orderBy('t.id').limit(limit).getMany();
+    if (urgencies)
+      rows
+        .orderBy(URGENCY, 'DESC')
+        .setParameter('urgencies', JSON.stringify(Object.fromEntries(urgencies)));
+    const isAfter = urgencies
+      ? `(${URGENCY} < :afterUrgency OR ${URGENCY} = :afterUrgency AND t.id > :afterId)`
+      : 't.id > :afterId';
+    if (afterId !== undefined) rows.andWhere(isAfter, { afterId, afterUrgency });
+    return rows.addOrderBy('t.id').limit(limit).getMany();
   }
 
   /** Locks an id until the transaction ends, also one that no tenant has. @returns its tenant */

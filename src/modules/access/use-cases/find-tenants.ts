@@ -1,9 +1,11 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { byText, readPage, type Page } from '#common/collections/paging.js';
+import { byText, decodePageCursor, readPage, type Page } from '#common/collections/paging.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
+import { CursorInvalid } from '#common/http/request-errors.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import {
+  assessTenants,
   getTenantActivity,
   tallySubscriptions,
   type SubscriptionTally,
@@ -22,10 +24,13 @@ export interface FoundTenant {
   readonly tenant: Tenant;
   readonly tally: SubscriptionTally | undefined;
   readonly activity: TenantActivity | undefined;
+  /** Null: unknown. */
+  readonly deadLetters: number | null;
 }
 
 /** Selects a page of tenants. */
 export interface TenantQuery extends Pick<TenantSearch, 'prefix' | 'status'> {
+  readonly sort?: 'id' | 'health';
   readonly limit: number;
   readonly cursor?: string | undefined;
 }
@@ -33,6 +38,13 @@ export interface TenantQuery extends Pick<TenantSearch, 'prefix' | 'status'> {
 /** An operator's key that is limited to some topics must not learn the names of all customers. */
 function requireReader(principal: Principal): void {
   if (principal.tenant === null) requireUnlimited(principal);
+}
+
+/** Decodes a cursor of the order by health. @throws CursorInvalid */
+function positionOf(cursor: string) {
+  const [afterUrgency, afterId] = decodePageCursor(cursor, 2);
+  if (typeof afterUrgency !== 'number') throw new CursorInvalid();
+  return { afterUrgency, afterId: String(afterId) };
 }
 
 /** Reads registered tenants. A tenant's key finds only its own. */
@@ -57,21 +69,43 @@ export class FindTenants {
   /** @throws KeyLimited, CursorInvalid */
   async page(principal: Principal, query: TenantQuery): Promise<Page<FoundTenant>> {
     requireReader(principal);
-    const { prefix, status } = query;
-    const page = await readPage(query, byText('id'), (count, afterId) =>
-      this.store.list({ id: principal.tenant ?? undefined, prefix, status, afterId }, count),
-    );
+    const search = {
+      id: principal.tenant ?? undefined,
+      prefix: query.prefix,
+      status: query.status,
+    };
+    const page = await (query.sort === 'health'
+      ? this.worstFirst(query, search)
+      : readPage(query, byText('id'), (count, afterId) =>
+          this.store.list({ ...search, afterId }, count),
+        ));
     return { ...page, data: await this.withFacts(page.data) };
   }
 
-  /** Sends one request to each module, both at once. */
+  private async worstFirst(query: TenantQuery, search: TenantSearch): Promise<Page<Tenant>> {
+    const worst = await this.ask(assessTenants, { ids: search.id ? [search.id] : null });
+    const urgencies = new Map(worst.map(({ id, urgency }) => [id, urgency]));
+    const keyOf = ({ id }: Tenant) => [urgencies.get(id) ?? 0, id];
+    return readPage(query, { keyOf, positionOf }, (count, after) =>
+      this.store.list({ ...search, urgencies, ...after }, count),
+    );
+  }
+
+  /** Sends its requests at once. */
   private async withFacts(tenants: readonly Tenant[]): Promise<readonly FoundTenant[]> {
     if (tenants.length === 0) return [];
-    const [tallies, activities] = await Promise.all([
-      this.ask(tallySubscriptions, { ids: tenants.map(({ id }) => id) }),
+    const ids = tenants.map(({ id }) => id);
+    const [tallies, troubles, activities] = await Promise.all([
+      this.ask(tallySubscriptions, { ids }),
+      this.ask(assessTenants, { ids }),
       this.ask(getTenantActivity, { uids: tenants.map(({ uid }) => uid) }),
     ]);
-    return tenants.map((tenant, at) => ({ tenant, tally: tallies[at], activity: activities[at] }));
+    return tenants.map((tenant, at) => ({
+      tenant,
+      tally: tallies[at],
+      activity: activities[at],
+      deadLetters: troubles[at]?.deadLetters ?? null,
+    }));
   }
 
   /** @returns no facts if the module fails to reply */

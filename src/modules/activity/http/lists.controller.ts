@@ -40,6 +40,7 @@ const subscription: SubscriptionFigures = {
   backlog: 2,
   delivered: 120,
   failed: 5,
+  deadLetters: 0,
   errorRate: 0.04,
   trend,
   lastDeliveredAt: sample.at,

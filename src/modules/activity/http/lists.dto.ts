@@ -37,6 +37,7 @@ const subscription: s.Schema<SubscriptionFigures> = s.named('SubscriptionFigures
   backlog: s.nullable(s.integer('The same as `undelivered.events`.')),
   delivered: s.integer('Events that were delivered.'),
   failed: s.integer('Failed attempts, once for each event.'),
+  deadLetters: s.nullable(s.integer('Those that it has now. Null: its kind is `unavailable`.')),
   errorRate: s.nullable(s.number('The share of failed attempts, from 0 to 1; null: no attempts.')),
   trend: trendOf('delivered'),
   lastDeliveredAt: s.nullable(s.time('Within a few seconds; null: never.')),

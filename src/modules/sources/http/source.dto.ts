@@ -146,6 +146,9 @@ export class SourceListQuery extends PageQuery {
 
   @OptionalText(MAX_NAME, 'Only the sources of this tenant.')
   readonly tenant?: string;
+
+  @OptionalField(s.choice(['id', 'health'], 'Default: id. `health` puts the worst first.'))
+  readonly sort?: 'id' | 'health';
 }
 
 /** A source in REST responses, without its secrets. */

@@ -85,7 +85,7 @@ export class SourcesController {
   @RequireScope('manage')
   @Explain({
     summary: 'List sources',
-    description: 'Returns the sources that the key may see, sorted by id.',
+    description: 'Returns the sources that the key may see.',
     response: sample.page(sourceExample),
   })
   @ApiResponse({ status: 200, schema: s.page(sourceSchema) })
@@ -94,7 +94,7 @@ export class SourcesController {
     @Query() query: SourceListQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Page<SourceView>> {
-    const page = await this.sources.list(principal, query);
+    const page = await this.sources.list(principal, query, this.clock.now());
     return mapPage(page, (source) => sourceView(source, originOf(reply.request), this.clock.now()));
   }
 

@@ -17,7 +17,7 @@ export interface SourceSelection {
   /** Null: all. */
   readonly amongTopics: readonly string[] | null;
   readonly afterId: string;
-  readonly limit: number;
+  readonly limit?: number;
 }
 
 /** Stores sources, and publishes them to every process in the same transaction. */

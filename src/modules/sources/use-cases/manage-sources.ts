@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import { byInteger, byText, readPage, type Page } from '#common/collections/paging.js';
+import { sortedPage } from '#common/collections/sorted-page.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -11,7 +12,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { CLEARED_AT_ONCE } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import type { Refusal } from '../domain/source-activity.js';
+import { healthOf, type Refusal } from '../domain/source-activity.js';
 import { SourceNotFound } from '../domain/source.errors.js';
 import type { Source } from '../domain/source.js';
 import { ActivityStore } from '../persistence/activity.store.js';
@@ -27,7 +28,10 @@ export function requireVisible(principal: Principal, source: Source | undefined)
   return source;
 }
 
+const URGENCY = { healthy: 0, waiting: 0, warning: 1, failing: 2 };
+
 interface SourceQuery {
+  readonly sort?: 'id' | 'health';
   readonly topic?: string;
   readonly tenant?: string;
   readonly limit: number;
@@ -48,12 +52,21 @@ export class ManageSources {
     return requireVisible(principal, await this.store.find(id));
   }
 
-  /** Returns a page of the sources that the caller may see, sorted by id. @throws CursorInvalid */
-  async list(principal: Principal, query: SourceQuery): Promise<Page<Source>> {
+  /** Returns a page of the sources that the caller may see. @throws CursorInvalid */
+  async list(principal: Principal, query: SourceQuery, now: Date): Promise<Page<Source>> {
     const { topic, tenant } = query;
     const tenants = [principal.tenant, tenant].filter((each) => typeof each === 'string');
-    return readPage(query, byText('id'), (limit, afterId = '') =>
-      this.store.list({ tenants, topic, amongTopics: principal.topics, afterId, limit }),
+    const selection = { tenants, topic, amongTopics: principal.topics };
+    if (query.sort !== 'health')
+      return readPage(query, byText('id'), (limit, afterId = '') =>
+        this.store.list({ ...selection, afterId, limit }),
+      );
+    // A warning depends on the time, so Postgres cannot sort by it.
+    const health = ({ activity }: Source) => URGENCY[healthOf(activity, now.getTime()).state];
+    return sortedPage(
+      await this.store.list({ ...selection, afterId: '' }),
+      { columns: { health }, identity: ({ id }) => [id, 0] },
+      { ...query, sort: 'health', order: 'desc' },
     );
   }
 

@@ -63,7 +63,7 @@ function Sources() {
   const sources = useQuery({
     queryKey: [QUERY_KEY, 'list', topic, cursor],
     queryFn: ({ signal }) =>
-      api('GET', '/v1/sources', { query: { topic, cursor, limit: 50 }, signal }),
+      api('GET', '/v1/sources', { query: { topic, cursor, limit: 50, sort: 'health' }, signal }),
     placeholderData: keepPreviousData,
   });
   return (

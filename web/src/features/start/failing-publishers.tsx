@@ -20,7 +20,7 @@ const COLUMNS: Column<Failing>[] = [
 ];
 
 async function failingSources(signal: AbortSignal): Promise<Failing[]> {
-  const { data } = await api('GET', '/v1/sources', { query, signal });
+  const { data } = await api('GET', '/v1/sources', { query: { ...query, sort: 'health' }, signal });
   return data
     .filter(({ health }) => health.state === 'failing')
     .map(({ uid, id, health }) => ({

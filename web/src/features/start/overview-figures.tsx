@@ -11,6 +11,7 @@ const MODULES = { stream: 'streams', queue: 'queues', webhook: 'webhooks', batch
 function figure(count: number | undefined, what: string, hash: string) {
   if (count === undefined) return '–';
   const text = count < 1e6 ? formatCount(count) : formatCompact(count);
+  if (count === 0) return text;
   return (
     <Link
       from="/"

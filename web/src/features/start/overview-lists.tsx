@@ -102,43 +102,43 @@ const flowColumns: Column<Flow>[] = [
 
 const idOf = ({ id }: Concern) => id;
 
-/** The causes of the overview's figures. */
-export function OverviewLists({ overview }: { overview: Overview }) {
-  const { unhealthy, withGaps, withDeadLetters, flows, unavailable } = overview;
-  const none = (text: string) =>
-    unavailable.length > 0 ? 'None is known, but some figures are missing.' : text;
+/** Everything that somebody must act on. */
+export function Trouble({ overview }: { overview: Overview }) {
+  const { unhealthy, withGaps, withDeadLetters, unavailable } = overview;
   return (
     <>
       <TopList
         id="unhealthy"
         title="Needs attention"
-
         list={unhealthy}
         columns={healthColumns}
         rowKey={idOf}
-        empty={none('All subscriptions are healthy.')}
+        empty={unavailable.length > 0 ? 'None is known, but some figures are missing.' : undefined}
       />
       <TopList id="gaps" title="Lost events" list={withGaps} columns={gapColumns} rowKey={idOf} />
       <FailingPublishers />
-      <div className="columns">
-        <TopList
-          id="flows"
-          title="Busiest topics"
-          actions={<span className="muted small">Last 15 minutes</span>}
-          list={flows}
-          columns={flowColumns}
-          rowKey={({ topic }) => topic}
-          empty="No events."
-        />
-        <TopList
-          id="dead-letters"
-          title="Dead letters"
-          list={withDeadLetters}
-          columns={deadLetterColumns}
-          rowKey={idOf}
-          empty={none('No subscription has dead letters.')}
-        />
-      </div>
+      <TopList
+        id="dead-letters"
+        title="Dead letters"
+        list={withDeadLetters}
+        columns={deadLetterColumns}
+        rowKey={idOf}
+      />
     </>
+  );
+}
+
+/** The topics with the most events. */
+export function BusiestTopics({ flows }: Pick<Overview, 'flows'>) {
+  return (
+    <TopList
+      id="flows"
+      title="Busiest topics"
+      actions={<span className="muted small">Last 15 minutes</span>}
+      list={flows}
+      columns={flowColumns}
+      rowKey={({ topic }) => topic}
+      empty="No events."
+    />
   );
 }

@@ -8,7 +8,8 @@ export type Concern = Overview['unhealthy']['data'][number];
 /** The figures of one minute. */
 export type Point = ResponseOf<'GET', '/v1/activity/series'>['data'][number];
 
-const REFRESH_MS = 3000;
+/** How often the overview asks again. */
+export const REFRESH_MS = 3000;
 
 /** The overview, kept current. */
 export const overviewQuery = queryOptions({

@@ -3,10 +3,11 @@ import { Link } from '@tanstack/react-router';
 import { Empty, Loaded, PageHeader, Panel } from '../../components';
 import { ClusterNotice } from '../cluster/notices';
 import { useSession } from '../session/session';
+import { DeadLetters } from '../subscriptions/health';
 import { ActivityPlots } from './activity-plots';
 import { FirstSteps } from './first-steps';
 import { HealthCounts, OverviewFigures } from './overview-figures';
-import { OverviewLists } from './overview-lists';
+import { BusiestTopics, Trouble } from './overview-lists';
 import { overviewQuery } from './queries';
 import { RangeSelect } from './range';
 
@@ -20,9 +21,10 @@ function Panels() {
       <Loaded query={query} what="the overview">
         {(overview) => <OverviewFigures overview={overview} />}
       </Loaded>
-      {isNew && <FirstSteps overview={data} />}
+      {data && <Trouble overview={data} />}
+      {data && data.subscriptions <= 1 && <FirstSteps overview={data} />}
       <ActivityPlots rangeAbove />
-      {data && <OverviewLists overview={data} />}
+      {data && <BusiestTopics flows={data.flows} />}
     </>
   );
 }
@@ -32,6 +34,7 @@ function Actions() {
   return (
     <div className="overview-actions row">
       {data && <HealthCounts counts={data.health} />}
+      <DeadLetters count={data?.deadLetters} />
       <RangeSelect />
     </div>
   );

@@ -26,6 +26,11 @@ export function HealthChip({ health }: { health: Health | null }) {
   );
 }
 
+/** Stands beside a state, because a healthy subscription can have dead letters too. */
+export function DeadLetters({ count }: { count?: number | null }) {
+  return count ? <Chip tone="bad">{plural(count, 'dead letter')}</Chip> : null;
+}
+
 /** How many events a gap has, and why. */
 export const lossText = ({ events, reasons }: NonNullable<Health['lastGap']>): string =>
   `${events === 0 ? 'Events' : `Up to ${plural(events, 'event')}`}: ${reasons.join(', ')}`;

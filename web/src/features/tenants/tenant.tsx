@@ -2,7 +2,7 @@ import type { Schemas } from '../../api/client';
 import { Chip } from '../../components';
 import { formatCount } from '../../lib/format';
 import { useSession } from '../session/session';
-import { HEALTH } from '../subscriptions/health';
+import { DeadLetters, HEALTH } from '../subscriptions/health';
 
 /** A tenant with its health and its last activity. */
 export type Tenant = Schemas['TenantDetailsView'];
@@ -24,7 +24,7 @@ export function useManagesTenants(): boolean {
 }
 
 /** The state of a tenant's deletion, or else the worst health among its subscriptions. */
-export function TenantChip({ status, health }: Tenant) {
+export function TenantChip({ status, health, deadLetters }: Tenant) {
   if (status === 'deleting') return <Chip tone="warn">Deleting</Chip>;
   if (status === 'deleted') return <Chip>Deleted</Chip>;
   if (!health) return <Chip title="The module of subscriptions does not answer.">Unknown</Chip>;
@@ -32,9 +32,13 @@ export function TenantChip({ status, health }: Tenant) {
   if (counts.length === 0) return <Chip>No subscriptions</Chip>;
   const { label, tone } = HEALTH[health.state];
   return (
-    <Chip tone={tone} title={counts.map(([state, count]) => `${count} ${state}`).join(', ')}>
-      {label}
-    </Chip>
+    <>
+      {' '}
+      <Chip tone={tone} title={counts.map(([state, count]) => `${count} ${state}`).join(', ')}>
+        {label}
+      </Chip>{' '}
+      <DeadLetters count={deadLetters} />
+    </>
   );
 }
 

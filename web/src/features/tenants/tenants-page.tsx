@@ -5,6 +5,7 @@ import {
   ChoiceField,
   DialogButton,
   Empty,
+  ListChanged,
   Loaded,
   Name,
   PageHeader,
@@ -15,6 +16,7 @@ import {
   type Column,
 } from '../../components';
 import { useDebounced } from '../../hooks/use-debounced';
+import { useSteadyRows } from '../../hooks/use-steady-rows';
 import { curl } from '../../lib/curl';
 import { formatCount } from '../../lib/format';
 import { NeedsScope } from '../session/needs-scope';
@@ -82,10 +84,23 @@ function Tenants() {
   const query = { prefix: useDebounced(q, 150), status: status as Tenant['status'], cursor };
   const tenants = useQuery({
     queryKey: [QUERY_KEY, 'list', query],
-    queryFn: ({ signal }) => api('GET', '/v1/tenants', { query: { ...query, limit: 50 }, signal }),
+    queryFn: async ({ signal }) => ({
+      ...(await api('GET', '/v1/tenants', {
+        query: { ...query, limit: 50, sort: 'health' },
+        signal,
+      })),
+      view: JSON.stringify(query),
+    }),
+    // The table holds its first rows, so they must not come from an earlier visit.
+    gcTime: 0,
     placeholderData: keepPreviousData,
     refetchInterval: REFRESH_MS,
   });
+  const { rows, ...changes } = useSteadyRows(
+    tenants.data?.data ?? [],
+    ({ uid }) => uid,
+    tenants.data?.view,
+  );
   const isNarrowed = Object.values(query).some(Boolean);
   return (
     <>
@@ -94,16 +109,19 @@ function Tenants() {
         <ChoiceField label="Status" param="status" options={STATUSES} />
       </search>
       <Loaded query={tenants} what="the tenants">
-        {({ data }) => (
+        {() => (
           <Table
             label="Tenants"
             columns={COLUMNS}
-            rows={data}
+            rows={rows}
             rowKey={({ uid }) => uid}
             empty={isNarrowed ? <Empty icon="search" title="No tenant matches." /> : <NoTenants />}
           />
         )}
       </Loaded>
+      <div className="list-notice">
+        <ListChanged {...changes} />
+      </div>
       <Pager nextCursor={tenants.data?.nextCursor} />
     </>
   );

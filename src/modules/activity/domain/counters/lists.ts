@@ -1,6 +1,6 @@
 import { contains, type Sorting } from '#common/collections/sorted-page.js';
 import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
-import type { Health } from '#kafka/contracts/health.contracts.js';
+import type { Health, HealthState } from '#kafka/contracts/health.contracts.js';
 import { originOf } from '#kafka/contracts/stored-url.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { severity } from './attention.js';
@@ -50,16 +50,22 @@ export interface SubscriptionRow {
   readonly health: Health | null;
   readonly undelivered: Undelivered | null;
   readonly flow: Flow;
+  readonly deadLetters: number | null;
   /** In Unix milliseconds; null: never. */
   readonly deliveredAt: number | null;
 }
+
+/** Ranks by state, and within a state those with dead letters higher. 0: nothing is wrong. */
+export const urgencyOf = (state: HealthState, deadLetters: number | null): number =>
+  severity[state] * 2 + (deadLetters ? 1 : 0);
 
 /** How subscriptions can be sorted. */
 export const subscriptionList = {
   identity: ({ subscription }) => [subscription.id, 0],
   columns: {
     id: (row) => row.subscription.id,
-    health: (row) => row.health && severity[row.health.state],
+    // A module that does not answer may deliver nothing.
+    health: (row) => urgencyOf(row.health?.state ?? 'stalled', row.deadLetters),
     delivered: (row) => row.flow.delivered,
     errorRate: (row) => errorRateOf(row.flow),
     backlog: (row) => row.undelivered?.events ?? null,

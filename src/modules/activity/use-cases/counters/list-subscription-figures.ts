@@ -63,6 +63,7 @@ export interface SubscriptionFigures extends Pick<
   readonly backlog: number | null;
   readonly delivered: number;
   readonly failed: number;
+  readonly deadLetters: number | null;
   readonly errorRate: number | null;
   readonly trend: readonly number[];
   readonly lastDeliveredAt: string | null;
@@ -87,6 +88,7 @@ function rowOf(subscription: SubscriptionState, survey: Survey): SubscriptionRow
     undelivered: isKnown ? undelivered : null,
     flow: NO_FLOW,
     deliveredAt: null,
+    deadLetters: isKnown ? (survey.backlogs.get(subscription.uid)?.deadLetters ?? 0) : null,
   };
 }
 
@@ -154,7 +156,7 @@ export class ListSubscriptionFigures {
       this.counters.bySteps({ tenant: null, subjects }, from, TREND_STEP_MINUTES),
       this.lastDeliveries.find(subjects),
     ]);
-    return rows.map(({ subscription, health, undelivered }) => {
+    return rows.map(({ subscription, health, undelivered, deadLetters }) => {
       const { uid, id, name = null, kind, topic, tenant } = subscription;
       const flow = trendOf(steps.get(uid), 'delivered');
       const at = times.get(uid);
@@ -171,6 +173,7 @@ export class ListSubscriptionFigures {
         backlog: undelivered?.events ?? null,
         delivered: flow.delivered,
         failed: flow.failed,
+        deadLetters,
         errorRate: errorRateOf(flow),
         trend: flow.trend,
         lastDeliveredAt: at === undefined ? null : new Date(at).toISOString(),

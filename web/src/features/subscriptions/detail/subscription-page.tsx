@@ -4,13 +4,14 @@ import { hasStatus } from '../../../api/client';
 import { Badge, Empty, Id, Loaded, PageHeader, Panel } from '../../../components';
 import { useSession } from '../../session/session';
 import { OpenedDelivery } from '../deliveries/delivery-table';
-import { HealthChip } from '../health';
+import { DeadLetters, HealthChip } from '../health';
 import { KINDS } from '../kinds';
 import { subscriptionQuery } from '../queries';
 import { Actions } from './actions/actions';
 import { OperationPanel } from './actions/operation-panel';
 import { SubscriptionTabs } from './subscription-tabs';
-import { REFRESH_MS, SubscriptionContext, useSubscription } from './use-subscription';
+import { deadLettersOf } from './totals';
+import { REFRESH_MS, SubscriptionContext, useStats, useSubscription } from './use-subscription';
 import './detail.css';
 
 const route = getRouteApi('/app/subscriptions/$id');
@@ -22,6 +23,7 @@ const crumbs = (
 
 function Header() {
   const { id, name, kind, topic, health, webhook, batch } = useSubscription();
+  const { data: stats } = useStats();
   const url = webhook?.url ?? batch?.files.url;
   return (
     <PageHeader
@@ -30,6 +32,7 @@ function Header() {
       badges={
         <>
           <HealthChip health={health} />
+          <DeadLetters count={stats && deadLettersOf(stats)} />
           <Badge>{KINDS[kind].label}</Badge>
         </>
       }

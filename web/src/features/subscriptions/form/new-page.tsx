@@ -10,10 +10,14 @@ import { useForm } from './use-form';
 const route = getRouteApi('/app/new-subscription');
 
 function NewForm() {
-  const { topic, tenant, kind = '' } = route.useSearch();
+  const { topic, tenant, start, kind = '' } = route.useSearch();
   const navigate = useNavigate();
   const form = useForm(
-    newDraft(Object.hasOwn(KINDS, kind) ? (kind as Draft['kind']) : 'webhook', { topic, tenant }),
+    newDraft(Object.hasOwn(KINDS, kind) ? (kind as Draft['kind']) : 'webhook', {
+      topic,
+      tenant,
+      start,
+    }),
     ({ id, webhook }) => webhook ?? navigate({ to: '/subscriptions/$id', params: { id } }),
   );
   const created = form.save.data;
@@ -30,7 +34,7 @@ function NewForm() {
   );
 }
 
-/** Creates a subscription. The URL may name its topic and kind. */
+/** Creates a subscription. The URL may name its topic, tenant, kind and start. */
 export function NewPage() {
   const { creates } = useRights();
   return (

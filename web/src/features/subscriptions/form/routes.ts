@@ -7,7 +7,7 @@ export const subscriptionFormRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: 'new-subscription',
-    validateSearch: textParams('topic', 'kind', 'tenant'),
+    validateSearch: textParams('topic', 'kind', 'tenant', 'start'),
     component: lazyRouteComponent(() => import('./new-page'), 'NewPage'),
   }),
   createRoute({

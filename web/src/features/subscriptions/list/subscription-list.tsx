@@ -9,7 +9,7 @@ import { HEALTH } from '../health';
 import { KINDS } from '../kinds';
 import { useRights } from '../use-rights';
 import { exampleCode } from './example-code';
-import { SubscriptionTable, type Scope } from './subscription-table';
+import { SubscriptionTable, WORST_FIRST, type Scope } from './subscription-table';
 import './list.css';
 
 type ListQuery = RequestOptions<'GET', '/v1/activity/subscriptions'>['query'];
@@ -23,13 +23,13 @@ const labelsOf = (choices: Record<string, { label: string }>) =>
 /** The conditions in the URL. Those that one types follow when the typing pauses. */
 function useConditions() {
   const params = useSearch({ strict: false }) as Record<string, string | undefined>;
-  const { kind, health, topic, sort, cursor } = params;
+  const { kind, health, topic, sort = WORST_FIRST, cursor } = params;
   const q = useDebounced(params['q']?.trim() || undefined, TYPING_MS);
   const tenant = useDebounced(params['tenant'] || undefined, TYPING_MS);
-  const order = sort?.startsWith('-') ? 'desc' : undefined;
+  const order = sort.startsWith('-') ? 'desc' : undefined;
   return {
     conditions: { q, kind, health, topic, tenant },
-    paging: { sort: sort?.replace(/^-/, ''), order, cursor },
+    paging: { sort: sort.replace(/^-/, ''), order, cursor },
   };
 }
 

@@ -4,7 +4,7 @@ import type { Schemas } from '../../../api/client';
 import { Icon, ListChanged, Name, Sparkline, Table, Time, type Column } from '../../../components';
 import { useSteadyRows } from '../../../hooks/use-steady-rows';
 import { formatCompact, formatCount, formatShare } from '../../../lib/format';
-import { HealthChip, RecentLoss } from '../health';
+import { DeadLetters, HealthChip, RecentLoss } from '../health';
 import { KINDS } from '../kinds';
 import { toneOfErrors } from '../shares';
 
@@ -15,6 +15,9 @@ export interface Scope {
   topic?: string;
   tenant?: string;
 }
+
+/** The order of a list whose URL names none. */
+export const WORST_FIRST = '-health';
 
 const NOTHING = <span className="list-nothing muted">–</span>;
 
@@ -58,9 +61,10 @@ const HEALTH: Column<Row> = {
   header: 'Health',
   sort: 'health',
   descending: true,
-  cell: ({ health }) => (
+  cell: ({ health, deadLetters }) => (
     <>
-      <HealthChip health={health} /> {health && <RecentLoss health={health} />}
+      <HealthChip health={health} /> <DeadLetters count={deadLetters} />{' '}
+      {health && <RecentLoss health={health} />}
     </>
   ),
 };
@@ -153,7 +157,7 @@ export function SubscriptionTable(props: {
       <Table
         label="Subscriptions"
         columns={columns.filter((column) => column !== false)}
-        defaultSort="id"
+        defaultSort={WORST_FIRST}
         rows={rows}
         rowKey={uidOf}
         empty={empty}

@@ -1,0 +1,49 @@
+import { Injectable } from '@nestjs/common';
+
+import { groupBy } from '#common/collections/group-by.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import type { TenantTrouble } from '#kafka/contracts/tenants.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { healthOf } from '#shared/subscriptions/domain/health.js';
+import { urgencyOf } from '../../domain/counters/lists.js';
+import { SurveyBacklogs, type Survey } from './survey-backlogs.js';
+
+/** So many of the longest ids fit into one reply. */
+const MOST_RANKED = 500;
+
+function troubleOf(id: string, own: readonly SubscriptionState[], survey: Survey): TenantTrouble {
+  let [urgency, deadLetters] = [0, 0];
+  for (const subscription of own) {
+    const { health, deadLetters: dead = 0 } = survey.backlogs.get(subscription.uid) ?? {};
+    urgency = Math.max(urgency, urgencyOf(healthOf(subscription, health).state, dead));
+    deadLetters += dead;
+  }
+  const isKnown = own.every(({ kind }) => !survey.unavailable.includes(kind));
+  return { id, urgency, deadLetters: isKnown ? deadLetters : null };
+}
+
+/** Sums up the health and the dead letters of each tenant's subscriptions. */
+@Injectable()
+export class AssessTenants {
+  constructor(
+    @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    private readonly survey: SurveyBacklogs,
+  ) {}
+
+  /** @param ids null: the tenants that need attention, worst first */
+  async execute(ids: readonly string[] | null): Promise<TenantTrouble[]> {
+    const owned = [...this.table.values()].filter(({ tenant }) => tenant !== null);
+    const survey = await this.survey.execute(owned, 'recent');
+    const byTenant = groupBy(owned, ({ tenant }) => tenant!);
+    const assess = (id: string) => troubleOf(id, byTenant.get(id) ?? [], survey);
+    if (ids !== null) return ids.map(assess);
+    return Array.from(byTenant.keys(), assess)
+      .filter(({ urgency }) => urgency > 0)
+      .sort((a, b) => b.urgency - a.urgency || (a.id < b.id ? -1 : 1))
+      .slice(0, MOST_RANKED);
+  }
+}
