@@ -147,7 +147,14 @@ describe('the overview', () => {
       prepare: async (opened) => {
         await opened.route('**/activity/series*', (route) => route.fulfill(series));
         await opened.route('**/activity/overview', (route) =>
-          route.fulfill({ json: { ...overview, topics: 1, lag: 0, unavailable: ['queue'] } }),
+          route.fulfill({
+            json: {
+              ...overview,
+              topics: 1,
+              undelivered: { events: 0, isExact: true },
+              unavailable: ['queue'],
+            },
+          }),
         );
       },
     });

@@ -140,7 +140,9 @@ describe('a tenant', () => {
       [{ id: tenant, deadLetters: 1 }, { id: c, deadLetters: 0 }, { id: a }, { id: b }],
     );
     const list = `/v1/activity/subscriptions?topic=${topic}&sort=health&order=desc&limit=1`;
-    await untilMatches(() => millrace().must('GET', list), { data: [{ tenant, deadLetters: 1 }] });
+    expect(await millrace().must('GET', list)).toMatchObject({
+      data: [{ tenant, deadLetters: 1 }],
+    });
   });
 
   it('gets no more endpoints than its limit, also from concurrent requests', async () => {

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4498abee2eaf3b82447c3980292d4e0b7f762225b780087439e102f572f84923
+ * Source: 4a6b7b51f0d662102af170d1e7687b2649f8a54a4a1f6f8e49229e68ebfc3bf9
  */
 export interface paths {
     "/livez": {
@@ -288,7 +288,7 @@ export interface paths {
         };
         /**
          * List tenants
-         * @description Returns the registered tenants, sorted by id, with their health and last activity. A tenant's key gets only its own.
+         * @description Returns the registered tenants with their health and last activity. A tenant's key gets only its own.
          */
         get: operations["TenantsController_list"];
         put?: never;
@@ -776,7 +776,7 @@ export interface paths {
         };
         /**
          * List sources
-         * @description Returns the sources that the key may see, sorted by id.
+         * @description Returns the sources that the key may see.
          */
         get: operations["SourcesController_list"];
         put?: never;
@@ -1565,8 +1565,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Try a filter
-         * @description Applies a filter to the last events of each partition, and returns the result for each event, newest first. It stores nothing.
+         * Try a filter or a transform
+         * @description Applies a filter to the last events of each partition, and returns the result for each event, newest first. With a transform, it also returns some payloads before and after. It stores and sends nothing.
          */
         post: operations["TryFilterController_try"];
         delete?: never;
@@ -1715,6 +1715,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Search the events of all topics
+         * @description Lists stored events by text, tenant, type and time, newest first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
+         */
+        get: operations["FateController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/events/{messageId}": {
         parameters: {
             query?: never;
@@ -1724,7 +1744,7 @@ export interface paths {
         };
         /**
          * Find an event by its message id
-         * @description Searches a time range for all stored copies of an event, recent times first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
+         * @description Searches for all stored copies of an event, newest first. Without `from`, it goes back 24 hours. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
          */
         get: operations["FateController_find"];
         put?: never;
@@ -3367,6 +3387,17 @@ export interface components {
             filter?: {
                 [key: string]: unknown;
             } | null;
+            /** @description Shapes the payload of each event that the subscription delivers. */
+            transform?: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                body?: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
             /** @description Only this tenant's events. A tenant's key sets its own. */
             tenant?: string | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
@@ -3722,6 +3753,8 @@ export interface components {
                     disabled: number;
                 };
             } | null;
+            /** @description Of all its subscriptions. null: unknown. */
+            deadLetters: number | null;
             /** @description Since it was registered. null: unknown. */
             activity: {
                 /**
@@ -4534,6 +4567,8 @@ export interface components {
             type: string;
             partition: number;
             offset: number;
+            /** @description Only for a webhook with `topics`. */
+            topic?: string;
             id: string;
             attempts: number;
             /** Format: date-time */
@@ -4576,6 +4611,8 @@ export interface components {
             type: string;
             partition: number;
             offset: number;
+            /** @description Only for a webhook with `topics`. */
+            topic?: string;
             id: string;
             attempts: number;
             /** Format: date-time */
@@ -4639,6 +4676,8 @@ export interface components {
             nextCursor: string | null;
             /** @description Partitions in which more events wait in the topic, as in `stats`. Not for a tenant's key. */
             partitions?: {
+                /** @description Only for a webhook with `topics`. */
+                topic?: string;
                 partition: number;
                 /** @description Every event before it is delivered or stored as a pending record. */
                 floorOffset: number;
@@ -4676,10 +4715,38 @@ export interface components {
             /** Format: date-time */
             storedAt: string | null;
             matches: boolean;
+            /**
+             * @description What the transform does to an event that matches.
+             * @enum {string}
+             */
+            effect?: "failed" | "changed" | "unchanged";
+        };
+        TransformSampleView: {
+            partition: number;
+            offset: number;
+            type: string;
+            /** @enum {string} */
+            effect: "failed" | "changed" | "unchanged";
+            /** @description Why the event cannot be shaped. */
+            failure: string | null;
+            /** @description The data as text; null: none, or binary. */
+            before: string | null;
+            /** @description The shaped data, or the template's body. */
+            after: string | null;
+            /** @description Whether a text is cut off after 64 KiB. */
+            isTruncated: boolean;
         };
         FilterTrialView: {
+            counts: {
+                tried: number;
+                matched: number;
+                changed: number;
+                failed: number;
+            };
             /** @description Newest first. */
             events: components["schemas"]["TriedEventView"][];
+            /** @description The newest three events of each effect, failures first. */
+            samples: components["schemas"]["TransformSampleView"][];
         };
         ListedAttemptView: {
             /** @description The subscription's id. */
@@ -4956,6 +5023,8 @@ export interface components {
             delivered: number;
             /** @description Failed attempts, once for each event. */
             failed: number;
+            /** @description Those that it has now. Null: its kind is `unavailable`. */
+            deadLetters: number | null;
             /** @description The share of failed attempts, from 0 to 1; null: no attempts. */
             errorRate: number | null;
             /** @description `delivered` in steps of three minutes, oldest first. The last step is still running. */
@@ -6054,6 +6123,8 @@ export interface operations {
                 /** @description The beginning of the id or the name, in any case. */
                 prefix?: string;
                 status?: "active" | "deleting" | "deleted";
+                /** @description Default: id. `health` puts the worst first. */
+                sort?: "id" | "health";
             };
             header?: never;
             path?: never;
@@ -6094,6 +6165,7 @@ export interface operations {
                      *               "disabled": 0
                      *             }
                      *           },
+                     *           "deadLetters": 0,
                      *           "activity": {
                      *             "lastPublishedAt": "2026-03-02T09:30:30.000Z",
                      *             "lastDeliveredAt": "2026-03-02T09:30:30.000Z"
@@ -6161,6 +6233,7 @@ export interface operations {
                      *           "disabled": 0
                      *         }
                      *       },
+                     *       "deadLetters": 0,
                      *       "activity": {
                      *         "lastPublishedAt": "2026-03-02T09:30:30.000Z",
                      *         "lastDeliveredAt": "2026-03-02T09:30:30.000Z"
@@ -8510,6 +8583,8 @@ export interface operations {
                 topic?: string;
                 /** @description Only the sources of this tenant. */
                 tenant?: string;
+                /** @description Default: id. `health` puts the worst first. */
+                sort?: "id" | "health";
             };
             header?: never;
             path?: never;
@@ -10155,6 +10230,8 @@ export interface operations {
                          */
                         lastWithoutKeyAt?: string;
                         partitions?: {
+                            /** @description Only for a webhook with `topics`. */
+                            topic?: string;
                             partition: number;
                             /** @description Every event before it is delivered or stored as a pending record. */
                             floorOffset: number;
@@ -10301,6 +10378,8 @@ export interface operations {
                      */
                     "application/json": {
                         data: {
+                            /** @description Only for a webhook with `topics`. */
+                            topic?: string;
                             partition: number;
                             fromOffset: number;
                             toOffset: number;
@@ -11683,6 +11762,8 @@ export interface operations {
                         }[];
                         cursor: string;
                         gaps?: {
+                            /** @description Only for a webhook with `topics`. */
+                            topic?: string;
                             partition: number;
                             fromOffset: number;
                             toOffset: number;
@@ -11917,6 +11998,8 @@ export interface operations {
                         /** @description Partitions without a leader, which the order `newest` leaves out. */
                         offlinePartitions?: number[];
                         gaps?: {
+                            /** @description Only for a webhook with `topics`. */
+                            topic?: string;
                             partition: number;
                             fromOffset: number;
                             toOffset: number;
@@ -12465,6 +12548,13 @@ export interface operations {
                 content: {
                     /**
                      * @example {
+                     *       "counts": {
+                     *         "tried": 1,
+                     *         "matched": 1,
+                     *         "changed": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "samples": [],
                      *       "events": [
                      *         {
                      *           "partition": 0,
@@ -13354,7 +13444,7 @@ export interface operations {
             };
         };
     };
-    FateController_find: {
+    FateController_list: {
         parameters: {
             query?: {
                 limit?: number;
@@ -13362,16 +13452,21 @@ export interface operations {
                 cursor?: string;
                 /** @description Default: all topics that the key may read. */
                 topic?: string;
-                /** @description Default: 24 hours before `to`. */
+                /** @description Inclusive. */
                 from?: string;
                 /** @description Exclusive. Default: now. */
                 to?: string;
+                /** @description A message id, or a part of an event's id, key, subject or payload. */
+                q?: string;
+                /** @description Only this tenant's events. */
+                tenant?: string;
+                /** @description Only events of this type. A final `*` stands for any rest. */
+                type?: string;
+                /** @description A filter expression as JSON. */
+                filter?: string;
             };
             header?: never;
-            path: {
-                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
-                messageId: string;
-            };
+            path?: never;
             cookie?: never;
         };
         requestBody?: never;
@@ -13393,7 +13488,9 @@ export interface operations {
                      *           "eventId": "order-1042",
                      *           "source": "/shop",
                      *           "type": "order.created",
-                     *           "key": null
+                     *           "key": null,
+                     *           "tenant": null,
+                     *           "excerpt": "{\"order\":1042}"
                      *         }
                      *       ],
                      *       "nextCursor": null,
@@ -13425,11 +13522,126 @@ export interface operations {
                             partition: number;
                             offset: number;
                             topic: string;
+                            tenant: string | null;
                             /**
                              * Format: date-time
                              * @description The time of the Kafka record.
                              */
                             storedAt: string | null;
+                            /** @description The payload around `q`, or its start. Null: it is binary. */
+                            excerpt: string | null;
+                        }[];
+                        /** @description Continues the search, also after an empty page. Null: it is complete. */
+                        nextCursor: string | null;
+                        searched: {
+                            /** Format: date-time */
+                            from: string;
+                            /** Format: date-time */
+                            to: string;
+                            /**
+                             * Format: date-time
+                             * @description All topics were searched from `to` back to this time.
+                             */
+                            backTo: string;
+                            topics: number;
+                            /** @description This request could not read parts of them. */
+                            skippedTopics: string[];
+                        };
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    FateController_find: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Default: all topics that the key may read. */
+                topic?: string;
+                /** @description Inclusive. */
+                from?: string;
+                /** @description Exclusive. Default: now. */
+                to?: string;
+            };
+            header?: never;
+            path: {
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                messageId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "storedAt": "2026-03-02T09:30:00.000Z",
+                     *           "eventId": "order-1042",
+                     *           "source": "/shop",
+                     *           "type": "order.created",
+                     *           "key": null,
+                     *           "tenant": null,
+                     *           "excerpt": "{\"order\":1042}"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "searched": {
+                     *         "from": "2026-03-02T09:30:00.000Z",
+                     *         "to": "2026-03-02T09:30:30.000Z",
+                     *         "backTo": "2026-03-02T09:30:00.000Z",
+                     *         "topics": 1,
+                     *         "skippedTopics": []
+                     *       }
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            /** @example msg_… */
+                            messageId: string;
+                            /** @description The event's key. Null: it has none, or `keyBase64`. */
+                            key: string | null;
+                            /** @description Replaces `key` if the key is not text, or is empty. */
+                            keyBase64?: string;
+                            /**
+                             * @description The record has a key and a null value: the key is deleted.
+                             * @enum {boolean}
+                             */
+                            tombstone?: true;
+                            eventId: string;
+                            source: string;
+                            type: string;
+                            partition: number;
+                            offset: number;
+                            topic: string;
+                            tenant: string | null;
+                            /**
+                             * Format: date-time
+                             * @description The time of the Kafka record.
+                             */
+                            storedAt: string | null;
+                            /** @description The payload around `q`, or its start. Null: it is binary. */
+                            excerpt: string | null;
                         }[];
                         /** @description Continues the search, also after an empty page. Null: it is complete. */
                         nextCursor: string | null;
@@ -13648,6 +13860,7 @@ export interface operations {
                      *           "backlog": 2,
                      *           "delivered": 120,
                      *           "failed": 5,
+                     *           "deadLetters": 0,
                      *           "errorRate": 0.04,
                      *           "trend": [
                      *             6,

@@ -325,6 +325,14 @@ describe('a request to a source', () => {
       for (const to of [app, other]) expect((await send(id, '{}', forged, to)).status).toBe(401);
     const view = await viewWhen(path, ({ refused }) => refused['signature-mismatch'] === 24);
     expect(view.health).toMatchObject({ state: 'failing', reason: 'signature-mismatch' });
+    const quiet = { topic: topic.name, provider: 'github', secrets: [SECRET] };
+    await app.client.must('PUT', `/v1/sources/a-${id}`, { json: quiet });
+    const list = `/v1/sources?topic=${topic.name}&sort=health&limit=1`;
+    const worst = await app.client.must('GET', list);
+    expect([
+      worst,
+      await app.client.must('GET', `${list}&cursor=${worst['nextCursor']}`),
+    ]).toMatchObject([{ data: [{ id }] }, { data: [{ id: `a-${id}` }], nextCursor: null }]);
     const refusals = await refusalsOf(path);
     expect(refusals.map(({ reason }) => reason).sort()).toEqual([
       'compressed',

@@ -66,7 +66,7 @@ export function Steps({
       {next && (
         <li className="tone-info planned spread">
           <span>
-            {STEPS[next.step]} {next.at && <Time value={next.at} relative />}
+            {STEPS[next.step]} {next.at && <Time value={next.at} relative planned />}
           </span>
           {next.at && <Time value={next.at} />}
         </li>

@@ -53,7 +53,7 @@ const latency: Chart = {
 
 const lag: Chart = {
   title: 'Lag',
-  lines: [{ field: 'lag', label: 'Events behind', tone: 'warn' }],
+  lines: [{ field: 'lag', label: 'Offsets, matching or not', tone: 'warn' }],
   ...ofEvents,
   empty: 'No lag before this minute.',
 };

@@ -8,9 +8,9 @@ import { useRange, useSeries } from './range';
 const MODULES = { stream: 'streams', queue: 'queues', webhook: 'webhooks', batch: 'batches' };
 
 /** A figure that links to the list of its causes. */
-function figure(count: number | undefined, what: string, hash: string) {
+function figure(count: number | undefined, what: string, hash: string, isExact = true) {
   if (count === undefined) return '–';
-  const text = count < 1e6 ? formatCount(count) : formatCompact(count);
+  const text = `${isExact ? '' : 'at least '}${count < 1e6 ? formatCount(count) : formatCompact(count)}`;
   if (count === 0) return text;
   return (
     <Link
@@ -68,7 +68,7 @@ function Flows() {
 
 /** The totals, and the parts that they lack. */
 export function OverviewFigures({ overview }: { overview: Overview }) {
-  const { deadLetters, lag, withGaps, withDeadLetters } = overview;
+  const { deadLetters, undelivered, withGaps, withDeadLetters } = overview;
   // While a module is away, a zero would read as good news.
   const partial = overview.unavailable.some((part) => part !== 'kafka');
   const unknownIfZero = (count: number) =>
@@ -77,14 +77,17 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
     <>
       <Stats>
         <Flows />
-        {lag !== undefined && (
-          <Stat
-            label="Lag"
-            value={figure(lag, 'waiting', 'unhealthy')}
-            hint="Now"
-            {...unknownIfZero(lag)}
-          />
-        )}
+        <Stat
+          label="Undelivered"
+          value={figure(
+            undelivered.events,
+            'undelivered',
+            'unhealthy',
+            undelivered.isExact && !partial,
+          )}
+          hint="Now"
+          {...unknownIfZero(undelivered.events)}
+        />
         <Stat
           label="Dead letters"
           value={figure(deadLetters, 'dead', 'dead-letters')}
@@ -107,7 +110,7 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
         <Notice key={part} tone="warn">
           {part === 'kafka'
             ? 'Kafka does not answer, so the newest events are missing here.'
-            : `The module ${MODULES[part]} does not answer, so its lag, health and dead letters are missing here.`}
+            : `The module ${MODULES[part]} does not answer, so its undelivered events, health and dead letters are missing here.`}
         </Notice>
       ))}
     </>

@@ -3,6 +3,7 @@ import { Chip, Name, Time, type Column } from '../../components';
 import { formatCount, formatRelative } from '../../lib/format';
 import { useSession } from '../session/session';
 import { HEALTH, lossText } from '../subscriptions/health';
+import { formatUndelivered } from '../subscriptions/undelivered';
 import { FailingPublishers } from './failing-publishers';
 import type { Concern, Overview } from './queries';
 import { TopList } from './top-list';
@@ -64,7 +65,11 @@ const healthColumns: Column<Concern>[] = [
     secondary: true,
     cell: ({ health }) => <Time value={health.since} relative />,
   },
-  { header: 'Backlog', numeric: true, cell: ({ lag = 0, waiting }) => count(lag + waiting) },
+  {
+    header: 'Undelivered',
+    numeric: true,
+    cell: ({ undelivered }) => formatUndelivered(undelivered),
+  },
 ];
 
 const gapColumns: Column<Concern>[] = [

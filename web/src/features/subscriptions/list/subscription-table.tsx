@@ -7,6 +7,7 @@ import { formatCompact, formatCount, formatShare } from '../../../lib/format';
 import { DeadLetters, HealthChip, RecentLoss } from '../health';
 import { KINDS } from '../kinds';
 import { toneOfErrors } from '../shares';
+import { formatUndelivered, isNone } from '../undelivered';
 
 type Row = Schemas['SubscriptionFiguresView'];
 
@@ -125,10 +126,11 @@ const FIGURES: Column<Row>[] = [
       ),
   },
   {
-    header: 'Backlog',
+    header: 'Undelivered',
     sort: 'backlog',
     numeric: true,
-    cell: ({ backlog }) => (backlog ? formatCount(backlog) : NOTHING),
+    cell: ({ undelivered }) =>
+      !undelivered || isNone(undelivered) ? NOTHING : formatUndelivered(undelivered),
   },
   {
     header: 'Last delivery',

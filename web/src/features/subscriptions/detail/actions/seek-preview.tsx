@@ -45,7 +45,8 @@ export function SeekPreview({ partitions }: { partitions: readonly Move[] }) {
   const ahead = partitions.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
   // Offsets count the events of all tenants.
   const showsOffsets = useSession().tenant === null;
-  const events = (count: number) => (showsOffsets ? plural(count, 'event') : 'events');
+  const bound = filter || tenant ? 'up to ' : '';
+  const events = (count: number) => (showsOffsets ? bound + plural(count, 'event') : 'events');
   const effects = [back > 0 && `replays ${events(back)}`, ahead > 0 && `skips ${events(ahead)}`];
   const summary = effects.filter(Boolean).join(' and ') || 'changes no offset';
   return (

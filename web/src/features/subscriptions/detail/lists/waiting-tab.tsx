@@ -9,15 +9,14 @@ import {
   Time,
   type Column,
 } from '../../../../components';
-import { plural } from '../../../../lib/format';
 import { OfflineNotice } from '../../../cluster/notices';
 import { keyTextOf } from '../../../events/event-key';
 import { placeText, readPlace, usePanel } from '../../../events/event-name';
 import { EventCell, EventPanel } from '../../../events/event-panel';
+import { isNone, waitingText } from '../../undelivered';
 import { useOperation } from '../actions/use-operation';
 import { FaultCell, FaultView } from '../fault';
-import { lagOf } from '../totals';
-import { useSubscription } from '../use-subscription';
+import { useStats, useSubscription } from '../use-subscription';
 import { List, useList } from './list';
 
 type Waiting = Schemas['WaitingEventView'];
@@ -28,7 +27,7 @@ function NextAttempt({ event }: { event: Waiting }) {
   const { status, kind } = useSubscription();
   if (status !== 'active') return `None while ${status}`;
   if (event.waitsFor) return 'After an earlier event';
-  if (event.nextAttemptAt) return <Time value={event.nextAttemptAt} relative />;
+  if (event.nextAttemptAt) return <Time relative planned value={event.nextAttemptAt} />;
   return kind === 'queue' ? 'Ready or leased' : 'Being sent';
 }
 
@@ -95,14 +94,13 @@ export function WaitingTab() {
       cell: (event) => retryButton('Retry now', list.isGone(event), [event.messageId]),
     },
   ];
-  const inTopic = list.query.data ? lagOf(list.query.data) : 0;
-  // A tenant's key is not told what the topic holds.
+  const undelivered = useStats().data?.undelivered;
   const isIdle =
-    list.rows.length + inTopic === 0 && (!list.query.data || 'partitions' in list.query.data);
+    list.rows.length === 0 && (kind === 'queue' || !undelivered || isNone(undelivered));
   return (
     <Panel
       title="Waiting events"
-      description={`They wait for their next attempt, or behind an earlier event of their key.${kind === 'queue' ? ' Retrying all leaves delayed messages that have never failed alone.' : ''}`}
+      description={`${undelivered ? waitingText(undelivered) : ''} The list has those that wait for another attempt, or behind an earlier event of their key.${kind === 'queue' ? ' Retrying all leaves delayed messages that have never failed alone.' : ''}`}
       actions={retryButton('Retry all now', isIdle)}
     >
       <Failure error={retry.error} title="Could not start the retry." />
@@ -117,11 +115,6 @@ export function WaitingTab() {
         }
       />
       <OfflineNotice partitions={list.query.data?.offlinePartitions} />
-      {inTopic > 0 && (
-        <p className="muted small">
-          The topic holds up to {plural(inTopic, 'more event')} for this subscription.
-        </p>
-      )}
       <OpenedWaiting rows={list.rows.filter((event) => !list.isGone(event))} />
     </Panel>
   );

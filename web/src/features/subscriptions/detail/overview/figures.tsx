@@ -3,7 +3,7 @@ import { Sparkline, Stat, Stats } from '../../../../components';
 import { formatBytes, formatCount, formatSeconds, formatShare } from '../../../../lib/format';
 import { useRange, useSeries } from '../../../start/range';
 import { toneOfErrors } from '../../shares';
-import { lagOf } from '../totals';
+import { formatUndelivered } from '../../undelivered';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 
 const UNKNOWN = '–';
@@ -44,14 +44,16 @@ function Count({
   count,
   hint,
   tab,
+  isExact = true,
 }: {
   label: string;
   count: number;
+  isExact?: boolean;
   hint?: string | false;
   tab?: 'waiting' | 'dead-letters';
 }) {
   const { id } = useSubscription();
-  const text = formatCount(count);
+  const text = formatUndelivered({ events: count, isExact });
   const link = tab && count > 0 && (
     <Link to={`/subscriptions/$id/${tab}`} params={{ id }}>
       {text}
@@ -70,18 +72,14 @@ function Count({
 /** What waits now. The figures depend on the kind. */
 function Waiting({ stats }: { stats: SubscriptionStats }) {
   if ('backlog' in stats) {
-    const { ready, unread, leased, delayed, blocked, deadLetters, oldestAgeSeconds: age } = stats;
+    const { ready, leased, delayed, blocked, deadLetters, oldestAgeSeconds: age } = stats;
     const { limited = 0 } = stats;
     return (
       <>
         <Count
           label="Ready"
           count={ready - limited}
-          hint={
-            unread > 0
-              ? `${formatCount(unread)} not read yet`
-              : age > 0 && `The oldest is ${formatSeconds(age)} old`
-          }
+          hint={age > 0 && `The oldest is ${formatSeconds(age)} old`}
         />
         <Count label="Leased" count={leased} />
         <Count
@@ -96,10 +94,6 @@ function Waiting({ stats }: { stats: SubscriptionStats }) {
   }
   return (
     <>
-      {/* A tenant's key gets no partitions. */}
-      {stats.partitions && (
-        <Count label="Lag" count={lagOf(stats)} hint="Events, matching or not" />
-      )}
       {'readers' in stats && <Count label="Readers" count={stats.readers} />}
       {'written' in stats && (
         <Count
@@ -109,19 +103,7 @@ function Waiting({ stats }: { stats: SubscriptionStats }) {
         />
       )}
       {'pending' in stats && (
-        <>
-          <Count
-            label="Waiting"
-            count={stats.pending.retrying + stats.pending.parked}
-            hint={
-              stats.pending.parked > 0 &&
-              !stats.limited &&
-              `${formatCount(stats.pending.parked)} behind their key`
-            }
-            tab="waiting"
-          />
-          <Count label="Dead letters" count={stats.pending.deadLetters} tab="dead-letters" />
-        </>
+        <Count label="Dead letters" count={stats.pending.deadLetters} tab="dead-letters" />
       )}
     </>
   );
@@ -133,6 +115,14 @@ export function Figures() {
   return (
     <Stats>
       <Delivered />
+      {stats && (
+        <Count
+          label="Undelivered"
+          count={stats.undelivered.events}
+          isExact={stats.undelivered.isExact}
+          tab={'pending' in stats ? 'waiting' : undefined}
+        />
+      )}
       {stats && <Waiting stats={stats} />}
     </Stats>
   );

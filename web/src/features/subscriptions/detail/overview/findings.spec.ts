@@ -10,13 +10,16 @@ const settings = {
 const failingSince = '2026-03-01T10:00:00Z';
 const none = { retrying: 0, parked: 0, deadLetters: 0 };
 
+const own = (events: number, isExact = true) => ({ undelivered: { events, isExact } });
 const webhook = (lag: number, reason?: string, more = {}) => ({
   partitions: [{ lag, behind: reason && { reason } }],
+  ...own(lag),
   pending: none,
   maxPending: 100,
   ...more,
 });
 const queue = (counts: object) => ({
+  ...own(0),
   backlog: 0,
   ready: 0,
   unread: 0,
@@ -28,6 +31,7 @@ const queue = (counts: object) => ({
 });
 const stream = (readers: number, ...leases: boolean[]) => ({
   readers,
+  ...own(leases.length * 2),
   partitions: leases.map((leased) => ({ lag: 2, leased })),
 });
 
@@ -50,14 +54,23 @@ describe('findings', () => {
 
   it.each<[RegExp, object]>([
     [/^It is up to date/, webhook(0)],
+    [/^It is up to date/, webhook(1_379, undefined, own(0))],
+    [
+      /^At least 153 events wait/m,
+      webhook(1_379, 'breaker', {
+        ...own(153, false),
+        failingSince,
+        pending: { ...none, retrying: 11 },
+      }),
+    ],
     [/breaker has opened/, webhook(9, 'breaker', { failingSince })],
     [/^It is catching up on 9 events/, webhook(9, 'breaker')],
     [/faster than.*5 requests per second/, webhook(9, 'full')],
     [/normal for a webhook that sends batches/, webhook(9, 'batch')],
     [/^It has 100 dead letters/, webhook(9, 'full', { pending: { ...none, deadLetters: 100 } })],
     [
-      /^3 events wait, 2 of them behind/,
-      webhook(0, undefined, { pending: { ...none, retrying: 1, parked: 2 } }),
+      /^3 events wait.*2 events of the same key/,
+      webhook(3, undefined, { pending: { ...none, retrying: 1, parked: 2 } }),
     ],
     [/no worker has a lease/, queue({ ready: 3 })],
     [/limit of 10 outstanding/, queue({ ready: 3, delayed: 10 })],
@@ -68,8 +81,11 @@ describe('findings', () => {
     [/4 events.*would share/, stream(1, true, true)],
     [/would not help/, stream(2, true, true)],
     [/Kafka does not have its topic/, stream(0)],
-    [/after 1 min/, { written: {}, partitions: [{ lag: 1 }] }],
-    [/destination has accepted nothing/, { written: {}, partitions: [{ lag: 1 }], failingSince }],
+    [/after 1 min/, { ...own(1), written: {}, partitions: [{ lag: 1 }] }],
+    [
+      /destination has accepted nothing/,
+      { ...own(1), written: {}, partitions: [{ lag: 1 }], failingSince },
+    ],
   ])('say %s', (words, stats) => {
     expect(explain(stats)).toMatch(words);
   });

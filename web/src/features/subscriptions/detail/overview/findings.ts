@@ -1,8 +1,9 @@
 import type { Tone } from '../../../../components';
-import { formatCount, formatSeconds, formatTime, plural } from '../../../../lib/format';
+import { formatSeconds, formatTime, plural } from '../../../../lib/format';
 import { offlineText } from '../../../cluster/offline-text';
 import type { Subscription } from '../../queries';
-import { deadLettersOf, lagOf } from '../totals';
+import { waitingText } from '../../undelivered';
+import { deadLettersOf } from '../totals';
 import type { SubscriptionStats } from '../use-subscription';
 
 /** One answer to "Why is this consumer behind?". */
@@ -41,34 +42,34 @@ const AFTER_LOSS = finding(
 const MAY_WAIT = finding(
   'info',
   'More events may wait.',
-  'It has not reached the end of its topic, so the figures here are lower bounds.',
+  'Millrace has not counted to the end of the topic, so the figures here are lower bounds.',
 );
 
 function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
   const { partitions = [] } = stats;
-  const lag = lagOf(stats);
+  const { events } = stats.undelivered;
   const unread = partitions.filter((each) => !each.leased && each.lag > 0).length;
   if (stats.readers === 0)
     yield finding(
-      lag > 0 ? 'warn' : 'info',
+      events > 0 ? 'warn' : 'info',
       'No reader is connected.',
       'Events wait until a reader connects and commits. Readers with a read token do not count.',
     );
-  else if (unread > 0)
+  else if (unread > 0 && events > 0)
     yield finding(
       'warn',
       `No reader holds ${plural(unread, 'partition')} with waiting events.`,
       'This is brief while readers join or leave.',
     );
-  else if (lag > 0) {
+  else if (events > 0) {
     const more =
       stats.readers < partitions.length
         ? 'More readers would share the partitions.'
         : 'More readers would not help: each partition already has its own.';
     yield finding(
       'info',
-      `Its readers have not committed ${plural(lag, 'event')} yet.`,
-      `If the number grows, they are too slow or do not commit. ${more}`,
+      waitingText(stats.undelivered),
+      `If the number grows, its readers are too slow or do not commit. ${more}`,
     );
   }
 }
@@ -100,7 +101,7 @@ function* ofQueue(
   else if (unread > 0)
     yield finding(
       'info',
-      `Millrace has not read ${plural(unread, 'event')} yet.`,
+      `Millrace has not read ${plural(unread, 'event')} of the topic yet.`,
       'They become ready if they match the filter.',
     );
   if (delayed + blocked > 0)
@@ -117,7 +118,8 @@ function webhookPace(
   webhook: NonNullable<Subscription['webhook']>,
 ): Finding {
   const reasons = new Set(stats.partitions?.map(({ behind }) => behind?.reason));
-  const events = plural(lagOf(stats), 'event');
+  const { events: count, isExact } = stats.undelivered;
+  const events = `${isExact ? '' : 'at least '}${plural(count, 'event')}`;
   const limits = [
     webhook.maxPerSecond && `It may start ${webhook.maxPerSecond} requests per second.`,
     webhook.maxInFlight && `It may run ${plural(webhook.maxInFlight, 'request')} at a time.`,
@@ -141,7 +143,7 @@ function webhookPace(
     );
   return finding(
     'info',
-    `Millrace is working on the newest ${events}.`,
+    `Millrace is working on ${events}.`,
     'Some lag is normal while events flow. If it keeps growing, look for an open Kafka transaction.',
   );
 }
@@ -162,17 +164,22 @@ function* ofWebhook(
       advice,
       'deliveries',
     );
-  } else if (!full && !stats.limited && lagOf(stats) > 0) yield webhookPace(stats, webhook);
+  } else if (!full && !stats.limited && stats.undelivered.events > retrying + parked)
+    yield webhookPace(stats, webhook);
   // Events that wait for a limit can be parked too, although nothing has failed.
-  if (retrying > 0 || parked > (stats.limited ?? 0)) {
+  if (
+    retrying > 0 ||
+    (stats.failingSince && stats.undelivered.events > 0) ||
+    parked > (stats.limited ?? 0)
+  ) {
     const behind =
       parked > 0 && !stats.limited
-        ? `, ${formatCount(parked)} of them behind an earlier event of their key`
+        ? `, and holds back ${plural(parked, 'event')} of the same key`
         : '';
     yield finding(
       'warn',
-      `${plural(retrying + parked, 'event waits', 'events wait')}${behind}.`,
-      'An attempt has failed or is slow. You can retry them now.',
+      waitingText(stats.undelivered),
+      `An attempt has failed or is slow${behind}. You can retry now.`,
       'waiting',
     );
   }
@@ -188,7 +195,7 @@ function* ofBatch(
       `The destination has accepted nothing since ${formatTime(stats.failingSince)}.`,
       'Millrace keeps trying. Events wait for as long as the topic keeps them.',
     );
-  else if (lagOf(stats) > 0)
+  else if (stats.undelivered.events > 0)
     yield finding(
       'good',
       'It collects events for the next files.',
@@ -246,10 +253,18 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
       finding(
         'bad',
         offlineText(stats.offlinePartitions),
-        'Events there wait until a broker is back. The lag leaves them out.',
+        'Events there wait until a broker is back. The figures leave them out.',
       ),
     );
-  if (active && stats.isCaughtUp === false) findings.push(MAY_WAIT);
+  if (!active && stats.undelivered.events > 0)
+    findings.push(
+      finding(
+        'info',
+        waitingText(stats.undelivered),
+        'Delivery continues when it is active again.',
+      ),
+    );
+  if (!stats.undelivered.isExact) findings.push(MAY_WAIT);
   const dead = deadLettersOf(stats);
   if (dead > 0)
     findings.push(
@@ -277,6 +292,8 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
       ),
     );
   const { state, lastGap } = subscription.health;
+  if (findings.length === 0 && stats.undelivered.events > 0)
+    return [finding('info', waitingText(stats.undelivered), '')];
   if (state !== 'healthy' || findings.length > 0) return findings;
   return [lastGap ? AFTER_LOSS : UP_TO_DATE];
 }

@@ -112,6 +112,13 @@ export function HealthPanel() {
         <Assessed stats={stats} />
         {stats &&
           findingsOf(subscription, stats).map((each, index) => <Line key={index} {...each} />)}
+        {stats && 'nextAttemptAt' in stats && stats.nextAttemptAt && (
+          <Line
+            tone="neutral"
+            title="Next attempt:"
+            advice={<Time relative planned value={stats.nextAttemptAt} />}
+          />
+        )}
         {stats && <LastFailure stats={stats} />}
       </ul>
       {stats !== null && (
