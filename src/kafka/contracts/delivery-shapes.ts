@@ -81,6 +81,9 @@ export type EventSummary = s.ObjectOf<typeof eventSummaryFields>;
 export const positionFields = { partition: s.integer(), offset: s.integer() };
 export type ChosenEvent = s.ObjectOf<typeof positionFields>;
 
+/** A position. It needs the topic if the subscription has several. */
+export type EventInTopic = ChosenEvent & { readonly topic?: string };
+
 /** An event that waits for delivery. */
 export const waitingEventSchema = s.named('WaitingEventView', {
   ...eventSummaryFields,

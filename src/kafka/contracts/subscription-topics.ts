@@ -4,8 +4,10 @@ import type { SubscribedTopic, SubscriptionState } from './subscriptions.contrac
 /** The most entries that `topics` may have. */
 export const MAX_TOPICS = 32;
 
-/** The filter of a removed topic. No event has two types. */
-const NO_EVENT = { all: [{ exact: { type: 'removed' } }, { not: { exact: { type: 'removed' } } }] };
+/** An event's fate shows this text as what the filter expected. */
+const REMOVED = { exact: { type: 'none, because the topic was removed' } };
+/** The filter of a removed topic. It contradicts itself. */
+const NO_EVENT = { all: [REMOVED, { not: REMOVED }] };
 
 type WithTopics = Pick<SubscriptionState, 'topic' | 'topics' | 'filters'>;
 

@@ -13,12 +13,14 @@ import { webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { WebhooksHandlers } from './kafka/webhooks.handlers.js';
+import { DeletedTopicStore } from './persistence/deleted-topic.store.js';
 import { EndpointStore } from './persistence/endpoint.store.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
 import { PushDelivery } from './sending/engine/push-delivery.js';
 import { WebhookSenders } from './sending/webhook-senders.js';
 import { WebhookTargets } from './sending/webhook-targets.js';
 import { DebugWebhook } from './use-cases/debug-webhook.js';
+import { EndDeletedTopics } from './use-cases/end-deleted-topics.js';
 import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
 
 /** Subscriptions of kind `webhook`: each event is signed and sent until the endpoint accepts it. */
@@ -63,6 +65,8 @@ import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
           useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),
         },
         storeOf(EndpointStore, 'webhooks'),
+        storeOf(DeletedTopicStore, 'webhooks'),
+        EndDeletedTopics,
         PushDelivery,
         DebugWebhook,
         EndpointMonitor,

@@ -119,7 +119,7 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     const record = await findRecord(this.log, position, READ_WITHIN_MS);
     const event = record && ReadEvent.of(record).grouped;
     if (!waitsIn(floods, position.offset, event)) return undefined;
-    const groups = await this.limitReports.groups(uid, position.partition);
+    const groups = await this.limitReports.groups(uid, position);
     return { limit: event && limitAmong(groups, event) };
   }
 }

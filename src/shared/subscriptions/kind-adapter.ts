@@ -26,7 +26,7 @@ export interface KindTables {
    * topic_id, partition and "offset".
    */
   readonly status: { readonly columns: string; readonly joins: string };
-  /** Reads positions and failures. Subscriptions without rows may be missing. */
+  /** Reads positions and failures, for each topic. Subscriptions without rows may be missing. */
   backlogs(manager: EntityManager, uids: readonly string[]): Promise<readonly BacklogFacts[]>;
   /** Deletes the rows of a subscription. The kit then deletes its gaps and operations. */
   deleteRows(manager: EntityManager, subscriptionUid: string): Promise<void>;

@@ -37,6 +37,7 @@ import { AddOffsetHistory1798243820000 } from './persistence/migrations/17982438
 import { AddMixedOffsets1798244080000 } from './persistence/migrations/1798244080000-add-mixed-offsets.js';
 import { CountSkipped1798243780000 } from './persistence/migrations/1798243780000-count-skipped.js';
 import { NameAssessments1798243620003 } from './persistence/migrations/1798243620003-name-assessments.js';
+import { NameTopicsOfNewGaps1798244140001 } from './persistence/migrations/1798244140001-name-topics-of-new-gaps.js';
 import { OperationStore } from './persistence/operations.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
 import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
@@ -91,6 +92,7 @@ export class SubscriptionKitModule {
       CountSkipped1798243780000,
       AddOffsetHistory1798243820000,
       AddMixedOffsets1798244080000,
+      NameTopicsOfNewGaps1798244140001,
       ...options.migrations,
     ];
     return {

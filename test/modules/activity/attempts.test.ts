@@ -51,6 +51,27 @@ async function offsetsUpTo(last: number): Promise<readonly number[]> {
 }
 
 describe('the list of attempts', () => {
+  it('tells equal positions in several topics apart', async () => {
+    const topics = ['one', 'two'].map((topic) => ({
+      topic,
+      topicUid: randomUUID(),
+      kafkaTopicId: `${topic}-id`,
+      start: {},
+      revisions: own.filters,
+    }));
+    own = harness.subscribe({ topics });
+    await harness.send(
+      topics.flatMap(({ kafkaTopicId: topicId }) => groupsOf(own, [single(0)], { topicId })),
+    );
+    const found = await waitForAttempts(
+      harness.client,
+      own.id,
+      1,
+      'topic=two&partition=0&offset=0',
+    );
+    expect(found).toMatchObject([{ topic: 'two' }]);
+  });
+
   it('returns each attempt once and by time, with any filter and size of pages', async () => {
     const range = fc.record({
       offset: fc.nat(20),

@@ -85,6 +85,20 @@ describe("an event's fate, without the modules that deliver", () => {
     app.apply(subscriptionsState, state.uid, state);
   }
 
+  it("matches in a further topic by that topic's offsets", async () => {
+    const { name, uid: topicUid, kafkaTopicId } = topic;
+    const revisions = [
+      { number: 1, from: { 0: 0 } },
+      { number: 2, from: { 0: 2 } },
+    ];
+    const topics = [{ topic: name, topicUid, kafkaTopicId, start: {}, revisions }];
+    const state = subscriptionState({ uid: newUid(), filters, topics });
+    app.apply(subscriptionsState, state.uid, state);
+    await store('first');
+    await store('second');
+    expect((await fateOf(app.client, at(1))).data).toMatchObject([{ state: 'not-matched' }]);
+  });
+
   it('says that nothing matched, by the filter of that offset', async () => {
     subscribe('changed');
     await store('a');

@@ -12,6 +12,7 @@ import type { AttemptFilter } from '../use-cases/attempts/list-attempts.js';
 import { timeOf } from './time-range.js';
 
 const LONGEST_NAME = 4_096;
+const TOPIC_OF_EVENT = 'The topic of `partition` and `offset`, if the webhook has several.';
 const LAST_PARTITION = 2 ** 31 - 1;
 
 /** The position of an event in a path. @throws RequestInvalid */
@@ -66,14 +67,24 @@ export class SubscriptionAttemptsQuery extends AttemptsQuery {
     description: 'With `partition`: one event.',
   })
   readonly offset?: number;
+
+  @OptionalText(249, TOPIC_OF_EVENT)
+  readonly topic?: string;
+}
+
+/** The query of `GET /v1/subscriptions/{id}/deliveries/{partition}/{offset}`. */
+export class DeliveryQuery {
+  @OptionalText(249, TOPIC_OF_EVENT)
+  readonly topic?: string;
 }
 
 const subscription = s.string("The subscription's id.");
+const topic = s.optional(s.string('Only for a webhook with `topics`. Empty: it was deleted.'));
 const { type, eventId, messageId, partition, offset } = attemptSchema.properties;
 
 /** A page of attempts, newest first. */
 export const attemptPageSchema = s.named('AttemptPageView', {
-  data: s.array(s.named('ListedAttemptView', { subscription, ...attemptSchema.properties })),
+  data: s.array(s.named('ListedAttemptView', { subscription, topic, ...attemptSchema.properties })),
   nextCursor: s.nullable(
     s.string(),
     'Null: the list is complete. A search may return a cursor with a short or empty page.',

@@ -8,7 +8,7 @@ import { RequestInvalid } from '#common/http/request-errors.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
@@ -21,15 +21,20 @@ import {
   attemptExample,
   attemptPageSchema,
   chosenEvent,
+  DeliveryQuery,
   deliverySchema,
   filterOf,
   SubscriptionAttemptsQuery,
   TenantAttemptsQuery,
 } from './attempt.dto.js';
 
-function eventOf({ partition, offset }: SubscriptionAttemptsQuery): ChosenEvent | undefined {
-  if (partition !== undefined && offset !== undefined) return { partition, offset };
-  if (partition === undefined && offset === undefined) return undefined;
+function eventOf({
+  topic,
+  partition,
+  offset,
+}: SubscriptionAttemptsQuery): EventInTopic | undefined {
+  if (partition !== undefined && offset !== undefined) return { topic, partition, offset };
+  if ((topic ?? partition ?? offset) === undefined) return undefined;
   throw new RequestInvalid('To select an event, set both partition and offset.');
 }
 
@@ -137,9 +142,10 @@ export class AttemptsController {
     @Param('id') id: string,
     @Param('partition') partition: number,
     @Param('offset') offset: number,
+    @Query() { topic }: DeliveryQuery,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const chosen = chosenEvent(partition, offset);
+    const chosen = { ...chosenEvent(partition, offset), topic };
     const found = await this.quotas.scan(holderOf(principal), gone, () =>
       this.getDelivery.execute(principal, id, chosen),
     );

@@ -85,9 +85,9 @@ export class PortalDeliveriesController {
     @Param('id') endpoint: string,
     @Param('deliveryId') id: string,
   ): Promise<PortalDeliveryView> {
-    const { partition, offset } = this.ids.eventOf(endpoint, id);
+    const { topic, partition, offset } = this.ids.eventOf(endpoint, id);
     const delivery = await this.quotas.scan(holderOf(principal), gone, () =>
-      this.getDelivery.execute(principal, endpoint, { partition, offset }),
+      this.getDelivery.execute(principal, endpoint, { topic, partition, offset }),
     );
     const { expired, request, attempts } = delivery;
     const shown = { expired, request, attempts: attempts.map(attemptFacts) };

@@ -51,11 +51,11 @@ export class DeliveryModules {
   /** The request that a webhook would get for an event now; null: `webhooks` fails to rebuild it. */
   async request(
     { uid: subscriptionUid, settings }: SubscriptionOf<'webhook'>,
-    { topicId, partition, offset }: EventPosition,
+    { topic, topicId, partition, offset }: EventPosition,
     messageId: string,
   ): Promise<RebuiltRequest | null> {
     try {
-      const asked = { subscriptionUid, topicId, partition, offset, messageId };
+      const asked = { subscriptionUid, topic, topicId, partition, offset, messageId };
       // The reply passes through Kafka, so it hides the URL.
       const url = decryptUrl(settings.url, (text) => this.cipher.decrypt(text, subscriptionUid));
       return { ...(await this.client.request(rebuildRequest, asked)), url };

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionState,
@@ -40,6 +41,11 @@ export class VisibleSubscriptions {
     return this.byTenant
       .all(tenant)
       .filter((each) => each.kind === 'webhook' && seesSubscription(principal, each));
+  }
+
+  /** The name of a subscription's topic, by Kafka's id. It is empty if that topic was deleted. */
+  topicNameOf(subscription: SubscriptionState, topicId: string): string {
+    return topicViews(subscription).find((view) => this.topicIdOf(view) === topicId)?.topic ?? '';
   }
 
   /** Kafka's id of the topic to which a subscription's offsets belong now. */

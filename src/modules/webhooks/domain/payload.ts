@@ -25,6 +25,8 @@ export interface Payload {
 /** An event to send. All subscriptions that read it together get the same object. */
 export interface OutgoingEvent {
   readonly event: CloudEvent;
+  /** A test event has none. */
+  readonly topic?: string;
   /** `msg_…`, the same at every attempt. */
   readonly messageId: string;
   /** The record's timestamp, Unix milliseconds; negative: unknown. */

@@ -55,9 +55,12 @@ export class AttemptSpans {
     );
   }
 
-  private start({ event, messageId }: OutgoingEvent, count: number): Span | undefined {
+  private start(
+    { event, messageId, topic = this.webhook.topic }: OutgoingEvent,
+    count: number,
+  ): Span | undefined {
     if (!this.tracer.samples(event)) return undefined;
-    const { id: subscription, topic, settings } = this.webhook;
+    const { id: subscription, settings } = this.webhook;
     const attributes = {
       ...serverOf(settings.url),
       'messaging.batch.message_count': count > 1 ? count : undefined,

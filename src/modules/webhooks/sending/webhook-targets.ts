@@ -7,6 +7,7 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { flowOf } from '#kafka/contracts/flow-settings.js';
 import { decryptUrl, hideUrl } from '#kafka/contracts/stored-url.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import type {
   SubscriptionOf,
   SubscriptionState,
@@ -92,7 +93,11 @@ export class WebhookTargets implements DeliveryTargets {
     const webhook = asWebhook(subscription);
     const sender = this.senders.of(webhook.tenant);
     const spans = tracer && new AttemptSpans(tracer, webhook);
-    const retentionSeconds = () => topics.get(subscription.topicUid)?.retentionSeconds;
+    const retentionSeconds = () =>
+      topicViews(subscription).reduce((shortest, { topicUid }) => {
+        const seconds = topics.get(topicUid)?.retentionSeconds ?? -1;
+        return seconds < 0 ? shortest : Math.min(shortest, seconds);
+      }, Infinity);
     return new PreparedWebhook(webhook, sender, cipher, clock, retentionSeconds, spans);
   }
 

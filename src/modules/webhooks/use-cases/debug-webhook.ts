@@ -15,6 +15,7 @@ import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
 import type { AttemptedEvent, RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { asWebhook, WebhookTargets } from '../sending/webhook-targets.js';
 
@@ -65,14 +66,19 @@ export class DebugWebhook {
    */
   async rebuildRequest(attempted: AttemptedEvent): Promise<RebuiltRequest> {
     const { subscriptionUid, messageId: id, ...position } = attempted;
-    const subscription = await this.directory.require(subscriptionUid);
+    const subscription = requireTopic(
+      await this.directory.require(subscriptionUid),
+      position.topic,
+    );
     const { topic } = subscription;
-    const record = await findRecord(this.log, { topic, ...position }, READ_WITHIN_MS);
+    const record = await findRecord(this.log, { ...position, topic }, READ_WITHIN_MS);
     if (record === undefined) throw new EventNotFound();
     const event = await readOnce(this.decoder, record, subscription);
     if (event === undefined || messageId(topic, event) !== id) throw new EventNotFound();
     const { timestamp, headers } = record;
-    return this.targets.prepare(subscription).rebuild({ event, messageId: id, timestamp, headers });
+    return this.targets
+      .prepare(subscription)
+      .rebuild({ event, topic, messageId: id, timestamp, headers });
   }
 }
 

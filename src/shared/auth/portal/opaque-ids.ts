@@ -6,13 +6,13 @@ import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { errorClass } from '#common/errors/millrace-error.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 
 /** The subscription has no attempt of this event. */
 export class DeliveryIdInvalid extends errorClass('ACTIVITY.DELIVERY_NOT_FOUND', 'not-found') {}
 
 /** An event that was attempted. Its message id is null if the log no longer knows it. */
-export interface AttemptedEvent extends ChosenEvent {
+export interface AttemptedEvent extends EventInTopic {
   readonly messageId: string | null;
 }
 
@@ -33,8 +33,10 @@ export class OpaqueIds {
   }
 
   /** The same event and endpoint give the same id. */
-  deliveryId(endpoint: string, { partition, offset, messageId }: AttemptedEvent): string {
-    const text = JSON.stringify([partition, offset, messageId]).padEnd(ID_LENGTH);
+  deliveryId(endpoint: string, { topic, partition, offset, messageId }: AttemptedEvent): string {
+    const named = topic === undefined ? [] : [topic];
+    const length = ID_LENGTH + (topic === undefined ? 0 : `,"${topic}"`.length);
+    const text = JSON.stringify([partition, offset, messageId, ...named]).padEnd(length);
     return this.cipher.encryptRepeatably(text, `delivery of ${endpoint}`);
   }
 
@@ -42,8 +44,13 @@ export class OpaqueIds {
   eventOf(endpoint: string, deliveryId: string): AttemptedEvent {
     const text = this.open(deliveryId, `delivery of ${endpoint}`);
     if (text === undefined) throw new DeliveryIdInvalid('No delivery has this id.');
-    const [partition, offset, messageId] = JSON.parse(text) as [number, number, string | null];
-    return { partition, offset, messageId };
+    const [partition, offset, messageId, topic] = JSON.parse(text) as [
+      number,
+      number,
+      string | null,
+      string?,
+    ];
+    return { topic, partition, offset, messageId };
   }
 
   hideCursor(cursor: string): string {

@@ -21,8 +21,8 @@ export interface AcquireServices {
   readonly store: CheckpointStore;
   /** Rejects if Kafka does not accept this process as a member of the group. */
   readonly commit: PartitionGroup['commit'];
-  /** Whether this process knows a subscription. */
-  readonly knows: (subscriptionUid: string) => boolean;
+  /** Whether this process knows that a subscription reads a topic. */
+  readonly knows: (subscriptionUid: string, topic: string) => boolean;
 }
 
 /** Partitions per acquisition, which limits the rows that are read at once. */
@@ -62,7 +62,7 @@ async function acquireGroup(
     if (log === undefined) return [];
     const unpacked = unpackLeases(each);
     const { topic, partition, ownerEpoch, counts } = unpacked;
-    const reconciled = leaveBehind(reconcileWithLog(unpacked, log), knows);
+    const reconciled = leaveBehind(reconcileWithLog(unpacked, log), (uid) => knows(uid, topic));
     const { topicId, endOffset } = log;
     return [{ name: { topic, partition }, topicId, endOffset, ownerEpoch, reconciled, counts }];
   });
@@ -77,7 +77,7 @@ async function acquireGroup(
  */
 function leaveBehind(
   reconciled: ReconciledState,
-  knows: AcquireServices['knows'],
+  knows: (subscriptionUid: string) => boolean,
 ): ReconciledState {
   const { floor } = reconciled;
   const lanes = reconciled.lanes.map((lane): LaneRow =>

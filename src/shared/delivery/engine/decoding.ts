@@ -16,8 +16,6 @@ export const PATIENTLY_MS = 3_000;
 /** Something that waits has failed again after this time. */
 const WAITS_FOR_MS = 2 * PATIENTLY_MS;
 
-type Subscription = Pick<SubscriptionState, 'topic' | 'raw'>;
-
 /** Finds the schemas of records. @throws RegistryUnavailable, also after `withinMs` */
 async function resolve(
   decoder: Decoder,
@@ -51,10 +49,10 @@ export const tryToResolve = (...args: Parameters<typeof resolve>): Promise<boole
 /** An event as a subscription gets it now. @throws RegistryUnavailable */
 export async function asDelivered(
   decoder: Decoder,
-  subscription: Subscription,
+  { raw }: Pick<SubscriptionState, 'raw'>,
   read: ReadEvent,
 ): Promise<ReadEvent> {
-  if (!decodesFor(decoder, subscription)) return read.decodedBy(undefined);
+  if (!decodesFor(decoder, { topic: read.topic, raw })) return read.decodedBy(undefined);
   await resolve(decoder, [read.record], PATIENTLY_MS);
   return read.decodedBy(decoder);
 }

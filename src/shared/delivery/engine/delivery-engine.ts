@@ -11,6 +11,7 @@ import type {
 } from '#kafka/client/event-log.js';
 import { isSurelyMember } from '#kafka/client/group/is-surely-member.js';
 import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
+import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import {
   nameOf,
@@ -24,6 +25,7 @@ import type { WindowLimits } from '../core/read-window.js';
 import { acquirePartitions, type AcquireServices } from './acquire-partitions.js';
 import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
+import { partitionCounts } from './partition-counts.js';
 import { PartitionOwner, type Ownership } from './partition-owner.js';
 import type { Decoder, DecodingListener, DeliveryLog, SubscriptionSource } from './ports.js';
 import { RecordLoader } from './record-loader.js';
@@ -124,7 +126,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       decodingListener: options.decodingListener,
       records: new RecordLoader(store, eventLog),
       log,
-      partitionCount: (topic) => eventLog.partitionCount(topic),
+      partitionCount: partitionCounts(eventLog, options.clock, log),
       maxPending: this.limits.maxPending,
       saves: () => this.checkpointer.healthy && this.storeResponds,
       save: () => this.checkpointer.save(),
@@ -248,8 +250,9 @@ export class DeliveryEngine implements PartitionGroupListener {
     if (state === undefined || state.status === 'broken') this.forget(known);
     else if (known === undefined) this.addSubscriber(state);
     else {
+      for (const topic of known.topics.keys()) if (!inTopic(state, topic)) this.leave(known, topic);
       known.update(state);
-      this.topics.get(state.topic)?.put(known);
+      this.joinTopics(known);
     }
     this.group?.subscribe(this.topicNames());
   }
@@ -257,17 +260,28 @@ export class DeliveryEngine implements PartitionGroupListener {
   private addSubscriber(state: SubscriptionState): void {
     const subscriber = this.options.createSubscriber(state, this.services);
     this.subscribers.set(state.uid, subscriber);
-    this.topicOf(state.topic).put(subscriber);
-    for (const owner of this.ownersOf(state.topic)) owner.add(subscriber);
-    this.retried = new Set();
+    this.joinTopics(subscriber);
+  }
+
+  private joinTopics(subscriber: Subscriber): void {
+    for (const topic of subscriber.topics.keys()) {
+      const isNew = !this.topicOf(topic).has(subscriber.state.uid);
+      this.topicOf(topic).put(subscriber);
+      if (!isNew) continue;
+      for (const owner of this.ownersOf(topic)) owner.add(subscriber);
+      this.retried = new Set();
+    }
+  }
+
+  private leave(subscriber: Subscriber, topic: string): void {
+    this.topics.get(topic)?.delete(subscriber);
+    for (const owner of this.ownersOf(topic)) owner.remove(subscriber.state.uid);
   }
 
   private forget(subscriber: Subscriber | undefined): void {
     if (subscriber === undefined) return;
-    const { uid, topic } = subscriber.state;
-    this.subscribers.delete(uid);
-    this.topics.get(topic)?.delete(subscriber);
-    for (const owner of this.ownersOf(topic)) owner.remove(uid);
+    this.subscribers.delete(subscriber.state.uid);
+    for (const topic of subscriber.topics.keys()) this.leave(subscriber, topic);
     subscriber.end();
   }
 
@@ -282,7 +296,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       eventLog,
       store,
       commit: (offsets) => this.proveMembership(offsets),
-      knows: (uid) => this.subscribers.has(uid),
+      knows: (uid, topic) => this.topicOf(topic).has(uid),
     };
     let left = partitions;
     for (let failures = 0; ; failures += 1) {

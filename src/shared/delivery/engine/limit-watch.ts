@@ -2,15 +2,15 @@ import {
   flowSettingsOf,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import type { PartitionName } from '../core/checkpoint.js';
 import type { Lane } from '../core/lane.js';
 import { limitWaitsOf, type LimitWaits } from '../status/limit-waits.js';
 import type { DeliveryLog } from './ports.js';
 import type { ReadEvent } from './read-event.js';
 
 /** The effect of limits and debounce on a lane. Times are Unix milliseconds; null: the stored one stays. */
-export interface LimitReport extends LimitWaits {
+export interface LimitReport extends LimitWaits, PartitionName {
   readonly uid: string;
-  readonly partition: number;
   /** See `BacklogFacts`. */
   readonly limitedAt: number | null;
   readonly onlyLimitedAt: number | null;
@@ -20,7 +20,7 @@ export interface LimitReport extends LimitWaits {
 
 interface WatchedLane {
   readonly lane: Lane;
-  readonly owner: { readonly name: { readonly partition: number } };
+  readonly owner: { readonly name: PartitionName };
 }
 
 /** Observes a subscription's limits for stats, fate and health. It never affects a delivery. */
@@ -55,7 +55,7 @@ export class LimitWatch {
       const isHeld = waits.limited > 0 || !lane.floods.isEmpty;
       return {
         uid: state.uid,
-        partition: owner.name.partition,
+        ...owner.name,
         ...waits,
         limitedAt: (waits.limited > 0 && keepsUp) || (isHeld && busy > 0) ? now : null,
         onlyLimitedAt: waits.limited > 0 && keepsUp ? now : null,

@@ -1,10 +1,11 @@
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { startOffsetOf, type PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import {
   newestRevision,
   rematchOffset,
 } from '#shared/subscriptions/domain/subscription-matcher.js';
-import type { LaneRow, StoredSeek } from '../core/checkpoint.js';
+import { nameOf, type LaneRow, type StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import { rangeOf } from '../core/flood.js';
 import type { Offer } from '../core/lane-options.js';
@@ -16,6 +17,7 @@ import { FloodReader } from './flood-reader.js';
 import type { LaneOwner } from './lane-owner.js';
 import { ReadEvent } from './read-event.js';
 import { hasStaleRecord } from './record-loader.js';
+import type { SubscriberTopic } from './subscriber-topic.js';
 import type { Subscriber, SubscriberLane } from './subscriber.js';
 
 /** One subscription in one partition that this process owns. */
@@ -23,6 +25,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   readonly lane: Lane;
   /** Running attempts. */
   inFlight = 0;
+  private readonly topic: SubscriberTopic;
   private readonly budget: PendingShare;
   private readonly catchUp: CatchUp;
   /** Most lanes never need one. */
@@ -40,7 +43,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     readonly subscriber: Subscriber,
     stored: { readonly row: LaneRow | undefined; readonly rows: number },
   ) {
-    const { state } = subscriber;
+    this.topic = subscriber.topics.get(owner.name.topic)!;
+    const { state } = this;
     this.budget = subscriber.budget.share();
     this.budget.rows = stored.rows;
     this.lane = subscriber.createLane({
@@ -54,7 +58,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
         log: () => (subscriber.readsOn ? owner : undefined),
         now: () => owner.services.clock.now().getTime(),
         onSuperseded: () => {
-          subscriber.countSuperseded();
+          subscriber.countSuperseded(state.topic);
           owner.laneChanged(state.uid);
         },
       },
@@ -85,12 +89,16 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return !this.closed && this.owner.mayDeliver;
   }
 
+  get state(): SubscriptionState {
+    return this.topic.state;
+  }
+
   get tenant(): string | null {
     return this.subscriber.state.tenant;
   }
 
   get decoding(): SubscriptionDecoding {
-    return this.subscriber.decoding;
+    return this.topic.decoding;
   }
 
   get followsLive(): boolean {
@@ -107,7 +115,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** The offsets that a stopped lane has settled, as far as it has applied the right filter. */
   get passed(): PassedOffsets {
-    const { state } = this.subscriber;
+    const { state } = this;
     const { topicId, name } = this.owner;
     const { position, reading, floods } = this.lane;
     const { until, except } = position.settledOffsets();
@@ -146,7 +154,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const held = this.closed ? 0 : this.lane.reading.lookAheadBytes;
     if (held === 0 && this.lookAheadBytes === 0) return;
     const { name, services } = this.owner;
-    const holder = [`subscription ${this.subscriber.state.id}`, `partition ${name.partition}`];
+    const holder = [`subscription ${this.subscriber.state.id}`, `partition ${nameOf(name)}`];
     services.lookAhead.add(holder, held - this.lookAheadBytes);
     this.lookAheadBytes = held;
     this.mayLookAhead = held === 0 || services.lookAhead.allows(holder);
@@ -182,7 +190,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** An event as the lane takes it; undefined: the subscription does not want it. */
   offerOf(read: ReadEvent): Offer | undefined {
-    if (!this.subscriber.matches(this.owner.topicId, read)) return undefined;
+    if (!this.topic.matcher.matches(this.owner.topicId, read)) return undefined;
     const { offset, orderKey: recordKey } = read;
     // A tenant's flood must still find its events after a webhook has changed to batches.
     const needsTenant = this.subscriber.takesTurns || this.lane.floods.hasTenants;
@@ -277,7 +285,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   private rematch(): void {
-    const { state } = this.subscriber;
+    const { state } = this;
     const { position } = this.lane;
     const { filterRevision } = this.lane.reading;
     const newest = newestRevision(state);

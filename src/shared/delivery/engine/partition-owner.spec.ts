@@ -101,7 +101,13 @@ describe('a partition with idle lanes', () => {
   /** An idle subscription to the events whose type, or tenant, is its uid. */
   function subscribe(uid: string, { byTenant = false, readsOn = true } = {}): ManualSubscriber {
     const filters = [{ number: 1, from: {}, filter: byTenant ? null : { exact: { type: uid } } }];
-    const state = { uid, status: 'active', tenant: byTenant ? uid : null, filters };
+    const state = {
+      uid,
+      topic: name.topic,
+      status: 'active',
+      tenant: byTenant ? uid : null,
+      filters,
+    };
     const services = { clock, decoder, maxPending: 10 } as unknown as SubscriberServices;
     const subscriber = new ManualSubscriber(state as unknown as SubscriptionState, services);
     subscriber.readsOn = readsOn;

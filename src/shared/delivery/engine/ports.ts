@@ -28,6 +28,8 @@ export interface DeliveryPolicies<Policy extends DeliveryPolicy = DeliveryPolicy
 export interface DeliverableEvent {
   readonly event: CloudEvent;
   readonly messageId: string;
+  /** A test event has none. */
+  readonly topic?: string;
   /** Timestamp of its Kafka record, Unix milliseconds. */
   readonly timestamp: number;
   /** Headers of its Kafka record, decoded at each access. */

@@ -136,6 +136,9 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   get leaderEpoch(): number {
     return this.record.leaderEpoch;
   }
+  get topic(): string {
+    return this.record.topic;
+  }
   get partition(): number {
     return this.record.partition;
   }

@@ -1,6 +1,6 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
 import { GroupLimits } from '../core/group-limits.js';
@@ -10,11 +10,12 @@ import { PendingBudget } from '../core/pending-budget.js';
 import { RateLimit } from '../core/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 import type { BulkPace } from './bulk-pace.js';
-import { SubscriptionDecoding, type DecodingServices } from './decoding.js';
+import type { DecodingServices } from './decoding.js';
 import type { LaneOwner } from './lane-owner.js';
 import { LimitWatch } from './limit-watch.js';
 import type { DeliverableEvent, LoggedEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
+import { SubscriberTopic } from './subscriber-topic.js';
 
 /** Services that all subscribers of a process share. */
 export interface SubscriberServices extends DecodingServices {
@@ -27,7 +28,7 @@ export interface SubscriberServices extends DecodingServices {
   readonly partitionCount: (topic: string) => number | undefined;
   readonly maxPending: number;
   /** The delivery kind adds its counters for metrics. */
-  readonly counts?: { superseded: number };
+  readonly countsOf?: (topic: string) => { superseded: number };
   /** Whether progress can be saved at present. */
   readonly saves: () => boolean;
   /** Saves the present state with the next write. @returns whether that succeeded */
@@ -37,6 +38,8 @@ export interface SubscriberServices extends DecodingServices {
 /** A lane, as its subscription uses it. */
 export interface SubscriberLane extends LoadingLane {
   readonly lane: Lane;
+  /** The subscription in the lane's topic. */
+  readonly state: SubscriptionState;
   readonly owner: Pick<
     LaneOwner,
     'leaderEpochOf' | 'name' | 'topicId' | 'ownerEpoch' | 'liveOffset'
@@ -65,14 +68,12 @@ const LONGEST_SLEEP_MS = 60_000;
 /** One subscription in this process: its lanes, and the state that they share for delivering. */
 export abstract class Subscriber {
   readonly budget: PendingBudget;
-  readonly decoding: SubscriptionDecoding;
+  /** Its topics by name. */
+  readonly topics = new Map<string, SubscriberTopic>();
   readonly groups: GroupLimits;
   readonly limitWatch: LimitWatch;
   protected readonly lanes = new Set<SubscriberLane>();
   protected readonly rate: RateLimit;
-  /** The partitions of the topic, including those of other processes. */
-  private partitionCount = Infinity;
-  private matcher: SubscriptionMatcher;
   private wakeTimer: NodeJS.Timeout | undefined;
   private wakeAt = Infinity;
 
@@ -83,8 +84,7 @@ export abstract class Subscriber {
   ) {
     this.budget = new PendingBudget(services.maxPending);
     this.limitWatch = new LimitWatch(this, this.lanes, services.log);
-    this.decoding = new SubscriptionDecoding(this, services);
-    this.matcher = new SubscriptionMatcher(current, services.decodingListener);
+    this.useTopics();
     this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
     const now = (): number => services.clock.monotonicMs();
     const wakeAt = (at: number): void => this.wake(at, now());
@@ -166,10 +166,6 @@ export abstract class Subscriber {
     return this.halted;
   }
 
-  matches(...candidate: Parameters<SubscriptionMatcher['matches']>): boolean {
-    return this.matcher.matches(...candidate);
-  }
-
   /**
    * When an event may be delivered for the first time, Unix milliseconds; null: at once. A fault
    * says why its delay cannot be obeyed.
@@ -178,8 +174,8 @@ export abstract class Subscriber {
     return null;
   }
 
-  countSuperseded(): void {
-    if (this.services.counts) this.services.counts.superseded += 1;
+  countSuperseded(topic: string): void {
+    if (this.services.countsOf) this.services.countsOf(topic).superseded += 1;
   }
 
   createLane(options: LaneOptions): Lane {
@@ -198,8 +194,7 @@ export abstract class Subscriber {
   /** Applies a change of the subscription. */
   update(state: SubscriptionState): void {
     this.current = state;
-    if (state.raw) this.decoding.goOn();
-    this.matcher = new SubscriptionMatcher(state, this.services.decodingListener);
+    this.useTopics();
     this.useLimits();
     for (const lane of this.lanes) lane.subscriptionChanged();
     this.pump();
@@ -220,15 +215,33 @@ export abstract class Subscriber {
     }
   }
 
-  /** The share of the topic's partitions whose lanes it has; 0: their number is not known yet. */
+  private useTopics(): void {
+    for (const [name, { decoding }] of this.topics) {
+      if (inTopic(this.current, name) !== undefined) continue;
+      decoding.goOn();
+      this.topics.delete(name);
+    }
+    for (const view of topicViews(this.current)) {
+      const known = this.topics.get(view.topic);
+      if (known !== undefined) known.update(view);
+      else this.topics.set(view.topic, new SubscriberTopic(view, this.services));
+    }
+  }
+
+  /** The share of its topics' partitions whose lanes it has; 0: their number is not known yet. */
   protected get share(): number {
-    this.partitionCount = this.services.partitionCount(this.current.topic) ?? this.partitionCount;
-    return Math.min(1, this.lanes.size / this.partitionCount);
+    let partitions = 0;
+    for (const topic of this.topics.values()) {
+      topic.partitionCount =
+        this.services.partitionCount(topic.state.topic) ?? topic.partitionCount;
+      partitions += topic.partitionCount;
+    }
+    return Math.min(1, this.lanes.size / Math.max(1, partitions));
   }
 
   /**
    * When the rate limit allows the next attempt. Each process has a part of the rate: the share of
-   * the topic's partitions that it owns. So all processes together never exceed the rate.
+   * the partitions of all topics that it owns. So all processes together never exceed the rate.
    */
   protected nextOfRate(now: number): number {
     const { maxPerSecond } = this.policy;

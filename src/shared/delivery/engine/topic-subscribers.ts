@@ -84,6 +84,10 @@ export class TopicSubscribers {
     return this.members.values();
   }
 
+  has(uid: string): boolean {
+    return this.members.has(uid);
+  }
+
   /** Adds a subscriber. Call this again when it changes. */
   put(subscriber: Subscriber): void {
     const { uid, raw } = subscriber.state;

@@ -59,6 +59,7 @@ export class DeadLetterStore {
     subscriptionUid: string,
     limit: number,
     after: DeadLetterPosition = FIRST_DEAD,
+    namesTopics = false,
   ): Promise<readonly DeadLetterSummary[]> {
     const rows = await this.dataSource.query<SummaryRow[]>(
       `SELECT ${DEAD_COLUMNS}, e.summary FROM pending_records e
@@ -67,7 +68,7 @@ export class DeadLetterStore {
        ORDER BY e.dead_at, e.id LIMIT $4`,
       [subscriptionUid, after.deadAt, after.id, limit],
     );
-    return rows.map(summaryOf);
+    return rows.map((row) => ({ ...summaryOf(row), ...(namesTopics && { topic: row.topic }) }));
   }
 
   /** Like `list`, with the events. The page ends with the letter that reaches `bytes`. */
@@ -77,7 +78,7 @@ export class DeadLetterStore {
     after: DeadLetterPosition,
   ): Promise<readonly StoredDeadLetter[]> {
     const rows = await this.dataSource.query<DeadLetterRow[]>(
-      `SELECT ${DEAD_COLUMNS}, e.topic, e.topic_id, ${RECORD_COLUMNS} FROM (
+      `SELECT ${DEAD_COLUMNS}, e.topic_id, ${RECORD_COLUMNS} FROM (
          SELECT *, sum(bytes) OVER (ORDER BY dead_at, id) - bytes AS bytes_before FROM (
            SELECT *, coalesce(octet_length(record_value), 0)
              + octet_length(record_headers::text) AS bytes
@@ -117,7 +118,7 @@ export class DeadLetterStore {
   async find(subscriptionUid: string, id: string): Promise<StoredDeadLetter | undefined> {
     if (!isRowId(id)) return undefined;
     const [row] = await this.dataSource.query<DeadLetterRow[]>(
-      `SELECT ${DEAD_COLUMNS}, e.topic, e.topic_id, e.debug, ${RECORD_COLUMNS} FROM pending_records e
+      `SELECT ${DEAD_COLUMNS}, e.topic_id, e.debug, ${RECORD_COLUMNS} FROM pending_records e
        WHERE e.subscription_uid = $1 AND e.state = 'dead' AND e.id = $2::bigint`,
       [subscriptionUid, id],
     );
@@ -198,10 +199,12 @@ const removing = (condition: string): string => `
   )
   SELECT * FROM target`;
 
-const DEAD_COLUMNS = `e.id, e.partition, e."offset", e.attempts, e.dead_at, e.error, e.move_error`;
+const DEAD_COLUMNS = `e.id, e.topic, e.partition, e."offset", e.attempts, e.dead_at, e.error,
+  e.move_error`;
 
 interface SummaryRow {
   readonly id: string;
+  readonly topic: string;
   readonly partition: number;
   readonly offset: string;
   readonly attempts: number;
@@ -212,7 +215,6 @@ interface SummaryRow {
 }
 
 interface DeadLetterRow extends SummaryRow, Omit<RecordColumns, 'summary'> {
-  readonly topic: string;
   readonly topic_id: string;
   readonly debug?: DebugInfo | null;
 }

@@ -35,19 +35,19 @@ export async function storeEarlyEnds(
     await forgetTruncated(manager, checkpoint);
     await forgetResent(manager, checkpoint);
   }
-  const ends = checkpoints.flatMap(({ partition, earlyEnds = [] }) =>
-    earlyEnds.map((end) => ({ ...end, partition })),
+  const ends = checkpoints.flatMap(({ topic, partition, earlyEnds = [] }) =>
+    earlyEnds.map((end) => ({ ...end, topic, partition })),
   );
   if (ends.length === 0) return;
   await manager.query(
     `INSERT INTO early_ends AS x
      SELECT subscription_uid, topic_id, partition, "offset" / ${BLOCK}, seek,
        jsonb_object_agg("offset", cause)
-     FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::jsonb[])
-       AS n (subscription_uid, topic_id, partition, "offset", cause)
-       JOIN lanes USING (subscription_uid, partition) GROUP BY 1, 2, 3, 4, 5
+     FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::jsonb[])
+       AS n (subscription_uid, topic_id, partition, "offset", topic, cause)
+       JOIN lanes USING (subscription_uid, topic, partition) GROUP BY 1, 2, 3, 4, 5
      ON CONFLICT ON CONSTRAINT early_ends_pkey DO UPDATE SET causes = x.causes || excluded.causes`,
-    [...columnsOf(ends, ...NAME), ends.map(({ cause }) => JSON.stringify(cause))],
+    [...columnsOf(ends, ...NAME, 'topic'), ends.map(({ cause }) => JSON.stringify(cause))],
   );
 }
 

@@ -134,10 +134,13 @@ export async function lockFloor(
   );
 }
 
-/** Like `shareFloors`, for all partitions of a topic. */
-export async function shareFloorsOf(manager: EntityManager, topic: string): Promise<void> {
+/** Like `shareFloors`, for all partitions of topics. */
+export async function shareFloorsOf(
+  manager: EntityManager,
+  topics: readonly string[],
+): Promise<void> {
   await manager.query(
-    `SELECT 1 FROM partition_floors WHERE topic = $1 ORDER BY partition FOR SHARE`,
-    [topic],
+    `SELECT 1 FROM partition_floors WHERE topic = ANY ($1) ORDER BY topic, partition FOR SHARE`,
+    [topics],
   );
 }

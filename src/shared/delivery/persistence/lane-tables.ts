@@ -26,7 +26,7 @@ const milliseconds = (column: string): string => `round(extract(epoch FROM ${col
 const JOINS = `
   LEFT JOIN partition_floors f
     ON f.topic = asked.topic AND f.partition = asked.partition AND f.topic_id = asked.topic_id
-  LEFT JOIN lanes l ON l.subscription_uid = asked.uid AND l.partition = f.partition
+  LEFT JOIN lanes l ON l.subscription_uid = asked.uid AND l.topic = f.topic AND l.partition = f.partition
   LEFT JOIN endpoints p ON p.subscription_uid = asked.uid
   LEFT JOIN seeks s
     ON s.subscription_uid = asked.uid AND s.partition = asked.partition AND s.topic_id = asked.topic_id`;
@@ -101,7 +101,8 @@ const LOWEST_PARKED = `(
   SELECT json_object_agg(partition, json_build_array(topic_id, "offset")) FROM (
     SELECT partition, topic_id, min("offset") AS "offset"
     FROM pending_records JOIN partition_floors USING (topic, partition, topic_id)
-    WHERE subscription_uid = uid AND state = 'parked' GROUP BY 1, 2) AS lowest)`;
+    WHERE subscription_uid = uid AND topic = counted.topic AND state = 'parked'
+    GROUP BY 1, 2) AS lowest)`;
 
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
 export const laneTables: KindTables = {
@@ -112,32 +113,32 @@ export const laneTables: KindTables = {
 
   backlogs: (manager, uids) =>
     manager.query(
-      `SELECT uid, positions, waiting, retrying, "deadLetters", "failingSince", failure, stall,
+      `SELECT uid, topic, positions, waiting, retrying, "deadLetters", "failingSince", failure, stall,
          "limitedAt", "onlyLimitedAt", debounced,
          CASE WHEN waiting > 0 AND limited.uid IS NOT NULL THEN ${LOWEST_PARKED} END AS parked,
          least(untried_due, delayed_due) AS "firstDue",
          CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
        FROM (
-         SELECT subscription_uid AS uid,
+         SELECT subscription_uid AS uid, topic,
            json_object_agg(partition, json_build_array(f.topic_id,
              least(coalesce(l.from_offset, f.floor), l.floods_from))) AS positions
          FROM lanes l JOIN partition_floors f USING (topic, partition)
-         WHERE subscription_uid = ANY ($1::uuid[]) AND f.floor IS NOT NULL GROUP BY 1) AS positioned
+         WHERE subscription_uid = ANY ($1::uuid[]) AND f.floor IS NOT NULL GROUP BY 1, 2) AS positioned
        FULL JOIN (
-         SELECT subscription_uid AS uid,
+         SELECT subscription_uid AS uid, topic,
            count(*) FILTER (WHERE state IN ('retry', 'redrive', 'parked'))::int AS waiting,
            count(*) FILTER (WHERE state IN ('retry', 'redrive') AND error IS NOT NULL)::int AS retrying,
            count(burst)::int AS debounced,
            count(*) FILTER (WHERE state = 'dead')::int AS "deadLetters",
            min(due) FILTER (WHERE ${UNTRIED}) AS untried_due
          FROM pending_records WHERE subscription_uid = ANY ($1) AND state <> 'delayed'
-         GROUP BY 1) AS counted USING (uid)
+         GROUP BY 1, 2) AS counted USING (uid, topic)
+       FULL JOIN (${LIMIT_FACTS}) AS limited USING (uid, topic)
        FULL JOIN (
          SELECT subscription_uid AS uid, failing_since AS "failingSince", error AS failure
          FROM endpoints WHERE subscription_uid = ANY ($1) AND failing_since IS NOT NULL) AS failing
          USING (uid)
        FULL JOIN (${FIRST_DELAYED}) AS delayed USING (uid)
-       FULL JOIN (${LIMIT_FACTS}) AS limited USING (uid)
        FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`,
       [uids],
     ),

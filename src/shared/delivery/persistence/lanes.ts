@@ -78,7 +78,7 @@ function upsertOf(
     checkpoints.flatMap(({ topic, partition, lanes: rows }) =>
       rows.map((row) => ({ topic, partition, ...row })),
     ),
-    ({ subscriptionUid, partition }) => `${subscriptionUid}/${partition}`,
+    ({ subscriptionUid, topic, partition }) => `${subscriptionUid}/${topic}/${partition}`,
   );
   return {
     sql: `INSERT INTO lanes
@@ -88,8 +88,8 @@ function upsertOf(
        settled_until, unsettled::bigint[], seek, put_at, batches, put_epoch, leases, floods, floods_from
      FROM ${LANE_ROWS}
      WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
-     ON CONFLICT (subscription_uid, partition) DO UPDATE
-     SET topic = excluded.topic, from_offset = excluded.from_offset, reason = excluded.reason,
+     ON CONFLICT (subscription_uid, partition, topic) DO UPDATE
+     SET from_offset = excluded.from_offset, reason = excluded.reason,
        halted_at = excluded.halted_at, filter_revision = excluded.filter_revision,
        settled_until = excluded.settled_until, unsettled = excluded.unsettled,
        floods = excluded.floods, floods_from = excluded.floods_from,
@@ -138,7 +138,7 @@ export async function lanesOf(
        'keySlots', (SELECT json_agg(json_build_array(key_slot, count)) FROM (
          SELECT key_slot, count(*) FROM pending_records e
          WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
-           AND key_slot IS NOT NULL GROUP BY 1) AS slots),
+           AND e.topic = lanes.topic AND key_slot IS NOT NULL GROUP BY 1) AS slots),
        'settled', CASE WHEN settled_until IS NOT NULL
          THEN json_build_object('until', settled_until, 'except', unsettled) END) AS lane
      FROM lanes JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)`,

@@ -8,6 +8,7 @@ import {
   keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import type { PartitionName } from '../core/checkpoint.js';
 import type { LimitReport } from '../engine/limit-watch.js';
 import { largestGroups } from '../status/limit-waits.js';
 import { containsOffset, packOffsets } from './packed-offsets.js';
@@ -19,14 +20,15 @@ const TIMES = ['limited_at', 'only_limited_at', 'without_tenant_at', 'without_ke
 /** SQL: the column of a status row with the limit that the event waits for. */
 export const AWAITED_LIMIT = `(
   SELECT o.key FROM limit_reports r, json_each_text(r.offsets) o
-  WHERE r.subscription_uid = asked.uid AND r.partition = asked.partition AND ${GOES_ON}
+  WHERE r.subscription_uid = asked.uid AND r.topic = asked.topic AND r.partition = asked.partition
+    AND ${GOES_ON}
     AND ${containsOffset('o.value::bigint[]', 'asked."offset"')} LIMIT 1) AS "awaitedLimit"`;
 
 /** SQL: the `BacklogFacts` about the limits of the subscriptions `$1`. */
 export const LIMIT_FACTS = `
-  SELECT subscription_uid AS uid, json_object_agg(partition, limited_at) AS "limitedAt",
+  SELECT subscription_uid AS uid, topic, json_object_agg(partition, limited_at) AS "limitedAt",
     max(only_limited_at) AS "onlyLimitedAt"
-  FROM limit_reports WHERE subscription_uid = ANY ($1) GROUP BY 1`;
+  FROM limit_reports WHERE subscription_uid = ANY ($1) GROUP BY 1, 2`;
 
 function rowOf(report: LimitReport) {
   const packed = Object.entries(report.offsets).map(([limit, offsets]) => [
@@ -84,31 +86,32 @@ export class LimitReportStore {
   }
 
   /** The largest groups that wait in one partition. */
-  async groups(uid: string, partition: number): Promise<readonly LimitedGroup[]> {
+  async groups(uid: string, { topic, partition }: PartitionName): Promise<readonly LimitedGroup[]> {
     const [row] = await this.dataSource.query<Pick<LimitReport, 'groups'>[]>(
       `SELECT groups FROM limit_reports r
-       WHERE subscription_uid = $1 AND partition = $2 AND ${GOES_ON}`,
-      [uid, partition],
+       WHERE subscription_uid = $1 AND partition = $2 AND topic = $3 AND ${GOES_ON}`,
+      [uid, partition, topic],
     );
     return row?.groups ?? [];
   }
 
   private upsert(rows: readonly ReturnType<typeof rowOf>[]): Promise<void> {
-    const columns = `subscription_uid, partition, limited, groups, offsets, ${TIMES}`;
+    const columns = `subscription_uid, partition, limited, groups, offsets, ${TIMES}, topic`;
     return this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
       await manager.query(
         `INSERT INTO limit_reports AS r (${columns})
          SELECT * FROM unnest($1::uuid[], $2::int[], $3::int[], $4::json[], $5::json[],
-           $6::float8[], $7::float8[], $8::float8[], $9::float8[]) AS w (${columns})
-         WHERE ${OF_KNOWN_SUBSCRIPTION} ORDER BY subscription_uid, partition
-         ON CONFLICT (subscription_uid, partition) DO UPDATE
+           $6::float8[], $7::float8[], $8::float8[], $9::float8[], $10::text[]) AS w (${columns})
+         WHERE ${OF_KNOWN_SUBSCRIPTION} ORDER BY subscription_uid, partition, topic
+         ON CONFLICT (subscription_uid, partition, topic) DO UPDATE
          SET limited = excluded.limited, groups = excluded.groups, offsets = excluded.offsets,
            seen_at = excluded.seen_at,
            ${TIMES.map((time) => `${time} = greatest(excluded.${time}, r.${time})`)}`,
         [
           ...columnsOf(rows, 'uid', 'partition', 'limited', 'groups', 'offsets'),
           ...columnsOf(rows, 'limitedAt', 'onlyLimitedAt', 'withoutTenantAt', 'withoutKeyAt'),
+          ...columnsOf(rows, 'topic'),
         ],
       );
     });

@@ -31,7 +31,7 @@ export class ProgressQueries {
            WHEN l.from_offset IS NOT NULL
            THEN json_build_object('fromOffset', l.from_offset, 'reason', l.reason) END AS behind
        FROM partition_floors f
-         JOIN lanes l ON l.subscription_uid = $1 AND l.partition = f.partition
+         JOIN lanes l ON l.subscription_uid = $1 AND l.topic = f.topic AND l.partition = f.partition
          LEFT JOIN seeks s ON s.subscription_uid = $1 AND s.partition = f.partition
            AND s.topic_id = f.topic_id
        WHERE f.topic = $2 AND f.floor IS NOT NULL ORDER BY f.partition`,

@@ -49,6 +49,8 @@ export async function requestedRetries(
 
 /** The end of a requested retry. */
 interface RetryEnd extends PendingName {
+  /** The request of a lane needs it, because that has no topic id. */
+  readonly topic?: string;
   readonly partition: number;
   readonly delivered: boolean;
   /** Null: any operation. */
@@ -56,6 +58,7 @@ interface RetryEnd extends PendingName {
 }
 
 function endsOf({
+  topic,
   partition,
   ends,
   writes,
@@ -65,7 +68,7 @@ function endsOf({
   return [
     ...ends.map((end) => ({ ...end, partition, delivered: true, operationId: null })),
     ...dead.map((write) => ({ ...write, partition, delivered: false, operationId: null })),
-    ...failedRetries.map((retry) => ({ ...retry, partition, delivered: false })),
+    ...failedRetries.map((retry) => ({ ...retry, topic, partition, delivered: false })),
   ];
 }
 
@@ -100,16 +103,17 @@ async function endRetries(
 ): Promise<readonly OperationStep[]> {
   const ends = lastOfEach(
     all,
-    ({ subscriptionUid, topicId, partition, offset }) =>
-      `${subscriptionUid}/${topicId}/${partition}/${offset}`,
+    ({ subscriptionUid, topic, topicId, partition, offset }) =>
+      `${subscriptionUid}/${topicId || topic}/${partition}/${offset}`,
   );
   if (ends.length === 0) return [];
   const [rows] = await manager.query<[EndedRetry[], number]>(
     `DELETE FROM requested_retries r
-     USING unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::boolean[])
-       AS n (subscription_uid, topic_id, partition, "offset", operation_id, delivered)
+     USING unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::boolean[],
+         $7::text[])
+       AS n (subscription_uid, topic_id, partition, "offset", operation_id, delivered, topic)
      WHERE r.subscription_uid = n.subscription_uid AND r.topic_id = n.topic_id
-       AND r.partition = n.partition AND r."offset" = n."offset"
+       AND r.partition = n.partition AND r."offset" = n."offset" AND r.topic = coalesce(n.topic, r.topic)
        AND r.operation_id = coalesce(n.operation_id, r.operation_id)
      RETURNING r.operation_id AS "operationId", r."offset", n.delivered`,
     columnsOf(
@@ -120,6 +124,7 @@ async function endRetries(
       'offset',
       'operationId',
       'delivered',
+      'topic',
     ),
   );
   return stepsOf(rows);
@@ -154,13 +159,13 @@ export class RequestedRetryStore {
    */
   async ask(
     operation: NewOperation,
-    topic: string,
+    topics: readonly string[],
     rowIds: readonly number[] | null,
     onlyFailed = false,
   ): Promise<OperationState | undefined> {
     const state = await runOnce(this.dataSource, operation, async (manager) => {
       // Wait for a checkpoint that is ending events. Those that end later find this request.
-      await shareFloorsOf(manager, topic);
+      await shareFloorsOf(manager, topics);
       await askForLanes(manager, operation);
       return askForEvents(manager, operation, rowIds, onlyFailed);
     });
@@ -205,7 +210,7 @@ async function askForEvents(
      WHERE $3::bigint[] IS NULL OR EXISTS (
        SELECT 1 FROM chosen c WHERE c.id = w.id OR (
          (c.state = 'parked' OR c.blocked OR c.operation_id IS NOT NULL)
-         AND c.order_key = w.order_key AND c.partition = w.partition
+         AND c.order_key = w.order_key AND c.topic = w.topic AND c.partition = w.partition
          AND (c."offset" > w."offset" OR c.topic_id <> w.topic_id)))
      ORDER BY topic_id, partition, "offset"
      ON CONFLICT DO NOTHING RETURNING 1`,
@@ -223,7 +228,7 @@ async function askForLanes(
     `INSERT INTO requested_retries
        (subscription_uid, topic, topic_id, partition, "offset", operation_id)
      SELECT subscription_uid, topic, $3, partition, $4, $2 FROM lanes WHERE subscription_uid = $1
-     ORDER BY partition ON CONFLICT DO NOTHING`,
+     ORDER BY topic, partition ON CONFLICT DO NOTHING`,
     [subscriptionUid, id, OF_LANE.topicId, OF_LANE.offset],
   );
 }

@@ -20,7 +20,8 @@ export const PASSED = `f.topic_id IS NOT NULL AND (e.topic_id <> f.topic_id OR (
 /** Rows `e` with their floor `f` and lane `l`, if these exist. */
 export const WITH_POSITIONS = `pending_records e
   LEFT JOIN partition_floors f ON f.topic = e.topic AND f.partition = e.partition
-  LEFT JOIN lanes l ON l.subscription_uid = e.subscription_uid AND l.partition = e.partition`;
+  LEFT JOIN lanes l
+    ON l.subscription_uid = e.subscription_uid AND l.topic = e.topic AND l.partition = e.partition`;
 
 const REMOVED_AT_ONCE = 5_000;
 

@@ -204,7 +204,7 @@ const endPart = (condition: string): string => `
 const END_WAITING = endPart(`state IN ('retry', 'parked', 'redrive', 'done')
   AND (operation_id IS NULL OR operation_id = ANY ($4))`);
 const END_DELAYED = endPart(`state = 'delayed'
-  AND EXISTS (SELECT FROM seeks s WHERE s.subscription_uid = $1 AND s.partition = $3)`);
+  AND EXISTS (SELECT FROM seeks s WHERE (s.subscription_uid, s.topic, s.partition) = ($1, $2, $3))`);
 
 /** Where a user wants a subscription to continue. */
 interface WantedSeek {
@@ -234,7 +234,7 @@ export class SeekStore {
          SELECT $1::uuid, ARRAY[$2::text], $3, $4, $5::int, partition, "offset", leader_epoch
          FROM unnest($6::int[], $7::bigint[], $8::int[]) AS p (partition, "offset", leader_epoch)
          ORDER BY partition
-         ON CONFLICT (subscription_uid, partition) DO UPDATE
+         ON CONFLICT (subscription_uid, partition, topic) DO UPDATE
          SET topic_id = excluded.topic_id, "offset" = excluded."offset",
            filter_revision = excluded.filter_revision, number = excluded.number,
            requested_at = excluded.requested_at, leader_epoch = excluded.leader_epoch,

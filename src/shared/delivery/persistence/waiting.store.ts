@@ -85,17 +85,19 @@ const LIST = `
       AND (partition, "offset", id) > ($3::bigint, $4::bigint, $5::bigint)
     ORDER BY partition, "offset", id LIMIT $2
   ), heads AS (
-    SELECT DISTINCT ON (partition, order_key) partition, order_key, summary FROM pending_records
+    SELECT DISTINCT ON (topic, partition, order_key) topic, partition, order_key, summary
+    FROM pending_records
     WHERE subscription_uid = $1 AND state IN ('retry', 'redrive')
       AND order_key IN (SELECT order_key FROM page WHERE state = 'parked' OR blocked)
-    ORDER BY partition, order_key, "offset"
+    ORDER BY topic, partition, order_key, "offset"
   )
   SELECT p.id AS "rowId", p.subscription_uid AS "subscriptionUid", p.topic, p.topic_id AS "topicId",
     p.partition, p."offset", p.state, p.attempts, p.waits_since, p.not_before, p.summary, p.error,
     CASE WHEN p.lease IS NULL AND NOT (p.blocked AND p.due <= now()) THEN p.due END AS due,
     h.summary AS "waitsFor"
   FROM page p LEFT JOIN heads h
-    ON (p.state = 'parked' OR p.blocked) AND h.partition = p.partition AND h.order_key = p.order_key
+    ON (p.state = 'parked' OR p.blocked)
+      AND h.topic = p.topic AND h.partition = p.partition AND h.order_key = p.order_key
   ORDER BY p.partition, p."offset", p.id`;
 
 type WaitingRow = Omit<StoredWaiting, 'rowId' | 'offset' | 'due' | 'pause'> &

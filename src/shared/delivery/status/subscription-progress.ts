@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { DeliveryProgress } from '#kafka/contracts/delivery-shapes.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { endsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { ProgressQueries, type StoredProgress } from '../persistence/progress-queries.js';
@@ -23,11 +24,18 @@ export class SubscriptionProgress {
   }
 
   /**
-   * Like `of`, for display. It names the partitions without a leader instead of failing, and its lag
-   * includes open transactions, so that an operator can see one that hangs.
+   * Like `of`, for display and in all of its topics. It names the partitions without a leader instead
+   * of failing, and its lag includes open transactions, so that an operator can see one that hangs.
    */
-  known(subscription: SubscriptionState) {
-    return this.read(subscription, 'highWatermark', []);
+  async known(subscription: SubscriptionState) {
+    const all = await Promise.all(
+      topicViews(subscription).map((view) => this.read(view, 'highWatermark', [])),
+    );
+    const offline = new Set(all.flatMap(({ offlinePartitions }) => offlinePartitions ?? []));
+    return {
+      partitions: all.flatMap(({ partitions }) => partitions),
+      offlinePartitions: offline.size === 0 ? undefined : [...offline],
+    };
   }
 
   private async read(
@@ -65,5 +73,6 @@ function progressOf(
   const start = isFormer ? 0 : (starts[partition] ?? 0);
   const floorOffset = stored?.behind?.fromOffset ?? Math.max(stored?.floor ?? 0, start);
   const lag = Math.max(0, endOffset - floorOffset);
-  return { partition, floorOffset, endOffset, lag, behind: stored?.behind ?? null };
+  const topic = subscription.topics && { topic: subscription.topic };
+  return { ...topic, partition, floorOffset, endOffset, lag, behind: stored?.behind ?? null };
 }

@@ -20,9 +20,11 @@ import type {
   RedriveCount,
   ChosenEvent,
 } from '#kafka/contracts/delivery-shapes.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { storedOrderKey } from '../core/order-key.js';
@@ -43,7 +45,8 @@ const READ_WITHIN_MS = 2_000;
 const READ_AT_ONCE = 16;
 /** All events are in memory before the first is stored, so either all are sent or none. */
 const MAX_BYTES = 32 * 1024 * 1024;
-const NOWHERE: ChosenEvent = { partition: 0, offset: 0 };
+
+type TopicLog = TopicDescription & { readonly ends: ReadonlyMap<number, number> };
 
 /** Starts redrives, resends and retries. Repeating an operation id starts nothing. */
 @Injectable()
@@ -87,7 +90,7 @@ export class DeliverAgain {
   /**
    * Resends chosen events of the topic, delivered or not, whatever the filter says now.
    * @throws EventNotFound, ChosenEventsTooLarge, SubscriptionNotFound, LogUnavailable,
-   *   RegistryUnavailable, DatabaseUnavailable
+   *   TopicRequired, RegistryUnavailable, DatabaseUnavailable
    */
   async resend(request: ResendRequest): Promise<OperationState> {
     const { subscriptionUid, events } = request;
@@ -104,10 +107,12 @@ export class DeliverAgain {
    */
   async retry(request: RetryRequest): Promise<OperationState> {
     const { subscriptionUid, messageIds } = request;
-    const { topic } = await this.directory.require(subscriptionUid);
+    const topics = topicViews(await this.directory.require(subscriptionUid)).map(
+      ({ topic }) => topic,
+    );
     const rowIds = messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds)));
     const operation = requestedOperation('retry', request, this.unitOfWork);
-    const state = await this.retries.ask(operation, topic, rowIds, this.options.hasDelays);
+    const state = await this.retries.ask(operation, topics, rowIds, this.options.hasDelays);
     return this.delivery.carryOut(subscriptionUid, state);
   }
 
@@ -131,27 +136,30 @@ export class DeliverAgain {
   /** Rejects the whole list if one event is missing. */
   private async read(
     subscription: SubscriptionState,
-    events: readonly ChosenEvent[],
+    events: ResendRequest['events'],
   ): Promise<readonly ChosenRecord[]> {
-    const topic = await this.log.admin.describeTopic(subscription.topic);
-    if (topic === undefined) throw new EventNotFound({ ...(events[0] ?? NOWHERE), index: 0 });
-    const ends = await this.log.admin.offsets(topic.name, 'latest');
+    const names = events.map(({ topic }) => requireTopic(subscription, topic).topic);
+    const logs = new Map<string, TopicLog | undefined>();
+    for (const name of new Set(names)) logs.set(name, await this.logOf(name));
     const found: ChosenRecord[] = [];
     let bytes = 0;
     for (let first = 0; first < events.length; first += READ_AT_ONCE) {
       const part = events.slice(first, first + READ_AT_ONCE);
-      const records = await Promise.all(part.map((chosen) => this.recordAt(topic, ends, chosen)));
+      const records = await Promise.all(
+        part.map((chosen, at) => this.recordAt(logs.get(names[first + at]!), chosen)),
+      );
       for (const [inPart, record] of records.entries()) {
         const index = first + inPart;
-        const chosen = part[inPart] ?? NOWHERE;
+        const { partition, offset } = part[inPart]!;
         const read = record && ReadEvent.of(record);
         if (read === undefined || !isVisible(subscription, read)) {
-          throw new EventNotFound({ ...chosen, index });
+          throw new EventNotFound({ partition, offset, index });
         }
         read.detach();
         bytes += read.bytes;
         if (bytes > MAX_BYTES) throw new ChosenEventsTooLarge(index, MAX_BYTES);
-        const at = { topic: topic.name, topicId: topic.id, ...chosen };
+        const { name, id } = logs.get(names[index]!)!;
+        const at = { topic: name, topicId: id, partition, offset };
         const orderKey = storedOrderKey(read.orderKey);
         const { summary } = await asDelivered(this.decoder, subscription, read);
         found.push({ ...at, orderKey, tenant: read.event.tenant, record: read, summary });
@@ -160,12 +168,17 @@ export class DeliverAgain {
     return found;
   }
 
+  private async logOf(name: string): Promise<TopicLog | undefined> {
+    const topic = await this.log.admin.describeTopic(name);
+    return topic && { ...topic, ends: await this.log.admin.offsets(name, 'latest') };
+  }
+
   private async recordAt(
-    { name, id }: TopicDescription,
-    ends: ReadonlyMap<number, number>,
+    log: TopicLog | undefined,
     { partition, offset }: ChosenEvent,
   ): Promise<LogRecord | undefined> {
-    if (offset >= (ends.get(partition) ?? 0)) return undefined;
+    if (log === undefined || offset >= (log.ends.get(partition) ?? 0)) return undefined;
+    const { name, id } = log;
     return findRecord(this.log, { topic: name, topicId: id, partition, offset }, READ_WITHIN_MS);
   }
 }

@@ -33,8 +33,11 @@ export class ListWaitingEvents {
     const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
       this.store.list(subscriptionUid, count, after),
     );
+    const isOnline = ({ topic, partition }: StoredWaiting): boolean =>
+      !offlinePartitions?.includes(partition) ||
+      partitions.some((each) => each.topic === topic && each.partition === partition);
     const waiting = data
-      .filter(({ partition }) => !offlinePartitions?.includes(partition))
+      .filter(isOnline)
       .map((row) => shown(row, this.nextAttemptAt(subscription, row)));
     const behind = partitions.filter(({ lag }) => lag > 0);
     return { waiting, partitions: behind, offlinePartitions, next: nextCursor };

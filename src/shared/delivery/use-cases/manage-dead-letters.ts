@@ -52,7 +52,7 @@ export class ManageDeadLetters {
    */
   async list({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<DeadLetterPage> {
     const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
-      this.deadLetters.list(subscriptionUid, count, after),
+      this.deadLetters.list(subscriptionUid, count, after, this.namesTopics(subscriptionUid)),
     );
     return { deadLetters: data, next: nextCursor };
   }
@@ -70,7 +70,12 @@ export class ManageDeadLetters {
     const event = toJsonEvent(read.event);
     const headers = showHeaders(applicationHeaders(record));
     if (!fitsReply({ event, headers })) throw new DeadLetterTooLarge(id, position);
-    return { deadLetter: summary, event, headers, debug };
+    const topic = this.namesTopics(subscriptionUid) && { topic: position.topic };
+    return { deadLetter: { ...summary, ...topic }, event, headers, debug };
+  }
+
+  private namesTopics(subscriptionUid: string): boolean {
+    return this.directory.find(subscriptionUid)?.topics !== undefined;
   }
 
   /** An event in the form that its subscription gets. @throws SubscriptionNotFound, RegistryUnavailable */

@@ -123,6 +123,8 @@ const NO_ROOM =
 
 const REPLACED =
   'Its topic was created again, or is on another Kafka. Events that waited in the former topic are lost, and their number is unknown.';
+const ONE_DELETED =
+  'One of its topics was deleted or created again. Events that waited there are lost, and their number is unknown.';
 /** How long that shows in the state. */
 const REPLACED_MS = 3_600_000;
 
@@ -214,11 +216,14 @@ function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
 }
 
 /** Nobody can count what waited in a former topic, so an empty backlog must not look like success. */
-function replacement({ gaps, now }: Observation, { health }: Assessment): Verdict | undefined {
+function replacement(
+  { subscription, gaps, now }: Observation,
+  { health }: Assessment,
+): Verdict | undefined {
   const { lastGap } = health;
   const recent = lastGap && now - Date.parse(lastGap.at) < REPLACED_MS ? lastGap : undefined;
   if (![gaps, recent].some((news) => news?.reasons.includes('deleted'))) return undefined;
-  return verdict('behind', 'topic-replaced', REPLACED);
+  return verdict('behind', 'topic-replaced', subscription.topics ? ONE_DELETED : REPLACED);
 }
 
 /** The first cause wins. A kind's own stall needs a person, even if the endpoint comes back. */

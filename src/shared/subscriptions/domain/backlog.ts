@@ -9,6 +9,8 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 /** What a delivery kind has stored about a subscription. Each kind sets the fields that it has. */
 export interface BacklogFacts {
   readonly uid: string;
+  /** The topic that its positions and counts belong to. A kind with one topic need not set it. */
+  readonly topic?: string | null;
   /** The floor or cursor by partition. A partition without one is at the subscription's start. */
   readonly positions?: Readonly<
     Record<string, readonly [topicId: string, offset: number, leaderEpoch?: number]>
@@ -53,6 +55,29 @@ export interface TopicBounds {
   readonly ends: TopicOffsets | undefined;
 }
 
+/** The progress of a subscription in one topic. */
+export interface TopicReading {
+  readonly state: SubscriptionState;
+  readonly facts: BacklogFacts;
+  readonly bounds: TopicBounds;
+}
+
+/** Adds up the facts of a webhook's topics. The result has no positions. Pure. */
+export function sumOfFacts(all: readonly BacklogFacts[]): Omit<BacklogFacts, 'uid'> {
+  const sum = (field: 'waiting' | 'debounced' | 'retrying' | 'deadLetters'): number =>
+    all.reduce((total, facts) => total + (facts[field] ?? 0), 0);
+  return {
+    waiting: sum('waiting'),
+    debounced: sum('debounced'),
+    retrying: sum('retrying'),
+    deadLetters: sum('deadLetters'),
+    onlyLimitedAt: Math.max(0, ...all.map(({ onlyLimitedAt }) => onlyLimitedAt ?? 0)) || null,
+    failingSince: all[0]?.failingSince,
+    failure: all[0]?.failure,
+    stall: all[0]?.stall,
+  };
+}
+
 /** Where a subscription continues in a partition. */
 export function positionOf(
   state: SubscriptionState,
@@ -92,12 +117,14 @@ export function backlogOf(
   facts: BacklogFacts,
   bounds: TopicBounds,
   health: DeliveryHealth | null = null,
+  parts?: readonly TopicReading[],
 ): Backlog | undefined {
-  const lag = lagOf(state, facts, bounds);
+  const lags = parts?.map((part) => lagOf(part.state, part.facts, part.bounds));
+  const lag = lags?.reduce((sum, each) => sum + each) ?? lagOf(state, facts, bounds);
   const waiting = facts.waiting ?? 0;
   const deadLetters = facts.deadLetters ?? 0;
   if (lag + waiting + deadLetters === 0 && health === null) return undefined;
   const takesAll = state.tenant === null && state.filters.every(({ filter }) => filter === null);
   const undelivered = { events: waiting + (takesAll ? lag : 0), isExact: takesAll || lag === 0 };
-  return { uid: facts.uid, undelivered, lag, waiting, deadLetters, health };
+  return { uid: facts.uid, undelivered, lag, ...(lags && { lags }), waiting, deadLetters, health };
 }

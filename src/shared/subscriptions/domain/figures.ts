@@ -1,5 +1,5 @@
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
-import { lagOf, type TopicBounds } from './backlog.js';
+import { lagOf, type TopicBounds, type TopicReading } from './backlog.js';
 import type { Observation } from './assess-health.js';
 
 /** What the last check of health has measured of a subscription. Undefined: it is unknown. */
@@ -18,10 +18,13 @@ export interface Figures {
 export function figuresOf(
   { subscription, facts, wait, now, bounds }: Observation & { readonly bounds: TopicBounds },
   health: DeliveryHealth | undefined,
+  parts: readonly TopicReading[] = [{ state: subscription, facts, bounds }],
 ): Figures {
   const { kind, status } = subscription;
-  const lag = facts.isOnlyWatched ? 0 : lagOf(subscription, facts, bounds);
-  const isLagKnown = bounds.ends !== undefined || status === 'broken';
+  const lag = facts.isOnlyWatched
+    ? 0
+    : parts.reduce((sum, part) => sum + lagOf(part.state, part.facts, part.bounds), 0);
+  const isLagKnown = parts.every((part) => part.bounds.ends !== undefined) || status === 'broken';
   const oldestAt = wait.oldestAt ?? (wait.isComplete ? now : undefined);
   return {
     backlog: isLagKnown ? lag + (facts.waiting ?? 0) : undefined,

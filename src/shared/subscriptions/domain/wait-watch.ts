@@ -62,7 +62,21 @@ function lifeOf({ sample, range }: Place, retention: Retention | undefined, now:
   return { at, losesAt: at + keptMs };
 }
 
-/** Follows the positions of one subscription from check to check. Pure. */
+/** The wait of a subscription in two topics together. Pure. */
+export function longerWait(one: Wait, other: Wait): Wait {
+  const earlier = (field: keyof Times | 'offlineSince'): number | null =>
+    (one[field] ?? Infinity) < (other[field] ?? Infinity) ? one[field] : other[field];
+  return {
+    oldestAt: earlier('oldestAt'),
+    unmovedSince: earlier('unmovedSince'),
+    losesAt: earlier('losesAt'),
+    expiringAt: earlier('expiringAt'),
+    offlineSince: earlier('offlineSince'),
+    isComplete: one.isComplete && other.isComplete,
+  };
+}
+
+/** Follows the positions of one subscription in one topic from check to check. Pure. */
 export class WaitWatch {
   standings: readonly Standing[] = [];
   private delayed: readonly PassedPlace[] = [];

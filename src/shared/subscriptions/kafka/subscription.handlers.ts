@@ -68,7 +68,8 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
 
     @HandlesRequest(requests.gaps)
     gaps(@Payload() request: PageRequest): Promise<GapPage> {
-      return this.gapList.page(request);
+      const topics = this.directory.find(request.subscriptionUid)?.topics;
+      return this.gapList.page(request, topics !== undefined);
     }
 
     @HandlesRequest(requests.seek)

@@ -70,13 +70,14 @@ export async function recordGaps(
          FROM touched) AS parts
        GROUP BY subscription_uid, topic, partition, topic_id, reason
      ), noted AS (
-       INSERT INTO new_gaps (subscription_uid, reason, events)
-       SELECT subscription_uid, reason, sum(events) FROM (
-         SELECT subscription_uid, partition, reason, 1 AS gaps, false AS is_ahead,
+       INSERT INTO new_gaps (subscription_uid, topic, reason, events)
+       SELECT subscription_uid, topic, reason, sum(events) FROM (
+         SELECT subscription_uid, topic, partition, reason, 1 AS gaps, false AS is_ahead,
            upper(doubled) / 2 - lower(doubled) / 2 AS events FROM joined
-         UNION ALL SELECT subscription_uid, partition, reason, -1, is_ahead, from_offset - to_offset
+         UNION ALL
+         SELECT subscription_uid, topic, partition, reason, -1, is_ahead, from_offset - to_offset
          FROM touched) AS changes
-       GROUP BY subscription_uid, partition, reason
+       GROUP BY subscription_uid, topic, partition, reason
        HAVING sum(events) > 0 OR sum(gaps) > 0 OR (reason = 'truncated' AND NOT bool_or(is_ahead))
      )
      INSERT INTO gaps (id, at,
@@ -110,11 +111,14 @@ export class GapList {
   constructor(private readonly dataSource: DataSource) {}
 
   /** A page of a subscription's gaps, oldest first. @throws CursorInvalid, DatabaseUnavailable */
-  async page({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<GapPage> {
+  async page(
+    { subscriptionUid, limit, after: cursor }: PageRequest,
+    namesTopics = false,
+  ): Promise<GapPage> {
     const page = await readPage({ limit, cursor }, byInteger('id'), (count, id = 0) =>
       this.dataSource.query<GapRow[]>(
         `SELECT id, partition, from_offset::float8 AS "fromOffset", to_offset::float8 AS "toOffset",
-           reason, at
+           reason, at ${namesTopics ? ', topic' : ''}
          FROM gaps
          WHERE subscription_uid = $1 AND id > $2::bigint ORDER BY id LIMIT $3`,
         [subscriptionUid, id, count],

@@ -20,6 +20,8 @@ export interface StoredHealth {
 export interface NewGap {
   readonly id: string;
   readonly uid: string;
+  /** Null: an earlier version has noted it. */
+  readonly topic?: string | null;
   readonly reason: GapReason;
   readonly events: number;
 }
@@ -49,7 +51,7 @@ export class HealthStore {
   /** Call it after `find`: then `save` fails if another process has announced one of them. */
   newGaps(uids: readonly string[]): Promise<readonly NewGap[]> {
     return this.dataSource.query(
-      `SELECT id, subscription_uid AS uid, reason, events::float8 FROM new_gaps
+      `SELECT id, subscription_uid AS uid, topic, reason, events::float8 FROM new_gaps
        WHERE subscription_uid = ANY ($1::uuid[])`,
       [uids],
     );

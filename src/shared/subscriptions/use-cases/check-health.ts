@@ -11,7 +11,7 @@ import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { figuresOf, type Figures } from '../domain/figures.js';
 import { healthOf } from '../domain/health.js';
 import { assessHealth, standstills, type HealthLimits } from '../domain/assess-health.js';
-import { gapAt, WaitWatch } from '../domain/wait-watch.js';
+import { gapAt, longerWait, WaitWatch } from '../domain/wait-watch.js';
 import { EventSampler } from '../health/event-sampler.js';
 import { HEALTH_LIMITS } from '../health/health-limits.js';
 import { HealthSignals } from '../health/health-signals.js';
@@ -19,7 +19,7 @@ import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { SubscriptionGauges } from '../metrics/subscription-gauges.js';
 import { HealthStore, type NewGap, type StoredHealth } from '../persistence/health.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
-import { PAGE_SIZE, ReadBacklogs, type BacklogReading } from './read-backlogs.js';
+import { PAGE_SIZE, partsOf, ReadBacklogs, type BacklogReading } from './read-backlogs.js';
 
 /** Nest injection token of the domain event that reports the health of a kind's subscriptions. */
 export const HEALTH_REPORTED = Symbol('HealthReported');
@@ -51,7 +51,8 @@ interface Assessed {
  */
 @Injectable()
 export class CheckHealth {
-  private readonly watches = new Map<string, WaitWatch>();
+  /** By the subscription's uid, and then by topic. */
+  private readonly watches = new Map<string, Map<string, WaitWatch>>();
   /** Healthy and caught up at the last check. A changed subscription is another object. */
   private resting = new WeakSet<SubscriptionState>();
   /** Healthy queues without messages, which rest only while their topics have these ends. */
@@ -131,27 +132,32 @@ export class CheckHealth {
       const { state, facts, bounds } = reading;
       this.gauges.set(state.uid, figures);
       const isHealthy = healthOf(state, figures.health).state === 'healthy';
-      if (isHealthy && this.watches.get(state.uid)?.isCaughtUp(state, facts))
+      const watched = this.watchedOf(reading);
+      if (isHealthy && watched.every((part) => part.watch.isCaughtUp(part.state, part.facts)))
         this.resting.add(state);
-      else if (isHealthy && bounds.ends && this.watches.get(state.uid)?.isEmptyQueue(state, facts))
+      else if (isHealthy && bounds.ends && watched[0]?.watch.isEmptyQueue(state, facts))
         this.emptyAt.set(state, bounds.ends);
     }
   }
 
-  private watchOf({ state, stored }: BacklogReading): WaitWatch {
-    const reason = stored?.assessment.health.reason;
-    const watch = this.watches.get(state.uid) ?? new WaitWatch(standstills.has(reason));
-    this.watches.set(state.uid, watch);
-    return watch;
+  /** The parts of a reading, each with its watch. */
+  private watchedOf(reading: BacklogReading) {
+    const wasStalled = standstills.has(reading.stored?.assessment.health.reason);
+    const watches = this.watches.get(reading.state.uid) ?? new Map<string, WaitWatch>();
+    this.watches.set(reading.state.uid, watches);
+    return partsOf(reading).map((part) => {
+      const { topic } = part.state;
+      const watch = watches.get(topic) ?? new WaitWatch(wasStalled);
+      watches.set(topic, watch);
+      return { ...part, topic, watch };
+    });
   }
 
   private async observe(readings: readonly BacklogReading[]): Promise<void> {
     const now = this.clock.now().getTime();
     for (const reading of readings)
       if (!hasPosition(reading)) this.watches.delete(reading.state.uid);
-    const watched = readings
-      .filter(hasPosition)
-      .map((reading) => ({ ...reading, topic: reading.state.topic, watch: this.watchOf(reading) }));
+    const watched = readings.filter(hasPosition).flatMap((reading) => this.watchedOf(reading));
     for (const { state, facts, bounds, topic, watch } of watched)
       watch.observe(
         state,
@@ -183,8 +189,10 @@ export class CheckHealth {
     const now = this.clock.now().getTime();
     const { maxPending } = this.adapter;
     return readings.map((reading) => {
-      const { uid, topic } = reading.state;
-      const wait = this.watchOf(reading).wait(this.sampler.retentionOf(topic), now);
+      const { uid } = reading.state;
+      const wait = this.watchedOf(reading)
+        .map(({ topic, watch }) => watch.wait(this.sampler.retentionOf(topic), now))
+        .reduce(longerWait);
       const found = newGaps.get(uid)!;
       const seen = {
         ...reading,
@@ -196,7 +204,7 @@ export class CheckHealth {
       };
       const assessed = assessHealth(seen, reading.stored?.assessment, this.limits);
       const change = assessed && changeOf(reading, assessed, found, now);
-      const figures = figuresOf(seen, (change ?? reading.stored)?.assessment.health);
+      const figures = figuresOf(seen, (change ?? reading.stored)?.assessment.health, reading.parts);
       return { reading, change, figures };
     });
   }

@@ -10,6 +10,7 @@ import {
   type DeliveryStatuses,
   type DeliveryStatusRequest,
 } from '#kafka/contracts/delivery-status.js';
+import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import { backlogOf } from '../domain/backlog.js';
 import { ownStats } from '../domain/own-stats.js';
 import { ALL_DELIVERED } from '../domain/undelivered.js';
@@ -81,10 +82,14 @@ export class InspectSubscriptions {
     const { directory } = this;
     await this.adapter.saveResults?.(request);
     const rows = await this.store.statusRows(request);
-    if (rows.some(({ uid }) => directory.find(uid) === undefined)) await directory.caughtUp();
+    const viewOf = (uid: string) => {
+      const state = directory.find(uid);
+      return state && inTopic(state, request.topic);
+    };
+    if (rows.some(({ uid }) => viewOf(uid) === undefined)) await directory.caughtUp();
     const statuses: Record<string, DeliveryStatus> = {};
     for (const row of rows) {
-      const subscription = directory.find(row.uid);
+      const subscription = viewOf(row.uid);
       if (subscription === undefined) continue;
       statuses[row.uid] = {
         ...(await this.adapter.statusOf(subscription, request, row)),
@@ -104,8 +109,8 @@ export class InspectSubscriptions {
       .sort((a, b) => (a.uid < b.uid ? -1 : 1));
     const page = remaining.slice(0, PAGE_SIZE);
     const backlogs = (await this.read.execute(page)).flatMap(
-      ({ state, facts, bounds, stored }) =>
-        backlogOf(state, facts, bounds, stored?.assessment.health) ?? [],
+      ({ state, facts, bounds, stored, parts }) =>
+        backlogOf(state, facts, bounds, stored?.assessment.health, parts) ?? [],
     );
     return { backlogs, next: remaining.length > PAGE_SIZE ? page.at(-1)!.uid : null };
   }

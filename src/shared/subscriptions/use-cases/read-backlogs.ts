@@ -1,8 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { groupBy } from '#common/collections/group-by.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { BacklogFacts, TopicBounds } from '../domain/backlog.js';
+import { sumOfFacts, type BacklogFacts, type TopicReading } from '../domain/backlog.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { HealthStore, type StoredHealth } from '../persistence/health.store.js';
 import { KindStore } from '../persistence/kind.store.js';
@@ -11,12 +13,15 @@ import { KindStore } from '../persistence/kind.store.js';
 export const PAGE_SIZE = 1_000;
 
 /** What Postgres and Kafka know about the progress of a subscription. */
-export interface BacklogReading {
-  readonly state: SubscriptionState;
-  readonly facts: BacklogFacts;
-  readonly bounds: TopicBounds;
+export interface BacklogReading extends TopicReading {
   readonly stored: StoredHealth | undefined;
+  /** Of a webhook with `topics`. Only these have its positions. */
+  readonly parts?: readonly TopicReading[];
 }
+
+/** A reading, topic by topic. */
+export const partsOf = (reading: BacklogReading): readonly TopicReading[] =>
+  reading.parts ?? [reading];
 
 /** Reads the progress of many subscriptions, with a fixed number of requests. */
 @Injectable()
@@ -30,7 +35,7 @@ export class ReadBacklogs {
 
   /** @throws LogUnavailable, DatabaseUnavailable */
   async execute(page: readonly SubscriptionState[]): Promise<readonly BacklogReading[]> {
-    const topics = [...new Set(page.map(({ topic }) => topic))];
+    const topics = [...new Set(page.flatMap(topicViews).map(({ topic }) => topic))];
     const uids = page.map(({ uid }) => uid);
     // The health comes first, so that an assessment of older facts cannot replace a newer one.
     const health = await this.health.find(uids);
@@ -39,13 +44,23 @@ export class ReadBacklogs {
       this.log.admin.offsetsOfTopics(topics, 'earliest'),
       this.log.admin.offsetsOfTopics(topics, 'latest'),
     ]);
-    const byUid = new Map((await this.store.backlogs(uids)).map((facts) => [facts.uid, facts]));
+    const byUid = groupBy(await this.store.backlogs(uids), ({ uid }) => uid);
     const decoding = await this.decoding.facts(uids);
-    return page.map((state) => ({
+    const readingOf = (state: SubscriptionState, facts?: Partial<BacklogFacts>) => ({
       state,
-      facts: { uid: state.uid, ...byUid.get(state.uid), ...decoding.get(state.uid) },
+      facts: { uid: state.uid, ...facts, ...decoding.get(state.uid) },
       bounds: { starts: starts.get(state.topic), ends: ends.get(state.topic) },
       stored: health.get(state.uid),
-    }));
+    });
+    return page.map((state) => {
+      const rows = byUid.get(state.uid) ?? [];
+      const readingIn = (view: SubscriptionState) =>
+        readingOf(
+          view,
+          rows.find(({ topic }) => !topic || topic === view.topic),
+        );
+      if (!state.topics) return readingIn(state);
+      return { ...readingOf(state, sumOfFacts(rows)), parts: topicViews(state).map(readingIn) };
+    });
   }
 }

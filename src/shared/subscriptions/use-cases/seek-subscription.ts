@@ -9,6 +9,7 @@ import type {
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { recording } from '#shared/telemetry/audit/record-action.js';
 import { soughtPartitions } from '../domain/operation.js';
+import { requireTopic } from '../domain/require-topic.js';
 import { KIND_ADAPTER, type KindAdapter, type Seek } from '../kind-adapter.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { SubscriptionNotFound } from '../subscription.errors.js';
@@ -22,10 +23,10 @@ export class SeekSubscription {
     private readonly unitOfWork: UnitOfWork,
   ) {}
 
-  /** @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable */
+  /** @throws SubscriptionNotFound, TopicRequired, LogUnavailable, DatabaseUnavailable */
   async execute({ dryRun, ...seek }: SeekRequest): Promise<SeekReply> {
     if (!dryRun) return this.start({ ...seek, type: 'seek' });
-    return this.positionsOf(await this.directory.require(seek.subscriptionUid), seek.offsets);
+    return this.positionsOf(await this.viewOf(seek), seek.offsets);
   }
 
   /** Starts the operation. @throws the errors of `execute` */
@@ -33,12 +34,16 @@ export class SeekSubscription {
     audit,
     ...seek
   }: Omit<Seek, 'onStart'> & Pick<SeekRequest, 'audit'>): Promise<StartedSeek> {
-    const subscription = await this.directory.require(seek.subscriptionUid);
+    const subscription = await this.viewOf(seek);
     const positions = await this.positionsOf(subscription, seek.offsets);
     const onStart = audit && recording(this.unitOfWork, audit);
     const operation = await this.adapter.seek(subscription, { ...seek, onStart });
     if (operation === undefined) throw new SubscriptionNotFound(subscription.id);
     return { ...operation, ...positions };
+  }
+
+  private async viewOf({ subscriptionUid, topic }: Pick<Seek, 'subscriptionUid' | 'topic'>) {
+    return requireTopic(await this.directory.require(subscriptionUid), topic);
   }
 
   private async positionsOf(

@@ -62,7 +62,7 @@ function rangesOf({ numbers, names }: OpenGroup): readonly AttemptRange[] {
   return ranges;
 }
 
-/** The attempts of one subscription. */
+/** The attempts of one subscription in one topic. */
 class SubscriptionTally {
   /** By the name of a queue's worker, and then by partition, with holes. */
   private readonly open = new Map<string | undefined, OpenGroup[][]>();
@@ -163,10 +163,12 @@ export class AttemptTally implements AttemptRecorder, ReportSource {
   }
 
   private tallyOf(subscription: ReportedSubscription): SubscriptionTally {
-    let tally = this.tallies.get(subscription.uid);
+    const { uid, topics, topicUid } = subscription;
+    const key = topics ? uid + topicUid : uid;
+    let tally = this.tallies.get(key);
     if (tally === undefined) {
       tally = new SubscriptionTally(subscription);
-      this.tallies.set(subscription.uid, tally);
+      this.tallies.set(key, tally);
     }
     return tally;
   }

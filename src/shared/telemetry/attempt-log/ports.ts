@@ -3,7 +3,10 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { AttemptRange } from './attempt-ranges.js';
 
 /** What a report says about a subscription. */
-export type ReportedSubscription = Pick<SubscriptionState, 'uid' | 'topicUid' | 'tenant'>;
+export type ReportedSubscription = Pick<
+  SubscriptionState,
+  'uid' | 'topicUid' | 'topics' | 'tenant'
+>;
 
 /** Records attempts for the attempt log. It never waits and never throws. */
 export interface AttemptRecorder {

@@ -25,6 +25,7 @@ import { AddOffsetHistory1798243820000 } from '#shared/subscriptions/persistence
 import { AddMixedOffsets1798244080000 } from '#shared/subscriptions/persistence/migrations/1798244080000-add-mixed-offsets.js';
 import { CountSkipped1798243780000 } from '#shared/subscriptions/persistence/migrations/1798243780000-count-skipped.js';
 import { NameAssessments1798243620003 } from '#shared/subscriptions/persistence/migrations/1798243620003-name-assessments.js';
+import { NameTopicsOfNewGaps1798244140001 } from '#shared/subscriptions/persistence/migrations/1798244140001-name-topics-of-new-gaps.js';
 import { freshDatabase } from '../../../support/fresh-database.js';
 
 /** Kafka's id of the topic's present incarnation. */
@@ -52,6 +53,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
       CountSkipped1798243780000,
       AddOffsetHistory1798243820000,
       AddMixedOffsets1798244080000,
+      NameTopicsOfNewGaps1798244140001,
     ],
   };
   await migrateSchema(database.url, schema);

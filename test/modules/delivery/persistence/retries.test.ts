@@ -42,7 +42,7 @@ describe('requested retries', () => {
     const ask = (rowIds: readonly number[] | null = null) =>
       retries.ask(
         { id: randomUUID(), subscriptionUid: uid, type: 'retry' },
-        partition!.topic,
+        [partition!.topic],
         rowIds,
       );
     const asked = async (id: string) => {

@@ -68,7 +68,7 @@ describe('requested seeks', () => {
   it('end waiting events and their requested retries, but nothing that is sent on request', async () => {
     const { uid, partition, ownerEpoch, row, seek } = await sought(4);
     const operation = { id: randomUUID(), subscriptionUid: uid, type: 'retry' } as const;
-    await new RequestedRetryStore(schema.dataSource).ask(operation, partition.topic, null);
+    await new RequestedRetryStore(schema.dataSource).ask(operation, [partition.topic], null);
     expect(await store.seek({ seek, ownerEpoch, row, passed })).toMatchObject([{ offset: 2 }]);
     expect(await store.seeks([partition])).toEqual([]);
     expect(await find(operation.id)).toMatchObject({

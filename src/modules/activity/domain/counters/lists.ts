@@ -2,6 +2,7 @@ import { contains, type Sorting } from '#common/collections/sorted-page.js';
 import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { Health, HealthState } from '#kafka/contracts/health.contracts.js';
 import { originOf } from '#kafka/contracts/stored-url.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { severity } from './attention.js';
 import { addFlows, NO_FLOW, type Flow } from './counts.js';
@@ -40,8 +41,11 @@ export const targetOf = (subscription: SubscriptionState): string | null =>
 
 /** Whether the id, name, topic, tenant, webhook's origin or files' URL contains a text, in any case. */
 export function isFoundBy(subscription: SubscriptionState, text: string): boolean {
-  const { id, name, topic, tenant } = subscription;
-  return contains([id, name, topic, tenant, urlOf(subscription)].join('\n'), text);
+  const { id, name, tenant } = subscription;
+  return contains(
+    [id, name, ...subscribedTopics(subscription), tenant, urlOf(subscription)].join('\n'),
+    text,
+  );
 }
 
 /** A subscription with what its list is sorted by. Null: unknown. */

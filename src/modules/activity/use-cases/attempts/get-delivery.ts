@@ -2,8 +2,9 @@ import { Injectable } from '@nestjs/common';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { messageId } from '#common/events/message-id.js';
-import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import type { ChosenEvent, EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
+import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
 import { namesOf } from '#shared/telemetry/attempt-log/event-names.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
@@ -37,8 +38,12 @@ export class GetDelivery {
    * @throws SubscriptionForbidden, SubscriptionNotFound, DeliveryNotFound, LogUnavailable,
    *   RegistryUnavailable
    */
-  async execute(principal: Principal, id: string, chosen: ChosenEvent): Promise<Delivery> {
-    const subscription = await this.subscriptions.require(principal, id);
+  async execute(
+    principal: Principal,
+    id: string,
+    { topic: named, ...chosen }: EventInTopic,
+  ): Promise<Delivery> {
+    const subscription = requireTopic(await this.subscriptions.require(principal, id), named);
     const { uid, topic, kind } = subscription;
     if (kind !== 'webhook') throw new SubscriptionNotFound(id, 'webhook');
     const position = { topic, topicId: this.subscriptions.topicIdOf(subscription), ...chosen };

@@ -9,7 +9,9 @@ import {
 import { CursorInvalid, RequestInvalid } from '#common/http/request-errors.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
+import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
 import { keptName, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor, withVisibleDebugInfo } from '#shared/auth/permissions.js';
@@ -23,7 +25,7 @@ import {
   type FoundAttempt,
   type Selection,
 } from '../../domain/attempts/attempt-pack.js';
-import type { Attempt, EventOffset } from '../../domain/attempts/attempt.js';
+import type { Attempt } from '../../domain/attempts/attempt.js';
 import { AttemptStore, type ScannedPacks } from '../../persistence/attempt.store.js';
 import { NamesInTopics } from '../../reading/names-in-topics.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
@@ -38,7 +40,9 @@ export interface AttemptFilter extends Partial<EventNames> {
 }
 
 /** A page of attempts, each with the id of its subscription. */
-export interface AttemptPage extends Page<Attempt & { readonly subscription: string }> {
+export interface AttemptPage extends Page<
+  Attempt & { readonly subscription: string; readonly topic?: string }
+> {
   readonly completeSince: string | null;
 }
 
@@ -104,14 +108,15 @@ export class ListAttempts {
     caller: Caller,
     id: string,
     filter: AttemptFilter,
-    event: Omit<EventOffset, 'topicId'> | undefined,
+    event: EventInTopic | undefined,
   ): Promise<AttemptPage> {
     const subscription = await this.subscriptions.require(caller.principal, id);
     const selection = { ...selectionOf(filter), offset: event?.offset };
     if (selection.names !== undefined && subscription.kind !== 'webhook')
       throw new RequestInvalid('Only webhooks can be searched by type, eventId or messageId.');
     if (event === undefined) return this.list(caller, [subscription], filter);
-    const position = { ...event, topicId: this.subscriptions.topicIdOf(subscription) };
+    const view = requireTopic(subscription, event.topic);
+    const position = { ...event, topicId: this.subscriptions.topicIdOf(view) };
     const around = await this.store.packsAround(position, [subscription.uid], MAX_OF_EVENT);
     const statuses = statusesOf(filter.status);
     const packs = around.filter(({ facts }) => statuses.includes(facts.status));
@@ -163,6 +168,9 @@ export class ListAttempts {
     return {
       data: found.map((each) => ({
         subscription: each.subscription.id,
+        ...(each.subscription.topics && {
+          topic: this.subscriptions.topicNameOf(each.subscription, each.pack.facts.topicId),
+        }),
         ...withVisibleDebugInfo(caller.principal, attemptOf(each, names?.get(each))),
       })),
       nextCursor,

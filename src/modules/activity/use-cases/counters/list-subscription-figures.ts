@@ -10,6 +10,7 @@ import {
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { Health, HealthState } from '#kafka/contracts/health.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionKind,
@@ -113,7 +114,7 @@ export class ListSubscriptionFigures {
     const subscriptions = [...this.table.values()].filter(
       (each) =>
         seesSubscription(principal, each) &&
-        passes(each.topic, request.topic) &&
+        subscribedTopics(each).some((topic) => passes(topic, request.topic)) &&
         passes(each.tenant, request.tenant) &&
         passes(each.kind, request.kind) &&
         (request.q === undefined || isFoundBy(each, request.q)),

@@ -10,6 +10,7 @@ import {
 } from '#common/collections/sorted-page.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { subscribedTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
@@ -66,7 +67,12 @@ export class ListTopicFigures {
     const { topics, subscriptions, perTopic } = this.select.execute(principal);
     const from = minuteOf(this.clock.now().getTime()) - LIST_MINUTES + 1;
     const flows = await this.counters.bySubject(perTopic, from);
-    const subscribers = groupBy(subscriptions, ({ topicUid }) => topicUid);
+    const subscribers = groupBy(
+      subscriptions
+        .flatMap(topicViews)
+        .filter((view) => subscribedTopics(view).includes(view.topic)),
+      ({ topicUid }) => topicUid,
+    );
     const rows = topics
       .filter(({ name }) => contains(name, request.q))
       .map((topic) => ({

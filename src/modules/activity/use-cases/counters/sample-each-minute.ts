@@ -3,6 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionState,
@@ -65,8 +66,9 @@ export class SampleEachMinute {
     const { backlogs, unavailable } = await this.survey.execute(subscriptions, 'fresh');
     const increments = new Increments();
     for (const subscription of subscriptions) {
-      const lag = backlogs.get(subscription.uid)?.lag ?? 0;
-      if (lag > 0) increments.toSubscription(subscription, minute, { lag });
+      const { lag = 0, lags = [lag] } = backlogs.get(subscription.uid) ?? {};
+      for (const [index, view] of topicViews(subscription).entries())
+        if (lags[index]) increments.toSubscription(view, minute, { lag: lags[index] });
     }
     await this.samples.saveLag(minute, unavailable, increments);
   }

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionState,
@@ -47,7 +48,7 @@ export class SelectCounters {
     const subscriptions = [...this.subscriptions.values()].filter(
       (each) =>
         seesSubscription(principal, each) &&
-        each.topic === (topic ?? each.topic) &&
+        (topic === undefined || subscribedTopics(each).includes(topic)) &&
         each.id === (subscription ?? each.id),
     );
     const names =

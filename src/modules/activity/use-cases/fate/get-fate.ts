@@ -5,6 +5,7 @@ import { messageId } from '#common/events/message-id.js';
 import { recordTime } from '#common/events/record-time.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionState,
@@ -94,9 +95,9 @@ export class GetFate {
 
   /** The subscriptions of a topic that the caller may see. */
   subscriptionsOf(principal: Principal, topicUid: string): readonly SubscriptionState[] {
-    return [...this.table.values()].filter(
-      (each) => each.topicUid === topicUid && seesSubscription(principal, each),
-    );
+    return [...this.table.values()]
+      .flatMap(topicViews)
+      .filter((each) => each.topicUid === topicUid && seesSubscription(principal, each));
   }
 
   /** Reads the event, and waits for new subscriptions. @throws like `execute` */

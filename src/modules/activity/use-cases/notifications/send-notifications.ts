@@ -7,6 +7,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord } from '#common/events/codec/to-record.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionState,
@@ -73,7 +74,8 @@ export class SendNotifications {
       if (!('subscriptionUid' in incident)) return [reportedNotificationOf(incident)];
       const subscription = this.subscriptions.get(incident.subscriptionUid);
       // A notification about the topic's own subscription would fail there, and raise the next.
-      if (subscription === undefined || subscription.topic === topic.name) return [];
+      if (subscription === undefined || subscribedTopics(subscription).includes(topic.name))
+        return [];
       return [notificationOf(incident, subscription)];
     });
     await this.publishMissing(topic.name, events);

@@ -69,7 +69,12 @@ export class PullDelivery implements DeliveryMode {
     const { recorder } = this.reporter;
     const onDeadLetters = (uid: string): void => this.onDeadLetters?.(uid);
     const own = { policies, onDeadLetters, delayedRows, deadLetters, counts, recorder };
-    return new PullSubscriber(state, { ...services, ...own, admin: this.eventLog.admin });
+    return new PullSubscriber(state, {
+      ...services,
+      countsOf: () => counts,
+      ...own,
+      admin: this.eventLog.admin,
+    });
   };
 
   watch(engine: DeliveryEngine): void {

@@ -37,7 +37,7 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
       recorder: this.reporter.recorder,
       targets,
       listener: this,
-      counts: this.metrics.of(state.topic),
+      countsOf: (topic) => this.metrics.of(topic),
       attempts: quotas.of('webhook_requests'),
       extraAttempts: quotas.of('webhook_growth'),
       shareQueues,

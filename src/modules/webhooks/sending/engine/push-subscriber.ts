@@ -3,7 +3,6 @@ import { ownedBy, type Holder, type Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
-import { countDelivered } from '#shared/delivery/engine/attempt-entry.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import {
   RECHECK_MS,
@@ -23,14 +22,14 @@ import type {
   FailedOutcome,
   PushPolicy,
 } from './ports.js';
-import { entriesOfRequest } from './request-entries.js';
+import { countRequest, entriesOfRequest } from './request-entries.js';
 import type { ShareQueues } from './share-queues.js';
 
 /** The webhook subscribers of a process share these services. */
 export interface PushServices extends SubscriberServices {
   readonly targets: DeliveryTargets;
   readonly listener: DeliveryListener;
-  readonly counts: DeliveryCounts;
+  readonly countsOf: (topic: string) => DeliveryCounts;
   /** Running attempts of all subscribers. */
   readonly attempts: Quota;
   /** Counts only the attempts above each subscriber's initial concurrency limit. */
@@ -260,7 +259,7 @@ export class PushSubscriber extends Subscriber {
   /** Loads the delivery's record. Returns undefined if the delivery can be sent at once. */
   protected prepare(owned: SubscriberLane, delivery: Delivery): Promise<void> | undefined {
     owned.dropStaleRecord(delivery, delivery.startedAt);
-    return this.decoding.isLoaded(delivery)
+    return owned.decoding.isLoaded(delivery)
       ? undefined
       : this.services.records.load(owned, delivery);
   }
@@ -288,7 +287,7 @@ export class PushSubscriber extends Subscriber {
   protected maySendNow(owned: SubscriberLane, delivery: Delivery): boolean {
     if (!owned.mayDeliver || this.halted || this.gone) return false;
     if (this.breaker.state !== 'closed' && delivery !== this.probe) return false;
-    if (!this.membersOf(delivery).every((member) => this.decoding.isLoaded(member))) return false;
+    if (!this.membersOf(delivery).every((member) => owned.decoding.isLoaded(member))) return false;
     const mono = this.services.clock.monotonicMs();
     if (mono < this.holdUntil) return false;
     // Attempts that all waited for a slow database would otherwise exceed the rate together.
@@ -315,12 +314,12 @@ export class PushSubscriber extends Subscriber {
     const { recorder, clock } = this.services;
     const at = clock.now().getTime();
     const members = this.membersOf(delivery);
-    this.countAttempt(members, outcome, at);
+    countRequest(this.services.countsOf(owned.state.topic), { owned, at }, members, outcome);
     if (recorder === undefined) return this.applyOutcome(owned, delivery, outcome);
     const isProbe = delivery === this.probe;
     const end = {
       recorder,
-      subscription: this.state,
+      subscription: owned.state,
       owned,
       at,
       tookMs,
@@ -330,20 +329,6 @@ export class PushSubscriber extends Subscriber {
     const entries = entriesOfRequest(end, members, outcome);
     this.applyOutcome(owned, delivery, outcome);
     for (const entry of entries) entry.record();
-  }
-
-  private countAttempt(members: readonly Delivery[], outcome: AttemptOutcome, at: number): void {
-    const { counts } = this.services;
-    if (outcome.outcome !== 'delivered' || outcome.rejected?.all) {
-      counts.failedAttempts += 1;
-      return;
-    }
-    counts.succeededAttempts += 1;
-    for (let index = 0; index < members.length; index += 1) {
-      if (outcome.rejected?.indexes.has(index)) continue;
-      countDelivered(counts, members[index]!, at);
-      this.decoding.handedOut(members[index]!.record);
-    }
   }
 
   /** The deliveries that the request of a taken delivery contains. */
@@ -367,7 +352,7 @@ export class PushSubscriber extends Subscriber {
       case 'refused':
         this.abandon(delivery);
         owned.lane.outcomes.deadLetter(delivery, outcome.error);
-        this.services.counts.deadLetters += 1;
+        this.services.countsOf(owned.state.topic).deadLetters += 1;
     }
   }
 
@@ -428,7 +413,7 @@ export class PushSubscriber extends Subscriber {
     const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
     if (pause !== undefined) return owned.lane.outcomes.retry(delivery, pause, error);
     owned.lane.outcomes.deadLetter(delivery, error);
-    this.services.counts.deadLetters += 1;
+    this.services.countsOf(owned.state.topic).deadLetters += 1;
   }
 
   protected requestedRetryFailed(

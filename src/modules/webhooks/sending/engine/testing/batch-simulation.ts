@@ -112,7 +112,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
         policyOf: () => this.policy,
       },
       listener: { attempted: ignore, gone: async () => undefined },
-      counts: new DeliveryCounts(),
+      countsOf: () => new DeliveryCounts(),
       attempts: new Quota(Infinity),
       shareQueues: new ShareQueues(),
       accepts: { pause: undefined },

@@ -1,0 +1,89 @@
+import type { DataSource, EntityManager } from 'typeorm';
+
+import { notingDeadLetters } from '#shared/delivery/persistence/new-dead-letters.js';
+import { stepsOf, type EndedRetry } from '#shared/delivery/persistence/requested-retries.js';
+import { failedStep } from '#shared/delivery/persistence/seeks.js';
+import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
+import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
+
+/** A topic in which a webhook had a lane or waiting events at a time of the database. */
+export interface UsedTopic {
+  readonly uid: string;
+  readonly topic: string;
+  readonly at: string;
+}
+
+const OWN = `subscription_uid = $1 AND topic = $2`;
+/** Newer rows may belong to a new topic of the same name. */
+const WAITING = `${OWN} AND state <> 'dead' AND updated_at <= $3`;
+
+/** Ends the work of webhooks in topics that were deleted. */
+export class DeletedTopicStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /** The topics in which these webhooks have unfinished work. */
+  usedBy(uids: readonly string[]): Promise<readonly UsedTopic[]> {
+    return this.dataSource.query(
+      `SELECT subscription_uid AS uid, topic, now()::text AS at FROM (
+         SELECT subscription_uid, topic FROM lanes
+         UNION SELECT subscription_uid, topic FROM seeks
+         UNION SELECT subscription_uid, topic FROM pending_records WHERE state <> 'dead') AS used
+       WHERE subscription_uid = ANY ($1::uuid[])`,
+      [uids],
+    );
+  }
+
+  /**
+   * Replaces the lanes by gaps. Failed events whose rows have their records become dead letters.
+   * Operations count what they waited for as failed. Repeating it is safe.
+   */
+  end(used: UsedTopic): Promise<void> {
+    const { uid, topic, at } = used;
+    return this.dataSource.transaction(async (manager) => {
+      await keepSubscriptions(manager);
+      await manager.query(
+        `SELECT FROM partition_floors WHERE topic = $1 ORDER BY partition FOR NO KEY UPDATE`,
+        [topic],
+      );
+      await endLanes(manager, used);
+      const failed = await manager.query<{ id: string }[]>(
+        `WITH sought AS (DELETE FROM seeks WHERE ${OWN} AND requested_at <= $3 RETURNING *)
+         SELECT unnest(operation_ids) AS id FROM sought UNION ALL
+         SELECT operation_id FROM pending_records WHERE ${WAITING} AND operation_id IS NOT NULL`,
+        [uid, topic, at],
+      );
+      await manager.query(notingDeadLetters(GIVE_UP), [uid, topic, at]);
+      await manager.query(`DELETE FROM pending_records WHERE ${WAITING}`, [uid, topic, at]);
+      const [retries] = await manager.query<[EndedRetry[], number]>(
+        `DELETE FROM requested_retries WHERE ${OWN}
+         RETURNING operation_id AS "operationId", "offset", false AS delivered`,
+        [uid, topic],
+      );
+      await stepOperations(manager, [
+        ...failed.map(({ id }) => failedStep(id)),
+        ...stepsOf(retries),
+      ]);
+    });
+  }
+}
+
+const GIVE_UP = `
+  UPDATE pending_records e SET state = 'dead', operation_id = NULL, taken = true, burst = NULL,
+    dead_at = date_trunc('milliseconds', clock_timestamp()), updated_at = clock_timestamp()
+  WHERE ${WAITING} AND record_headers IS NOT NULL AND error IS NOT NULL`;
+
+async function endLanes(manager: EntityManager, { uid, topic, at }: UsedTopic): Promise<void> {
+  const lanes = await manager.query<{ partition: number; topicId: string; from: number }[]>(
+    `WITH l AS (DELETE FROM lanes WHERE ${OWN} AND updated_at <= $3 RETURNING *)
+     SELECT partition, f.topic_id AS "topicId",
+       least(coalesce(l.from_offset, f.floor), l.floods_from)::float8 AS "from"
+     FROM l JOIN partition_floors f USING (topic, partition)`,
+    [uid, topic, at],
+  );
+  const found = lanes.map(({ partition, topicId, from }) => {
+    const gap = { reason: 'deleted' as const, topicId, from, to: from };
+    return { topic, partition, gaps: [{ subscriptionUid: uid, gap }] };
+  });
+  await recordGaps(manager, found);
+}

@@ -1,0 +1,42 @@
+import { Injectable } from '@nestjs/common';
+
+import { TaskRunner } from '#common/async/task-runner.js';
+import { inTopic } from '#kafka/contracts/subscription-topics.js';
+import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { DeletedTopicStore, type UsedTopic } from '../persistence/deleted-topic.store.js';
+
+const EVERY_MS = 10_000;
+
+/**
+ * A webhook goes on when one of its topics is deleted. This regularly ends what waits there, because
+ * a redrive, or a process that does not know of the deletion yet, can add more.
+ */
+@Injectable()
+export class EndDeletedTopics {
+  constructor(
+    private readonly directory: SubscriptionDirectory,
+    private readonly store: DeletedTopicStore,
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Ending deliveries from deleted topics',
+      everyMs: EVERY_MS,
+      run: () => this.execute(),
+    });
+  }
+
+  /** @throws DatabaseUnavailable */
+  async execute(): Promise<void> {
+    const uids = [...this.directory.values()].flatMap(({ uid, topics }) => (topics ? [uid] : []));
+    if (uids.length === 0) return;
+    const unknown = (await this.store.usedBy(uids)).filter((each) => this.isUnknown(each));
+    // Another process may have written these rows for a topic that was just added.
+    if (unknown.length === 0 || !(await this.directory.caughtUp())) return;
+    for (const each of unknown) if (this.isUnknown(each)) await this.store.end(each);
+  }
+
+  private isUnknown({ uid, topic }: UsedTopic): boolean {
+    const state = this.directory.find(uid);
+    return state !== undefined && inTopic(state, topic) === undefined;
+  }
+}

@@ -1,0 +1,27 @@
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
+import { SubscriptionDecoding, type DecodingServices } from './decoding.js';
+
+/** The state that a subscription's lanes in one topic share. */
+export class SubscriberTopic {
+  readonly decoding: SubscriptionDecoding;
+  matcher: SubscriptionMatcher;
+  /** The partitions of the topic, including those of other processes; Infinity: not known yet. */
+  partitionCount = Infinity;
+
+  /** @param state one of the subscription's `topicViews` */
+  constructor(
+    public state: SubscriptionState,
+    private readonly services: DecodingServices,
+  ) {
+    this.decoding = new SubscriptionDecoding(this, services);
+    this.matcher = new SubscriptionMatcher(state, services.decodingListener);
+  }
+
+  /** Applies a change of the subscription. */
+  update(state: SubscriptionState): void {
+    this.state = state;
+    if (state.raw) this.decoding.goOn();
+    this.matcher = new SubscriptionMatcher(state, this.services.decodingListener);
+  }
+}
