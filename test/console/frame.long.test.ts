@@ -78,11 +78,12 @@ describe('frame', () => {
     await expectGoodLooks(page, 'search');
     await page.keyboard.press('Escape');
     await search(id);
-    await enter('Find the event with the id');
-    await enter('order.paid');
+    await page.getByRole('option', { name: 'order.paid' }).click();
     await page.waitForURL(`**/topics/${name}/events/${event!.partition}/${event!.offset}`);
     await search(event!.messageId);
     await expectText(group('Events'), `in ${name}`);
+    await enter('Search all events for');
+    await expectText(page, 'Found 1 event');
   });
 
   it('folds its navigation on a phone', async () => {

@@ -124,40 +124,41 @@ describe('topics', () => {
     expect(await types(page)).toHaveLength(fetched!);
   });
 
-  it('searches by filter, offset and time, and says how far it has scanned', async () => {
+  it('searches by filter, type and time, and says how far it has scanned', async () => {
     const topic = await topicWith([...githubEvents('issues.opened').slice(0, 2), ...numbered(60)]);
     const page = await harness.open(`/topics/${topic}/search`);
-    await expectText(page, 'Not searched yet: 12 older events.');
-    await press(page, 'Next page');
-    await expectText(page, 'scanned 12 events and found 12. There are no older events.');
+    await expectText(page, /Found 50 events.*not searched yet/);
+    await press(page, 'Search further back');
+    await expectText(page, 'Found 62 events. Searched 1 topic back to the oldest event.');
+    await field(page, 'Type').fill('n5*');
+    await expectText(page, 'Found 11 events');
+    await field(page, 'Type').fill('');
+    await press(page, 'Time and filters');
     await field(page, 'Filter').fill('{"data":{"exact":{"action":"opened"}}}');
-    await press(page, 'Search');
-    await expectText(page, 'scanned 62 events and found 2.');
+    await press(page, 'Apply');
+    await expectText(page, 'Found 2 events');
     await page.reload();
-    await expectText(page, 'scanned 62 events and found 2.');
+    await expectText(page, 'Found 2 events');
+    await publishAll(harness.millrace, topic, githubEvents('issues.opened').slice(0, 1));
+    await press(page, 'Refresh');
+    await expectText(page, 'Found 3 events');
+    await press(page, 'Time and filters (1)');
+    await fillTime(page, 'Until', '2020-01-01T00:00');
     await expectGoodLooks(page, 'topic-search');
-    await field(page, 'Filter').fill('');
-    await choose(page, 'Start at', 'An offset');
-    await field(page, 'Offset').fill('59');
-    await field(page, 'Partition').fill('0');
-    await press(page, 'Search');
-    await expectText(page, 'found 3.');
-    expect(await types(page)).toEqual(['n57', 'n58', 'n59']);
-    await choose(page, 'Start at', 'A time');
-    await fillTime(page, 'Local time', '2020-01-01T00:00');
-    await press(page, 'Search');
-    await expectText(page, 'Not searched yet: 12 newer events.');
+    await press(page, 'Apply');
+    await expectText(page, 'No event matches.');
   });
 
   it('pages back through large events in several partitions, and shows each once', async () => {
     const events = numbered(90).map(({ type }) => ({ type, data: 'x'.repeat(90_000) }));
     const page = await harness.open(`/topics/${await topicWith(events, 2)}/search`);
-    const seen: string[] = [];
-    while (seen.length < events.length) {
-      if (seen.length > 0) await press(page, 'Next page');
-      const isNew = ([first]: string[]) => first !== undefined && !seen.includes(first);
-      seen.push(...(await eventually(() => types(page), isNew)));
-    }
+    const further = page.getByRole('button', { name: 'Search further back' });
+    const end = page.getByText('back to the oldest event');
+    // On a slow machine, two short pages can hold all events.
+    await further.or(end).waitFor();
+    if (await further.isVisible()) await further.click();
+    await end.waitFor();
+    const seen = await types(page);
     expect(seen.toSorted()).toEqual(events.map(({ type }) => type).toSorted());
   });
 
@@ -193,7 +194,7 @@ describe('topics', () => {
     await expectHostileAsText(page);
     expect(await types(page)).toEqual(['own']);
     await link(page, 'Search').click();
-    await expectText(page, 'found 1.');
+    await expectText(page, 'Found 1 event');
     await expectGoodLooks(page, 'topic-hostile');
     await link(page, 'Event types').click();
     await expectText(page, 'This topic describes no event types yet.');
@@ -223,7 +224,7 @@ const shows = (page: Page, id: string, text: string) =>
     (said) => said.includes(text),
   );
 
-// The pages Event and Find.
+// The pages Event and Events.
 describe('an event', () => {
   const subscribe = watchedWebhooks(harness);
   const opened = githubEvents('issues.opened')[0]!;
@@ -276,25 +277,50 @@ describe('an event', () => {
     await expectText(page.getByRole('dialog'), first!.messageId);
   });
 
+  it('is found by an order number alone, and says why it has not arrived', async () => {
+    const { millrace } = harness;
+    const failing = await subscribe(topic, { retry: { scheduleSeconds: [1800] } });
+    const filtered = await subscribe(topic, {}, { filter: { exact: { type: 'order.sent' } } });
+    failing.respond(() => ({ status: 500, body: 'The database is down.' }));
+    const orders = [1042, 1043].map((order) => ({
+      type: 'order.paid',
+      tenant: 'acme',
+      key: `customer-${order % 10}`,
+      data: { currency: 'EUR', total: 99.5, order },
+    }));
+    const [sought] = await publishAll(millrace, topic, orders);
+    await reachesFate(millrace, sought!, failing.id, { state: 'retrying', attempts: [{}] });
+    // The payloads of other tests may contain the number.
+    const topics = [topic, await topicWith(numbered(20))];
+    const key = await millrace.createKey({ scopes: ['consume', 'manage'], topics });
+    const page = await harness.open('/events', { key });
+    await expectRows(page, 'Events', 22);
+    await page.keyboard.press('Control+k');
+    await page.getByRole('textbox', { name: 'Search' }).fill('1042');
+    await expectText(page.getByRole('option', { name: 'order.paid' }), '"order":1042');
+    await page.getByRole('option', { name: 'Search all events for' }).click();
+    await expectRows(page, 'Events', 1);
+    await expectText(rowOf(page, failing.id), 'The database is down.');
+    await expectText(rowOf(page, failing.id), 'Next attempt in');
+    await expectText(rowOf(page, filtered.id), 'type must be "order.sent"');
+    await expectGoodLooks(page, 'events');
+  });
+
   it('is found by its message id, with its repeats', async () => {
     const repeated = { ...opened, id: 'twice' };
     const [first] = await publishAll(harness.millrace, topic, [repeated, repeated]);
-    const page = await harness.open('/events?messageId=twice', {
+    const page = await harness.open('/events?q=nowhere', {
       // One copy per request, so the page must follow the cursors.
       prepare: (each) =>
-        each.route('**/v1/events/*', (route) =>
+        each.route(/\/v1\/events\?/, (route) =>
           route.continue({ url: `${route.request().url()}&limit=1` }),
         ),
     });
-    await expectText(page, 'A message id is msg_');
-    await page.getByLabel('Message id').fill(first!.messageId);
-    await page.getByLabel('Topic', { exact: true }).fill(topic);
-    await page.keyboard.press('Enter');
+    await field(page, 'Text in id, key or payload').fill(first!.messageId);
     await expectText(page, 'published more than once');
     expect(page.url()).toContain(first!.messageId);
-    await expectGoodLooks(page, 'find');
     await page.getByRole('link', { name: 'issues.opened' }).first().click();
-    await expectText(page, 'Matched nothing');
+    await expectText(page.getByRole('dialog'), 'Matched nothing');
   });
 
   it('shows a tenant only its own, and hostile content as text', async () => {
@@ -317,8 +343,8 @@ describe('an event', () => {
     await expectText(page.getByRole('figure', { name: 'Payload' }), HOSTILE);
     await expectHostileAsText(page);
     expect(await page.content()).not.toContain(foreign);
-    await page.goto(harness.url(`/events?messageId=${other.messageId}&topic=${topic}`));
-    await expectText(page, 'Not found in this time range.');
+    await page.goto(harness.url(`/events?q=${other.messageId}&topic=${topic}`));
+    await expectText(page, 'No event matches.');
     await page.goto(harness.url(pathOf(other)));
     await expectText(page, 'There is no event at this position.');
   });

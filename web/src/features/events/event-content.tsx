@@ -111,7 +111,7 @@ export function EventDetails({ event, messageId, headers, ...place }: DetailsPro
 export function RepeatsLink({ stored: { messageId, topic, storedAt } }: { stored: StoredEvent }) {
   const from = storedAt ? new Date(Date.parse(storedAt) - DAY_MS).toISOString() : undefined;
   return (
-    <Link className="small" to="/events" search={{ messageId, topic, from }}>
+    <Link className="small" to="/events" search={{ q: messageId, topic, from }}>
       Look for repeats
     </Link>
   );

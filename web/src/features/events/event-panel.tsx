@@ -2,34 +2,53 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { hasStatus } from '../../api/client';
-import { Chip, Id, Loaded, Name, Section, SidePanel, Table, type Column } from '../../components';
+import { Chip, Id, Loaded, Name, Section, SidePanel } from '../../components';
 import { useSession } from '../session/session';
 import { CancelButton } from './cancel-button';
 import { EventDetails, StoredPayload, titleOf, useStoredEvent } from './event-content';
 import { EventName, PanelLink, placeText, readPlace, usePanel, type Place } from './event-name';
-import { isMatch, STATES, summaryOf } from './fate-words';
-import { fateQuery, type EventPosition, type SubscriptionFate } from './queries';
+import { isMatch, meaningOf, STATES, summaryOf } from './fate-words';
+import { MatchReason } from './match-reason';
+import { fateQuery, type EventPosition, type Fate, type SubscriptionFate } from './queries';
 import { Steps } from './steps';
 
-const COLUMNS: Column<SubscriptionFate>[] = [
-  {
-    header: 'Subscription',
-    wide: true,
-    cell: ({ subscription: { id, tenant } }) => (
-      <Link to="/subscriptions/$id" params={{ id }}>
-        <Name title={id} detail={tenant} />
-      </Link>
-    ),
-  },
-  {
-    header: 'Status',
-    cell: ({ state }) => <Chip tone={STATES[state][1]}>{STATES[state][0]}</Chip>,
-  },
-  { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts.length || '–' },
-];
+/** An event's state in one subscription. If it has not arrived, this says why, and what comes next. */
+function Outcome({ row }: { row: SubscriptionFate }) {
+  const { id, tenant } = row.subscription;
+  const [label, tone] = STATES[row.state];
+  const reason = [meaningOf(row), row.attempts.length === 0 && row.error?.message]
+    .filter(Boolean)
+    .join(' ');
+  return (
+    <li className="outcome" aria-label={id}>
+      <div className="row">
+        <Chip tone={tone}>{label}</Chip>
+        <Link to="/subscriptions/$id" params={{ id }}>
+          <Name title={id} detail={tenant} />
+        </Link>
+      </div>
+      {!isMatch(row) && <MatchReason row={row} />}
+      {tone !== 'good' && (
+        <>
+          {reason && <p className="small">{reason}</p>}
+          <Steps row={{ ...row, attempts: row.attempts.slice(-1) }} />
+        </>
+      )}
+    </li>
+  );
+}
 
-/** The short form of an event's fate: the subscriptions that want it, or the attempts of one. */
-function Deliveries({ position, subscription }: Pick<Props, 'position' | 'subscription'>) {
+const rankOf = (row: SubscriptionFate) =>
+  !isMatch(row) ? 2 : Number(STATES[row.state][1] === 'good');
+
+/** The subscriptions that could have got the event, with those that still lack it first. */
+const outcomesOf = ({ data }: Fate) =>
+  data
+    .filter(({ match }) => match.result !== 'other-tenant')
+    .sort((one, other) => rankOf(one) - rankOf(other));
+
+/** The short form of an event's fate: its state in each subscription, or the attempts of one. */
+export function Deliveries({ position, subscription }: Pick<Props, 'position' | 'subscription'>) {
   const query = useQuery(fateQuery(position, { subscription }));
   if (hasStatus(query.error, 404)) return null;
   return (
@@ -49,15 +68,14 @@ function Deliveries({ position, subscription }: Pick<Props, 'position' | 'subscr
             ))
           ) : (
             <>
-              {fate.data.some(isMatch) && (
-                <Table
-                  label="Deliveries of the event"
-                  columns={COLUMNS}
-                  rows={fate.data.filter(isMatch)}
-                  rowKey={(row) => row.subscription.id}
-                />
-              )}
-              <p className="muted small">{summaryOf(fate)}</p>
+              <ul className="fate-list stack" aria-label="Deliveries of the event">
+                {outcomesOf(fate).map((row) => (
+                  <Outcome key={row.subscription.id} row={row} />
+                ))}
+              </ul>
+              <p className="muted small">
+                {summaryOf(fate)} {fate.nextCursor && 'The event’s page lists them all.'}
+              </p>
             </>
           )
         }
@@ -138,9 +156,12 @@ export function EventCell({ type, id, ...place }: Place & { type: string; id?: s
   );
 }
 
-/** The panel of the topic's event that the search parameter `event` names, if any. */
-export function OpenedEvent({ topic }: { topic: string }) {
+/** The panel of the event that the search parameter `event` names: a place, then perhaps a topic. */
+export function OpenedEvent(props: { topic?: string }) {
   const [opened, close] = usePanel('event');
   const place = readPlace(opened);
-  return place && <EventPanel key={opened} position={{ topic, ...place }} onClose={close} />;
+  const topic = props.topic ?? opened?.split('.').slice(2).join('.');
+  return (
+    place && topic && <EventPanel key={opened} position={{ topic, ...place }} onClose={close} />
+  );
 }

@@ -20,9 +20,11 @@ export type FateView = {
   cursor?: string;
 };
 /** What to search for, and where. */
-export type Search = { messageId: string; topic?: string; from?: string; to?: string };
+export type Search = Partial<
+  Record<'q' | 'tenant' | 'type' | 'topic' | 'from' | 'to' | 'filter', string>
+>;
 /** The result of one request of a search. */
-export type SearchPage = ResponseOf<'GET', '/v1/events/{messageId}'>;
+export type SearchPage = ResponseOf<'GET', '/v1/events'>;
 
 /** One event. @param raw its record stays as it is, even if the topic decodes it */
 export const eventQuery = (params: EventPosition, raw?: true) =>
@@ -40,17 +42,14 @@ export const fateQuery = (params: EventPosition, view: FateView) =>
     gcTime: 0,
   });
 
-/** A search by message id. Its requests are costly, so it never repeats them unasked. */
-export const searchQuery = ({ messageId, ...range }: Search) =>
+/** A search for events. Its requests are costly, so it never repeats them unasked. */
+export const searchQuery = (search: Search) =>
   infiniteQueryOptions({
-    queryKey: ['event-search', messageId, range],
+    queryKey: ['event-search', search],
     queryFn: ({ pageParam: cursor, signal }) =>
-      api('GET', '/v1/events/{messageId}', {
-        params: { messageId },
-        query: { ...range, cursor },
-        signal,
-      }),
+      api('GET', '/v1/events', { query: { ...search, cursor }, signal }),
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (page) => page.nextCursor,
     staleTime: Infinity,
+    gcTime: 0,
   });

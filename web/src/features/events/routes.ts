@@ -2,13 +2,13 @@ import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { appRoute } from '../../app/root-route';
 import { textParams } from '../../lib/search-params';
 
-/** The search by message id, and one event with its fate. */
+/** The search for events, and one event with its fate. */
 export const eventRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: 'events',
-    validateSearch: textParams('messageId', 'topic', 'from', 'to'),
-    component: lazyRouteComponent(() => import('./find-page'), 'FindPage'),
+    validateSearch: textParams('q', 'tenant', 'type', 'topic', 'from', 'to', 'filter', 'event'),
+    component: lazyRouteComponent(() => import('./events-page'), 'EventsPage'),
   }),
   createRoute({
     getParentRoute: () => appRoute,

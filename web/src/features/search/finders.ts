@@ -17,12 +17,6 @@ export interface Finder {
 
 const limit = 5;
 const LARGEST_PAGE = 500;
-/** A search by the publisher's id reads events, so it takes only so many topics. */
-const SCANNED_TOPICS = 20;
-/** Each request reads a limited part of the log. The page Events goes further. */
-const MESSAGE_REQUESTS = 3;
-/** The id that Millrace gives an event. */
-export const MESSAGE_ID = /^msg_[a-z2-7]{26}$/;
 
 async function topics(q: string, signal: AbortSignal): Promise<Found[]> {
   const { data } = await api('GET', '/v1/topics', { query: { q, limit }, signal });
@@ -73,52 +67,26 @@ async function keys(text: string, signal: AbortSignal): Promise<Found[]> {
   }));
 }
 
-function eventAt(topic: string, partition: number, offset: number, type: unknown): Found {
-  const params = { topic, partition: String(partition), offset: String(offset) };
-  return {
-    id: `${topic}/${partition}/${offset}`,
-    title: String(type),
-    detail: `in ${topic}`,
-    icon: 'webhook',
-    link: linkOptions({ to: '/topics/$topic/events/$partition/$offset', params }),
-  };
-}
-
-async function byMessageId(messageId: string, signal: AbortSignal): Promise<Found[]> {
-  if (!MESSAGE_ID.test(messageId)) return [];
-  const params = { messageId };
-  let cursor: string | undefined;
-  for (let request = 0; request < MESSAGE_REQUESTS; request += 1) {
-    const page = await api('GET', '/v1/events/{messageId}', { params, query: { cursor }, signal });
-    if (page.data.length > 0 || !page.nextCursor)
-      return page.data.map((copy) => eventAt(copy.topic, copy.partition, copy.offset, copy.type));
-    cursor = page.nextCursor;
-  }
-  return [];
-}
-
-/** Looks for the id that a publisher gave, among the newest events of each topic. */
-export async function byEventId(id: string, signal: AbortSignal) {
-  const listed = await api('GET', '/v1/topics', { query: { limit: SCANNED_TOPICS }, signal });
-  const query = { filter: JSON.stringify({ exact: { id } }), order: 'newest', limit } as const;
-  const found: Found[] = [];
-  let isComplete = !listed.nextCursor;
-  for (const { name: topic } of listed.data) {
-    const page = await api('GET', '/v1/topics/{topic}/events', {
-      params: { topic },
-      query,
-      signal,
-    });
-    for (const { partition, offset, event } of page.data)
-      found.push(eventAt(topic, partition, offset, event['type']));
-    isComplete &&= !page.nextCursor;
-  }
-  return { found, isComplete };
+/** The newest events with a text. It is one request; the page Events goes further. */
+export async function recentEvents(q: string, signal: AbortSignal) {
+  const page = await api('GET', '/v1/events', { query: { q, limit }, signal });
+  const found = page.data.map(
+    ({ topic, partition, offset, type, tenant, key, excerpt }): Found => ({
+      id: `${topic}/${partition}/${offset}`,
+      title: type,
+      detail: [tenant, key, `in ${topic}`, excerpt].filter(Boolean).join(' · '),
+      icon: 'webhook',
+      link: linkOptions({
+        to: '/topics/$topic/events/$partition/$offset',
+        params: { topic, partition: String(partition), offset: String(offset) },
+      }),
+    }),
+  );
+  return { found, isComplete: !page.nextCursor && page.searched.skippedTopics.length === 0 };
 }
 
 /** The searches that run as one types. */
 export const FINDERS: readonly Finder[] = [
-  { title: 'Events', allowed: ({ can }) => can('consume'), find: byMessageId },
   { title: 'Topics', allowed: ({ can }) => can('manage') || can('consume'), find: topics },
   {
     title: 'Tenants',

@@ -5,10 +5,12 @@ import { explain } from '../../api/explain';
 import { CommandPalette, type Closable, type Command } from '../../components';
 import { useDebounced } from '../../hooks/use-debounced';
 import { useSession } from '../session/session';
-import { byEventId, FINDERS, MESSAGE_ID, type Found } from './finders';
+import { FINDERS, recentEvents, type Found } from './finders';
 import { pageGroupsFor } from './pages';
 
 const TYPING_MS = 120;
+/** A search for events reads the log, so it waits for a longer pause and a longer text. */
+const SCAN_AFTER = { ms: 400, characters: 3 };
 
 /** What each finder has for the text. It is empty while the text changes, so Enter opens nothing stale. */
 function useFound(text: string) {
@@ -32,25 +34,23 @@ function useFound(text: string) {
   };
 }
 
-/** The search by a publisher's id. It reads events, so it runs only when asked. */
+/** The newest events with the text, and what the list lacks. */
 function useEventScan(text: string) {
-  const [asked, ask] = useState<string>();
-  const isAsked = asked === text;
+  const isAsked = text.length >= SCAN_AFTER.characters;
+  const settled = useDebounced(text, SCAN_AFTER.ms);
   const { data, error } = useQuery({
-    queryKey: ['search', 'event id', text],
-    queryFn: ({ signal }) => byEventId(text, signal),
-    enabled: isAsked,
+    queryKey: ['search', 'Events', text],
+    queryFn: ({ signal }) => recentEvents(text, signal),
+    enabled: isAsked && text === settled,
     gcTime: 0,
   });
   function status() {
     if (error) return explain(error);
     if (!data) return 'Reading the newest events…';
     if (data.found.length > 0) return undefined;
-    return data.isComplete
-      ? 'No event has this id.'
-      : 'Not among the newest events. A topic’s search goes further back.';
+    return data.isComplete ? 'No event has this text.' : 'Not among the newest events.';
   }
-  return { isAsked, start: () => ask(text), found: data?.found ?? [], status: isAsked && status() };
+  return { found: data?.found ?? [], status: isAsked && status() };
 }
 
 /** Finds pages, topics, tenants, subscriptions, keys and events. */
@@ -60,7 +60,7 @@ export function SearchDialog({ onClose }: Closable) {
   const [typed, setTyped] = useState('');
   const text = typed.trim();
   const { groups, failed, isPending } = useFound(text);
-  const scan = useEventScan(text);
+  const scan = useEventScan(can('consume') ? text : '');
   const open = ({ link, ...entry }: Found): Command => ({
     ...entry,
     run() {
@@ -72,30 +72,29 @@ export function SearchDialog({ onClose }: Closable) {
     .flatMap((group) => group.pages)
     .filter(({ label }) => label.toLowerCase().startsWith(text.toLowerCase()))
     .map(({ to, label, icon }) => open({ id: to, title: label, icon, link: { to } }));
-  const entry = { id: 'more', detail: text, icon: 'search' } as const;
-  const further = MESSAGE_ID.test(text)
-    ? open({
-        ...entry,
-        title: 'Search further back for',
-        link: { to: '/events', search: { messageId: text } },
-      })
-    : { ...entry, title: 'Find the event with the id', run: scan.start };
+  const allEvents: Found = {
+    id: 'all',
+    title: 'Search all events for',
+    detail: text,
+    icon: 'search',
+    link: { to: '/events', search: { q: text } },
+  };
   const offersEvents = text !== '' && !isPending && can('consume');
   const commands = {
     Pages: pages,
     ...Object.fromEntries(groups.map(([title, found]) => [title, found.map(open)])),
-    'Events by id': offersEvents ? (scan.isAsked ? scan.found.map(open) : [further]) : [],
+    Events: offersEvents ? [allEvents, ...scan.found].map(open) : [],
   };
   function status() {
     if (isPending) return 'Searching…';
-    if (scan.status) return scan.status;
     if (failed.length > 0) return `Could not search: ${failed.join(', ').toLowerCase()}.`;
+    if (scan.status) return scan.status;
     return Object.values(commands).flat().length === 0 && 'Nothing matches.';
   }
   return (
     <CommandPalette
       label="Search"
-      placeholder="A topic, subscription, tenant, key or event id"
+      placeholder="A name, an id, or text in an event"
       text={typed}
       onType={setTyped}
       groups={commands}

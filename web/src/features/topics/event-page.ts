@@ -30,10 +30,6 @@ export function rowOf(stored: EventPage['data'][number]) {
   };
 }
 
-/** Whether a page counts offsets. That of a tenant's key does not. */
-export const hasCounts = (page: EventPage): boolean =>
-  page.scanned.every(({ examined }) => examined !== undefined);
-
 /** The offsets that a page has examined, or has left, in all partitions. */
 export const countOf = (page: EventPage, what: 'examined' | 'remaining'): number =>
   page.scanned.reduce((sum, partition) => sum + (partition[what] ?? 0), 0);

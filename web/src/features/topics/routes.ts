@@ -30,16 +30,8 @@ export const topicRoutes = [
     createRoute({
       getParentRoute,
       path: 'search',
-      validateSearch: textParams(
-        'from',
-        'partition',
-        'key',
-        'keyBase64',
-        'filter',
-        'cursor',
-        'event',
-      ),
-      component: lazyRouteComponent(() => import('./search/search-view'), 'SearchView'),
+      validateSearch: textParams('q', 'tenant', 'type', 'from', 'to', 'filter', 'event'),
+      component: lazyRouteComponent(() => import('../events/events-page'), 'EventSearch'),
     }),
     createRoute({
       getParentRoute,

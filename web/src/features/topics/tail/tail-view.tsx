@@ -68,7 +68,11 @@ function LiveTail({ topic, search }: TailProps) {
         </Button>
         <p className="tail-status muted small">
           {latest && statusOf(latest, tenant)}{' '}
-          <Link to="/topics/$topic/search" params={{ topic }} search={search}>
+          <Link
+            to="/topics/$topic/search"
+            params={{ topic }}
+            search={{ q: search.key ?? search.keyBase64, filter: search.filter }}
+          >
             Search older events
           </Link>
         </p>

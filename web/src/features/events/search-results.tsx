@@ -1,0 +1,136 @@
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { useEffect, useState } from 'react';
+import { Button, Empty, Loaded, Notice, Panel, Table, Time, type Column } from '../../components';
+import { useParam } from '../../hooks/use-param';
+import { plural } from '../../lib/format';
+import { useSession } from '../session/session';
+import { keyTextOf } from './event-key';
+import { EventName, PanelLink, placeText } from './event-name';
+import { Deliveries, OpenEventButton } from './event-panel';
+import { searchQuery, type Search, type SearchPage } from './queries';
+
+type Row = SearchPage['data'][number];
+
+/** A run ends after so many requests or rows. A forgotten tab must not read a whole log. */
+const RUN = { requests: 30, rows: 50 };
+/** Below so few matches, the screen has room for the fate of the newest. */
+const FEW_ROWS = 5;
+
+const keyOf = (row: Row) => `${placeText(row)}.${row.topic}`;
+
+const COLUMNS: Column<Row>[] = [
+  {
+    header: 'Event',
+    wide: true,
+    cell: (row) => (
+      <PanelLink param="event" value={keyOf(row)}>
+        <EventName type={row.type} id={row.eventId} />
+      </PanelLink>
+    ),
+  },
+  { header: 'Tenant', cell: ({ tenant }) => tenant },
+  { header: 'Key', cell: keyTextOf },
+  { header: 'Topic', secondary: true, cell: ({ topic }) => topic },
+  {
+    header: 'Payload',
+    cell: ({ tombstone, excerpt }) => (
+      <code className="muted">{tombstone ? 'Tombstone' : (excerpt ?? 'Binary data')}</code>
+    ),
+  },
+  { header: 'Stored', cell: ({ storedAt }) => <Time value={storedAt} /> },
+];
+
+function NewestFate({ row: { topic, partition, offset, type, eventId } }: { row: Row }) {
+  const position = { topic, partition, offset };
+  return (
+    <Panel
+      title="What became of the newest match"
+      description={<EventName type={type} id={eventId} />}
+      actions={<OpenEventButton position={position} />}
+    >
+      <Deliveries position={position} />
+    </Panel>
+  );
+}
+
+function Findings({ pages, search }: { pages: SearchPage[]; search: Search }) {
+  const { can } = useSession();
+  const [opened] = useParam('event');
+  const rows = pages.flatMap(({ data }) => data);
+  const skipped = new Set(pages.flatMap(({ searched }) => searched.skippedTopics));
+  const empty =
+    pages.at(-1)!.nextCursor || skipped.size > 0 ? (
+      <Empty title="No match so far." />
+    ) : (
+      <Empty icon="search" title="No event matches.">
+        A tenant and a type must be complete. A search finds only events that your key may read, and
+        that have not expired.
+      </Empty>
+    );
+  return (
+    <>
+      {skipped.size > 0 && (
+        <Notice tone="warn" title={`Millrace could not read all of: ${[...skipped].join(', ')}.`}>
+          Events may be missing here. Perhaps a partition has no leader, or the schema registry is
+          down.
+        </Notice>
+      )}
+      <div className="event-table found-events">
+        <Table
+          label="Events"
+          columns={COLUMNS}
+          rows={rows}
+          rowKey={keyOf}
+          selectedKey={opened}
+          empty={empty}
+        />
+      </div>
+      {search.q && new Set(rows.map(({ messageId }) => messageId)).size < rows.length && (
+        <Notice>An event was published more than once. Each copy has its own fate.</Notice>
+      )}
+      {search.q && rows[0] && rows.length <= FEW_ROWS && can('manage') && (
+        <NewestFate row={rows[0]} />
+      )}
+    </>
+  );
+}
+
+/** Runs a search request by request, and shows how far it has come. */
+export function SearchResults({ search }: { search: Search }) {
+  const { data, error, hasNextPage, isFetching, fetchNextPage } = useInfiniteQuery(
+    searchQuery(search),
+  );
+  const [allowed, allow] = useState(RUN);
+  const pages = data?.pages ?? [];
+  const requests = pages.length;
+  const rows = pages.reduce((sum, page) => sum + page.data.length, 0);
+  const canGoOn = hasNextPage && !error;
+  const isRunning = canGoOn && requests < allowed.requests && rows < allowed.rows;
+  useEffect(() => {
+    if (isRunning && !isFetching) void fetchNextPage({ cancelRefetch: false });
+  }, [isRunning, isFetching, fetchNextPage, requests]);
+  const further = { requests: requests + RUN.requests, rows: rows + RUN.rows };
+  const searched = pages.at(-1)?.searched;
+  return (
+    <>
+      {searched && (
+        <output className="muted small">
+          Found {plural(rows, 'event')}. Searched {plural(searched.topics, 'topic')} back to{' '}
+          {hasNextPage || search.from ? <Time value={searched.backTo} /> : 'the oldest event'}.{' '}
+          {hasNextPage &&
+            (isRunning ? 'The search continues…' : 'Older events are not searched yet.')}
+        </output>
+      )}
+      <Loaded query={{ data, error, refetch: fetchNextPage }} what="the events">
+        {() => <Findings pages={pages} search={search} />}
+      </Loaded>
+      {canGoOn && (
+        <div>
+          <Button onClick={() => allow(isRunning ? { requests, rows } : further)}>
+            {isRunning ? 'Pause' : 'Search further back'}
+          </Button>
+        </div>
+      )}
+    </>
+  );
+}
