@@ -147,12 +147,12 @@ class BenchTopic {
    * @param webhook settings of the subscription
    * @param receiving how the endpoint behaves
    */
-  async subscribe({ webhook, start = 'latest', receiving }) {
+  async subscribe({ webhook, start = 'latest', receiving, transform }) {
     const id = `${this.name}-${this.endpoints.length}`;
     const url = `${await this.bench.open(id, receiving)}/hook`;
     this.endpoints.push(id);
     const body = { id, topic: this.name, kind: 'webhook', start, webhook: { url, ...webhook } };
-    await this.platform.call('POST', '/v1/subscriptions', body);
+    await this.platform.call('POST', '/v1/subscriptions', { ...body, transform });
     return id;
   }
 

@@ -20,10 +20,22 @@ import { fanOut } from './scenarios/fan-out.mjs';
 import { isolation } from './scenarios/isolation.mjs';
 import { kill } from './scenarios/kill.mjs';
 import { latency } from './scenarios/latency.mjs';
+import { omit } from './scenarios/omit.mjs';
 import { oneEndpoint } from './scenarios/one-endpoint.mjs';
 import { order } from './scenarios/order.mjs';
 
-const all = [oneEndpoint, fanOut, drain, batched, latency, isolation, order, kill, afterStart];
+const all = [
+  oneEndpoint,
+  fanOut,
+  drain,
+  omit,
+  batched,
+  latency,
+  isolation,
+  order,
+  kill,
+  afterStart,
+];
 const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {

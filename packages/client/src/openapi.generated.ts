@@ -3108,6 +3108,17 @@ export interface components {
             allTenants?: boolean | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
             raw?: boolean | null;
+            /** @description Shapes the payload of each event that the subscription delivers. */
+            transform?: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                body?: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -3159,6 +3170,17 @@ export interface components {
             allTenants?: boolean | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
             raw?: boolean | null;
+            /** @description Shapes the payload of each event that the subscription delivers. */
+            transform?: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                body?: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -3263,6 +3285,17 @@ export interface components {
             allTenants?: boolean | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
             raw?: boolean | null;
+            /** @description Shapes the payload of each event that the subscription delivers. */
+            transform?: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                body?: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -4371,7 +4404,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -4411,6 +4444,16 @@ export interface components {
             tenant: string | null;
             allTenants: boolean;
             raw: boolean;
+            transform: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                body?: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
             /** @description As requested. */
             start: ("earliest" | "latest") | {
                 /** Format: date-time */
@@ -9076,6 +9119,7 @@ export interface operations {
                      *           "tenant": null,
                      *           "allTenants": false,
                      *           "raw": false,
+                     *           "transform": null,
                      *           "startOffsets": {
                      *             "0": 0
                      *           },
@@ -9201,6 +9245,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9269,6 +9314,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9360,6 +9406,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9483,6 +9530,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9552,6 +9600,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9694,6 +9743,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9785,6 +9835,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9876,6 +9927,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9967,6 +10019,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "allTenants": false,
                      *       "raw": false,
+                     *       "transform": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },

@@ -6,6 +6,7 @@ import type { CloudEvent } from './cloud-event.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from './dead-letter.js';
 import { eventErrorClass } from './event.errors.js';
 import { DECODE_ERROR } from './registry/decoding.errors.js';
+import { TRANSFORM_ERROR } from './transform/transform.errors.js';
 
 const RESERVED_SOURCE = /^\/(?:millrace|schedules|sources|sqs)\//;
 
@@ -14,6 +15,7 @@ const RESERVED_EXTENSIONS = [
   DEAD_LETTER_SOURCE,
   DEAD_LETTER_DELIVERIES,
   DECODE_ERROR,
+  TRANSFORM_ERROR,
   'sqsdeduplicationid',
 ];
 

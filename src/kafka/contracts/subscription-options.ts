@@ -1,5 +1,6 @@
 /** The plain settings that subscriptions of every kind have. This is no contract. */
 import * as s from '#common/json/schema.js';
+import { transformSchema } from './transform-settings.js';
 
 /**
  * The only declaration of each option. Requests, responses, the stored JSON, the state record and
@@ -18,6 +19,7 @@ export const optionFields = {
     ),
     false,
   ),
+  transform: s.defaulted(transformSchema, null),
 };
 export type SubscriptionOptions = s.ObjectOf<typeof optionFields>;
 

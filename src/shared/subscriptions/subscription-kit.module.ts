@@ -38,6 +38,7 @@ import { AddMixedOffsets1798244080000 } from './persistence/migrations/179824408
 import { CountSkipped1798243780000 } from './persistence/migrations/1798243780000-count-skipped.js';
 import { NameAssessments1798243620003 } from './persistence/migrations/1798243620003-name-assessments.js';
 import { NameTopicsOfNewGaps1798244140001 } from './persistence/migrations/1798244140001-name-topics-of-new-gaps.js';
+import { AddUnshaped1798244160000 } from './persistence/migrations/1798244160000-add-unshaped.js';
 import { OperationStore } from './persistence/operations.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
 import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
@@ -93,6 +94,7 @@ export class SubscriptionKitModule {
       AddOffsetHistory1798243820000,
       AddMixedOffsets1798244080000,
       NameTopicsOfNewGaps1798244140001,
+      AddUnshaped1798244160000,
       ...options.migrations,
     ];
     return {

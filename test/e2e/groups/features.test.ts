@@ -2,6 +2,7 @@
 import '../activity.test.js';
 import '../access.test.js';
 import '../decoded-deliveries.test.js';
+import '../transforms.test.js';
 import '../sources.test.js';
 import '../scheduling.test.js';
 import '../tenants.test.js';

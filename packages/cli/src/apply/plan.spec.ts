@@ -18,6 +18,7 @@ const subscription = (id: string, more = {}) => ({
   tenant: null,
   allTenants: false,
   raw: false,
+  transform: null,
   status: 'active',
   queue: { leaseSeconds: 30, delaySeconds: 0 },
   ...more,

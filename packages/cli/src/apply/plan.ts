@@ -276,6 +276,7 @@ function planSubscription(
           ...present,
           allTenants: body.allTenants ?? false,
           raw: body.raw ?? false,
+          transform: body.transform ?? null,
           queue: present.queue && { ...present.queue, ...body.queue },
           webhook: present.webhook && {
             ...present.webhook,

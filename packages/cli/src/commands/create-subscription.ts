@@ -43,6 +43,7 @@ interface Options extends FilterOptions, CredentialOptions {
   readonly tenant?: string;
   readonly allTenants?: boolean;
   readonly raw?: boolean;
+  readonly transform?: object;
   readonly ordering?: string;
   readonly endpoint?: string;
   readonly files?: string;
@@ -71,6 +72,7 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
     .option('--start <position>', `${POSITION_FORMS} (default: latest)`, position)
     .addOption(typeOption())
     .addOption(filterOption())
+    .option('--transform <json>', 'shapes the payload, such as {"omit":["email"]}', jsonObject)
     .option('--tenant <tenant>', "only this tenant's events")
     .option('--all-tenants', 'the events of all tenants, on a topic that requires a tenant')
     .option('--raw', 'the bytes of each record, on a topic that decodes them')
@@ -161,6 +163,7 @@ async function create(session: Session, id: string, options: Options) {
     allTenants,
     raw,
     filter: filterOf(options),
+    transform: options.transform,
   };
   const settings = await settingsOf(options, session);
   const { saved, existed } = await save(session, id, { ...definition, ...settings });

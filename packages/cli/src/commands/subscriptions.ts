@@ -97,7 +97,8 @@ async function show(session: Session, id: string) {
   const stats: object = await session.request('GET', `${PATH}/stats`, { params: { id } });
   const { topic, kind, filter } = found;
   const tenant = found.allTenants ? '(all)' : found.tenant;
-  const raw = found.raw && { raw: true };
+  const { raw, transform } = found;
+  const form = { ...(raw && { raw }), ...(transform && { transform }) };
   const { state, message, since, losesAt, lastGap: gap, certificateExpiresAt } = found.health;
   const lastGap = gap && { ...gap, events: gap.events || 'unknown' };
   const health = { health: state, reason: message, since, losesAt, lastGap, certificateExpiresAt };
@@ -112,7 +113,7 @@ async function show(session: Session, id: string) {
   const webhook = found.webhook && { ...found.webhook, clientCertificate };
   const settings = found.queue ?? found.batch ?? webhook;
   const text = facts(
-    { id, name: found.name, topic, kind, ...health, tenant, ...raw, filter, settings, ...numbers },
+    { id, name: found.name, topic, kind, ...health, tenant, ...form, filter, settings, ...numbers },
     partitions,
   );
   const waits = limitedGroups.length > 0 ? `\n\n${table(limitedGroups)}` : '';

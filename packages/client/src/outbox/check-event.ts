@@ -12,7 +12,7 @@ const MAX_DELAY_SECONDS = 604_800;
 const TOPIC = /^(?!\.\.?$|__|millrace\.)[\w.-]{1,249}$/;
 const RESERVED_SOURCE = /^\/(?:millrace|schedules|sources|sqs)\//;
 const RESERVED_EXTENSION =
-  /^(?:deadletter(?:source|deliveries)|millracedecodeerror|sqsdeduplicationid)$/;
+  /^(?:deadletter(?:source|deliveries)|millrace(?:decode|transform)error|sqsdeduplicationid)$/;
 const NOT_TEXT = /[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 const MEDIA_TYPE =
   /^(?!application\/cloudevents)[\w!#$&^.+'*`|~%-]+\/[\w!#$&^.+'*`|~%-]+(?:\s*;.*)?$/i;

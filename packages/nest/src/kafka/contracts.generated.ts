@@ -301,6 +301,13 @@ export interface components {
                      * @description The newest event that `perKey` or `debounce` did not apply to.
                      */
                     readonly lastWithoutKeyAt?: string;
+                    /** UndeliveredView */
+                    readonly undelivered: {
+                        /** @description Its own events that are neither delivered nor dead letters. */
+                        readonly events: number;
+                        /** @description False: there are at least that many. */
+                        readonly isExact: boolean;
+                    };
                     /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                     readonly undecodable?: {
                         /** @description Those that it got as bytes. */
@@ -690,6 +697,17 @@ export interface components {
                         readonly allTenants?: boolean | null;
                         /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
                         readonly raw?: boolean | null;
+                        /** @description Shapes the payload of each event that the subscription delivers. */
+                        readonly transform?: {
+                            /** @description Paths to remove from the data. A name also passes through arrays. */
+                            readonly omit?: readonly string[] | null;
+                            /** @description The only paths that stay in the data. Not with `omit`. */
+                            readonly keep?: readonly string[] | null;
+                            /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                            readonly body?: {
+                                readonly [key: string]: unknown;
+                            } | null;
+                        } | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -912,6 +930,16 @@ export interface components {
                     readonly tenant: string | null;
                     readonly allTenants: boolean;
                     readonly raw: boolean;
+                    readonly transform: {
+                        /** @description Paths to remove from the data. A name also passes through arrays. */
+                        readonly omit?: readonly string[] | null;
+                        /** @description The only paths that stay in the data. Not with `omit`. */
+                        readonly keep?: readonly string[] | null;
+                        /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                        readonly body?: {
+                            readonly [key: string]: unknown;
+                        } | null;
+                    } | null;
                     /** @description As requested. */
                     readonly start: ("earliest" | "latest") | {
                         /** Format: date-time */
@@ -1157,7 +1185,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1261,6 +1289,16 @@ export interface components {
                         readonly tenant: string | null;
                         readonly allTenants: boolean;
                         readonly raw: boolean;
+                        readonly transform: {
+                            /** @description Paths to remove from the data. A name also passes through arrays. */
+                            readonly omit?: readonly string[] | null;
+                            /** @description The only paths that stay in the data. Not with `omit`. */
+                            readonly keep?: readonly string[] | null;
+                            /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                            readonly body?: {
+                                readonly [key: string]: unknown;
+                            } | null;
+                        } | null;
                         /** @description As requested. */
                         readonly start: ("earliest" | "latest") | {
                             /** Format: date-time */
@@ -1506,7 +1544,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1582,6 +1620,17 @@ export interface components {
                         readonly allTenants?: boolean | null;
                         /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
                         readonly raw?: boolean | null;
+                        /** @description Shapes the payload of each event that the subscription delivers. */
+                        readonly transform?: {
+                            /** @description Paths to remove from the data. A name also passes through arrays. */
+                            readonly omit?: readonly string[] | null;
+                            /** @description The only paths that stay in the data. Not with `omit`. */
+                            readonly keep?: readonly string[] | null;
+                            /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                            readonly body?: {
+                                readonly [key: string]: unknown;
+                            } | null;
+                        } | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -1843,6 +1892,17 @@ export interface components {
                         readonly allTenants?: boolean | null;
                         /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
                         readonly raw?: boolean | null;
+                        /** @description Shapes the payload of each event that the subscription delivers. */
+                        readonly transform?: {
+                            /** @description Paths to remove from the data. A name also passes through arrays. */
+                            readonly omit?: readonly string[] | null;
+                            /** @description The only paths that stay in the data. Not with `omit`. */
+                            readonly keep?: readonly string[] | null;
+                            /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                            readonly body?: {
+                                readonly [key: string]: unknown;
+                            } | null;
+                        } | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -2172,7 +2232,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2237,7 +2297,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2286,7 +2346,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2458,7 +2518,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**

@@ -13,3 +13,10 @@ export const failureMessages = {
   'too-large': "The transform's template gives a body of more than 1 MiB.",
 } as const;
 export type TransformFailure = keyof typeof failureMessages;
+
+/** An event stays a dead letter, because it cannot be shaped. */
+export class TransformFailed extends errorClass('TRANSFORM.FAILED', 'invalid') {
+  constructor(failure: TransformFailure) {
+    super(failureMessages[failure]);
+  }
+}

@@ -123,10 +123,11 @@ export function messagesOfRun(
 export function addPeeked(
   list: JsonWriter,
   queue: Queue,
-  event: LoggedEvent & { readonly partition: number },
+  event: LoggedEvent,
+  partition: number,
 ): boolean {
   const start = openMessage(list);
-  return closeMessage(list, queue, event, event.partition, start, MAX_RESPONSE_BYTES);
+  return closeMessage(list, queue, event, partition, start, MAX_RESPONSE_BYTES);
 }
 
 /** @returns how many messages fit */

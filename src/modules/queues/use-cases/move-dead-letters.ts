@@ -7,6 +7,8 @@ import { groupBy } from '#common/collections/group-by.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { deadLetterTopicProblem } from '#common/events/dead-letter.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
+import { TransformFailed } from '#common/events/transform/transform.errors.js';
+import { transformFailureOf } from '#common/events/transform/transform.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import {
@@ -127,7 +129,8 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
 
   /**
    * The event as the queue's workers get it.
-   * @throws TopicNotFound, DeadLetterTopicInvalid, DeadLetterLoop, RegistryUnavailable
+   * @throws TopicNotFound, DeadLetterTopicInvalid, DeadLetterLoop, RegistryUnavailable,
+   *   TransformFailed
    */
   private async movable(uid: string, route: Route, read: ReadEvent): Promise<CloudEvent> {
     const topic = this.topics.get(route.target);
@@ -135,7 +138,11 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
     const problem = deadLetterTopicProblem(topic);
     if (problem !== undefined) throw new DeadLetterTopicInvalid(problem);
     if (wouldLoop(read.event, route, (name) => this.routesFrom(name))) throw new DeadLetterLoop();
-    return (await this.letters.asDelivered(uid, read)).event;
+    const event = await this.letters.asDelivered(uid, read);
+    // The move would delete the letter, which may be the only copy of the data.
+    const failure = transformFailureOf(event);
+    if (failure !== undefined) throw new TransformFailed(failure);
+    return event;
   }
 
   private routesFrom(name: string): readonly Route[] {

@@ -80,6 +80,10 @@ export class MoveMessages {
     ]);
     const source = this.directory.findByUid(principal, task.sourceUid);
     if (source === undefined) throw noSuchQueue();
+    if (source.subscription.transform)
+      throw invalid(
+        'The source queue has a transform, so a move would lose data. Remove it first.',
+      );
     const rate = task.maxPerSecond ?? MAX_MOVE_RATE;
     const poll = { max: Math.min(left, rate, MESSAGES_PER_STEP), waitMs: 0, isWanted: () => true };
     const messages = await this.queues.receive(task.sourceUid, STEP_SECONDS, poll);

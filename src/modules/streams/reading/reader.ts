@@ -9,6 +9,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import { decodesFor } from '#shared/schema-registry/read-once.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import {
   newestRevision,
   SubscriptionMatcher,
@@ -300,7 +301,7 @@ export class Reader implements SourceOwner, EventsOwner {
       // Before the sink: if it fails, the event must not count as skipped.
       source.skippedFrom = offset + 1;
       const after = cursor.at(partition, source.position.offset, source.position.leaderEpoch);
-      sink.event(event, positionOf(record, this.state), after);
+      sink.event(shapeFor(this.state, event, decoding), positionOf(record, this.state), after);
       counts.delivered(1, record.bytes, record.timestamp, now);
       if (decodes && decoder.errorOf(record) !== undefined) decoding.undecodable(uid);
       return true;

@@ -18,12 +18,14 @@ import { patchWebhook } from './webhook/webhook-definition.js';
  * nothing with them that a PUT cannot.
  */
 export function applyPatch(present: SubscriptionView, patch: SubscriptionPatch): SubscriptionInput {
-  const { start, filter, queue, webhook, batch } = patch;
+  const { start, filter, transform, queue, webhook, batch } = patch;
   return {
     ...present,
     ...patch,
     start,
     filter: filter === undefined ? present.filter : mergePatch(present.filter, filter),
+    transform:
+      transform === undefined ? present.transform : mergePatch(present.transform, transform),
     queue: queue === undefined ? present.queue : queue && patchQueue(present.queue, queue),
     webhook: patchWebhook(present.webhook, webhook),
     batch: patchBatch(present.batch, batch),

@@ -34,6 +34,7 @@ import {
   type FilterStart,
   type Subscription,
 } from '../domain/subscription.js';
+import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
@@ -180,6 +181,7 @@ export class ChangeSubscription {
     requireAudience({ tenant: present.tenant, ...options }, topic);
     const recordHeaders = requireRecordHeaders(present.kind, input.recordHeaders ?? []);
     requireNoHeadersInBatches(wanted, recordHeaders);
+    requireTransform(wanted, options.transform);
     requireNoneAdded(principal.tenant, present.recordHeaders, recordHeaders);
     const { name = null, filter = null } = input;
     const changed = { ...present, ...wanted, name, options, recordHeaders };

@@ -35,6 +35,7 @@ import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers
 import { requireKind } from '../domain/subscription-input.js';
 import { SubscriptionIdTaken, TooManyEndpoints } from '../domain/subscription.errors.js';
 import { appendRevision, type Subscription } from '../domain/subscription.js';
+import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
@@ -142,6 +143,7 @@ export class CreateSubscription {
     const kindAndSettings = this.settings.design({ uid, tenant, kind }, input, principal);
     await this.settings.requirePermitted({ uid, tenant, kind }, kindAndSettings);
     requireNoHeadersInBatches(kindAndSettings, recordHeaders);
+    requireTransform(kindAndSettings, options.transform);
     const target = requireRightToMove(principal, kindAndSettings);
     // The topic may just have got `requireTenant`, through another process.
     if (lacksTenant(audience)) await this.table.caughtUp();

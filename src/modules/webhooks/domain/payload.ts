@@ -31,6 +31,8 @@ export interface OutgoingEvent {
   readonly messageId: string;
   /** The record's timestamp, Unix milliseconds; negative: unknown. */
   readonly timestamp: number;
+  /** The JSON that a subscription's template has made of it. It replaces every format. */
+  readonly rendered?: Buffer | undefined;
   /** Maintained by this file: the payloads that were made of it. */
   prepared?: unknown;
 }
@@ -130,6 +132,11 @@ const bytesOf = ({ headers, trace, body }: Payload): number =>
 
 /** The body and headers for an event: the same at every attempt, and for every subscription. */
 export function payloadOf(format: Format, outgoing: OutgoingEvent): Payload {
+  const { rendered: body } = outgoing;
+  if (body !== undefined) {
+    const trace = traceHeadersOf(outgoing.event);
+    return { contentType: 'application/json', headers: none, trace, body };
+  }
   const kept = (outgoing.prepared ??= {}) as Partial<Record<Format, Payload>>;
   const known = kept[format];
   if (known !== undefined) return known;

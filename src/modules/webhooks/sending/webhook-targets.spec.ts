@@ -25,6 +25,7 @@ describe("a webhook's batch", () => {
       unused,
       unused,
       topics as never,
+      unused,
     );
     const { limits } = targets.prepare(subscription as SubscriptionState).batches!;
     const waits = [undefined, -1, 604_800, 30].map((retentionSeconds) => {

@@ -3,6 +3,8 @@ import type { KeyObject } from 'node:crypto';
 import { Cipher } from '#common/encryption/cipher.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { headersNamed } from '#common/events/record-headers.js';
+import { TransformFailed } from '#common/events/transform/transform.errors.js';
+import { compileTransform, transformFailureOf } from '#common/events/transform/transform.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { flowOf } from '#kafka/contracts/flow-settings.js';
@@ -27,10 +29,12 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { DeliverableEvent } from '#shared/delivery/engine/ports.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
+import { shapeFor, type ShapeListener } from '#shared/subscriptions/domain/shape-for.js';
+import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import { causeOf, resultOfOnly } from '../domain/batch-response.js';
 import { passedHeaders } from '../domain/passed-headers.js';
-import { batchFrameBytes, batchItemBytes } from '../domain/payload.js';
+import { batchFrameBytes, batchItemBytes, type OutgoingEvent } from '../domain/payload.js';
 import type { AttemptResult } from '../domain/response.js';
 import { showRequest } from '../domain/shown-request.js';
 import { parseSecret } from '../domain/signature.js';
@@ -85,10 +89,12 @@ export class WebhookTargets implements DeliveryTargets {
     private readonly cipher: Cipher,
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    private readonly reports: DecodingReports,
     @Optional() private readonly tracer?: EventTracer,
   ) {}
 
-  prepare(subscription: SubscriptionState): PreparedWebhook {
+  /** @param isTest its failures do not affect the subscription's health */
+  prepare(subscription: SubscriptionState, isTest = false): PreparedWebhook {
     const { cipher, clock, topics, tracer } = this;
     const webhook = asWebhook(subscription);
     const sender = this.senders.of(webhook.tenant);
@@ -98,7 +104,8 @@ export class WebhookTargets implements DeliveryTargets {
         const seconds = topics.get(topicUid)?.retentionSeconds ?? -1;
         return seconds < 0 ? shortest : Math.min(shortest, seconds);
       }, Infinity);
-    return new PreparedWebhook(webhook, sender, cipher, clock, retentionSeconds, spans);
+    const listener = isTest ? undefined : this.reports;
+    return new PreparedWebhook(webhook, sender, cipher, clock, retentionSeconds, spans, listener);
   }
 
   policyOf(subscription: SubscriptionState): PushPolicy {
@@ -132,6 +139,7 @@ class PreparedWebhook implements DeliveryTarget {
     private readonly clock: Clock,
     private readonly retentionSeconds: () => number | undefined,
     private readonly spans: AttemptSpans | undefined,
+    private readonly listener: ShapeListener | undefined,
   ) {
     const { uid, settings, recordHeaders } = subscription;
     this.policy = policyOf(settings);
@@ -166,12 +174,14 @@ class PreparedWebhook implements DeliveryTarget {
     return this.spans.around([deliverable], (parent) => this.send(deliverable, signal, parent));
   }
 
-  /** The request that `deliver` would send, without secret values. @throws DecryptionFailed */
-  rebuild(event: DeliverableEvent): RebuiltRequest {
+  /** The request that `deliver` would send, without secret values. @throws DecryptionFailed, TransformFailed */
+  rebuild(whole: DeliverableEvent): RebuiltRequest {
     if (this.broken !== undefined) throw this.broken;
     const target = this.target();
     const hidden = [...Object.keys(this.headers), ...this.recordHeaders];
-    const headers = passedHeaders(headersNamed(event, this.recordHeaders));
+    const headers = passedHeaders(headersNamed(whole, this.recordHeaders));
+    const event = this.batches === undefined ? this.alone(whole) : this.shaped(whole);
+    if (event instanceof TransformFailed) throw event;
     const content = this.sender.contentOf(
       this.batches === undefined ? { target, event, headers } : { target, items: [event] },
     );
@@ -182,13 +192,38 @@ class PreparedWebhook implements DeliveryTarget {
     return showRequest(hideUrl(this.url), content, hidden);
   }
 
+  /** An event that has changed gets an object of its own, because others share `prepared`. */
+  private shaped(whole: DeliverableEvent, listener?: ShapeListener): OutgoingEvent {
+    const event = shapeFor(this.subscription, whole.event, listener);
+    if (event === whole.event) return whole;
+    return { event, messageId: whole.messageId, timestamp: whole.timestamp };
+  }
+
+  /** Shapes an event that has a request to itself, and fills the template. */
+  private alone(whole: DeliverableEvent): OutgoingEvent | TransformFailed {
+    const { transform } = this.subscription;
+    const shaped = this.shaped(whole);
+    if (shaped === whole && !transform) return whole;
+    const { event, messageId, timestamp } = shaped;
+    const rendered =
+      transformFailureOf(event) ?? (transform && compileTransform(transform).render?.(event));
+    if (typeof rendered === 'string') return new TransformFailed(rendered);
+    return rendered ? { event, messageId, timestamp, rendered } : shaped;
+  }
+
   private send(
-    event: DeliverableEvent,
+    whole: DeliverableEvent,
     signal: AbortSignal,
     traceparent?: string,
   ): Promise<AttemptResult> {
     if (this.broken !== undefined) return failureOf(this.broken);
-    const headers = passedHeaders(headersNamed(event, this.recordHeaders));
+    const event = this.alone(whole);
+    if (event instanceof TransformFailed) {
+      this.listener?.unshaped(this.subscription.uid);
+      const { code, message } = event;
+      return Promise.resolve({ outcome: 'refused', error: { code, message }, durationMs: 0 });
+    }
+    const headers = passedHeaders(headersNamed(whole, this.recordHeaders));
     return this.sender.send({ target: this.target(), event, headers, traceparent }, signal);
   }
 
@@ -209,14 +244,15 @@ class PreparedWebhook implements DeliveryTarget {
   }
 
   private sendBatch(
-    items: readonly DeliverableEvent[],
+    events: readonly DeliverableEvent[],
     signal: AbortSignal,
   ): Promise<AttemptResult> {
+    const items = events.map((event) => this.shaped(event, this.listener));
     const send = (): Promise<AttemptResult> =>
       this.broken === undefined
         ? this.sender.send({ target: this.target(), items }, signal)
         : failureOf(this.broken);
-    return this.spans === undefined ? send() : this.spans.around(items, send);
+    return this.spans === undefined ? send() : this.spans.around(events, send);
   }
 
   /** Prepares the target again after a former secret has expired. */

@@ -45,7 +45,7 @@ export class DebugWebhook {
     const id = messageId(subscription.topic, event);
     const deliverable = { event, messageId: id, timestamp: now.getTime(), headers: [] };
     const signal = AbortSignal.timeout((subscription.settings.timeoutSeconds + 5) * 1_000);
-    const send = async () => this.targets.prepare(subscription).deliver(deliverable, signal);
+    const send = async () => this.targets.prepare(subscription, true).deliver(deliverable, signal);
     // A share of its own: a user tests a webhook most often when its deliveries hang.
     const holder = ownedBy(subscription.tenant, `tests of ${subscription.id}`);
     const release = this.quotas.of('webhook_requests').take(holder);
@@ -62,7 +62,8 @@ export class DebugWebhook {
 
   /**
    * Builds the request of an event with the code that sends it, and hides its secret values.
-   * @throws SubscriptionNotFound, EventNotFound, LogError, RegistryUnavailable, DecryptionFailed
+   * @throws SubscriptionNotFound, EventNotFound, LogError, RegistryUnavailable, DecryptionFailed,
+   *   TransformFailed
    */
   async rebuildRequest(attempted: AttemptedEvent): Promise<RebuiltRequest> {
     const { subscriptionUid, messageId: id, ...position } = attempted;

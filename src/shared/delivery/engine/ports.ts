@@ -95,7 +95,7 @@ export type Decoder = Pick<
 >;
 
 /** Learns what decoding does to subscriptions. */
-export type DecodingListener = Omit<DecodingReports, 'report'>;
+export type DecodingListener = Omit<DecodingReports, 'report' | 'unshaped'>;
 
 /** The engine's log messages for operators. */
 export interface DeliveryLog {

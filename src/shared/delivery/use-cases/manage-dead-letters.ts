@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { decodePageCursor, readPage, type PageOrder } from '#common/collections/paging.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toJsonEvent } from '#common/events/codec/json-event.js';
 import { applicationHeaders, showHeaders } from '#common/events/record-headers.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
@@ -12,6 +13,7 @@ import type {
 import type { DeadLetterWithEvent } from '#kafka/contracts/delivery-shapes.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { recording } from '#shared/telemetry/audit/record-action.js';
 import { DeliveryDeadLetterNotFound, DeadLetterTooLarge } from '../delivery.errors.js';
@@ -66,8 +68,8 @@ export class ManageDeadLetters {
     const found = await this.deadLetters.find(subscriptionUid, id);
     if (found === undefined) throw new DeliveryDeadLetterNotFound(id);
     const { summary, position, record, debug } = found;
-    const read = await this.asDelivered(subscriptionUid, ReadEvent.at(record, position));
-    const event = toJsonEvent(read.event);
+    const delivered = await this.asDelivered(subscriptionUid, ReadEvent.at(record, position));
+    const event = toJsonEvent(delivered);
     const headers = showHeaders(applicationHeaders(record));
     if (!fitsReply({ event, headers })) throw new DeadLetterTooLarge(id, position);
     const topic = this.namesTopics(subscriptionUid) && { topic: position.topic };
@@ -79,12 +81,12 @@ export class ManageDeadLetters {
   }
 
   /** An event in the form that its subscription gets. @throws SubscriptionNotFound, RegistryUnavailable */
-  async asDelivered(subscriptionUid: string, read: ReadEvent): Promise<ReadEvent> {
+  async asDelivered(subscriptionUid: string, read: ReadEvent): Promise<CloudEvent> {
     // A dead letter can be read while Kafka is away, so this waits only for an unknown subscription.
     const { directory, decoder } = this;
     const subscription =
       directory.find(subscriptionUid) ?? (await directory.require(subscriptionUid));
-    return asDelivered(decoder, subscription, read);
+    return shapeFor(subscription, (await asDelivered(decoder, subscription, read)).event);
   }
 
   /**

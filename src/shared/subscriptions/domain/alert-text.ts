@@ -27,6 +27,7 @@ export function alertText(
   switch (alert) {
     case 'failing':
       if (health.reason === 'undecodable') return 'is failing: records cannot be decoded.';
+      if (health.reason === 'transform') return 'is failing: events cannot be shaped.';
       return `is failing: ${error?.status === undefined ? error?.code : `HTTP ${error.status}`}.`;
     case 'stalled':
       return `is stalled. ${health.message}`;

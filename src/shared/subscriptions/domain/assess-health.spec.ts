@@ -107,6 +107,13 @@ describe("a subscription's health", () => {
     });
   });
 
+  it('is failing for 15 minutes after an event that could not be shaped', () => {
+    const webhook = new Checked({ kind: 'webhook' });
+    webhook.facts = { positions: { 0: ['log', 10] }, unshapedAt: new Date(iso(1)) };
+    expect([webhook.at(2), webhook.at(901)]).toEqual(['failing transform', 'healthy']);
+    expect(webhook.alerts).toEqual(['failing', 'recovered']);
+  });
+
   it('is failing after its filter has skipped an undecodable record, and still reports its endpoint', () => {
     const webhook = new Checked({ kind: 'webhook' });
     const skipped = { positions: { 0: ['log', 10] }, skippedAt: new Date(iso(1)) } as const;

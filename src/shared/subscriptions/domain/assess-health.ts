@@ -37,7 +37,7 @@ export const healthLimits = {
   failsAfterMs: 10_000,
   behindAfterMs: 60_000,
   stallsAfterMs: 300_000,
-  /** A subscription is failing for this time after its filter has skipped an undecodable record. */
+  /** A subscription is failing for this time after a record that it could not decode or shape. */
   skipFailsForMs: 900_000,
   /** A subscription raises `failing`, and `gap`, at most once in this time. */
   alertEveryMs: 60_000,
@@ -135,6 +135,9 @@ const NO_REGISTRY =
 const SKIPS =
   'Its filter has skipped records that could not be decoded. Repair their schema, then seek back to get them.';
 
+const UNSHAPED =
+  'A transform could not shape some events. They are dead letters, or were delivered without data and with the attribute millracetransformerror.';
+
 /** The reasons that follow from a position that does not move. */
 export const standstills: ReadonlySet<unknown> = new Set<HealthReason>([
   'no-reader',
@@ -228,7 +231,7 @@ function replacement(
 
 /** The first cause wins. A kind's own stall needs a person, even if the endpoint comes back. */
 function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): Verdict {
-  const { stall, registryWaitSince, skippedAt } = seen.facts;
+  const { stall, registryWaitSince, skippedAt, unshapedAt } = seen.facts;
   if (registryWaitSince && !stall)
     return verdict('stalled', 'registry-unavailable', NO_REGISTRY, registryWaitSince);
   const known = stall
@@ -236,8 +239,10 @@ function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): V
     : (failure(seen, last, limits) ?? standstill(seen, last, limits));
   if (known !== undefined) return known;
   if (!seen.wait.isComplete && BY_WAIT.has(last.health.reason)) return last.health;
-  if (skippedAt && Math.abs(seen.now - skippedAt.getTime()) < limits.skipFailsForMs)
-    return verdict('failing', 'undecodable', SKIPS, skippedAt);
+  const isRecent = (at: Date): boolean => Math.abs(seen.now - at.getTime()) < limits.skipFailsForMs;
+  if (skippedAt && isRecent(skippedAt)) return verdict('failing', 'undecodable', SKIPS, skippedAt);
+  if (unshapedAt && isRecent(unshapedAt))
+    return verdict('failing', 'transform', UNSHAPED, unshapedAt);
   return (
     delay(seen, limits) ??
     replacement(seen, last) ?? { state: 'healthy', reason: null, message: null }

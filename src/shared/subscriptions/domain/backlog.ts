@@ -45,6 +45,8 @@ export interface BacklogFacts {
   readonly registryWaitSince?: Date | null;
   /** When its filter last skipped a record that could not be decoded. */
   readonly skippedAt?: Date | null;
+  /** When it last met an event that could not be shaped. */
+  readonly unshapedAt?: Date | null;
   /** Set while the kind knows that it has stopped. Without `since`, it began when first reported. */
   readonly stall?: (Omit<Stall, 'since'> & { readonly since?: string | Date }) | null;
 }

@@ -12,12 +12,13 @@ const FORGET_AFTER_MS = 20_000;
 const RENEW_AFTER_MS = 5_000;
 const LAST_REPORT_MS = 500;
 
-/** How a delivery kind says that a subscription waits for the registry, or got undecodable records. */
+/** Reports that a subscription waits for the registry, or cannot decode or shape its events. */
 @Injectable()
 export class DecodingReports {
   /** By uid. The failures are monotonic times. */
   private readonly waiting = new Map<string, { since: Date; firstAt: number; lastAt: number }>();
   private readonly counts = new Map<string, UndecodableCounts>();
+  private readonly unshapedUids = new Set<string>();
   /** The waits that the store has, and since when. */
   private stored = { uids: new Set<string>(), at: 0 };
   private readonly task: PeriodicTask;
@@ -32,7 +33,8 @@ export class DecodingReports {
       name: 'Saving problems with decoding',
       everyMs: limits.checkEveryMs / 2,
       run: () => this.report(),
-      isNeeded: () => this.waiting.size + this.counts.size + this.stored.uids.size > 0,
+      isNeeded: () =>
+        this.waiting.size + this.counts.size + this.unshapedUids.size + this.stored.uids.size > 0,
       lastSaveMs: LAST_REPORT_MS,
     });
   }
@@ -63,6 +65,12 @@ export class DecodingReports {
     this.count(uid, 0, 1);
   }
 
+  /** Notes that an event of a subscription could not be shaped. */
+  unshaped(uid: string): void {
+    this.unshapedUids.add(uid);
+    this.task.start();
+  }
+
   /** Stores what has changed. @throws an error of the store */
   async report(): Promise<void> {
     const now = this.clock.monotonicMs();
@@ -74,9 +82,11 @@ export class DecodingReports {
     const { uids, at } = this.stored;
     const isSame = uids.size === waits.size && [...uids].every((uid) => waits.has(uid));
     const isFresh = uids.size === 0 || now - at < RENEW_AFTER_MS;
-    if (isSame && isFresh && this.counts.size === 0) return;
+    if (isSame && isFresh && this.counts.size + this.unshapedUids.size === 0) return;
     const counts = new Map(this.counts);
-    await this.store.put(waits, counts);
+    const unshaped = [...this.unshapedUids];
+    await this.store.put(waits, counts, unshaped);
+    for (const uid of unshaped) this.unshapedUids.delete(uid);
     this.stored = { uids: new Set(waits.keys()), at: now };
     for (const [uid, { events, skipped }] of counts) this.count(uid, -events, -skipped);
   }

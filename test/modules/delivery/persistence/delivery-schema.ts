@@ -26,6 +26,7 @@ import { AddMixedOffsets1798244080000 } from '#shared/subscriptions/persistence/
 import { CountSkipped1798243780000 } from '#shared/subscriptions/persistence/migrations/1798243780000-count-skipped.js';
 import { NameAssessments1798243620003 } from '#shared/subscriptions/persistence/migrations/1798243620003-name-assessments.js';
 import { NameTopicsOfNewGaps1798244140001 } from '#shared/subscriptions/persistence/migrations/1798244140001-name-topics-of-new-gaps.js';
+import { AddUnshaped1798244160000 } from '#shared/subscriptions/persistence/migrations/1798244160000-add-unshaped.js';
 import { freshDatabase } from '../../../support/fresh-database.js';
 
 /** Kafka's id of the topic's present incarnation. */
@@ -54,6 +55,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
       AddOffsetHistory1798243820000,
       AddMixedOffsets1798244080000,
       NameTopicsOfNewGaps1798244140001,
+      AddUnshaped1798244160000,
     ],
   };
   await migrateSchema(database.url, schema);

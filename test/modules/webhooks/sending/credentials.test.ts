@@ -50,7 +50,13 @@ function subscribe(
     recordHeaders: ['authorization'],
     settings,
   };
-  const targets = new WebhookTargets(senders, cipher, clock, undefined as never);
+  const targets = new WebhookTargets(
+    senders,
+    cipher,
+    clock,
+    undefined as never,
+    undefined as never,
+  );
   const target = targets.prepare(state as SubscriptionState);
   const headers = [{ name: 'authorization', value: Buffer.from('of the record') }];
   const event = () => ({ ...outgoing(), headers });

@@ -5,6 +5,7 @@ import { messageId } from '#common/events/message-id.js';
 import type { ChosenEvent, EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
 import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
+import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import { namesOf } from '#shared/telemetry/attempt-log/event-names.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
@@ -63,7 +64,7 @@ export class GetDelivery {
       request: event && (await this.modules.request(subscription, position, names.messageId!)),
       // After a truncation, the attempts of a lost event have the same offset.
       attempts: all.filter((each) => (each.messageId ?? names.messageId) === names.messageId),
-      event,
+      event: event && shapeFor(subscription, event),
     };
   }
 }

@@ -58,11 +58,13 @@ export interface Piece {
 /**
  * Selects events. The pieces cover the records in order, and none is empty.
  * @param decoder has resolved the records; undefined: they stay bytes
+ * @param shape gives a selected event the form in which it is written
  */
 export function* selectEvents(
   records: readonly LogRecord[],
   decoder: Decoder | undefined,
   isWanted: (event: CloudEvent, record: LogRecord) => boolean,
+  shape?: (event: CloudEvent) => CloudEvent,
 ): Generator<Piece> {
   for (let start = 0, end = 0; start < records.length; start = end) {
     const events: FileEvent[] = [];
@@ -72,7 +74,7 @@ export function* selectEvents(
       if (!isWanted(event, record)) continue;
       const decoding = decoder && (decoder.errorOf(record) === undefined ? 'done' : 'failed');
       if (decoding) bytes += (event.data?.length ?? 0) + (event.partitionkey?.length ?? 0);
-      events.push({ record, event, decoding });
+      events.push({ record, event: shape?.(event) ?? event, decoding });
     }
     yield { records: records.slice(start, end), events };
   }

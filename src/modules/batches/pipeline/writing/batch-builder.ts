@@ -96,7 +96,7 @@ export class BatchBuilder {
     const isWhole = records.length === whole.records.length;
     if (!isWhole && records.length === 0) return false;
     const slice = isWhole ? whole : startOf(whole, records);
-    for (const { events } of matchingEvents(records, decoder, this.matcher))
+    for (const { events } of matchingEvents(this.owned, records, decoder, this.matcher))
       await this.append(events);
     this.countBytes(slice);
     const { nextOffset, leaderEpoch, currentEpoch } = slice;

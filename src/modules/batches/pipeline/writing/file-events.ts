@@ -1,5 +1,6 @@
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import type { OffsetRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
@@ -101,12 +102,17 @@ export function startFileAttempt(
   };
 }
 
-/** The events among the records that a subscription gets. See `selectEvents`. */
+/** The events among the records that a subscription gets, shaped. See `selectEvents`. */
 export const matchingEvents = (
+  { services: { subscription, decodingReports } }: OwnedPartition,
   records: readonly LogRecord[],
   decoder: Decoder | undefined,
   matcher: SubscriptionMatcher,
 ): Iterable<Piece> =>
-  selectEvents(records, decoder, (event, { topicId, partition, offset, leaderEpoch }) =>
-    matcher.matches(topicId, { event, partition, offset, leaderEpoch }),
+  selectEvents(
+    records,
+    decoder,
+    (event, { topicId, partition, offset, leaderEpoch }) =>
+      matcher.matches(topicId, { event, partition, offset, leaderEpoch }),
+    (event) => shapeFor(subscription, event, decodingReports),
   );

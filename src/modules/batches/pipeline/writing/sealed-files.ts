@@ -149,7 +149,7 @@ async function readAgain(
     if (decodes)
       while ((await owned.resolve(records)).length < records.length)
         await sleep(times.registryRetryMs, stopped);
-    for (const { events } of matchingEvents(records, decoder, matcher))
+    for (const { events } of matchingEvents(owned, records, decoder, matcher))
       offsets.add(events.slice(0, await draft.append(events)));
   }
   return { offsets, gaps };

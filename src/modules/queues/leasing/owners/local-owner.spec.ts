@@ -12,7 +12,9 @@ describe('an owner that loses its queue during a request', () => {
         peek: () => [],
         state: { kind: 'queue', settings: {} },
       } as unknown as PullSubscriber;
-      const request = new LocalOwner(emptied, () => isOwned, {} as never, {} as never)[call](10);
+      const request = new LocalOwner(emptied, () => isOwned, {} as never, {} as never, {} as never)[
+        call
+      ](10);
       isOwned = false;
       await expect(request).rejects.toThrow(OwnerUnavailable);
     },

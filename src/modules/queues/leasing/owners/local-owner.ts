@@ -12,6 +12,8 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
+import { shapeFor, type ShapeListener } from '#shared/subscriptions/domain/shape-for.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import {
   addPeeked,
@@ -24,6 +26,7 @@ import {
 } from '../../domain/message-list.js';
 import { ResultsNotSaved } from '../../domain/queues.errors.js';
 import type { Receipts } from '../../domain/receipt.js';
+import type { LeasedRun } from '../engine/lane-leases.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import type { QueueOwner } from './queue-owner.js';
 import type { QueueSpans } from './queue-spans.js';
@@ -37,6 +40,7 @@ export class LocalOwner implements QueueOwner {
     private readonly isOwned: () => boolean,
     private readonly receipts: Receipts,
     private readonly counter: Counter<'verb'>,
+    private readonly listener: ShapeListener,
     private readonly spans?: QueueSpans,
   ) {}
 
@@ -46,7 +50,7 @@ export class LocalOwner implements QueueOwner {
 
   async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
-    const runs = await this.subscriber.receive(demand, signal);
+    const runs = this.shapedRuns(await this.subscriber.receive(demand, signal));
     const messages = leasedMessages(this.subscriber.state, runs, this.receipts, demand.maxBytes);
     // The engine has counted the bytes of records, and their JSON is longer.
     const { surplus, count } = messages;
@@ -59,7 +63,7 @@ export class LocalOwner implements QueueOwner {
   /** Like `receive`, for another module. @throws ResultsNotSaved */
   async lease(demand: Demand): Promise<readonly LeasedMessage[]> {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
-    const runs = await this.subscriber.receive(demand);
+    const runs = this.shapedRuns(await this.subscriber.receive(demand));
     const messages = runs.flatMap((run) => messagesOfRun(this.queue.uid, run, this.receipts));
     this.counter.inc({ verb: 'receive' }, messages.length);
     this.spans?.received(this.queue, runs, messages.length);
@@ -92,7 +96,11 @@ export class LocalOwner implements QueueOwner {
     const list = startList();
     let count = 0;
     for await (const event of this.subscriber.peek())
-      if (!addPeeked(list, this.subscriber.state, event) || (count += 1) === limit) break;
+      if (
+        !addPeeked(list, this.queue, this.shaped(event), event.partition) ||
+        (count += 1) === limit
+      )
+        break;
     return this.unlessLost(endList(list, workerSettings(this.subscriber.state)).toString());
   }
 
@@ -102,6 +110,20 @@ export class LocalOwner implements QueueOwner {
 
   async counts(): Promise<QueueCounts> {
     return this.unlessLost(await this.subscriber.counts());
+  }
+
+  private shapedRuns(runs: readonly LeasedRun[]): readonly LeasedRun[] {
+    return runs.map((run) => ({
+      ...run,
+      events: run.events.map((logged) => this.shaped(logged, this.listener)),
+    }));
+  }
+
+  private shaped(logged: LoggedEvent, listener?: ShapeListener): LoggedEvent {
+    const event = shapeFor(this.queue, logged.event, listener);
+    if (event === logged.event) return logged;
+    const { messageId, timestamp, headers, offset } = logged;
+    return { event, messageId, timestamp, headers, offset };
   }
 
   /** A queue that has moved to another process meanwhile looks empty here. */

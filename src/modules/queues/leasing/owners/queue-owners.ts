@@ -5,6 +5,7 @@ import { newUid } from '#common/entities/ids.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { OwnerDirectory } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
@@ -32,6 +33,7 @@ export class QueueOwners implements OnModuleDestroy {
     private readonly receipts: Receipts,
     subscriptions: SubscriptionDirectory,
     registry: MetricsRegistry,
+    private readonly reports: DecodingReports,
     @Optional() tracer?: EventTracer,
   ) {
     this.directory = new OwnerDirectory<QueueOwner>(client, (send) => new RemoteOwner(send), this);
@@ -60,7 +62,8 @@ export class QueueOwners implements OnModuleDestroy {
     const subscriber = this.delivery.find(queueUid);
     const isOwned = (): boolean => this.delivery.find(queueUid) === subscriber;
     return (
-      subscriber && new LocalOwner(subscriber, isOwned, this.receipts, this.counter, this.spans)
+      subscriber &&
+      new LocalOwner(subscriber, isOwned, this.receipts, this.counter, this.reports, this.spans)
     );
   }
 

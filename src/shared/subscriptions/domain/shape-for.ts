@@ -1,0 +1,23 @@
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { shapeEvent } from '#common/events/transform/transform.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+
+/** Is told when an event of a subscription could not be shaped. */
+export interface ShapeListener {
+  unshaped(uid: string): void;
+}
+
+/**
+ * An event as a subscription may see it. Every delivery kind calls this when it hands an event out.
+ * @param listener set it for a delivery, but not for a preview
+ * @returns the same object if nothing changes; see `transformFailureOf` for data that cannot be cut
+ */
+export function shapeFor(
+  subscription: SubscriptionState,
+  event: CloudEvent,
+  listener?: ShapeListener,
+): CloudEvent {
+  const shaped = shapeEvent(subscription.transform, event);
+  if (shaped !== event && shaped.data === undefined) listener?.unshaped(subscription.uid);
+  return shaped;
+}
