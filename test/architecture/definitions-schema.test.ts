@@ -91,8 +91,11 @@ const fileSchema = s.closed({
   ),
   subscriptions: byId({
     ...subscription,
+    if: { required: ['topics'] },
+    else: { required: ['topic'] },
     properties: {
       ...subscriptionFields,
+      topics: s.annotated(subscriptionFields.topics, 'a list of 1 to 32 topics, or portal'),
       start: s.annotated(start, 'earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }'),
     },
   }),

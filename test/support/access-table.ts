@@ -174,7 +174,7 @@ export const routes: Readonly<Record<string, Route>> = {
   // The link's code replaces the key.
   'POST /v1/portal/sessions': { scope: 'open', limit: 'none' },
   'GET /v1/portal/event-types': portal,
-  'GET /v1/portal/event-types/{group}/{type}': portal,
+  'GET /v1/portal/event-types/{type}': portal,
   'GET /v1/portal/attempts': portal,
   'GET /v1/portal/endpoints': portal,
   'POST /v1/portal/endpoints': portal,

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4a6b7b51f0d662102af170d1e7687b2649f8a54a4a1f6f8e49229e68ebfc3bf9
+ * Source: 8920867f5c4aa57915481491fed762b877a16b52012fe2a33b95a2986e7d1d98
  */
 export interface paths {
     "/livez": {
@@ -567,7 +567,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/portal/event-types/{group}/{type}": {
+    "/v1/portal/event-types/{type}": {
         parameters: {
             query?: never;
             header?: never;
@@ -1070,7 +1070,7 @@ export interface paths {
         put?: never;
         /**
          * Add an endpoint
-         * @description Creates a webhook with the default settings. It gets events from now on.
+         * @description Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal.
          */
         post: operations["PortalEndpointsController_create"];
         delete?: never;
@@ -1565,8 +1565,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Try a filter or a transform
-         * @description Applies a filter to the last events of each partition, and returns the result for each event, newest first. With a transform, it also returns some payloads before and after. It stores and sends nothing.
+         * Try a filter
+         * @description Applies a filter to the last events of each partition, and returns the result for each event, newest first. It stores nothing.
          */
         post: operations["TryFilterController_try"];
         delete?: never;
@@ -2617,7 +2617,7 @@ export interface components {
             requireTenant?: boolean;
             /** @description Let tenants' keys without `topics` use this topic, within their scopes. Off in a new topic. */
             openToTenants?: boolean;
-            /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
+            /** @description Send this topic's events to the endpoints that their tenant has added in the portal, and list its event types there. Off in a new topic. */
             portal?: boolean;
             /**
              * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `registry-values`: the same, but binary keys stay as they are. `none` in a new topic.
@@ -3131,7 +3131,10 @@ export interface components {
                     [key: string]: number;
                 };
             };
-            topic: string;
+            /** @description Required without `topics`. */
+            topic?: string;
+            /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+            topics?: string[] | "portal";
             /** @enum {string} */
             kind: "stream" | "queue" | "webhook" | "batch";
             /** @description For kind `queue`. */
@@ -3193,7 +3196,10 @@ export interface components {
                     [key: string]: number;
                 };
             };
-            topic: string;
+            /** @description Required without `topics`. */
+            topic?: string;
+            /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+            topics?: string[] | "portal";
             /** @enum {string} */
             kind: "stream" | "queue" | "webhook" | "batch";
             /** @description For kind `queue`. */
@@ -3312,6 +3318,8 @@ export interface components {
             id?: string;
             /** @description Immutable. */
             topic?: string;
+            /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+            topics?: string[] | "portal";
             /**
              * @description Immutable.
              * @enum {string}
@@ -3338,20 +3346,20 @@ export interface components {
                     [key: string]: number;
                 };
             };
+            /** @description Required for a webhook with several topics. */
+            topic?: string;
         };
         CreateEndpointBody: {
             /** @description For people. */
             name?: string | null;
-            /** @description Null: all types, also future ones. */
+            /** @description Types, or patterns such as `order.*`. Null: all types, also future ones. */
             eventTypes?: string[] | null;
             url: string;
-            /** @description Its topic. Required if the portal has several. */
-            group?: string;
         };
         PatchEndpointBody: {
             /** @description For people. */
             name?: string | null;
-            /** @description Null: all types, also future ones. */
+            /** @description Types, or patterns such as `order.*`. Null: all types, also future ones. */
             eventTypes?: string[] | null;
             url?: string;
         };
@@ -3395,6 +3403,8 @@ export interface components {
             messageIds?: string[];
         };
         ChosenEventBody: {
+            /** @description Required for a webhook with several topics. */
+            topic?: string;
             partition: number;
             offset: number;
         };
@@ -3419,17 +3429,6 @@ export interface components {
             /** @description A CloudEvents filter expression. Default: all events. */
             filter?: {
                 [key: string]: unknown;
-            } | null;
-            /** @description Shapes the payload of each event that the subscription delivers. */
-            transform?: {
-                /** @description Paths to remove from the data. A name also passes through arrays. */
-                omit?: string[] | null;
-                /** @description The only paths that stay in the data. Not with `omit`. */
-                keep?: string[] | null;
-                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
-                body?: {
-                    [key: string]: unknown;
-                } | null;
             } | null;
             /** @description Only this tenant's events. A tenant's key sets its own. */
             tenant?: string | null;
@@ -3965,21 +3964,15 @@ export interface components {
             error: components["schemas"]["AttemptFaultView"] | null;
         };
         PortalEventTypeSummaryView: {
-            /** @description Its topic. */
-            group: string;
             type: string;
             description: string;
             deprecated: boolean;
             hasExample: boolean;
         };
         PortalEventTypesView: {
-            /** @description The topics of the portal, also those without event types. */
-            groups: string[];
             data: components["schemas"]["PortalEventTypeSummaryView"][];
         };
         PortalEventTypeView: {
-            /** @description Its topic. */
-            group: string;
             type: string;
             description: string;
             deprecated: boolean;
@@ -4435,7 +4428,12 @@ export interface components {
             uid: string;
             id: string;
             name: string | null;
+            /** @description With `topics`: one of them. */
             topic: string;
+            /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+            topics?: string[] | "portal";
+            /** @description With `topics`: those whose new events it gets. */
+            currentTopics?: string[];
             /** @enum {string} */
             kind: "stream" | "queue" | "webhook" | "batch";
             filter: {
@@ -4559,12 +4557,12 @@ export interface components {
             id: string;
             name: string | null;
             url: string;
-            /** @description Its topic. */
-            group: string;
-            /** @description Null: all types, also future ones. */
+            /** @description Types, or patterns such as `order.*`. Null: all types, also future ones. */
             eventTypes: string[] | null;
             /** @description The operator has set a filter that is no list of types. */
             customFilter: boolean;
+            /** @description It was set up for a part of the events. Setting `eventTypes` ends this. */
+            limited: boolean;
             /** @enum {string} */
             status: "active" | "failing" | "paused" | "disabled";
             /** Format: date-time */
@@ -4758,42 +4756,16 @@ export interface components {
             /** Format: date-time */
             storedAt: string | null;
             matches: boolean;
-            /**
-             * @description What the transform does to an event that matches.
-             * @enum {string}
-             */
-            effect?: "failed" | "changed" | "unchanged";
-        };
-        TransformSampleView: {
-            partition: number;
-            offset: number;
-            type: string;
-            /** @enum {string} */
-            effect: "failed" | "changed" | "unchanged";
-            /** @description Why the event cannot be shaped. */
-            failure: string | null;
-            /** @description The data as text; null: none, or binary. */
-            before: string | null;
-            /** @description The shaped data, or the template's body. */
-            after: string | null;
-            /** @description Whether a text is cut off after 64 KiB. */
-            isTruncated: boolean;
         };
         FilterTrialView: {
-            counts: {
-                tried: number;
-                matched: number;
-                changed: number;
-                failed: number;
-            };
             /** @description Newest first. */
             events: components["schemas"]["TriedEventView"][];
-            /** @description The newest three events of each effect, failures first. */
-            samples: components["schemas"]["TransformSampleView"][];
         };
         ListedAttemptView: {
             /** @description The subscription's id. */
             subscription: string;
+            /** @description Only for a webhook with `topics`. Empty: it was deleted. */
+            topic?: string;
             /**
              * Format: date-time
              * @description When the attempt ended.
@@ -5053,6 +5025,8 @@ export interface components {
             /** @enum {string} */
             kind: "stream" | "queue" | "webhook" | "batch";
             topic: string;
+            /** @description Only for a webhook with `topics`. */
+            currentTopics?: string[];
             tenant: string | null;
             /** @description The host of a webhook's endpoint, or the destination of files. */
             target: string | null;
@@ -5108,6 +5082,15 @@ export interface components {
             requireTenant?: boolean;
             openToTenants?: boolean;
             portal?: boolean;
+            portalBoundary?: {
+                kafkaTopicId: string;
+                offsets: {
+                    [key: string]: number;
+                };
+                leaderEpochs: {
+                    [key: string]: number;
+                };
+            };
             /** @enum {string} */
             decode?: "none" | "registry" | "registry-values";
             /** @description Of key, headers and data together. */
@@ -7426,12 +7409,8 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "groups": [
-                     *         "orders"
-                     *       ],
                      *       "data": [
                      *         {
-                     *           "group": "orders",
                      *           "type": "order.created",
                      *           "description": "A customer has placed an order.",
                      *           "deprecated": false,
@@ -7459,8 +7438,6 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @example orders */
-                group: string;
                 /** @example order.created */
                 type: string;
             };
@@ -7475,7 +7452,6 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "group": "orders",
                      *       "type": "order.created",
                      *       "description": "A customer has placed an order.",
                      *       "deprecated": false,
@@ -10591,11 +10567,11 @@ export interface operations {
                      *           "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *           "name": "Production",
                      *           "url": "https://acme.example/hooks",
-                     *           "group": "orders",
                      *           "eventTypes": [
                      *             "order.created"
                      *           ],
                      *           "customFilter": false,
+                     *           "limited": false,
                      *           "status": "active",
                      *           "statusSince": "2026-03-02T09:30:00.000Z",
                      *           "statusMessage": null,
@@ -10652,11 +10628,11 @@ export interface operations {
                      *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "name": "Production",
                      *       "url": "https://acme.example/hooks",
-                     *       "group": "orders",
                      *       "eventTypes": [
                      *         "order.created"
                      *       ],
                      *       "customFilter": false,
+                     *       "limited": false,
                      *       "status": "active",
                      *       "statusSince": "2026-03-02T09:30:00.000Z",
                      *       "statusMessage": null,
@@ -10699,11 +10675,11 @@ export interface operations {
                      *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "name": "Production",
                      *       "url": "https://acme.example/hooks",
-                     *       "group": "orders",
                      *       "eventTypes": [
                      *         "order.created"
                      *       ],
                      *       "customFilter": false,
+                     *       "limited": false,
                      *       "status": "active",
                      *       "statusSince": "2026-03-02T09:30:00.000Z",
                      *       "statusMessage": null,
@@ -10786,11 +10762,11 @@ export interface operations {
                      *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "name": "Production",
                      *       "url": "https://acme.example/hooks",
-                     *       "group": "orders",
                      *       "eventTypes": [
                      *         "order.created"
                      *       ],
                      *       "customFilter": false,
+                     *       "limited": false,
                      *       "status": "active",
                      *       "statusSince": "2026-03-02T09:30:00.000Z",
                      *       "statusMessage": null,
@@ -10833,11 +10809,11 @@ export interface operations {
                      *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "name": "Production",
                      *       "url": "https://acme.example/hooks",
-                     *       "group": "orders",
                      *       "eventTypes": [
                      *         "order.created"
                      *       ],
                      *       "customFilter": false,
+                     *       "limited": false,
                      *       "status": "paused",
                      *       "statusSince": "2026-03-02T09:30:00.000Z",
                      *       "statusMessage": null,
@@ -10880,11 +10856,11 @@ export interface operations {
                      *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *       "name": "Production",
                      *       "url": "https://acme.example/hooks",
-                     *       "group": "orders",
                      *       "eventTypes": [
                      *         "order.created"
                      *       ],
                      *       "customFilter": false,
+                     *       "limited": false,
                      *       "status": "active",
                      *       "statusSince": "2026-03-02T09:30:00.000Z",
                      *       "statusMessage": null,
@@ -12601,13 +12577,6 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "counts": {
-                     *         "tried": 1,
-                     *         "matched": 1,
-                     *         "changed": 0,
-                     *         "failed": 0
-                     *       },
-                     *       "samples": [],
                      *       "events": [
                      *         {
                      *           "partition": 0,
@@ -12656,6 +12625,8 @@ export interface operations {
                 partition?: number;
                 /** @description With `partition`: one event. */
                 offset?: number;
+                /** @description The topic of `partition` and `offset`, if the webhook has several. */
+                topic?: string;
             };
             header?: never;
             path: {
@@ -12787,7 +12758,10 @@ export interface operations {
     };
     AttemptsController_delivery: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The topic of `partition` and `offset`, if the webhook has several. */
+                topic?: string;
+            };
             header?: never;
             path: {
                 /** @example mail */

@@ -17,6 +17,14 @@ export type DecodeMode = (typeof decodeModes)[number];
 export const usesRegistry = ({ decode }: { readonly decode?: DecodeMode | null }): boolean =>
   (decode ?? 'none') !== 'none';
 
+const portalBoundarySchema = s.object({
+  kafkaTopicId: s.string(),
+  offsets: s.record(s.integer({ minimum: 0 })),
+  leaderEpochs: s.record(s.integer()),
+});
+/** Where a topic ended when `portal` last changed. Customers' endpoints start or stop there. */
+export type PortalBoundary = s.Infer<typeof portalBoundarySchema>;
+
 /** A topic of the catalog. */
 export const topicStateSchema = s.object({
   uid: s.string(),
@@ -30,6 +38,7 @@ export const topicStateSchema = s.object({
   requireTenant: s.optional(s.boolean()),
   openToTenants: s.optional(s.boolean()),
   portal: s.optional(s.boolean()),
+  portalBoundary: s.optional(portalBoundarySchema),
   decode: s.optional(s.choice(decodeModes)),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
   deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
@@ -113,6 +122,16 @@ export const checkTopic = defineRequest({
   replySchema: s.object({ exists: s.boolean() }),
 });
 
+/** `schemasState` cannot answer this, because it lacks the types that have no schema. */
+export const checkEventTypes = defineRequest({
+  name: 'catalog.event-types.check.v1',
+  owner: 'catalog',
+  access: 'internal',
+  description: 'Returns the types and patterns that match no event type of the portal.',
+  schema: s.closed({ types: s.array(s.string('A final `*` stands for any text.')) }),
+  replySchema: s.object({ unknown: s.array(s.string()) }),
+});
+
 const range = (minimum: number, maximum: number, description: string, usual?: number) =>
   s.optional(s.integer({ minimum, maximum, description, default: usual }));
 const flag = (description: string) => s.optional(s.boolean(description));
@@ -145,7 +164,7 @@ export const topicInputSchema = s.closed({
     "Let tenants' keys without `topics` use this topic, within their scopes. Off in a new topic.",
   ),
   portal: flag(
-    "Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic.",
+    "Send this topic's events to the endpoints that their tenant has added in the portal, and list its event types there. Off in a new topic.",
   ),
   decode: s.optional(
     s.choice(

@@ -7,6 +7,7 @@ import { healthSchema, healthStates } from './health.contracts.js';
 import { queueFields, queueSettingsSchema } from './queue-settings.js';
 import * as sample from './samples.js';
 import { optionFields, optionInputFields } from './subscription-options.js';
+import { MAX_TOPICS } from './subscription-topics.js';
 import { subscriptionKinds, subscriptionStatuses } from './subscriptions.contracts.js';
 import { clientCertificateSchema, oauth2Schema } from './webhook-credentials.js';
 import {
@@ -78,10 +79,19 @@ const kindFields = {
   ),
 };
 
+const topicsSchema = s.oneOf(
+  [
+    s.array(s.string({ maxLength: MAX_NAME }), { minItems: 1, maxItems: MAX_TOPICS }),
+    s.choice(['portal']),
+  ],
+  'For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal.',
+);
+
 /** The complete definition of a subscription. */
 export const definitionSchema = s.closed({
   id: s.optional(s.string("Default at creation: generated. A tenant's key cannot choose it.")),
-  topic: s.string({ maxLength: MAX_NAME }),
+  topic: s.optional(s.string({ maxLength: MAX_NAME, description: 'Required without `topics`.' })),
+  topics: s.optional(topicsSchema),
   kind: s.choice(subscriptionKinds),
   ...commonFields,
   ...kindFields,
@@ -93,6 +103,7 @@ export type SubscriptionInput = s.Infer<typeof definitionSchema>;
 export const patchSchema = s.closed({
   id: s.optional(s.string('Immutable.')),
   topic: s.optional(s.string('Immutable.')),
+  topics: s.optional(topicsSchema),
   kind: s.optional(s.choice(subscriptionKinds, 'Immutable.')),
   ...commonFields,
   ...kindFields,
@@ -119,7 +130,9 @@ export const subscriptionSchema = s.named('SubscriptionView', {
   uid: s.string(),
   id: s.string(),
   name: s.nullable(s.string()),
-  topic: s.string(),
+  topic: s.string('With `topics`: one of them.'),
+  topics: s.optional(topicsSchema),
+  currentTopics: s.optional(s.array(s.string(), 'With `topics`: those whose new events it gets.')),
   kind: s.choice(subscriptionKinds),
   filter: s.nullable(s.anyObject()),
   tenant: s.nullable(s.string()),

@@ -103,6 +103,7 @@ export const subscriptionBaseSchema = s.object({
     }),
   ),
   recordHeaders: s.array(s.string(), 'Record headers to deliver with events, in lower case.'),
+  followsPortal: s.optional(s.boolean('Whether its `topics` change with those of the portal.')),
   status: s.choice(subscriptionStatuses),
   reason: s.nullable(s.string()),
   since: s.time('When the present status began.'),

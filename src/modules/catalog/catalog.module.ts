@@ -5,6 +5,7 @@ import { schemasState, topicsState } from '#kafka/contracts/catalog.contracts.js
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import {
   SUBSCRIPTION_KIND,
   SubscriptionDirectory,
@@ -25,6 +26,7 @@ import { DocumentEventTypes1798243490000 } from './persistence/migrations/179824
 import { AddPortal1798243500001 } from './persistence/migrations/1798243500001-add-portal.js';
 import { AddDecode1798243530000 } from './persistence/migrations/1798243530000-add-decode.js';
 import { AddOpenToTenants1798243710000 } from './persistence/migrations/1798243710000-add-open-to-tenants.js';
+import { AddPortalBoundary1798244150000 } from './persistence/migrations/1798244150000-add-portal-boundary.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -61,6 +63,7 @@ import { SendExample } from './use-cases/send-example.js';
         AddPortal1798243500001,
         AddDecode1798243530000,
         AddOpenToTenants1798243710000,
+        AddPortalBoundary1798244150000,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
@@ -81,6 +84,7 @@ import { SendExample } from './use-cases/send-example.js';
     DeleteTopic,
     InspectTopics,
     KafkaTopics,
+    LogPositions,
     PutSchema,
     PutTopic,
     ReconcileTopics,

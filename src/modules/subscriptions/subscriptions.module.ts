@@ -30,6 +30,7 @@ import { SubscriptionsHandlers } from './kafka/subscriptions.handlers.js';
 import { Confirmations } from './kinds/confirmations.js';
 import { DeliveryKinds } from './kinds/delivery-kinds.js';
 import { SubscriptionSettings } from './kinds/subscription-settings.js';
+import { SubscriptionTopics } from './kinds/subscription-topics.js';
 import { SubscriptionViews } from './kinds/subscription-views.js';
 import { WebhookDefinitions } from './kinds/webhook-definitions.js';
 import { WebhookEncryption } from './kinds/webhook-encryption.js';
@@ -44,16 +45,19 @@ import { AddAllTenants1798243450001 } from './persistence/migrations/17982434500
 import { AddRaw1798243530001 } from './persistence/migrations/1798243530001-add-raw.js';
 import { StoreOptionsAsJson1798243610001 } from './persistence/migrations/1798243610001-store-options-as-json.js';
 import { AddFlowControl1798244030000 } from './persistence/migrations/1798244030000-add-flow-control.js';
+import { AddTopics1798244150001 } from './persistence/migrations/1798244150001-add-topics.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
 import { AskDelivery } from './use-cases/ask-delivery.js';
 import { ChangeStatus } from './use-cases/change-status.js';
 import { ChangeSubscription } from './use-cases/change-subscription.js';
+import { CheckEventTypes } from './use-cases/check-event-types.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
 import { CreateSubscription } from './use-cases/create-subscription.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
 import { EncryptFormerUrls } from './use-cases/encrypt-former-urls.js';
+import { FollowPortal } from './use-cases/follow-portal.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { ManageSecrets } from './use-cases/manage-secrets.js';
 import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
@@ -65,10 +69,12 @@ const useCases = [
   AskDelivery,
   ChangeStatus,
   ChangeSubscription,
+  CheckEventTypes,
   ClearTenant,
   CreateSubscription,
   DeleteSubscription,
   EncryptFormerUrls,
+  FollowPortal,
   ManageDeadLetters,
   ManageSecrets,
   ReadSubscriptions,
@@ -104,6 +110,7 @@ const fromSettings: Provider[] = [
         AddRaw1798243530001,
         StoreOptionsAsJson1798243610001,
         AddFlowControl1798244030000,
+        AddTopics1798244150001,
       ],
     }),
     TransportModule.forModule({ module: 'subscriptions', sendsRequests: true }),
@@ -134,6 +141,7 @@ const fromSettings: Provider[] = [
     LogPositions,
     SubscriptionSettings,
     SubscriptionStore,
+    SubscriptionTopics,
     SubscriptionViews,
     SubscriptionWriter,
     WebhookDefinitions,

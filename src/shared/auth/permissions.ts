@@ -90,15 +90,27 @@ export const withVisibleDebugInfo = <Shown extends { readonly debug?: unknown }>
   shown: Shown,
 ): Shown => (tenant === null && grant === undefined ? shown : { ...shown, debug: undefined });
 
+type Reach = Pick<SubscriptionState, 'topic' | 'topics' | 'followsPortal'>;
+
+/**
+ * A removed topic counts, because the webhook keeps its dead letters. No limit covers the future
+ * topics of the portal, which a key could send to its own URL. `SubscriptionStore.list` has this in SQL.
+ */
+function coversTopics({ subscriptionTopics: limit, portal }: Principal, reach: Reach): boolean {
+  if (limit === null) return true;
+  if (reach.followsPortal) return portal !== undefined;
+  return (reach.topics ?? [reach]).every(({ topic }) => limit.includes(topic));
+}
+
 /** Whether a key may use a subscription. If not, respond as if it did not exist. */
 export const seesSubscription = (
   principal: Principal,
-  { id, topic, tenant, kind }: Pick<SubscriptionState, 'id' | 'topic' | 'tenant' | 'kind'>,
+  subscription: Reach & Pick<SubscriptionState, 'id' | 'tenant' | 'kind'>,
 ): boolean =>
-  (principal.portal === undefined || kind === 'webhook') &&
-  allows(principal.subscriptions, id) &&
-  allows(principal.subscriptionTopics, topic) &&
-  seesTenant(principal, tenant);
+  (principal.portal === undefined || subscription.kind === 'webhook') &&
+  allows(principal.subscriptions, subscription.id) &&
+  coversTopics(principal, subscription) &&
+  seesTenant(principal, subscription.tenant);
 
 /**
  * The tenant of an entity that a key creates: the key's own, if it has one.

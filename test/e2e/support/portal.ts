@@ -124,7 +124,7 @@ export function describePortal(millrace: () => MillraceClient): void {
       const { call } = await openPortal(millrace(), tenant);
       const receiver = await LabelledReceiver.listen();
       try {
-        const json = { group, url: receiver.receiver.url, name: 'Live', eventTypes: ['told'] };
+        const json = { url: receiver.receiver.url, name: 'Live', eventTypes: ['told'] };
         const created = await call<EndpointView>('POST', 'endpoints', json);
         expect(created).toMatchObject({ status: 201, body: { ...json, status: 'active' } });
         const path = `endpoints/${created.body.id}`;
@@ -160,19 +160,78 @@ export function describePortal(millrace: () => MillraceClient): void {
 
     it('shows the event types of its topics, and of no other', async () => {
       const { call } = await openPortal(millrace(), uniqueName('cus'));
-      const told = { group, type: 'told', description: 'Was told.', hasExample: true };
+      const told = { type: 'told', description: 'Was told.', hasExample: true };
       const ofGroup = async () => {
         const { data } = (await call<EventTypesView>('GET', 'event-types')).body;
-        return data.filter((each) => each.group === group);
+        return data.filter((each) => ['told', '*'].includes(each.type));
       };
       await untilMatches(ofGroup, [told]);
-      const { body } = await call('GET', `event-types/${group}/told`);
+      const { body } = await call('GET', 'event-types/told');
       expect(body).toMatchObject({ ...told, schema: { type: 'string' }, examples: ['example'] });
       const closed = await millrace().createTopic();
-      for (const other of [closed, 'missing']) {
-        expect((await call('GET', `event-types/${other}/told`)).status).toBe(404);
-        expect((await call('POST', 'endpoints', { group: other, url })).status).toBe(404);
+      await millrace().must('PUT', `/v1/topics/${closed}/schemas/inner.told`, {
+        json: { description: 'Internal.' },
+      });
+      for (const type of ['inner.told', 'inner.*', 'missing']) {
+        expect((await call('GET', `event-types/${type}`)).status).toBe(404);
+        expect(await call('POST', 'endpoints', { url, eventTypes: ['told', type] })).toMatchObject(
+          refusal(400, 'REQUEST.INVALID'),
+        );
       }
+    });
+
+    it('sends the events of all its topics to one endpoint, from the moment that a topic joins', async () => {
+      const tenant = uniqueName('cus');
+      const { call } = await openPortal(millrace(), tenant);
+      const bill = (topic: string, label: string, type = 'bill.paid') =>
+        millrace().publish(topic, label, { tenant, type, id: label });
+      const setPortal = (topic: string, portal: boolean) =>
+        millrace().must('PUT', `/v1/topics/${topic}`, { json: { portal } });
+      const hook = await subscribe(group, {}, { tenant });
+      const path = `endpoints/${hook.id}`;
+      const bills = await millrace().createTopic({ partitions: 1, portal: true });
+      await millrace().must('PUT', `/v1/topics/${bills}/schemas/bill.sent`, {
+        json: { examples: ['bill'] },
+      });
+      // An endpoint with one topic admits it, until its customer chooses again.
+      await untilMatches(() => call('GET', path), { body: { eventTypes: null, limited: true } });
+      const eventTypes = ['told', 'bill.*'];
+      expect((await call('PATCH', path, { eventTypes })).body).toMatchObject({
+        eventTypes,
+        limited: false,
+      });
+      await publish(tenant, 'first1');
+      await bill(bills, 'unwanted1', 'billing');
+      await bill(bills, 'second1');
+
+      const opened = await millrace().createTopic({ partitions: 1 });
+      await bill(opened, 'internal1');
+      await setPortal(opened, true);
+      await bill(opened, 'opened1');
+      const created = await millrace().createTopic({ partitions: 1, portal: true });
+      await bill(created, 'created1');
+      expect((await hook.takes(4)).toSorted()).toEqual([
+        'created1',
+        'first1',
+        'opened1',
+        'second1',
+      ]);
+      expect((await call('POST', `${path}/test/bill.sent`)).body).toMatchObject({
+        delivered: true,
+      });
+
+      await hook.takes(5);
+      const events = [{ topic: bills, partition: 0, offset: 1 }];
+      await millrace().must('POST', `${hook.path}/resend`, { json: { events } });
+      expect((await hook.takes(6)).at(-1)).toBe('second1');
+      const { confirmation } = await millrace().must<{ confirmation: string }>(
+        'POST',
+        `${hook.path}/seek`,
+        { json: { topic: created, to: 'earliest', dryRun: true } },
+      );
+      await millrace().must('POST', `${hook.path}/seek`, { json: { confirmation } });
+      expect((await hook.takes(7)).at(-1)).toBe('created1');
+      for (const topic of [bills, opened, created]) await setPortal(topic, false);
     });
 
     it('shows deliveries, resends one, and recovers those that failed since a time', async () => {
@@ -210,7 +269,7 @@ export function describePortal(millrace: () => MillraceClient): void {
 
       // The id is bound to its endpoint, and the endpoint to its tenant.
       const stranger = await openPortal(millrace(), uniqueName('cus'));
-      const own = await stranger.call<EndpointView>('POST', 'endpoints', { group, url });
+      const own = await stranger.call<EndpointView>('POST', 'endpoints', { url });
       for (const other of [delivery, delivery.replace(hook.id, own.body.id)]) {
         expect((await stranger.call('GET', other)).status).toBe(404);
         expect((await stranger.call('POST', `${other}/resend`)).status).toBe(404);
@@ -270,7 +329,7 @@ export function describePortal(millrace: () => MillraceClient): void {
       const tenant = uniqueName('cus');
       await millrace().must('PUT', `/v1/tenants/${tenant}`, { json: { limits: { endpoints: 1 } } });
       const { call } = await openPortal(millrace(), tenant);
-      const create = (more: object) => call('POST', 'endpoints', { group, url, ...more });
+      const create = (more: object) => call('POST', 'endpoints', { url, ...more });
       for (const field of ['id', 'tenant', 'start', 'filter', 'webhook', 'kind'])
         expect(await create({ [field]: 'a' })).toMatchObject(refusal(400, 'REQUEST.UNKNOWN_FIELD'));
       expect(await create({ url: 'http://169.254.169.254/' })).toMatchObject(

@@ -54,7 +54,7 @@ export const isMapping = (value: unknown): value is Readonly<Record<string, unkn
 const OBSERVED = new Set(
   [
     'etag id uid status createdAt updatedAt health',
-    'startOffsets reason since',
+    'currentTopics startOffsets reason since',
     'nextRuns lastRun lastSkipped warning',
     'url secretCount lastAcceptedAt lastRefusedAt refused notFound',
   ].flatMap((names) => names.split(' ')),

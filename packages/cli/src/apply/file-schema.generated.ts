@@ -168,7 +168,6 @@ export const fileSchema: object = {
       "additionalProperties": {
         "type": "object",
         "required": [
-          "topic",
           "kind"
         ],
         "additionalProperties": false,
@@ -176,6 +175,26 @@ export const fileSchema: object = {
           "topic": {
             "type": "string",
             "maxLength": 249
+          },
+          "topics": {
+            "oneOf": [
+              {
+                "type": "array",
+                "items": {
+                  "type": "string",
+                  "maxLength": 249
+                },
+                "minItems": 1,
+                "maxItems": 32
+              },
+              {
+                "type": "string",
+                "enum": [
+                  "portal"
+                ]
+              }
+            ],
+            "description": "a list of 1 to 32 topics, or portal"
           },
           "kind": {
             "type": "string",
@@ -888,6 +907,16 @@ export const fileSchema: object = {
             ],
             "description": "earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }"
           }
+        },
+        "if": {
+          "required": [
+            "topics"
+          ]
+        },
+        "else": {
+          "required": [
+            "topic"
+          ]
         }
       },
       "propertyNames": {

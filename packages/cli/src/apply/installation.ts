@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { hasWaitingEvents } from '../commands/scheduled-events.js';
 import { codeOf, unless } from '../failure.js';
 import { entriesOf, type Session } from '../session.js';
+import { topicsOf } from '../topics-of.js';
 import type { Definitions } from './definitions.js';
 import {
   isSurplus,
@@ -120,7 +121,9 @@ async function readDependents(
     );
     rehearsals.set(name, await dryRun.then((result) => ({ result }), rejectionOf));
   }
-  const ofSurplusTopics = all.filter(({ topic }) => surplusTopics.includes(topic));
+  const ofSurplusTopics = all.filter((each) =>
+    topicsOf(each).some((topic) => surplusTopics.includes(topic)),
+  );
   return { present, rehearsals, ofSurplusTopics };
 }
 

@@ -255,6 +255,18 @@ describe('the plan', () => {
     },
   );
 
+  it.each<[string[] | 'portal', string]>([
+    [['orders', 'parcels'], 'CATALOG.TOPIC_NOT_FOUND'],
+    ['portal', 'SUBSCRIPTIONS.PORTAL_EMPTY'],
+  ])('accepts a webhook on %j if the file creates what it lacks', (topics, code) => {
+    const subscriptions = { hook: { kind: 'webhook', topics } } as const;
+    const state = { rehearsals: { hook: { code } } };
+    expect(planned({ topics: { parcels: { portal: true } }, subscriptions }, state).refused).toBe(
+      '',
+    );
+    expect(planned({ topics: { other: {} }, subscriptions }, state).refused).toContain(code);
+  });
+
   it('adds partitions once that is allowed', () => {
     expect(
       planned({ topics: { orders: { partitions: 8 } } }, {}, { allowReorder: true }),

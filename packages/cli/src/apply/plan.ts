@@ -2,6 +2,7 @@
 import type { components } from '@millrace/client';
 import { isDeepStrictEqual } from 'node:util';
 
+import { topicsOf } from '../topics-of.js';
 import {
   definedPartOf,
   delayOf,
@@ -19,7 +20,7 @@ import {
   type TenantDefinition,
   type TopicDefinition,
 } from './definitions.js';
-import { getsRoom, getsTarget } from './prerequisites.js';
+import { getsPortal, getsRoom, getsTarget } from './prerequisites.js';
 import { missingTenants } from './tenant-rule.js';
 
 type Views = components['schemas'];
@@ -255,15 +256,18 @@ function planSubscription(
   const rehearsal = state.subscriptions.rehearsals.get(name)!;
   const refused = (reason: string): Part => refusal('subscription', name, reason);
   if (present?.status === 'broken') return refused('Its topic was deleted. Delete it first.');
-  const ofTopic = earlier.find((each) => each.kind === 'topic' && each.name === body.topic);
+  const ofTopics = earlier.filter(
+    (each) => each.kind === 'topic' && topicsOf(body).includes(each.name),
+  );
   if (
     'code' in rehearsal &&
-    !isCured(body, rehearsal.code, ofTopic) &&
+    !ofTopics.some((each) => isCured(body, rehearsal.code, each)) &&
+    !getsPortal(rehearsal.code, earlier) &&
     !getsTarget(body, rehearsal.code, earlier) &&
     !getsRoom(body, rehearsal.code, earlier)
   )
     return refused(`${rehearsal.message} (${rehearsal.code})`);
-  const clash = clashWithRetention(body, ofTopic);
+  const clash = ofTopics.map((each) => clashWithRetention(body, each)).find(Boolean);
   if (clash !== undefined) return refused(clash);
   const awaits = 'code' in rehearsal ? rehearsal.code : undefined;
   const change = { kind: 'subscription', name, body, awaits, etag: present?.etag } as const;
@@ -274,6 +278,7 @@ function planSubscription(
       ? rehearsal.result
       : {
           ...present,
+          ...(body.topics && { topics: body.topics }),
           allTenants: body.allTenants ?? false,
           raw: body.raw ?? false,
           transform: body.transform ?? null,
@@ -344,8 +349,8 @@ const dependentsStayingOn = (topic: string, file: Definitions, state: State): st
         !isSurplus(file, kind, each) &&
         !(Object.hasOwn(defined, each.id) && (kind !== 'schedule' || each.tenant === null)),
     );
-    return [...others, ...Object.entries(defined).map(([id, body]) => ({ id, topic: body.topic }))]
-      .filter((each) => each.topic === topic)
+    return [...others, ...Object.entries(defined).map(([id, body]) => ({ ...body, id }))]
+      .filter((each) => topicsOf(each).includes(topic))
       .map(({ id }) => `${kind} ${id}`);
   });
 

@@ -5,6 +5,7 @@ interface Step {
   readonly kind: string;
   readonly name: string;
   readonly action: string;
+  readonly body?: object;
   readonly differences?: readonly { field: string; from?: unknown; to?: unknown }[];
 }
 
@@ -33,3 +34,8 @@ export const getsTarget = (
     ({ kind, name, action }) =>
       kind === 'topic' && action === 'create' && name === queue?.deadLetterTopic,
   );
+
+/** Whether the plan gives the portal the first topic, without which a webhook was rejected. */
+export const getsPortal = (code: string, earlier: readonly Step[]) =>
+  code === 'SUBSCRIPTIONS.PORTAL_EMPTY' &&
+  earlier.some(({ body = {} }) => 'portal' in body && body.portal === true);

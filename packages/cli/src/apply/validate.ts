@@ -46,9 +46,9 @@ function faultOf(error: ErrorObject): Fault {
   }
 }
 
-/** Ajv reports each failed alternative beside the choice, and a wrong name twice. */
+/** Ajv reports each failed alternative beside the choice or the condition, and a wrong name twice. */
 const isRepetition = ({ keyword, schemaPath }: ErrorObject): boolean =>
-  keyword === 'propertyNames' || schemaPath.includes('/oneOf/');
+  keyword === 'propertyNames' || keyword === 'if' || schemaPath.includes('/oneOf/');
 
 /** The faults in the form of a file's content. None: it is `Definitions`. */
 export async function faultsOf(content: unknown): Promise<readonly Fault[]> {

@@ -33,11 +33,12 @@ const OPTIONS_OF = {
 } as const;
 
 /** The fields of a request that all kinds have. */
-type Definition = Pick<Options, 'topic' | 'kind'> & { readonly name?: string | null };
+type Definition = Pick<Options, 'topic' | 'topics' | 'kind'> & { readonly name?: string | null };
 
 interface Options extends FilterOptions, CredentialOptions {
   readonly name?: string;
-  readonly topic: string;
+  readonly topic?: string;
+  readonly topics?: string[] | 'portal';
   readonly kind: keyof typeof OPTIONS_OF;
   readonly start?: Position;
   readonly tenant?: string;
@@ -59,7 +60,12 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
     .description(
       'A stream is read in order over a connection. A queue gives each event to one worker. A webhook posts events to a URL. A batch writes them to files. Repeating the command replaces filter and settings, and keeps the position.',
     )
-    .requiredOption('--topic <topic>', 'the topic whose events it gets')
+    .option('--topic <topic>', 'the topic whose events it gets')
+    .option(
+      '--topics <topics>',
+      'webhook: several topics with commas between them, or "portal" for all topics of the portal',
+      (text) => (text === 'portal' ? text : text.split(',')),
+    )
     .addOption(
       new Option('--kind <kind>', 'how it delivers')
         .choices(Object.keys(OPTIONS_OF))
@@ -153,10 +159,13 @@ async function save(session: Session, id: string, definition: Definition) {
 }
 
 async function create(session: Session, id: string, options: Options) {
-  const { name, topic, kind, start, tenant, allTenants, raw } = options;
+  if (!options.topic === !options.topics)
+    throw new Failure('usage', 'Set either --topic or --topics.');
+  const { name, topic, topics, kind, start, tenant, allTenants, raw } = options;
   const definition = {
     name,
     topic,
+    topics,
     kind,
     start,
     tenant,
@@ -167,7 +176,10 @@ async function create(session: Session, id: string, options: Options) {
   };
   const settings = await settingsOf(options, session);
   const { saved, existed } = await save(session, id, { ...definition, ...settings });
-  await session.show(saved, `The ${kind} ${saved.id} on ${topic} is ${saved.status}.`);
+  await session.show(
+    saved,
+    `The ${kind} ${saved.id} on ${saved.currentTopics?.join(', ') ?? topic} is ${saved.status}.`,
+  );
   if (existed)
     session.note('It existed already. Settings that you left out have their defaults now.');
   if (kind === 'webhook')

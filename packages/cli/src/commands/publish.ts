@@ -12,6 +12,7 @@ import { addAbortSignal } from 'node:stream';
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples } from '../text.js';
+import { topicsOf } from '../topics-of.js';
 import { atOption, duration, inOption, timingOf } from '../values.js';
 
 /** Adds `millrace publish`. */
@@ -165,7 +166,7 @@ function sendLine(
 /** Fails before the event is stored if a name is wrong, or if the key may not check that. */
 async function requireWaitable({ client, signal }: Session, { topic, waiting }: Publication) {
   for (const id of waiting?.subscriptions ?? [])
-    if ((await client.subscriptions.get(id, { signal })).topic !== topic)
+    if (!topicsOf(await client.subscriptions.get(id, { signal })).includes(topic))
       throw new Failure('usage', `The subscription ${id} does not read the topic ${topic}.`);
 }
 

@@ -15,6 +15,7 @@ export function addSeek(program: Command, session: () => Session): void {
       'Moves one subscription in its topic. Events from the new position on are delivered, again if need be, with the same message ids. Events before it are skipped.',
     )
     .option('--to <position>', POSITION_FORMS, position)
+    .option('--topic <topic>', 'the topic in which a webhook with several topics moves')
     .option('--dry-run', 'show the offsets without moving')
     .option('--confirm <confirmation>', 'move to exactly the offsets of a dry run')
     .addHelpText('after', examples('seek mail --to 2h --dry-run', 'seek reports --to earliest'))
@@ -23,16 +24,17 @@ export function addSeek(program: Command, session: () => Session): void {
 
 interface SeekOptions {
   readonly to?: Position;
+  readonly topic?: string;
   readonly dryRun?: boolean;
   readonly confirm?: string;
 }
 
-async function seek(session: Session, id: string, { to, dryRun, confirm }: SeekOptions) {
+async function seek(session: Session, id: string, { to, topic, dryRun, confirm }: SeekOptions) {
   if ((to === undefined) === (confirm === undefined))
     throw new Failure('usage', 'Set either --to or --confirm.');
   const answer = await session.request('POST', '/v1/subscriptions/{id}/seek', {
     params: { id },
-    body: { to, dryRun, confirmation: confirm },
+    body: { to, topic, dryRun, confirmation: confirm },
   });
   const offsets = table(answer.partitions);
   if ('status' in answer) return finish(session, answer, () => offsets);

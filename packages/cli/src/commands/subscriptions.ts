@@ -80,10 +80,10 @@ const list = (
 ) =>
   session.list(
     (page) => session.request('GET', '/v1/subscriptions', { query: { ...page, ...only } }),
-    ({ id, name, topic, kind, health, tenant }) => ({
+    ({ id, name, topic, currentTopics, kind, health, tenant }) => ({
       id,
       name,
-      topic,
+      topic: currentTopics?.join(',') ?? topic,
       kind,
       health: health.state,
       reason: health.reason,
@@ -95,7 +95,8 @@ const list = (
 async function show(session: Session, id: string) {
   const found = await session.request('GET', PATH, { params: { id } });
   const stats: object = await session.request('GET', `${PATH}/stats`, { params: { id } });
-  const { topic, kind, filter } = found;
+  const topic = found.currentTopics?.join(',') ?? found.topic;
+  const { kind, filter } = found;
   const tenant = found.allTenants ? '(all)' : found.tenant;
   const { raw, transform } = found;
   const form = { ...(raw && { raw }), ...(transform && { transform }) };

@@ -112,7 +112,7 @@ export class Progress {
     if (missing !== undefined) throw new Error(`There is no subscription "${missing}".`);
     const subscriptions = all.filter(({ id, status }) => ids.includes(id) && status !== 'broken');
     const ends: unknown[] = subscriptions.map(({ uid }) => uid);
-    for (const topic of new Set(subscriptions.map((each) => each.topic)))
+    for (const topic of new Set(subscriptions.flatMap((each) => each.currentTopics ?? each.topic)))
       ends.push(await request('GET', '/v1/topics/{topic}/offsets', { params: { topic } }));
     return { subscriptions, ends: JSON.stringify(ends) };
   }

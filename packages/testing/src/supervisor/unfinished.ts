@@ -49,10 +49,11 @@ async function deliveries(session: Session, of: Subscription) {
     partitions ??= page.partitions;
     return page;
   });
-  for (const { partition, floorOffset, behind } of partitions!) {
-    const listed = events.filter((each) => each.partition === partition);
+  for (const { topic = of.topic, partition, floorOffset, behind } of partitions!) {
+    const listed = events.filter((each) => each.topic === topic && each.partition === partition);
     const isHeld =
-      behind?.reason === 'full' && (await holdsBacklog(session, of, listed, floorOffset));
+      behind?.reason === 'full' &&
+      (await holdsBacklog(session, { ...of, topic }, listed, floorOffset));
     const text = `partition ${partition} is unfinished from offset ${floorOffset}.`;
     if (isHeld || (isBlocked && behind && events.length > 0))
       found.push({ text: `${text} It waits for earlier messages.`, needs: 'time' });

@@ -30,6 +30,7 @@ const subscription: s.Schema<SubscriptionFigures> = s.named('SubscriptionFigures
   name: s.nullable(s.string()),
   kind: s.choice(subscriptionKinds),
   topic: s.string(),
+  currentTopics: s.optional(s.array(s.string(), 'Only for a webhook with `topics`.')),
   tenant: s.nullable(s.string()),
   target: s.nullable(s.string("The host of a webhook's endpoint, or the destination of files.")),
   health: s.nullable(healthSchema, 'Null: its kind is `unavailable`.'),

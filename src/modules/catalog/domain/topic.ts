@@ -2,6 +2,7 @@ import * as s from '#common/json/schema.js';
 import {
   topicStateSchema,
   type DecodeMode,
+  type PortalBoundary,
   type TopicState,
 } from '#kafka/contracts/catalog.contracts.js';
 import { segmentMsFor } from './segments.js';
@@ -49,6 +50,7 @@ export interface Topic {
   readonly requireTenant: boolean;
   readonly openToTenants: boolean;
   readonly portal: boolean;
+  readonly portalBoundary?: PortalBoundary | null;
   readonly decode: DecodeMode;
   readonly maxEventBytes: number;
   /** 0: repeated events are stored again. */
@@ -64,6 +66,7 @@ export const topicStateOf = (topic: Topic): TopicState =>
   s.pick(topicStateSchema, {
     ...topic,
     kafkaTopicId: topic.kafkaTopicId ?? '',
+    portalBoundary: topic.portalBoundary ?? undefined,
     retentionSeconds: topic.retentionSeconds ?? undefined,
     retentionBytes: topic.retentionBytes ?? undefined,
     createdAt: topic.createdAt.toISOString(),

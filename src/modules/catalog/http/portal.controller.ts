@@ -11,7 +11,7 @@ import {
 } from '#shared/auth/portal/failure.dto.js';
 import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { ANY_TYPE } from '../domain/event-schema.js';
+import { ANY_TYPE, type SubjectSummary } from '../domain/event-schema.js';
 import { ManageSchemas } from '../use-cases/manage-schemas.js';
 import { SendExample } from '../use-cases/send-example.js';
 import {
@@ -25,10 +25,9 @@ import {
 import * as sample from '#kafka/contracts/samples.js';
 
 /** Nobody can choose from more. */
-const MAX_TYPES_OF_GROUP = 5_000;
+const MAX_TYPES_OF_TOPIC = 5_000;
 
 const example = {
-  group: 'orders',
   type: 'order.created',
   description: 'A customer has placed an order.',
   deprecated: false,
@@ -37,7 +36,7 @@ const example = {
 
 /** The catalogue of event types, for customers. */
 @ApiTags('portal')
-@PathExamples({ id: `sub-${sample.uid}`, group: example.group, type: example.type })
+@PathExamples({ id: `sub-${sample.uid}`, type: example.type })
 @Controller('portal')
 export class PortalCatalogueController {
   constructor(
@@ -49,22 +48,27 @@ export class PortalCatalogueController {
   @PortalRoute()
   @Explain({
     summary: 'List event types',
-    description: `Returns the event types of the portal's topics, up to ${MAX_TYPES_OF_GROUP} of each.`,
-    response: { groups: [example.group], data: [example] },
+    description: `Returns the event types of the portal's topics, up to ${MAX_TYPES_OF_TOPIC} of each.`,
+    response: { data: [example] },
   })
   @ApiResponse({ status: 200, schema: eventTypesSchema })
   async list(@CurrentPrincipal() principal: Principal): Promise<EventTypesView> {
-    const groups = principal.topics ?? [];
-    const data = [];
-    for (const group of groups) {
-      const page = await this.schemas.list(principal, group, MAX_TYPES_OF_GROUP, undefined);
-      const types = page.data.filter(({ type }) => type !== ANY_TYPE);
-      data.push(...types.map((subject) => eventTypeSummaryView(group, subject)));
+    const byType = new Map<string, SubjectSummary>();
+    for (const topic of principal.topics ?? []) {
+      const page = await this.schemas.list(principal, topic, MAX_TYPES_OF_TOPIC, undefined);
+      for (const subject of page.data) {
+        const known = byType.get(subject.type);
+        if (!known || (known.exampleCount === 0 && subject.exampleCount > 0))
+          byType.set(subject.type, subject);
+      }
     }
-    return { groups, data };
+    byType.delete(ANY_TYPE);
+    return {
+      data: [...byType.keys()].sort().map((type) => eventTypeSummaryView(byType.get(type)!)),
+    };
   }
 
-  @Get('event-types/:group/:type')
+  @Get('event-types/:type')
   @PortalRoute()
   @Explain({
     summary: 'Read an event type',
@@ -74,12 +78,12 @@ export class PortalCatalogueController {
   @ApiResponse({ status: 200, schema: eventTypeSchema })
   async get(
     @CurrentPrincipal() principal: Principal,
-    @Param('group') group: string,
     @Param('type') type: string,
   ): Promise<EventTypeView> {
-    const { subject, version } = await this.schemas.get(principal, group, type);
+    const topic = await this.schemas.topicWith(principal, type);
+    const { subject, version } = await this.schemas.get(principal, topic, type);
     const { examples } = subject;
-    const summary = eventTypeSummaryView(group, { ...subject, exampleCount: examples.length });
+    const summary = eventTypeSummaryView({ ...subject, exampleCount: examples.length });
     return { ...summary, schema: version?.schema ?? null, examples };
   }
 

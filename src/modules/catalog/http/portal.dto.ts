@@ -3,7 +3,6 @@ import type { SubjectSummary } from '../domain/event-schema.js';
 
 /** An event type as a customer sees it in a list. */
 export const eventTypeSummarySchema = s.named('PortalEventTypeSummaryView', {
-  group: s.string('Its topic.'),
   type: s.string(),
   description: s.string(),
   deprecated: s.boolean(),
@@ -13,7 +12,6 @@ type EventTypeSummaryView = s.Infer<typeof eventTypeSummarySchema>;
 
 /** All that a customer can choose from. */
 export const eventTypesSchema = s.named('PortalEventTypesView', {
-  groups: s.array(s.string(), 'The topics of the portal, also those without event types.'),
   data: s.array(eventTypeSummarySchema),
 });
 export type EventTypesView = s.Infer<typeof eventTypesSchema>;
@@ -27,8 +25,5 @@ export const eventTypeSchema = s.named('PortalEventTypeView', {
 export type EventTypeView = s.Infer<typeof eventTypeSchema>;
 
 /** Shows an event type in a list. */
-export const eventTypeSummaryView = (
-  group: string,
-  subject: SubjectSummary,
-): EventTypeSummaryView =>
-  s.pick(eventTypeSummarySchema, { ...subject, group, hasExample: subject.exampleCount > 0 });
+export const eventTypeSummaryView = (subject: SubjectSummary): EventTypeSummaryView =>
+  s.pick(eventTypeSummarySchema, { ...subject, hasExample: subject.exampleCount > 0 });

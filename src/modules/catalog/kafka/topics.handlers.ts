@@ -3,6 +3,7 @@ import { Payload } from '@nestjs/microservices';
 
 import { DEFAULT_PAGE_LIMIT, fitPage, mapPage, type Page } from '#common/collections/paging.js';
 import {
+  checkEventTypes,
   checkTopic,
   deleteTopic,
   getTopic,
@@ -16,6 +17,7 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { topicView } from '../http/topic.dto.js';
+import { SchemaStore } from '../persistence/schema.store.js';
 import { DeleteTopic } from '../use-cases/delete-topic.js';
 import { InspectTopics } from '../use-cases/inspect-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
@@ -27,6 +29,7 @@ export class TopicsHandlers {
     private readonly putting: PutTopic,
     private readonly inspectTopics: InspectTopics,
     private readonly deleting: DeleteTopic,
+    private readonly schemas: SchemaStore,
   ) {}
 
   @HandlesRequest(putTopic)
@@ -53,6 +56,13 @@ export class TopicsHandlers {
     @Payload() { name, uid }: RequestOf<typeof checkTopic>,
   ): Promise<{ exists: boolean }> {
     return { exists: await this.inspectTopics.exists(name, uid) };
+  }
+
+  @HandlesRequest(checkEventTypes)
+  async checkTypes(
+    @Payload() { types }: RequestOf<typeof checkEventTypes>,
+  ): Promise<{ unknown: readonly string[] }> {
+    return { unknown: await this.schemas.unknownToPortal(types) };
   }
 
   @HandlesRequest(listTopics)

@@ -45,6 +45,28 @@ export class SchemaStore {
     );
   }
 
+  /** The first of these topics that describes a type. One with an example comes first. */
+  async topicWith(type: string, topics: readonly string[]): Promise<string | undefined> {
+    const [found] = await this.dataSource.query<{ name: string }[]>(
+      `SELECT t.name FROM schema_subjects s JOIN topics t ON t.uid = s.topic_uid
+       WHERE s.type = $1 AND t.name = ANY($2::text[])
+       ORDER BY json_array_length(s.examples) = 0, array_position($2::text[], t.name) LIMIT 1`,
+      [type, topics],
+    );
+    return found?.name;
+  }
+
+  /** The types that no topic of the portal describes. A final `*` stands for any text. */
+  async unknownToPortal(types: readonly string[]): Promise<readonly string[]> {
+    const rows = await this.dataSource.query<{ asked: string }[]>(
+      `SELECT asked FROM unnest($1::text[]) AS asked WHERE NOT EXISTS (
+         SELECT FROM schema_subjects s JOIN topics t ON t.uid = s.topic_uid WHERE t.portal
+           AND (s.type = asked OR right(asked, 1) = '*' AND starts_with(s.type, left(asked, -1))))`,
+      [types],
+    );
+    return rows.map(({ asked }) => asked);
+  }
+
   /** All subjects of a topic. The transaction must have locked the topic. */
   async ofTopic(manager: EntityManager, topicUid: string): Promise<readonly SchemaSubject[]> {
     return manager.findBy(SchemaSubjectEntity, { topicUid });

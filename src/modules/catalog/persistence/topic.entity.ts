@@ -1,6 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { DecodeMode } from '#kafka/contracts/catalog.contracts.js';
+import type { DecodeMode, PortalBoundary } from '#kafka/contracts/catalog.contracts.js';
 import type { Topic, TopicStatus } from '../domain/topic.js';
 
 /** `pg` returns a bigint as text. Retention values fit a double exactly. */
@@ -56,6 +56,9 @@ export class TopicEntity implements Topic {
 
   @Column('boolean')
   portal!: boolean;
+
+  @Column('jsonb', { name: 'portal_boundary', nullable: true })
+  portalBoundary?: PortalBoundary | null;
 
   @Column('text')
   decode!: DecodeMode;

@@ -83,7 +83,9 @@ export class TopicIntents {
     const facts = await this.kafka.factsOfExisting(topic.name);
     const managed = isNew || isAsIntended(topic, facts);
     if (managed) await this.kafka.fitSegments(topic.name, facts);
-    const active: Topic = { ...withFacts(topic, facts), status: 'active', managed };
+    const beginning = { kafkaTopicId: facts.kafkaTopicId, offsets: {}, leaderEpochs: {} };
+    const portalBoundary = managed && topic.portal ? beginning : null;
+    const active: Topic = { ...withFacts(topic, facts), status: 'active', managed, portalBoundary };
     await this.topics.update(tx.manager, active);
     tx.publishState(topicsState, active.uid, active.version, topicStateOf(active));
     return active;

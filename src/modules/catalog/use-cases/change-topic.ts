@@ -3,6 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { requireIfMatch } from '#common/entities/etag.js';
 import { delayProblem } from '#common/events/delay.js';
 import { topicsState, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
+import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import {
   flowSettingsOf,
   subscriptionsState,
@@ -12,6 +13,7 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -52,6 +54,7 @@ export class ChangeTopic {
   constructor(
     private readonly topics: TopicStore,
     private readonly kafka: KafkaTopics,
+    private readonly positions: LogPositions,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @InjectStateTable(subscriptionsState)
     private readonly subscriptions: StateTable<SubscriptionState>,
@@ -79,7 +82,11 @@ export class ChangeTopic {
       const [before, changed] = await this.change(topic, input);
       if (!isRecorded) record(tx, principal, [before, changed]);
       if (!differs(topic, changed)) return topic;
-      const stored = { ...changed, version: topic.version + 1 };
+      const portalBoundary =
+        changed.portal === topic.portal
+          ? topic.portalBoundary
+          : await this.positions.fixStart(topic.name, 'latest');
+      const stored = { ...changed, portalBoundary, version: topic.version + 1 };
       await this.topics.update(tx.manager, stored);
       tx.publishState(topicsState, uid, stored.version, topicStateOf(stored));
       return stored;
@@ -134,12 +141,13 @@ export class ChangeTopic {
   private requireTimeForDelays(topic: Topic, { retentionSeconds }: TopicInput): void {
     if (retentionSeconds === topic.retentionSeconds) return;
     const [first, ...others] = [...this.subscriptions.values()].flatMap((subscription) => {
-      const { id, topicUid, kind, settings } = subscription;
+      const { id, kind, settings } = subscription;
       const delaySeconds = Math.max(
         kind === 'queue' ? settings.delaySeconds : 0,
         flowSettingsOf(subscription).debounce?.seconds ?? 0,
       );
-      return topicUid === topic.uid && delayProblem(delaySeconds, retentionSeconds) !== undefined
+      const readsIt = inTopic(subscription, topic.name)?.topicUid === topic.uid;
+      return readsIt && delayProblem(delaySeconds, retentionSeconds) !== undefined
         ? [{ id, delaySeconds }]
         : [];
     });

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 
 import { lacksTenant, type Audience } from '#common/events/tenant-rule.js';
 import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionState,
@@ -34,7 +35,9 @@ export class CheckTopicUsers {
         .map(({ id }) => id)
         .sort();
     // A broken subscription belongs to a former topic of this name.
-    const working = [...this.subscriptions.values()].filter(({ status }) => status !== 'broken');
+    const working = [...this.subscriptions.values()]
+      .filter(({ status }) => status !== 'broken')
+      .flatMap((each) => subscribedTopics(each).map((name) => ({ ...each, topic: name })));
     const [subscriptions, sources] = [offenders(working), offenders([...this.sources.values()])];
     if (subscriptions.length + sources.length > 0)
       throw new TopicUsedWithoutTenant(topic, subscriptions, sources);

@@ -6,6 +6,7 @@ import { LogRequestInvalid, LogTopicExists } from '#kafka/client/log.errors.js';
 import { topicsState, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -24,6 +25,7 @@ export class CreateTopic {
     private readonly topics: TopicStore,
     private readonly intents: TopicIntents,
     private readonly kafka: KafkaTopics,
+    private readonly positions: LogPositions,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
@@ -92,7 +94,8 @@ export class CreateTopic {
     input: TopicInput,
     facts: KafkaFacts,
   ): Promise<Topic> {
-    const topic = this.adopted(name, input, facts);
+    const portalBoundary = input.portal ? await this.positions.fixStart(name, 'latest') : null;
+    const topic = { ...this.adopted(name, input, facts), portalBoundary };
     return this.unitOfWork.run(async (tx) => {
       await this.topics.insert(tx.manager, topic);
       tx.publishState(topicsState, topic.uid, topic.version, topicStateOf(topic));

@@ -36,6 +36,13 @@ export class ManageSchemas {
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
   ) {}
 
+  /** The topic of the portal that describes a type. @throws SchemaNotFound */
+  async topicWith({ topics }: Principal, type: string): Promise<string> {
+    const topic = await this.schemas.topicWith(type, topics ?? []);
+    if (topic === undefined) throw new SchemaNotFound('portal', type);
+    return topic;
+  }
+
   /**
    * Reads an event type with the newest version of its schema, or with a given one.
    * @throws TopicForbidden, TopicNotFound, SchemaNotFound

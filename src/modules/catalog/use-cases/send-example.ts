@@ -3,6 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TestDelivery } from '#kafka/contracts/delivery-shapes.js';
+import { inTopic, subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import { testTimeoutMs, testWebhook } from '#kafka/contracts/webhooks.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
@@ -11,7 +12,7 @@ import { SubscriptionDirectory } from '#shared/subscriptions/subscription-direct
 import { ExampleNotFound, SchemaNotFound } from '../domain/catalog.errors.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 
-/** Tests a webhook with the first example of an event type of its topic. */
+/** Tests a webhook with the first example of an event type of its topics. */
 @Injectable()
 export class SendExample {
   constructor(
@@ -23,10 +24,10 @@ export class SendExample {
 
   /** @throws SubscriptionNotFound, SchemaNotFound, ExampleNotFound, RequestTimedOut, RemoteError */
   async execute(principal: Principal, id: string, type: string): Promise<TestDelivery> {
-    const { uid, topic, topicUid, tenant, settings } = await this.webhooks.requireVisible(
-      principal,
-      id,
-    );
+    const webhook = await this.webhooks.requireVisible(principal, id);
+    const name = await this.schemas.topicWith(type, subscribedTopics(webhook).toSorted());
+    if (name === undefined) throw new SchemaNotFound(webhook.topic, type);
+    const { uid, topic, topicUid, tenant, settings } = inTopic(webhook, name)!;
     const subject = await this.schemas.find(topicUid, type);
     if (subject === undefined) throw new SchemaNotFound(topic, type);
     if (subject.examples.length === 0)

@@ -22,6 +22,7 @@ export function applyPatch(present: SubscriptionView, patch: SubscriptionPatch):
   return {
     ...present,
     ...patch,
+    ...patchTopics(present, patch),
     start,
     filter: filter === undefined ? present.filter : mergePatch(present.filter, filter),
     transform:
@@ -30,6 +31,15 @@ export function applyPatch(present: SubscriptionView, patch: SubscriptionPatch):
     webhook: patchWebhook(present.webhook, webhook),
     batch: patchBatch(present.batch, batch),
   } as SubscriptionInput;
+}
+
+/** A view has `topic` beside `topics`, but a definition has only one of them. */
+function patchTopics(
+  present: SubscriptionView,
+  { topic, topics = present.topics }: SubscriptionPatch,
+) {
+  if (topics === undefined) return { topic: topic ?? present.topic };
+  return { topic: topic === present.topic ? undefined : topic, topics };
 }
 
 function patchQueue(

@@ -163,3 +163,13 @@ export class TooManyEndpoints extends errorClass('SUBSCRIPTIONS.TOO_MANY_ENDPOIN
     super(`The tenant has reached its limit of ${limit} endpoints.`, { limit });
   }
 }
+
+/** `topics` is malformed, or contradicts another field. */
+export class TopicsInvalid extends errorClass('SUBSCRIPTIONS.TOPICS_INVALID', 'invalid') {}
+
+/** A webhook asks for the topics of the portal, and there are none. */
+export class PortalEmpty extends errorClass('SUBSCRIPTIONS.PORTAL_EMPTY', 'conflict') {
+  constructor() {
+    super('The portal has no topic yet. Give a topic `"portal": true` first.');
+  }
+}

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as s from '#common/json/schema.js';
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import { optionFields, type SubscriptionOptions } from '#kafka/contracts/subscription-options.js';
+import { inTopic, subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import {
   lifecycleSchema,
   subscriptionBaseSchema,
@@ -38,19 +39,22 @@ function notBefore(added: FilterStart, previous: FilterStart = { from: {} }): Pa
   );
 }
 
+type Numbered<Revision> = NoInfer<Revision> & { readonly number: number };
+
 /**
- * Adds a revision. If there are more than 32, the oldest is removed, and the second one then
+ * Adds a revision. If there are more than `limit`, the oldest is removed, and the second one then
  * applies from the beginning: a reader that is far behind matches those events against a later filter.
  * No revision applies before the one that precedes it, even after concurrent changes.
  */
-export function appendRevision(
-  revisions: readonly FilterRevision[],
-  added: Omit<FilterRevision, 'number'>,
-): readonly FilterRevision[] {
+export function appendRevision<Added extends FilterStart = Omit<FilterRevision, 'number'>>(
+  revisions: readonly Numbered<Added>[],
+  added: NoInfer<Added>,
+  limit = MAX_FILTER_REVISIONS,
+): readonly Numbered<Added>[] {
   const newest = revisions.at(-1);
   const number = (newest?.number ?? 0) + 1;
   const all = [...revisions, { ...added, number, from: notBefore(added, newest) }];
-  const kept = all.slice(-MAX_FILTER_REVISIONS);
+  const kept = all.slice(-limit);
   return kept.length === all.length ? all : [{ ...kept[0]!, from: {} }, ...kept.slice(1)];
 }
 
@@ -94,6 +98,12 @@ export interface SubscriptionIdentity {
 export const optionsOf = ({ options }: Subscription): SubscriptionOptions =>
   s.withDefaults(optionFields, options);
 
+/** The `topics` of a definition; undefined: it has `topic`. */
+export const requestedTopics = (
+  subscription: Subscription,
+): readonly string[] | 'portal' | undefined =>
+  subscription.followsPortal ? 'portal' : subscription.topics && subscribedTopics(subscription);
+
 /** The filter that applies to new events. */
 export const currentFilter = (subscription: Subscription): FilterExpression | null =>
   subscription.filters.at(-1)?.filter ?? null;
@@ -106,7 +116,8 @@ export function requireSameIdentity(
   change: SubscriptionIdentity,
 ): void {
   const present: Required<SubscriptionIdentity> = {
-    topic: subscription.topic,
+    // A webhook with `topics` can go back to one of them.
+    topic: inTopic(subscription, change.topic ?? '')?.topic ?? subscription.topic,
     kind: subscription.kind,
     tenant: subscription.tenant,
     start: subscription.requestedStart,
@@ -129,7 +140,8 @@ export function changedFields(before: Subscription, after: Subscription): readon
   const fieldsOf = (subscription: Subscription): Readonly<Record<string, unknown>> => ({
     name: subscription.name,
     ...optionsOf(subscription),
-    filter: subscription.filters,
+    topics: requestedTopics(subscription),
+    filter: currentFilter(subscription),
     recordHeaders: subscription.recordHeaders,
     [subscription.kind]: subscription.settings,
   });

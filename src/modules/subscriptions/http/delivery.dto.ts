@@ -22,6 +22,7 @@ import {
 } from '#kafka/contracts/delivery-shapes.js';
 import { startSchema } from '#kafka/contracts/event-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
+import { MAX_NAME } from '#kafka/contracts/subscription-shapes.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
 
 /** The maximum number of dead letters or events in one request. */
@@ -62,8 +63,14 @@ export class RetryNowBody {
   readonly messageIds?: string[];
 }
 
+const topicSchema = s.string({
+  maxLength: MAX_NAME,
+  description: 'Required for a webhook with several topics.',
+});
+
 /** The position of an event in the subscription's topic. */
 export class ChosenEventBody extends bodyOf({
+  topic: s.optional(topicSchema),
   partition: s.integer({ minimum: 0, maximum: MAX_PARTITION }),
   offset: s.integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
 }) {}
@@ -89,6 +96,9 @@ export class SeekBody extends TwoStepBody {
   @ValidateIf(({ confirmation }: SeekBody) => confirmation === undefined)
   @IsDefined()
   readonly to?: unknown;
+
+  @OptionalField(topicSchema)
+  readonly topic?: string;
 }
 
 /** Body of POST …/test. */

@@ -2,16 +2,20 @@
 import { Matches } from 'class-validator';
 
 import { EntityName } from '#common/http/entity-id.js';
-import { bodyOf, Field, OptionalField, OptionalText } from '#common/http/fields.js';
+import { bodyOf, Field, OptionalField } from '#common/http/fields.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import * as s from '#common/json/schema.js';
 import { parseTimestamp } from '#common/time/timestamp.js';
 import * as sample from '#kafka/contracts/samples.js';
-import { MAX_NAME, type SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
+import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { applyPatch } from '../domain/subscription-input.js';
-import { currentFilter, type Subscription } from '../domain/subscription.js';
-import { filterOfTypes, isTypePattern, typesOfFilter } from '../domain/webhook/event-types.js';
+import { currentFilter, requestedTopics, type Subscription } from '../domain/subscription.js';
+import {
+  filterOfTypes,
+  isUnsupportedPattern,
+  typesOfFilter,
+} from '../domain/webhook/event-types.js';
 import type { WebhookDefinitions } from '../kinds/webhook-definitions.js';
 import type { Edit } from '../use-cases/change-subscription.js';
 import { overlapSchema } from './secret.dto.js';
@@ -19,7 +23,7 @@ import { overlapSchema } from './secret.dto.js';
 /** Every process keeps 32 revisions of each filter in memory. */
 const typeLimits = { count: 100, characters: 4_096 } as const;
 
-const ALL_TYPES = 'Null: all types, also future ones.';
+const ALL_TYPES = 'Types, or patterns such as `order.*`. Null: all types, also future ones.';
 
 class EndpointOptions {
   @EntityName('For people.')
@@ -36,9 +40,6 @@ class EndpointOptions {
 export class CreateEndpointBody extends EndpointOptions {
   @Field(s.string())
   readonly url!: string;
-
-  @OptionalText(MAX_NAME, 'Its topic. Required if the portal has several.')
-  readonly group?: string;
 }
 
 /** Body of PATCH /v1/portal/endpoints/{id}. A missing field keeps its value. */
@@ -64,28 +65,26 @@ export function sinceOf({ since }: RecoverBody): Date {
 }
 
 function filterOf(types: readonly string[] | null) {
-  const pattern = types?.find(isTypePattern);
+  const pattern = types?.find(isUnsupportedPattern);
   if (pattern !== undefined)
     throw new RequestInvalid(
-      `"${pattern}" is a pattern, but event types must match exactly. List each type, or choose all events (eventTypes: null).`,
+      `"${pattern}" is no valid pattern. Write it like order.*, or choose all events (eventTypes: null).`,
     );
   if ((types ?? []).join('').length <= typeLimits.characters) return filterOfTypes(types);
   throw new RequestInvalid('These are too many event types. Choose fewer, or all.');
 }
 
-function onlyGroupOf({ topics }: Principal): string {
-  const [only, other] = topics ?? [];
-  if (only === undefined) throw new RequestInvalid('No events are available yet.');
-  if (other !== undefined) throw new RequestInvalid('Choose a group of events.');
-  return only;
-}
+/** Whether an endpoint with fixed topics lacks one of the portal. */
+const isLimited = ({ topics }: Principal, own: readonly string[] | 'portal'): boolean =>
+  own !== 'portal' && (topics ?? []).some((topic) => !own.includes(topic));
 
 /** The webhook of a new endpoint. @throws RequestInvalid */
-export const inputOfEndpoint = (
-  principal: Principal,
-  { url, name, eventTypes, group }: CreateEndpointBody,
-): SubscriptionInput => ({
-  topic: group ?? onlyGroupOf(principal),
+export const inputOfEndpoint = ({
+  url,
+  name,
+  eventTypes,
+}: CreateEndpointBody): SubscriptionInput => ({
+  topics: 'portal',
   kind: 'webhook',
   name,
   filter: filterOf(eventTypes ?? null),
@@ -93,13 +92,22 @@ export const inputOfEndpoint = (
 });
 
 /** The change of an endpoint. It keeps what the operator has set. @throws RequestInvalid */
-export function editOfEndpoint({ url, name, eventTypes }: PatchEndpointBody): Edit {
+export function editOfEndpoint(
+  principal: Principal,
+  { url, name, eventTypes }: PatchEndpointBody,
+): Edit {
   const filter = eventTypes === undefined ? undefined : filterOf(eventTypes);
   return (present) => ({
     ...applyPatch(present, url === undefined ? {} : { webhook: { url } }),
     ...(name !== undefined && { name }),
     // The event types replace the filter. A patch would merge them into it.
     ...(filter !== undefined && { filter }),
+    // The customer has chosen from the types of all topics.
+    ...(filter !== undefined &&
+      isLimited(principal, present.topics ?? [present.topic]) && {
+        topic: undefined,
+        topics: 'portal',
+      }),
   });
 }
 
@@ -108,9 +116,9 @@ export const endpointSchema = s.named('PortalEndpointView', {
   id: s.string(),
   name: s.nullable(s.string()),
   url: s.string(),
-  group: s.string('Its topic.'),
   eventTypes: s.nullable(s.array(s.string()), ALL_TYPES),
   customFilter: s.boolean('The operator has set a filter that is no list of types.'),
+  limited: s.boolean('It was set up for a part of the events. Setting `eventTypes` ends this.'),
   status: s.choice(['active', 'failing', 'paused', 'disabled']),
   statusSince: s.time(),
   statusMessage: s.nullable(s.string()),
@@ -155,6 +163,7 @@ function statusOf({ status, reason, since, health }: Subscription) {
 
 /** Shows a webhook to its customer. */
 export function endpointView(
+  principal: Principal,
   subscription: Subscription,
   webhooks: WebhookDefinitions,
 ): EndpointView {
@@ -166,9 +175,9 @@ export function endpointView(
     id,
     name,
     url: webhooks.show(uid, settings).url,
-    group: topic,
     eventTypes: types ?? null,
     customFilter: types === undefined,
+    limited: isLimited(principal, requestedTopics(subscription) ?? [topic]),
     ...statusOf(subscription),
     createdAt: createdAt.toISOString(),
   };
@@ -179,9 +188,9 @@ export const endpointExample: EndpointView = {
   id: `sub-${sample.uid}`,
   name: 'Production',
   url: 'https://acme.example/hooks',
-  group: 'orders',
   eventTypes: ['order.created'],
   customFilter: false,
+  limited: false,
   status: 'active',
   statusSince: sample.at,
   statusMessage: null,

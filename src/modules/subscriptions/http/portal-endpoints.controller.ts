@@ -14,6 +14,7 @@ import type { Subscription } from '../domain/subscription.js';
 import { WebhookDefinitions } from '../kinds/webhook-definitions.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { ChangeSubscription } from '../use-cases/change-subscription.js';
+import { CheckEventTypes } from '../use-cases/check-event-types.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
 import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
@@ -43,6 +44,7 @@ export class PortalEndpointsController {
     private readonly changeSubscription: ChangeSubscription,
     private readonly deleteSubscription: DeleteSubscription,
     private readonly changeStatus: ChangeStatus,
+    private readonly checkEventTypes: CheckEventTypes,
     private readonly tenants: TenantDirectory,
     private readonly webhooks: WebhookDefinitions,
   ) {}
@@ -61,14 +63,15 @@ export class PortalEndpointsController {
   ): Promise<EndpointPageView> {
     const page = await this.subscriptions.list(principal, { ...query, kind: 'webhook' });
     const maxEndpoints = maxEndpointsOf(this.tenants.get(principal.tenant));
-    return { ...mapPage(page, (each) => this.show(each)), maxEndpoints };
+    return { ...mapPage(page, (each) => this.show(principal, each)), maxEndpoints };
   }
 
   @Post()
   @PortalRoute()
   @Explain({
     summary: 'Add an endpoint',
-    description: 'Creates a webhook with the default settings. It gets events from now on.',
+    description:
+      'Creates a webhook with the default settings. It gets events from now on, from all present and future topics of the portal.',
     request: { url, name, eventTypes },
     response: endpointExample,
   })
@@ -77,8 +80,12 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Body() body: CreateEndpointBody,
   ): Promise<EndpointView> {
-    const input = inputOfEndpoint(principal, body);
-    return this.show(await this.createSubscription.execute(principal, undefined, input, false));
+    const input = inputOfEndpoint(body);
+    await this.checkEventTypes.execute(body.eventTypes ?? []);
+    return this.show(
+      principal,
+      await this.createSubscription.execute(principal, undefined, input, false),
+    );
   }
 
   @Get(':id')
@@ -93,7 +100,7 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<EndpointView> {
-    return this.show(await this.subscriptions.get(principal, id));
+    return this.show(principal, await this.subscriptions.get(principal, id));
   }
 
   @Patch(':id')
@@ -110,7 +117,13 @@ export class PortalEndpointsController {
     @Param('id') id: string,
     @Body() body: PatchEndpointBody,
   ): Promise<EndpointView> {
-    return this.show(await this.changeSubscription.replace(principal, id, editOfEndpoint(body)));
+    const edit = editOfEndpoint(principal, body);
+    if (body.eventTypes)
+      await this.checkEventTypes.execute(
+        body.eventTypes,
+        await this.subscriptions.get(principal, id),
+      );
+    return this.show(principal, await this.changeSubscription.replace(principal, id, edit));
   }
 
   @Delete(':id')
@@ -138,7 +151,7 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<EndpointView> {
-    return this.show(await this.changeStatus.pause(principal, id));
+    return this.show(principal, await this.changeStatus.pause(principal, id));
   }
 
   @Post(':id/resume')
@@ -154,10 +167,10 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<EndpointView> {
-    return this.show(await this.changeStatus.activate(principal, id));
+    return this.show(principal, await this.changeStatus.activate(principal, id));
   }
 
-  private show(subscription: Subscription): EndpointView {
-    return endpointView(subscription, this.webhooks);
+  private show(principal: Principal, subscription: Subscription): EndpointView {
+    return endpointView(principal, subscription, this.webhooks);
   }
 }

@@ -11,7 +11,8 @@ const VALID_MS = 15 * 60_000;
 /** The decisions of a dry run. They include the operation's id, so it starts only once. */
 interface Plans {
   readonly redrive: { readonly operationId: string };
-  readonly seek: SeekPositions & Pick<SeekRequest, 'operationId' | 'topicId' | 'leaderEpochs'>;
+  readonly seek: SeekPositions &
+    Pick<SeekRequest, 'operationId' | 'topic' | 'topicId' | 'leaderEpochs'>;
 }
 
 /** The part of a dry run's response that lets the caller carry it out. */

@@ -2,9 +2,15 @@ import { Injectable } from '@nestjs/common';
 
 import * as s from '#common/json/schema.js';
 import { subscriptionSchema, type SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { showBatch } from '../domain/batch-definition.js';
-import { currentFilter, optionsOf, type Subscription } from '../domain/subscription.js';
+import {
+  currentFilter,
+  optionsOf,
+  requestedTopics,
+  type Subscription,
+} from '../domain/subscription.js';
 import { hideUrls } from '../domain/webhook/webhook-secrets.js';
 import { WebhookDefinitions } from './webhook-definitions.js';
 
@@ -20,6 +26,8 @@ export class SubscriptionViews {
     return s.pick(subscriptionSchema, {
       ...subscription,
       ...optionsOf(subscription),
+      topics: requestedTopics(subscription),
+      currentTopics: subscription.topics && subscribedTopics(subscription),
       queue: kind === 'queue' ? settings : null,
       webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
       batch: kind === 'batch' ? showBatch(settings) : null,

@@ -1,6 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
+import { TopicNotFound } from '#common/events/topic.errors.js';
+import type { TopicName } from '../domain/webhook/webhook-topics.js';
 
 /**
  * Remembers deleted topics. The creation of a subscription and the deletion of its topic take the
@@ -8,14 +10,19 @@ import { lockKey, takeLock } from '#common/database/advisory-lock.js';
  */
 @Injectable()
 export class DeletedTopics {
-  /** Locks the topic until the transaction ends. @returns whether it was deleted */
-  async lockAndAsk(manager: EntityManager, topicUid: string): Promise<boolean> {
-    await takeLock(manager, lockKey.name(topicUid));
-    const rows = await manager.query<unknown[]>(
-      `SELECT 1 FROM deleted_topics WHERE topic_uid = $1`,
-      [topicUid],
-    );
-    return rows.length > 0;
+  /** Locks the topics until the transaction ends. @throws TopicNotFound if one was deleted */
+  async lockExisting(manager: EntityManager, topics: readonly TopicName[]): Promise<void> {
+    // The same order everywhere prevents deadlocks.
+    for (const { topic, topicUid } of topics.toSorted((a, b) =>
+      a.topicUid < b.topicUid ? -1 : 1,
+    )) {
+      await takeLock(manager, lockKey.name(topicUid));
+      const rows = await manager.query<unknown[]>(
+        `SELECT 1 FROM deleted_topics WHERE topic_uid = $1`,
+        [topicUid],
+      );
+      if (rows.length > 0) throw new TopicNotFound(topic);
+    }
   }
 
   /** Remembers the topic for a day, far longer than a creation takes. */

@@ -7,10 +7,13 @@ import type {
   KindAndSettings,
   LeaderEpochs,
   PartitionOffsets,
+  SubscribedTopic,
   SubscriptionKind,
   SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
+
+const optional = { to: (value: unknown) => value, from: (value: unknown) => value ?? undefined };
 
 /** A row of `subscriptions`. */
 @Entity({ name: 'subscriptions' })
@@ -32,6 +35,12 @@ export class SubscriptionEntity {
 
   @Column('text', { name: 'kafka_topic_id' })
   kafkaTopicId!: string;
+
+  @Column('jsonb', { nullable: true, transformer: optional })
+  topics?: readonly SubscribedTopic[];
+
+  @Column('boolean', { name: 'follows_portal', nullable: true, transformer: optional })
+  followsPortal?: boolean;
 
   @Column('text')
   kind!: SubscriptionKind;

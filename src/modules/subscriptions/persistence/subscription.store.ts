@@ -11,6 +11,7 @@ import {
   type HealthReport,
   type HealthState,
 } from '#kafka/contracts/health.contracts.js';
+import type { SubscribedTopic } from '#kafka/contracts/subscriptions.contracts.js';
 import type { SubscriptionTally } from '#kafka/contracts/tenants.contracts.js';
 import { haltedHealth } from '#shared/subscriptions/domain/health.js';
 import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
@@ -19,8 +20,20 @@ import { SubscriptionEntity } from './subscription.entity.js';
 
 const UNIQUE_VIOLATION = '23505';
 
+/** An array with one field of each topic whose new events a subscription gets. */
+const subscribed = (field: keyof SubscribedTopic, column: string): string =>
+  `CASE WHEN s.topics IS NULL THEN ARRAY[CAST(${column} AS text)] ELSE ARRAY(
+     SELECT entry ->> '${field}' FROM jsonb_array_elements(s.topics) entry
+     WHERE NOT (entry -> 'revisions' -> -1) @> '{"isRemoved": true}') END`;
+const TOPIC_NAMES = subscribed('topic', 's.topic');
+
+/** The rule of `seesSubscription` for a caller that is limited to topics. */
+const COVERED = `CASE WHEN s.follows_portal THEN CAST(:isPortal AS boolean)
+  ELSE s.topic = ANY(:topics) AND NOT EXISTS (
+    SELECT FROM jsonb_array_elements(s.topics) entry WHERE entry ->> 'topic' <> ALL(:topics)) END`;
+
 /** The texts that a search reads. */
-const SEARCHED = `concat_ws(chr(10), s.id, s.name, s.topic, s.tenant, settings -> 'url' ->> 'origin', settings -> 'files' ->> 'url')`;
+const SEARCHED = `concat_ws(chr(10), s.id, s.name, array_to_string(${TOPIC_NAMES}, chr(10)), s.tenant, settings -> 'url' ->> 'origin', settings -> 'files' ->> 'url')`;
 
 /** The state that `healthOf` returns. */
 const HEALTH = `CASE s.status ${Object.entries(haltedHealth)
@@ -57,6 +70,8 @@ export interface SubscriptionQuery {
   readonly ids: readonly string[] | null;
   /** If set, only subscriptions of these topics. */
   readonly topics: readonly string[] | null;
+  /** Whether the caller has a portal token. */
+  readonly isPortal?: boolean;
   readonly search: SubscriptionSearch;
   readonly afterId?: string;
   readonly limit: number;
@@ -103,11 +118,12 @@ export class SubscriptionStore {
       .limit(query.limit);
     if (query.tenant !== null) rows.andWhere('s.tenant = :tenant', { tenant: query.tenant });
     if (query.ids !== null) rows.andWhere('s.id = ANY(:ids)', { ids: query.ids });
-    if (query.topics !== null) rows.andWhere('s.topic = ANY(:topics)', { topics: query.topics });
+    const { topics, isPortal = false } = query;
+    if (topics !== null) rows.andWhere(COVERED, { topics, isPortal });
     const { q, topic, kind, status, health, tenant: owner } = query.search;
     const { name } = query.search;
     if (name !== undefined) rows.andWhere('s.name = :name', { name });
-    if (topic !== undefined) rows.andWhere('s.topic = :topic', { topic });
+    if (topic !== undefined) rows.andWhere(`:topic = ANY(${TOPIC_NAMES})`, { topic });
     if (kind !== undefined) rows.andWhere('s.kind = :kind', { kind });
     if (status !== undefined) rows.andWhere('s.status = :status', { status });
     if (owner !== undefined) rows.andWhere('s.tenant = :owner', { owner });
@@ -120,11 +136,11 @@ export class SubscriptionStore {
 
   /** Locks all subscriptions of a topic until the transaction ends. */
   async lockByTopic(manager: EntityManager, topicUid: string): Promise<readonly Subscription[]> {
-    const lock = { mode: 'pessimistic_write' } as const;
-    const order = { uid: 'ASC' } as const;
-    return subscriptionsOf(
-      await manager.find(SubscriptionEntity, { where: { topicUid }, lock, order }),
-    );
+    const entries = JSON.stringify([{ topicUid }]);
+    const rows = manager
+      .createQueryBuilder(SubscriptionEntity, 's')
+      .where('s.topic_uid = :topicUid OR s.topics @> :entries', { topicUid, entries });
+    return subscriptionsOf(await rows.orderBy('s.uid').setLock('pessimistic_write').getMany());
   }
 
   /** Locks some subscriptions of a tenant, in the same order as `lockByTopic`. */
@@ -171,7 +187,10 @@ export class SubscriptionStore {
   }
 
   async countByTopic(topicUid: string): Promise<number> {
-    return this.dataSource.manager.countBy(SubscriptionEntity, { topicUid });
+    return this.dataSource.manager
+      .createQueryBuilder(SubscriptionEntity, 's')
+      .where(`:topicUid = ANY(${subscribed('topicUid', 's.topic_uid')})`, { topicUid })
+      .getCount();
   }
 
   /** The subscriptions of each tenant, counted, in the order of the ids. */

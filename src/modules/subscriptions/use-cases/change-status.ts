@@ -7,6 +7,7 @@ import {
   subscriptionDisabled,
   subscriptionPaused,
   subscriptionResumed,
+  subscriptionUpdated,
   type SubscriptionLifecycle,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { EndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
@@ -14,14 +15,8 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import {
-  breakOff,
-  disable,
-  enable,
-  pause,
-  resume,
-  type Subscription,
-} from '../domain/subscription.js';
+import { disable, enable, pause, resume, type Subscription } from '../domain/subscription.js';
+import { withoutTopic } from '../domain/webhook/webhook-topics.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
@@ -75,13 +70,14 @@ export class ChangeStatus {
     if (disabled !== present) await this.writer.update(tx, disabled, subscriptionDisabled, at);
   }
 
-  /** Marks the subscriptions of a deleted topic as broken, and prevents new ones. */
+  /** Breaks the subscriptions of a deleted topic, unless they have others, and prevents new ones. */
   async breakAll(tx: UnitOfWorkTransaction, topicUid: string): Promise<void> {
     await this.deletedTopics.remember(tx.manager, topicUid);
     const at = this.clock.now();
     for (const present of await this.store.lockByTopic(tx.manager, topicUid)) {
-      const broken = breakOff(present, 'topic-deleted', at);
-      if (broken !== present) await this.writer.update(tx, broken, subscriptionBroken, at);
+      const changed = withoutTopic(present, topicUid, at);
+      const event = changed.status === present.status ? subscriptionUpdated : subscriptionBroken;
+      if (changed !== present) await this.writer.update(tx, changed, event, at);
     }
   }
 

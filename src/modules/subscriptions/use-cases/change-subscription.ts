@@ -36,9 +36,12 @@ import {
 } from '../domain/subscription.js';
 import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
+import { entriesOf, hasTopic } from '../domain/webhook/webhook-topics.js';
 import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
+import { SubscriptionTopics } from '../kinds/subscription-topics.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';
+import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { requireVisible, SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { CreateSubscription } from './create-subscription.js';
@@ -72,6 +75,8 @@ export class ChangeSubscription {
     private readonly settings: SubscriptionSettings,
     private readonly views: SubscriptionViews,
     private readonly creation: CreateSubscription,
+    private readonly subscriptionTopics: SubscriptionTopics,
+    private readonly deletedTopics: DeletedTopics,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
     this.topicsByName = topics.indexBy(({ name }) => name);
@@ -146,6 +151,7 @@ export class ChangeSubscription {
     requireSubscription(principal, id);
     const seen = requireVisible(id, await this.store.findById(id), principal);
     const from = await this.checkBeforeLock(principal, seen, inputFor(seen));
+    const planned = await this.reselect(principal, seen, inputFor(seen));
     return this.writer.change(
       principal,
       id,
@@ -153,7 +159,16 @@ export class ChangeSubscription {
         const input = inputFor(present);
         // Another request may have changed the filter meanwhile, so that this one changes it back.
         const start = from ?? (await this.startOfNewFilter(present, input));
-        const changed = this.changed(principal, present, input, start ?? { from: {} });
+        const isAsSeen = present.uid === seen.uid && present.version === seen.version;
+        const selection = isAsSeen ? planned : await this.reselect(principal, present, input);
+        const added = selection?.topics?.filter((each) => !hasTopic(entriesOf(present), each));
+        await this.deletedTopics.lockExisting(tx.manager, added ?? []);
+        const changed = this.changed(
+          principal,
+          { ...present, ...selection },
+          input,
+          start ?? { from: {} },
+        );
         const fields = changedFields(present, changed);
         if (fields.length === 0) return present;
         const subject = subjectOf('subscription', present);
@@ -162,6 +177,12 @@ export class ChangeSubscription {
       },
       dryRun,
     );
+  }
+
+  private reselect(principal: Principal, present: Subscription, input: SubscriptionInput) {
+    const settings = this.settings.design(present, input, principal);
+    const definition = { ...input, ...settings, tenant: present.tenant };
+    return this.subscriptionTopics.reselect(principal, present, definition);
   }
 
   /** Checks a definition against the locked subscription, and applies it. */
@@ -209,8 +230,10 @@ export class ChangeSubscription {
   /** The present end of each partition; undefined if the filter stays, or the topic is gone. */
   private async startOfNewFilter(
     present: Subscription,
-    { filter = null }: SubscriptionInput,
+    { filter = null, topics }: SubscriptionInput,
   ): Promise<FilterStart | undefined> {
+    // `reselect` reads the ends of several topics.
+    if (present.topics || topics) return undefined;
     if (present.status === 'broken' || !changesFilter(present, filter)) return undefined;
     const { offsets, leaderEpochs } = await this.positions.fixStart(present.topic, 'latest');
     return { from: offsets, leaderEpochs };

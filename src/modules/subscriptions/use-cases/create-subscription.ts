@@ -2,8 +2,6 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { lacksTenant, requireAudience } from '#common/events/tenant-rule.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import * as s from '#common/json/schema.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
@@ -18,7 +16,6 @@ import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import {
   requireChoiceOfId,
   requireSubscription,
-  requireTopic,
   seesSubscription,
   tenantFor,
 } from '#shared/auth/permissions.js';
@@ -26,19 +23,19 @@ import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { parseStart } from '#shared/subscriptions/positions/start-position.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import { requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
 import { requireKind } from '../domain/subscription-input.js';
 import { SubscriptionIdTaken, TooManyEndpoints } from '../domain/subscription.errors.js';
-import { appendRevision, type Subscription } from '../domain/subscription.js';
+import type { Subscription } from '../domain/subscription.js';
 import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
+import { entriesOf, parseTopics } from '../domain/webhook/webhook-topics.js';
 import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
+import { requireRightToTopics, SubscriptionTopics } from '../kinds/subscription-topics.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
@@ -49,10 +46,10 @@ export class CreateSubscription {
   private readonly topics: StateIndex<TopicState>;
 
   constructor(
-    @InjectStateTable(topicsState) private readonly table: StateTable<TopicState>,
+    @InjectStateTable(topicsState) table: StateTable<TopicState>,
     @InjectUnitOfWork('subscriptions') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
-    private readonly positions: LogPositions,
+    private readonly subscriptionTopics: SubscriptionTopics,
     private readonly deletedTopics: DeletedTopics,
     private readonly store: SubscriptionStore,
     private readonly writer: SubscriptionWriter,
@@ -69,7 +66,7 @@ export class CreateSubscription {
    * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid,
    * TopicNotFound, TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid,
    * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, and the errors of
-   * SubscriptionSettings, requireRightToMove and requireDeadLetterTopic
+   * SubscriptionSettings, SubscriptionTopics, requireRightToMove and requireDeadLetterTopic
    */
   async execute(
     principal: Principal,
@@ -80,7 +77,7 @@ export class CreateSubscription {
     const uid = newUid();
     const id = chosenId ?? `sub-${uid}`;
     requireSubscription(principal, id);
-    requireTopic(principal, input.topic);
+    requireRightToTopics(principal, parseTopics(input));
     // The operator has chosen the ids that a key is limited to.
     if (principal.subscriptions === null) requireChoiceOfId(principal, chosenId);
     const subscription = await this.design(principal, { uid, id }, input);
@@ -97,8 +94,7 @@ export class CreateSubscription {
     subscription: Subscription,
   ): Promise<void> {
     await this.fence.pass(tx.manager, [subscription.tenant]);
-    if (await this.deletedTopics.lockAndAsk(tx.manager, subscription.topicUid))
-      throw new TopicNotFound(subscription.topic);
+    await this.deletedTopics.lockExisting(tx.manager, entriesOf(subscription));
     await this.writer.create(tx, subscription, subscriptionCreated);
     await this.requireWithinLimit(tx, principal, subscription);
     const subject = subjectOf('subscription', subscription);
@@ -135,7 +131,6 @@ export class CreateSubscription {
     const requestedStart = parseStart(input.start);
     const tenant = tenantFor(principal, input.tenant);
     const options = s.withDefaults(optionFields, input);
-    const audience = { tenant, ...options };
     const { name = null, filter = null } = input;
     compileFilter(filter);
     const recordHeaders = requireRecordHeaders(kind, input.recordHeaders ?? []);
@@ -145,33 +140,20 @@ export class CreateSubscription {
     requireNoHeadersInBatches(kindAndSettings, recordHeaders);
     requireTransform(kindAndSettings, options.transform);
     const target = requireRightToMove(principal, kindAndSettings);
-    // The topic may just have got `requireTenant`, through another process.
-    if (lacksTenant(audience)) await this.table.caughtUp();
     // Last, so that a dry run checks the definition also for a topic that does not exist yet.
-    const topic = await this.topics.lookup(input.topic);
-    requireAudience(audience, topic);
-    if (topic === undefined) throw new TopicNotFound(input.topic);
-    requireWithinRetention(kindAndSettings, topic.retentionSeconds);
-    if (target !== undefined) await requireDeadLetterTopic(this.topics, target, topic.name);
-    const { kafkaTopicId, offsets, leaderEpochs } = await this.positions.fixStart(
-      topic.name,
-      requestedStart,
-    );
+    const definition = { ...input, ...kindAndSettings, tenant };
+    const selection = await this.subscriptionTopics.select(definition, requestedStart);
+    if (target !== undefined) await requireDeadLetterTopic(this.topics, target, selection.topic);
     const now = this.clock.now();
     return {
       uid,
       id,
       name,
-      topic: topic.name,
-      topicUid: topic.uid,
-      kafkaTopicId,
+      ...selection,
       ...kindAndSettings,
       tenant,
       options,
       requestedStart,
-      start: offsets,
-      startEpochs: leaderEpochs,
-      filters: appendRevision([], { from: {}, filter }),
       recordHeaders,
       status: 'active',
       reason: null,

@@ -27,8 +27,9 @@ export class ReadSubscriptions {
     query: SubscriptionSearch & { readonly limit: number; readonly cursor?: string },
   ): Promise<Page<Subscription>> {
     const { tenant, subscriptions: ids, subscriptionTopics: topics } = principal;
+    const isPortal = principal.portal !== undefined;
     return readPage(query, byText('id'), (limit, afterId) =>
-      this.store.list({ tenant, ids, topics, search: query, afterId, limit }),
+      this.store.list({ tenant, ids, topics, isPortal, search: query, afterId, limit }),
     );
   }
 }

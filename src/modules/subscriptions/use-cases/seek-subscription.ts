@@ -5,6 +5,7 @@ import type { SeekReply, SoughtPartition } from '#kafka/contracts/delivery-shape
 import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
+import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { parseStart, type StartPosition } from '#shared/subscriptions/positions/start-position.js';
 import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
@@ -30,12 +31,14 @@ function skipsMore(
 export interface SeekChoice {
   /** A start position as unchecked JSON. Partitions without an offset stay where they are. */
   readonly to?: unknown;
+  /** Required for a webhook with several topics. */
+  readonly topic?: string;
   /** Whether only to return the offsets. */
   readonly dryRun?: boolean | null;
   readonly confirmation?: string;
 }
 
-type Move = Pick<SeekRequest, 'operationId' | 'topicId' | 'offsets' | 'leaderEpochs'>;
+type Move = Pick<SeekRequest, 'operationId' | 'topic' | 'topicId' | 'offsets' | 'leaderEpochs'>;
 
 /** Moves a subscription to another position of its topic, at once or after a dry run. */
 @Injectable()
@@ -49,7 +52,7 @@ export class SeekSubscription {
 
   /**
    * @throws SubscriptionNotFound, PositionInvalid, TransitionRefused if it is broken,
-   *   ConfirmationNotAlone, ConfirmationOutdated, TopicNotFound, LogUnavailable,
+   *   ConfirmationNotAlone, ConfirmationOutdated, TopicNotFound, TopicRequired, LogUnavailable,
    *   RequestTimedOut, RemoteError
    */
   async execute(
@@ -63,13 +66,19 @@ export class SeekSubscription {
       requireAlone(choice);
       return this.confirm(principal, subscription, confirmation);
     }
-    const move = await this.moveTo(subscription, parseStart(choice.to, 'to'));
+    const move = await this.moveTo(
+      requireTopic(subscription, choice.topic),
+      parseStart(choice.to, 'to'),
+    );
     return choice.dryRun === true
       ? this.preview(subscription, move)
       : this.seek(principal, subscription, move);
   }
 
-  private async moveTo({ kind, topic }: Subscription, position: StartPosition): Promise<Move> {
+  private async moveTo(
+    { kind, topic, topics }: Subscription,
+    position: StartPosition,
+  ): Promise<Move> {
     const {
       kafkaTopicId: topicId,
       offsets,
@@ -77,6 +86,7 @@ export class SeekSubscription {
     } = await this.positions.fixStart(topic, position);
     return {
       operationId: newOperationId(kind),
+      ...(topics && { topic }),
       topicId,
       offsets: chosen(position, offsets),
       leaderEpochs,
@@ -85,8 +95,8 @@ export class SeekSubscription {
 
   private async preview(subscription: Subscription, move: Move) {
     const { partitions } = await this.ask(subscription, move, { dryRun: true });
-    const { operationId, topicId, leaderEpochs } = move;
-    const plan = { operationId, topicId, leaderEpochs, partitions };
+    const { offsets: _, ...decided } = move;
+    const plan = { ...decided, partitions };
     return { partitions, ...this.confirmations.issue('seek', subscription.uid, plan) };
   }
 
@@ -96,7 +106,8 @@ export class SeekSubscription {
     confirmation: string,
   ): Promise<SeekReply> {
     const { partitions, ...plan } = this.confirmations.open('seek', subscription.uid, confirmation);
-    const ends = await this.positions.fixStart(subscription.topic, 'latest');
+    const { topic } = requireTopic(subscription, plan.topic);
+    const ends = await this.positions.fixStart(topic, 'latest');
     if (ends.kafkaTopicId !== plan.topicId)
       throw new ConfirmationOutdated('the topic was created again');
     if (partitions.some(({ partition, to }) => to > (ends.offsets[partition] ?? 0)))

@@ -18,7 +18,7 @@ class PortalRefused extends errorClass('PORTAL.REFUSED', 'conflict') {
   }
 }
 
-/** A topic is missing or not open to the portal. Customers know topics as groups. */
+/** A topic is missing or not open to the portal. */
 class GroupNotFound extends errorClass('PORTAL.GROUP_NOT_FOUND', 'not-found') {
   constructor() {
     super('These events are not available.');
@@ -58,6 +58,7 @@ const SENTENCES: Readonly<Record<string, string>> = {
   'CATALOG.SCHEMA_NOT_FOUND': 'This event type does not exist.',
   'EVENTS.NOT_FOUND': 'This event is no longer kept.',
   'SUBSCRIPTIONS.NOT_FOUND': 'This endpoint does not exist.',
+  'SUBSCRIPTIONS.PORTAL_EMPTY': 'No events are available yet.',
   'SUBSCRIPTIONS.TOO_MANY_ENDPOINTS':
     'You have as many endpoints as you may. Delete one, or contact support.',
   'SUBSCRIPTIONS.TOO_MANY_SECRETS':

@@ -22,11 +22,14 @@ export const auditEntry = (
   details,
 });
 
-/** A subject of the audit log. It copies only these fields, because an entity may hold secrets. */
+/**
+ * A subject of the audit log. It copies only these fields, because an entity may hold secrets. A
+ * webhook with `topics` gets no topic, so that a key for one of them does not see its entries.
+ */
 export const subjectOf = (
   type: AuditSubject['type'],
-  { uid, id, topic, tenant }: Omit<AuditSubject, 'type'>,
-): AuditSubject => ({ type, uid, id, topic, tenant });
+  { uid, id, topic, topics, tenant }: Omit<AuditSubject, 'type'> & { readonly topics?: unknown },
+): AuditSubject => ({ type, uid, id, topic: topics ? null : topic, tenant });
 
 /** The entry about the start of an operation on a subscription. */
 export const operationEntry = (

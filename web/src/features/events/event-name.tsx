@@ -29,6 +29,8 @@ export function usePanel(param: string): [opened: string | undefined, close: () 
 
 /** Where an event is in its topic. */
 export interface Place {
+  /** Needed where a list mixes topics. */
+  topic?: string;
   partition: number;
   offset: number;
 }
@@ -41,3 +43,7 @@ export function readPlace(text = ''): Place | undefined {
   const [, partition, offset] = /^(\d{1,9})\.(\d{1,15})(?:\.|$)/.exec(text) ?? [];
   return offset ? { partition: Number(partition), offset: Number(offset) } : undefined;
 }
+
+/** Adds a topic to a search parameter. No id and no topic's name contains a tilde. */
+export const withTopic = (text: string, topic: string | undefined): string =>
+  topic === undefined ? text : `${text}~${topic}`;

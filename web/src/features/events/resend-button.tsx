@@ -17,7 +17,9 @@ export function ResendButton({ subscription: { id, status }, place, label = 'Res
     mutationFn: () =>
       api('POST', '/v1/subscriptions/{id}/resend', {
         params: { id },
-        body: { events: [{ partition: place.partition, offset: place.offset }] },
+        body: {
+          events: [{ topic: place.topic, partition: place.partition, offset: place.offset }],
+        },
       }),
     onSuccess: () => setAsks(false),
   });

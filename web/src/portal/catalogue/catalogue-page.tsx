@@ -14,27 +14,24 @@ import { TypePanel } from './type-panel';
 
 const NAME: Column<TypeSummary> = {
   header: 'Event type',
-  cell: ({ group, type, deprecated }) => (
+  cell: ({ type, deprecated }) => (
     <span className="cell-row">
-      <a className="mono" href={hrefWith({ group, type })}>
+      <a className="mono" href={hrefWith({ type })}>
         {type}
       </a>
       {deprecated && <Badge tone="warn">Deprecated</Badge>}
     </span>
   ),
 };
-const GROUP: Column<TypeSummary> = { header: 'Group', cell: ({ group }) => group };
 const DESCRIPTION: Column<TypeSummary> = {
   header: 'Description',
   wide: true,
   cell: ({ description }) => <span className="muted">{description || '–'}</span>,
 };
 
-const keyOf = ({ group, type }: { group?: string; type?: string }) => `${group}/${type}`;
-
 /** The events that an endpoint can get. */
 export function CataloguePage() {
-  const { q = '', group, type } = useRoute().params;
+  const { q = '', type } = useRoute().params;
   return (
     <>
       <PageHeader title="Event types" description="The events that your endpoints can receive." />
@@ -48,13 +45,13 @@ export function CataloguePage() {
           />
         </div>
         <Loaded query={useCatalogue()} what="the event types">
-          {({ data, groups }) => (
+          {({ data }) => (
             <Table
               label="Event types"
-              columns={groups.length > 1 ? [NAME, GROUP, DESCRIPTION] : [NAME, DESCRIPTION]}
+              columns={[NAME, DESCRIPTION]}
               rows={data.filter((each) => mentions(each, q))}
-              rowKey={keyOf}
-              selectedKey={keyOf({ group, type })}
+              rowKey={(each) => each.type}
+              selectedKey={type}
               empty={
                 <Empty
                   icon="search"
@@ -67,13 +64,7 @@ export function CataloguePage() {
           )}
         </Loaded>
       </Panel>
-      {group && type && (
-        <TypePanel
-          group={group}
-          type={type}
-          onClose={() => setParams({ group: undefined, type: undefined })}
-        />
-      )}
+      {type && <TypePanel type={type} onClose={() => setParams({ type: undefined })} />}
     </>
   );
 }

@@ -7,7 +7,7 @@ export type Catalogue = ResponseOf<'GET', '/v1/portal/event-types'>;
 /** An event type without its schema and examples. */
 export type TypeSummary = Catalogue['data'][number];
 /** An event type with its schema and examples. */
-export type EventType = ResponseOf<'GET', '/v1/portal/event-types/{group}/{type}'>;
+export type EventType = ResponseOf<'GET', '/v1/portal/event-types/{type}'>;
 
 const FRESH_MS = 60_000;
 
@@ -20,10 +20,10 @@ export const useCatalogue = (): UseQueryResult<Catalogue> =>
   });
 
 /** One type of the catalogue. */
-export const useEventType = (group: string, type: string): UseQueryResult<EventType> =>
+export const useEventType = (type: string): UseQueryResult<EventType> =>
   useQuery({
-    queryKey: ['event-types', group, type],
-    queryFn: () => api('GET', '/v1/portal/event-types/{group}/{type}', { params: { group, type } }),
+    queryKey: ['event-types', type],
+    queryFn: () => api('GET', '/v1/portal/event-types/{type}', { params: { type } }),
     staleTime: FRESH_MS,
   });
 

@@ -72,8 +72,8 @@ function Details({ type, description, schema, examples }: EventType) {
 }
 
 /** An event type with its description, examples and schema. */
-export function TypePanel(props: { group: string; type: string; onClose: () => void }) {
-  const query = useEventType(props.group, props.type);
+export function TypePanel(props: { type: string; onClose: () => void }) {
+  const query = useEventType(props.type);
   return (
     <SidePanel
       title={props.type}

@@ -1,14 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import {
-  Checkbox,
-  Confirm,
-  Loaded,
-  Notice,
-  SelectField,
-  TextField,
-  type Closable,
-} from '../../components/portable';
+import { Checkbox, Confirm, Loaded, TextField, type Closable } from '../../components/portable';
 import { useCatalogue } from '../catalogue/queries';
 import { hrefOf, navigate } from '../route';
 import { api } from '../session';
@@ -20,7 +12,6 @@ const MAX_TYPES = 100;
 interface Draft {
   readonly url: string;
   readonly name: string;
-  readonly group?: string;
   readonly events: 'all' | 'chosen' | 'custom';
   readonly chosen: readonly string[];
 }
@@ -28,8 +19,12 @@ interface Draft {
 const draftOf = (endpoint?: Endpoint): Draft => ({
   url: endpoint?.url ?? '',
   name: endpoint?.name ?? '',
-  group: endpoint?.group,
-  events: endpoint?.customFilter ? 'custom' : endpoint?.eventTypes ? 'chosen' : 'all',
+  events:
+    endpoint?.customFilter || endpoint?.limited
+      ? 'custom'
+      : endpoint?.eventTypes
+        ? 'chosen'
+        : 'all',
   chosen: endpoint?.eventTypes ?? [],
 });
 
@@ -41,7 +36,7 @@ const fieldsOf = ({ url, name, events, chosen }: Draft) => ({
 
 function create(draft: Draft): Promise<Endpoint> {
   const { name, ...fields } = fieldsOf(draft);
-  const body = { ...fields, name: name ?? undefined, group: draft.group };
+  const body = { ...fields, name: name ?? undefined };
   return api('POST', '/v1/portal/endpoints', { body });
 }
 
@@ -69,14 +64,11 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
   const showChange = useShowChange();
   const [opened] = useState(() => draftOf(endpoint));
   const [draft, setDraft] = useState(opened);
-  const group = draft.group ?? catalogue.data?.groups[0];
   const save = useMutation({
     async mutationFn() {
       const fault = faultOf(draft);
       if (fault) throw new Error(fault);
-      const saved = await (endpoint
-        ? change(endpoint.id, opened, draft)
-        : create({ ...draft, group }));
+      const saved = await (endpoint ? change(endpoint.id, opened, draft) : create(draft));
       await showChange(saved.id, saved);
       return saved;
     },
@@ -104,7 +96,7 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
       wide
       title={endpoint ? 'Edit endpoint' : 'Add an endpoint'}
       action={endpoint ? 'Save' : 'Add endpoint'}
-      disabled={group === undefined}
+      disabled={!catalogue.data}
       busy={save.isPending}
       error={save.error}
       onConfirm={() => save.mutate(undefined, { onSuccess })}
@@ -121,39 +113,23 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
       />
       <TextField label="Name (optional)" value={draft.name} onChange={(name) => set({ name })} />
       <Loaded query={catalogue} what="the event types">
-        {({ groups, data }) => {
-          if (group === undefined) return <Notice>There are no events to receive yet.</Notice>;
-          const types = data.filter((each) => each.group === group);
-          return (
-            <>
-              {groups.length > 1 && (
-                <SelectField
-                  label="Group of events"
-                  hint="An endpoint receives the events of one group. You cannot change it later."
-                  disabled={Boolean(endpoint)}
-                  options={Object.fromEntries(groups.map((name) => [name, name]))}
-                  value={group}
-                  onChange={(name) => set({ group: name, events: 'all', chosen: [] })}
-                />
-              )}
-              <fieldset className="event-choice">
-                <legend>Events to receive</legend>
-                {opened.events === 'custom' &&
-                  choice('custom', 'Custom selection', 'It was set up for you.')}
-                {choice('all', 'All events', 'Includes types that are added later.')}
-                {types.length + opened.chosen.length > 0 && choice('chosen', 'Selected events')}
-                {draft.events === 'chosen' && (
-                  <TypePicker
-                    types={types}
-                    saved={opened.chosen}
-                    chosen={draft.chosen}
-                    onChange={(chosen) => set({ chosen })}
-                  />
-                )}
-              </fieldset>
-            </>
-          );
-        }}
+        {({ data: types }) => (
+          <fieldset className="event-choice">
+            <legend>Events to receive</legend>
+            {opened.events === 'custom' &&
+              choice('custom', 'Keep the present selection', 'It covers only some events.')}
+            {choice('all', 'All events', 'Includes types that are added later.')}
+            {types.length + opened.chosen.length > 0 && choice('chosen', 'Selected events')}
+            {draft.events === 'chosen' && (
+              <TypePicker
+                types={types}
+                saved={opened.chosen}
+                chosen={draft.chosen}
+                onChange={(chosen) => set({ chosen })}
+              />
+            )}
+          </fieldset>
+        )}
       </Loaded>
     </Confirm>
   );

@@ -17,8 +17,8 @@ import {
   type Closable,
 } from '../../components/portable';
 import { formatZonedTime } from '../../lib/format';
-import { useCatalogue } from '../catalogue/queries';
 import { DeliveryList } from '../deliveries/delivery-list';
+import { isPattern } from '../model/type-patterns';
 import { hrefOf, navigate } from '../route';
 import { api, useSession } from '../session';
 import { EndpointDialog } from './endpoint-dialog';
@@ -80,13 +80,15 @@ function Trouble({ endpoint, action }: { endpoint: Endpoint; action: ReactNode }
 }
 
 function Details({ endpoint }: { endpoint: Endpoint }) {
-  const { id, group, eventTypes, createdAt } = endpoint;
-  const hasGroups = (useCatalogue().data?.groups.length ?? 0) > 1;
+  const { id, limited, eventTypes, createdAt } = endpoint;
   const types = eventTypes && (
     <ul className="type-list">
       {eventTypes.map((type) => (
         <li key={type}>
-          <a className="mono" href={hrefOf('/event-types', { group, type })}>
+          <a
+            className="mono"
+            href={hrefOf('/event-types', isPattern(type) ? { q: type.slice(0, -1) } : { type })}
+          >
             {type}
           </a>
         </li>
@@ -98,7 +100,9 @@ function Details({ endpoint }: { endpoint: Endpoint }) {
       <Facts
         facts={{
           'Listens to': types ?? eventsOf(endpoint),
-          Group: hasGroups && group,
+          Note:
+            limited &&
+            'Some event types cannot reach this endpoint. Edit it, and choose its events again.',
           Created: <Time value={createdAt} zoned />,
           ID: <Id value={id} label="Copy the endpoint's ID" />,
         }}

@@ -1,5 +1,6 @@
 import { Chip, type Tone } from '../../components/portable';
 import { plural } from '../../lib/format';
+import { isPattern } from '../model/type-patterns';
 import type { Endpoint } from './queries';
 
 const STATUSES: Record<Endpoint['status'], [Tone, string]> = {
@@ -20,7 +21,12 @@ export function StatusChip({ endpoint }: { endpoint: Endpoint }) {
 }
 
 /** Which events an endpoint gets, in a few words. */
-export function eventsOf({ eventTypes, customFilter }: Endpoint): string {
+export function eventsOf({ eventTypes, customFilter, limited }: Endpoint): string {
+  if (limited) return 'Some events';
+  if (eventTypes?.some(isPattern))
+    return eventTypes.length > 2
+      ? `${eventTypes.length} types and patterns`
+      : eventTypes.join(', ');
   if (eventTypes) return plural(eventTypes.length, 'event type');
   return customFilter ? 'Custom selection' : 'All events';
 }

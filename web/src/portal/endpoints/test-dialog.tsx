@@ -13,6 +13,7 @@ import {
 import { formatSeconds } from '../../lib/format';
 import { useCatalogue, useEventType } from '../catalogue/queries';
 import { ExampleBody } from '../catalogue/type-panel';
+import { covers } from '../model/type-patterns';
 import { api } from '../session';
 import type { Endpoint } from './queries';
 
@@ -21,9 +22,9 @@ const sendTest = (id: string, type: string) =>
     ? api('POST', '/v1/portal/endpoints/{id}/test/{type}', { params: { id, type } })
     : api('POST', '/v1/portal/endpoints/{id}/test', { params: { id } });
 
-function Example({ group, type }: { group: string; type: string }) {
+function Example({ type }: { type: string }) {
   return (
-    <Loaded query={useEventType(group, type)} what="the example">
+    <Loaded query={useEventType(type)} what="the example">
       {({ examples }) => <ExampleBody label="Example" type={type} data={examples[0]} />}
     </Loaded>
   );
@@ -48,11 +49,11 @@ function Result({ responseStatus, durationMs, error }: Awaited<ReturnType<typeof
 
 /** Sends a ping or the example of an event type, and shows the endpoint's answer. */
 export function TestDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) {
-  const { id, group, eventTypes } = endpoint;
+  const { id, limited, eventTypes } = endpoint;
   const types = (useCatalogue().data?.data ?? [])
-    .filter((each) => each.group === group && each.hasExample)
+    .filter((each) => !limited && each.hasExample)
     .map(({ type }) => type)
-    .filter((type) => eventTypes?.includes(type) ?? true);
+    .filter((type) => eventTypes?.some((choice) => covers(choice, type)) ?? true);
   const [type = types[0] ?? '', setType] = useState<string>();
   const test = useMutation({ mutationFn: () => sendTest(id, type) });
   return (
@@ -67,7 +68,7 @@ export function TestDialog({ endpoint, onClose }: Closable & { endpoint: Endpoin
           test.reset();
         }}
       />
-      {type && !test.data && <Example group={group} type={type} />}
+      {type && !test.data && <Example type={type} />}
       {test.data && <Result {...test.data} />}
       <Failure error={test.error} />
       <div className="dialog-actions">

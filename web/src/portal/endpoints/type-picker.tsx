@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import { Button, Checkbox, SearchInput } from '../../components/portable';
 import { mentions, type TypeSummary } from '../catalogue/queries';
+import { covers, isPattern, patternsOf } from '../model/type-patterns';
 
 interface Props {
   types: readonly TypeSummary[];
@@ -10,14 +11,28 @@ interface Props {
   onChange: (chosen: string[]) => void;
 }
 
-/** A searchable list of event types with checkboxes. */
+/** A searchable list of event types and patterns with checkboxes. */
 export function TypePicker({ types, chosen, saved, onChange }: Props) {
   const [text, setText] = useState('');
-  const unlisted = saved
-    .filter((type) => !types.some((each) => each.type === type))
-    .map((type) => ({ type, description: 'Not among the listed types.', deprecated: false }));
-  const shown = [...types, ...unlisted].filter((each) => mentions(each, text));
-  const offered = shown.filter(({ deprecated }) => !deprecated).map(({ type }) => type);
+  const names = new Set(types.map(({ type }) => type));
+  const others = [...new Set([...[...names].flatMap(patternsOf), ...saved])]
+    .filter((type) => !names.has(type))
+    .map((type) => ({
+      type,
+      description: isPattern(type)
+        ? 'All types that start like this, also future ones.'
+        : 'Not among the listed types.',
+      deprecated: false,
+    }));
+  const shown = [...types, ...others]
+    .filter((each) => mentions(each, text))
+    .sort((a, b) => (a.type < b.type ? -1 : 1));
+  const patterns = chosen.filter(isPattern);
+  const isImplied = (type: string) => patterns.some((each) => each !== type && covers(each, type));
+  const offered = shown
+    .filter(({ type, deprecated }) => !deprecated && !isPattern(type) && !isImplied(type))
+    .map(({ type }) => type);
+  const without = (choice: string) => chosen.filter((each) => !covers(choice, each));
   return (
     <div className="type-picker">
       <div className="type-picker-bar">
@@ -47,8 +62,9 @@ export function TypePicker({ types, chosen, saved, onChange }: Props) {
             key={type}
             label={type}
             hint={deprecated ? `Deprecated. ${description}` : description}
-            checked={chosen.includes(type)}
-            onChange={(on) => onChange(on ? [...chosen, type] : chosen.filter((t) => t !== type))}
+            checked={chosen.includes(type) || isImplied(type)}
+            disabled={isImplied(type)}
+            onChange={(on) => onChange(on ? [...without(type), type] : without(type))}
           />
         ))}
         {shown.length === 0 && <p className="muted">No event type matches.</p>}

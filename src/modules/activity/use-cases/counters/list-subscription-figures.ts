@@ -58,6 +58,7 @@ export interface SubscriptionFigures extends Pick<
   'uid' | 'id' | 'kind' | 'topic' | 'tenant'
 > {
   readonly name: string | null;
+  readonly currentTopics?: readonly string[];
   readonly target: string | null;
   readonly health: Health | null;
   readonly undelivered: Undelivered | null;
@@ -167,6 +168,7 @@ export class ListSubscriptionFigures {
         name,
         kind,
         topic,
+        currentTopics: subscription.topics && subscribedTopics(subscription),
         tenant,
         target: targetOf(subscription),
         health,

@@ -1,4 +1,4 @@
-import { filterOfTypes, isTypePattern, typesOfFilter } from './event-types.js';
+import { filterOfTypes, isUnsupportedPattern, typesOfFilter } from './event-types.js';
 
 describe('a list of event types', () => {
   it('is read back from its filter, and from a single condition', () => {
@@ -8,7 +8,14 @@ describe('a list of event types', () => {
     expect(typesOfFilter({ any })).toEqual(['a', 'b', 'c']);
   });
 
+  it('has patterns, which become prefixes', () => {
+    const filter = { any: [{ exact: { type: ['a'] } }, { prefix: { type: 'order.' } }] };
+    expect(filterOfTypes(['order.*', 'a'])).toEqual(filter);
+    expect(typesOfFilter(filter)).toEqual(['a', 'order.*']);
+  });
+
   it.each([
+    { exact: { type: 'order.*' } },
     { prefix: { type: 'a' } },
     { exact: { type: 'a', subject: 'b' } },
     { any: [{ exact: { type: 'a' } }, { exact: { subject: 'b' } }] },
@@ -18,14 +25,28 @@ describe('a list of event types', () => {
   });
 });
 
-describe('a pattern in place of an event type', () => {
-  it.each(['*', 'order.*', '*.paid', '#', 'order.>', 'a/+/b', 'order.%', '^order', 'paid$', 'a|b'])(
-    'is found in %s',
-    (type) => expect(isTypePattern(type)).toBe(true),
-  );
+describe('an unsupported pattern', () => {
+  it.each([
+    '*',
+    'order*',
+    'a.*.*',
+    '*.paid',
+    '#',
+    'order.>',
+    'a/+/b',
+    'order.%',
+    '^order',
+    'paid$',
+    'a|b',
+  ])('is found in %s', (type) => expect(isUnsupportedPattern(type)).toBe(true));
 
-  it.each(['order.paid', 'orders/create', 'repo:push', 'drive#change', 'Order$Paid', 'Order+Paid'])(
-    'is not found in %s',
-    (type) => expect(isTypePattern(type)).toBe(false),
-  );
+  it.each([
+    'order.paid',
+    'order.*',
+    'orders/create',
+    'repo:push',
+    'drive#change',
+    'Order$Paid',
+    'Order+Paid',
+  ])('is not found in %s', (type) => expect(isUnsupportedPattern(type)).toBe(false));
 });

@@ -2,24 +2,46 @@
 import { isJsonObject } from '#common/json/json-object.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
 
-/** The filter that passes these types; null: all. */
-export const filterOfTypes = (types: readonly string[] | null): FilterExpression | null =>
-  types && { exact: { type: [...new Set(types)] } };
+/** Whether a text is a pattern such as `order.*`, which matches the types that start with `order.`. */
+const isPrefixPattern = (type: string): boolean => /^[^*]+[./:_-]\*$/.test(type);
+
+/** The filter that passes these types and patterns; null: all. */
+export function filterOfTypes(types: readonly string[] | null): FilterExpression | null {
+  if (types === null) return null;
+  const distinct = [...new Set(types)];
+  const exact = distinct.filter((type) => !isPrefixPattern(type));
+  const any = [
+    ...(exact.length > 0 ? [{ exact: { type: exact } }] : []),
+    ...distinct.filter(isPrefixPattern).map((type) => ({ prefix: { type: type.slice(0, -1) } })),
+  ];
+  return any.length === 1 ? any[0]! : { any };
+}
 
 /** The value of an object that has only this member. */
 const onlyMember = (value: unknown, name: string): unknown =>
   isJsonObject(value) && Object.keys(value).length === 1 ? value[name] : undefined;
 
-/** The types that a filter passes; undefined if it is no list of types. */
+function typesOfCondition(condition: unknown): unknown {
+  const prefix = onlyMember(onlyMember(condition, 'prefix'), 'type');
+  if (typeof prefix === 'string' && isPrefixPattern(`${prefix}*`)) return `${prefix}*`;
+  const exact = [onlyMember(onlyMember(condition, 'exact'), 'type')].flat();
+  // In `exact`, a star is no wildcard, but a customer would read it as one.
+  return exact.some((type) => typeof type === 'string' && isPrefixPattern(type))
+    ? undefined
+    : exact;
+}
+
+/** The types and patterns that a filter passes; undefined if it is no list of types. */
 export function typesOfFilter(filter: FilterExpression): readonly string[] | undefined {
   const choices = onlyMember(filter, 'any') ?? [filter];
   if (!Array.isArray(choices)) return undefined;
-  const types = choices.flatMap((choice) => onlyMember(onlyMember(choice, 'exact'), 'type'));
+  const types = choices.flatMap(typesOfCondition);
   return types.every((type) => typeof type === 'string') ? types : undefined;
 }
 
 /** The wildcards of shells, then those of AMQP, MQTT, NATS and SQL, then regular expressions. */
 const PATTERN = /\*|(?:^|[./])[#+>%](?:[./]|$)|^\^|\$$|\|/;
 
-/** Whether a text was meant to match several types. As a type, it would match no event. */
-export const isTypePattern = (type: string): boolean => PATTERN.test(type);
+/** Whether a text was meant to match several types, but not in the form `order.*`. */
+export const isUnsupportedPattern = (type: string): boolean =>
+  !isPrefixPattern(type) && PATTERN.test(type);

@@ -77,12 +77,14 @@ function WebhookPanel({
   place,
   onClose,
 }: Closable & { subscription: Subscription; place: Place }) {
-  const { id, uid, topic, status } = subscription;
+  const { id, uid, status } = subscription;
+  const { topic = subscription.topic, partition, offset } = place;
   const query = useQuery({
     queryKey: ['delivery', uid, place],
     queryFn: ({ signal }) =>
       api('GET', '/v1/subscriptions/{id}/deliveries/{partition}/{offset}', {
-        params: { id, ...place },
+        params: { id, partition, offset },
+        query: { topic: place.topic },
         signal,
       }),
     refetchInterval: ({ state }) => (state.data ? REFRESH_MS : false),
@@ -99,7 +101,7 @@ function WebhookPanel({
         !expired &&
         status !== 'broken' && (
           <>
-            <OpenEventButton position={{ topic, ...place }} />
+            <OpenEventButton position={{ topic, partition, offset }} />
             <ResendButton subscription={subscription} place={place} />
           </>
         )
@@ -133,7 +135,7 @@ export function DeliveryPanel({ id, place, onClose }: Closable & { id: string; p
     return <WebhookPanel subscription={subscription} place={place} onClose={onClose} />;
   return (
     <EventPanel
-      position={{ topic: subscription.topic, ...place }}
+      position={{ ...place, topic: subscription.topic }}
       subscription={id}
       onClose={onClose}
     />

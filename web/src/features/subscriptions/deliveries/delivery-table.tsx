@@ -2,7 +2,14 @@ import type { ReactNode } from 'react';
 import type { Schemas } from '../../../api/client';
 import { Chip, Table, Time, type Column } from '../../../components';
 import { formatSeconds } from '../../../lib/format';
-import { EventName, PanelLink, placeText, readPlace, usePanel } from '../../events/event-name';
+import {
+  EventName,
+  PanelLink,
+  placeText,
+  readPlace,
+  usePanel,
+  withTopic,
+} from '../../events/event-name';
 import { ATTEMPTS } from '../../events/fate-words';
 import { DeliveryPanel } from './delivery-panel';
 
@@ -13,13 +20,23 @@ const TRIGGERS = { schedule: undefined, probe: 'A probe', operation: 'On request
 
 /** Tells the attempts of a list apart. */
 export const attemptKey = (attempt: Attempt): string =>
-  [attempt.subscription, placeText(attempt), attempt.at, attempt.number, attempt.status].join();
+  [
+    attempt.subscription,
+    attempt.topic,
+    placeText(attempt),
+    attempt.at,
+    attempt.number,
+    attempt.status,
+  ].join();
 
 const EVENT: Column<Attempt> = {
   header: 'Event',
   wide: true,
   cell: (attempt) => (
-    <PanelLink param="delivery" value={`${placeText(attempt)}.${attempt.subscription}`}>
+    <PanelLink
+      param="delivery"
+      value={withTopic(`${placeText(attempt)}.${attempt.subscription}`, attempt.topic)}
+    >
       <EventName type={attempt.type} id={attempt.eventId} />
     </PanelLink>
   ),
@@ -67,9 +84,13 @@ export const attemptColumns = [EVENT, STATUS, ...FIGURES, timeColumn(false)];
 /** The panel of the delivery that the search parameter `delivery` names, if any. */
 export function OpenedDelivery() {
   const [opened = '', close] = usePanel('delivery');
-  const place = readPlace(opened);
-  const id = place && opened.slice(placeText(place).length + 1);
-  return place && id && <DeliveryPanel key={opened} id={id} place={place} onClose={close} />;
+  const [text = '', topic] = opened.split('~');
+  const place = readPlace(text);
+  const id = place && text.slice(placeText(place).length + 1);
+  return (
+    place &&
+    id && <DeliveryPanel key={opened} id={id} place={{ ...place, topic }} onClose={close} />
+  );
 }
 
 /** Recent attempts, each of which opens its delivery in an `OpenedDelivery`. */

@@ -5,7 +5,7 @@ import { Checkbox, Failure, Panel } from '../../../components';
 import { useDebounced } from '../../../hooks/use-debounced';
 import { useSetParams } from '../../../hooks/use-param';
 import { KINDS } from '../kinds';
-import { ALL_TENANTS, IDENTITY, NAME } from './model/common-settings';
+import { ALL_TENANTS, IDENTITY, NAME, TOPICS } from './model/common-settings';
 import type { Draft } from './model/draft';
 import { SettingField } from './setting-field';
 import type { Form } from './use-form';
@@ -53,7 +53,7 @@ export function IdentityPanel({ form }: { form: Form }) {
         ))}
       </div>
       <div className="form-grid">
-        {[NAME, ...IDENTITY, ALL_TENANTS]
+        {[NAME, ...IDENTITY, TOPICS, ALL_TENANTS]
           .filter((setting) => form.settings.includes(setting))
           .map((setting) => (
             <SettingField

@@ -3,7 +3,7 @@ import { Button, Facts, Failure, Panel } from '../../../components';
 import { DeliveryPanel } from './delivery-panel';
 import { FilterPanel } from './filter-panel';
 import { IdentityPanel } from './identity-panel';
-import { ALL_TENANTS, NAME } from './model/common-settings';
+import { ALL_TENANTS, NAME, TOPICS } from './model/common-settings';
 import { SettingField } from './setting-field';
 import type { Form } from './use-form';
 import './form.css';
@@ -54,9 +54,16 @@ export function SubscriptionForm({ form, cancel, conflict }: SubscriptionFormPro
               title="Basics"
               description="For another kind, topic or tenant, create another subscription."
             >
-              <Facts facts={{ Kind: stored.kind, Topic: stored.topic, Tenant: stored.tenant }} />
+              <Facts
+                facts={{
+                  Kind: stored.kind,
+                  Topic: !stored.topics && stored.topic,
+                  Tenant: stored.tenant,
+                }}
+              />
               <div className="form-grid">
                 <SettingField form={form} setting={NAME} />
+                {form.settings.includes(TOPICS) && <SettingField form={form} setting={TOPICS} />}
                 {form.settings.includes(ALL_TENANTS) && (
                   <SettingField form={form} setting={ALL_TENANTS} />
                 )}

@@ -73,11 +73,14 @@ const HEALTH: Column<Row> = {
 const TOPIC: Column<Row> = {
   header: 'Topic',
   secondary: true,
-  cell: ({ topic }) => (
-    <Link className="list-owner truncate" to="/topics/$topic" params={{ topic }} title={topic}>
-      {topic}
-    </Link>
-  ),
+  cell: ({ topic, currentTopics = [topic] }) =>
+    currentTopics.length !== 1 ? (
+      <span title={currentTopics.join(', ')}>{currentTopics.length} topics</span>
+    ) : (
+      <Link className="list-owner truncate" to="/topics/$topic" params={{ topic }} title={topic}>
+        {topic}
+      </Link>
+    ),
 };
 
 const TENANT: Column<Row> = {

@@ -15,7 +15,7 @@ import { useSubscription } from '../use-subscription';
 import { SeekPreview } from './seek-preview';
 import { isOutdated, useOperation } from './use-operation';
 
-type Draft = Record<'position' | 'time' | 'offsets', string>;
+type Draft = Record<'position' | 'time' | 'offsets', string> & { topic?: string };
 
 const HOUR_MS = 3_600_000;
 
@@ -64,11 +64,12 @@ function TargetFields({ draft, change }: { draft: Draft; change: (part: Partial<
 
 /** Shows where a seek leads, and then moves the subscription to exactly those offsets. */
 export function SeekDialog({ onClose }: Closable) {
-  const { id } = useSubscription();
+  const { id, currentTopics = [] } = useSubscription();
   const [draft, setDraft] = useState<Draft>(() => ({
     position: 'time',
     time: toLocalInput(new Date(Date.now() - HOUR_MS).toISOString()),
     offsets: '',
+    topic: currentTopics[0],
   }));
   const to = targetOf(draft);
   const post = (body: Schemas['SeekBody']) =>
@@ -78,7 +79,8 @@ export function SeekDialog({ onClose }: Closable) {
     onClose,
   );
   const dryRun = useMutation({
-    mutationFn: () => post({ to, dryRun: true }) as Promise<Schemas['SeekPreviewView']>,
+    mutationFn: () =>
+      post({ to, topic: draft.topic, dryRun: true }) as Promise<Schemas['SeekPreviewView']>,
     onMutate: seek.reset,
   });
   const preview = isOutdated(seek.error) ? undefined : dryRun.data;
@@ -97,6 +99,15 @@ export function SeekDialog({ onClose }: Closable) {
       onConfirm={() => preview && seek.start(preview.confirmation)}
       onClose={onClose}
     >
+      {draft.topic && (
+        <SelectField
+          label="Topic"
+          hint="The webhook stays where it is in its other topics."
+          value={draft.topic}
+          onChange={(topic) => change({ topic })}
+          options={Object.fromEntries(currentTopics.map((name) => [name, name]))}
+        />
+      )}
       <TargetFields draft={draft} change={change} />
       <div className="row">
         <Button

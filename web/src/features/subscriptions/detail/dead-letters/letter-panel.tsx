@@ -60,7 +60,7 @@ function LetterActions({ letter, onDeleted }: { letter: Letter; onDeleted: () =>
   );
   return (
     <>
-      <OpenEventButton position={{ ...letter, topic }} />
+      <OpenEventButton position={{ topic, ...letter }} />
       <DialogButton
         small
         variant="primary"

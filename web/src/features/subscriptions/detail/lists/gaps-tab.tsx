@@ -1,5 +1,6 @@
 import { api, type ResponseOf } from '../../../../api/client';
 import { Empty, Panel, Time, type Column } from '../../../../components';
+import { partitionName } from '../partition-name';
 import { List, useList } from './list';
 import { offsetRange } from './offset-range';
 
@@ -15,7 +16,7 @@ const REASONS: Record<Gap['reason'], string> = {
 const columns: Column<Gap>[] = [
   { header: 'Detected', cell: ({ at }) => <Time value={at} /> },
   { header: 'Reason', cell: ({ reason }) => REASONS[reason] },
-  { header: 'Partition', numeric: true, cell: ({ partition }) => partition },
+  { header: 'Partition', numeric: true, cell: partitionName },
   { header: 'Offsets', numeric: true, cell: offsetRange },
 ];
 

@@ -11,8 +11,15 @@ import {
 } from '../../../../components';
 import { OfflineNotice } from '../../../cluster/notices';
 import { keyTextOf } from '../../../events/event-key';
-import { placeText, readPlace, usePanel } from '../../../events/event-name';
-import { EventCell, EventPanel } from '../../../events/event-panel';
+import {
+  EventName,
+  PanelLink,
+  placeText,
+  readPlace,
+  usePanel,
+  withTopic,
+} from '../../../events/event-name';
+import { EventPanel } from '../../../events/event-panel';
 import { isNone, waitingText } from '../../undelivered';
 import { useOperation } from '../actions/use-operation';
 import { FaultCell, FaultView } from '../fault';
@@ -33,15 +40,16 @@ function NextAttempt({ event }: { event: Waiting }) {
 
 /** The event that the URL names. It may have left the list. */
 function OpenedWaiting({ rows }: { rows: readonly Waiting[] }) {
-  const { id, topic } = useSubscription();
-  const [opened, close] = usePanel('event');
-  const place = readPlace(opened);
+  const { id, topic: only } = useSubscription();
+  const [opened = '', close] = usePanel('event');
+  const [text, topic = only] = opened.split('~');
+  const place = readPlace(text);
   if (!place) return null;
-  const event = rows.find((each) => placeText(each) === opened);
+  const event = rows.find((each) => each.topic === topic && placeText(each) === text);
   return (
     <EventPanel
       key={opened}
-      position={{ topic, ...place }}
+      position={{ ...place, topic }}
       known={event}
       subscription={id}
       onClose={close}
@@ -65,7 +73,7 @@ function OpenedWaiting({ rows }: { rows: readonly Waiting[] }) {
 
 /** The events that wait for another attempt. */
 export function WaitingTab() {
-  const { id, status, kind } = useSubscription();
+  const { id, status, kind, topics } = useSubscription();
   const list = useList(
     ['waiting'],
     (request) => api('GET', '/v1/subscriptions/{id}/waiting', request),
@@ -81,7 +89,15 @@ export function WaitingTab() {
       </Button>
     );
   const columns: Column<Waiting>[] = [
-    { header: 'Event', wide: true, cell: (event) => <EventCell {...event} id={event.eventId} /> },
+    {
+      header: 'Event',
+      wide: true,
+      cell: (event) => (
+        <PanelLink param="event" value={withTopic(placeText(event), topics && event.topic)}>
+          <EventName type={event.type} id={event.eventId} />
+        </PanelLink>
+      ),
+    },
     { header: 'Last error', wide: true, cell: ({ error }) => error && <FaultCell fault={error} /> },
     { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
     {

@@ -1,6 +1,7 @@
 import { Button, Panel, Table, type Column } from '../../../../components';
 import { useParam } from '../../../../hooks/use-param';
 import { formatCount } from '../../../../lib/format';
+import { partitionName } from '../partition-name';
 import { useStats, type SubscriptionStats } from '../use-subscription';
 
 type Partition = NonNullable<Exclude<SubscriptionStats, { backlog: number }>['partitions']>[number];
@@ -28,7 +29,7 @@ function stateOf(row: Partition): string {
 }
 
 const columns: Column<Partition>[] = [
-  { header: 'Partition', cell: ({ partition }) => partition },
+  { header: 'Partition', cell: partitionName },
   { header: 'State', cell: stateOf },
   { header: 'Position', numeric: true, cell: (row) => formatCount(positionOf(row)) },
   { header: 'End', numeric: true, cell: ({ endOffset }) => formatCount(endOffset) },
@@ -43,7 +44,9 @@ export function PartitionsPanel() {
   const rows = [...stats.partitions].sort((a, b) => a.partition - b.partition);
   const worst = rows.reduce((a, b) => (b.lag > a.lag ? b : a));
   const furthest =
-    rows.length > 1 && worst.lag > 0 ? ` Partition ${worst.partition} is furthest behind.` : '';
+    rows.length > 1 && worst.lag > 0
+      ? ` Partition ${partitionName(worst)} is furthest behind.`
+      : '';
   const more = rows.length > SHOWN_AT_FIRST && (
     <Button small onClick={() => setAll(all ? undefined : 'all')}>
       {all ? 'Show fewer' : `Show all ${formatCount(rows.length)}`}
@@ -59,7 +62,7 @@ export function PartitionsPanel() {
         label="Partitions"
         columns={columns}
         rows={all ? rows : rows.slice(0, SHOWN_AT_FIRST)}
-        rowKey={(row) => row.partition}
+        rowKey={partitionName}
       />
     </Panel>
   );

@@ -92,7 +92,9 @@ export function SettingsPanel() {
       <Facts
         facts={{
           Id: <Id value={id} />,
-          Topic: isLinked ? <TopicLink topic={topic} /> : topic,
+          Topic: !more.topics && (isLinked ? <TopicLink topic={topic} /> : topic),
+          [more.topics === 'portal' ? 'Topics of the portal' : 'Topics']:
+            more.currentTopics?.join(', '),
           Tenant: tenant ? (
             <Link to="/tenants/$id" params={{ id: tenant }}>
               {tenant}

@@ -3,7 +3,12 @@ import type { Setting } from './setting';
 /** The settings that no subscription can change. */
 export const IDENTITY: readonly Setting[] = [
   { path: 'id', label: 'Id', hint: 'Appears in URLs, such as billing-orders. Empty: generated.' },
-  { path: 'topic', label: 'Topic', required: true },
+  {
+    path: 'topic',
+    label: 'Topic',
+    required: true,
+    when: ({ kind, topics }) => kind !== 'webhook' || !topics?.trim(),
+  },
   { path: 'tenant', label: 'Tenant', hint: "Only this tenant's events. Empty: all." },
   {
     path: 'start',
@@ -31,6 +36,15 @@ export const IDENTITY: readonly Setting[] = [
     when: ({ start }) => start === 'offsets',
   },
 ];
+
+/** The topics of a webhook, which can change. */
+export const TOPICS: Setting = {
+  path: 'topics',
+  label: 'Several topics',
+  hint: 'In place of one topic: all of them, separated by commas. Or "portal" for those of the portal.',
+  type: 'topics',
+  when: ({ kind }) => kind === 'webhook',
+};
 
 /** Confirms a subscription without a tenant. */
 export const ALL_TENANTS: Setting = {

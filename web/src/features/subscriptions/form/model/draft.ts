@@ -1,6 +1,14 @@
 import type { Subscription } from '../../queries';
 import { BATCH } from './batch-settings';
-import { ALL_TENANTS, FILTER, IDENTITY, NAME, RAW, RECORD_HEADERS } from './common-settings';
+import {
+  ALL_TENANTS,
+  FILTER,
+  IDENTITY,
+  NAME,
+  RAW,
+  RECORD_HEADERS,
+  TOPICS,
+} from './common-settings';
 import { filterPatch, isObject, replacing } from './filter-patch';
 import { QUEUE } from './queue-settings';
 import { textOf, valueOf, type Group, type Setting, type Texts } from './setting';
@@ -34,6 +42,7 @@ export const newDraft = (kind: Draft['kind'], edits: Texts = {}): Draft => ({
 /** The settings of a kind, apart from its identity. */
 export const settingsOf = (kind: Draft['kind']): Setting[] => [
   NAME,
+  TOPICS,
   ALL_TENANTS,
   FILTER,
   ...GROUPS[kind].flatMap(({ settings }) => settings),

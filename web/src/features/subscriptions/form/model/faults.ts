@@ -18,6 +18,8 @@ const PATHS: Record<string, string> = {
   'SUBSCRIPTIONS.ID_TAKEN': 'id',
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID': 'queue.deadLetterTopic',
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING': 'queue.deadLetterTopic',
+  'SUBSCRIPTIONS.PORTAL_EMPTY': 'topics',
+  'SUBSCRIPTIONS.TOPICS_INVALID': 'topics',
   'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID': 'queue.backoffSeconds',
   'SUBSCRIPTIONS.RECORD_HEADERS_FORBIDDEN': 'recordHeaders',
   'SUBSCRIPTIONS.WEBHOOK_BATCH_CONFLICT': 'webhook.batch',
@@ -41,6 +43,7 @@ function pathOf({ code, problem }: MillraceError, texts: Texts): string | undefi
     return ['webhook.url', 'webhook.oauth2.tokenUrl'].find(hasHost) ?? 'webhook.url';
   }
   const path = PATHS[code] ?? PATHS[code.split('.')[0]!];
+  if (path === 'topic' && texts['kind'] === 'webhook' && texts['topics']?.trim()) return 'topics';
   return path?.endsWith('.') ? `${path}${problem['field']}` : path;
 }
 

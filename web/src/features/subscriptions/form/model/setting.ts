@@ -45,6 +45,7 @@ const READERS = {
   /** A number whose null means no limit, instead of the default. */
   limit: (text: string) => (text.toLowerCase() === UNLIMITED ? null : number(text)),
   words,
+  topics: (text: string) => (text === 'portal' ? text : words(text)),
   numbers: (text: string) => (text === 'none' ? [] : words(text).map(number)),
   boolean: (text: string) => text === 'true',
   /** A checkbox. */

@@ -1,0 +1,28 @@
+import { Injectable } from '@nestjs/common';
+
+import { RequestInvalid } from '#common/http/request-errors.js';
+import { checkEventTypes } from '#kafka/contracts/catalog.contracts.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { currentFilter, type Subscription } from '../domain/subscription.js';
+import { typesOfFilter } from '../domain/webhook/event-types.js';
+
+/** Refuses a customer's event type or pattern that matches nothing in the portal's catalogue. */
+@Injectable()
+export class CheckEventTypes {
+  constructor(@InjectRequestClient('subscriptions') private readonly client: RequestClient) {}
+
+  /**
+   * @param present the endpoint, which may keep types that the catalogue has dropped
+   * @throws RequestInvalid, RequestTimedOut, TransportUnavailable
+   */
+  async execute(chosen: readonly string[], present?: Subscription): Promise<void> {
+    const filter = present && currentFilter(present);
+    const saved = filter && typesOfFilter(filter);
+    const types = chosen.filter((type) => !saved?.includes(type));
+    if (types.length === 0) return;
+    const [unknown] = (await this.client.request(checkEventTypes, { types })).unknown;
+    if (unknown !== undefined)
+      throw new RequestInvalid(`"${unknown}" matches none of the listed event types.`);
+  }
+}

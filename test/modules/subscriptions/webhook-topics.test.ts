@@ -1,0 +1,147 @@
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
+import { ChangeStatus } from '#modules/subscriptions/use-cases/change-status.js';
+import { uniqueName } from '../../support/client.js';
+import { untilMatches } from '../../support/until-passes.js';
+import { SubscriptionsApp } from './subscriptions-app.js';
+
+const [BILLS, ORDERS, STRICT] = [uniqueName('bills'), uniqueName('orders'), uniqueName('strict')];
+
+let app: SubscriptionsApp;
+let store: SubscriptionStore;
+let bills: TopicState;
+
+beforeAll(async () => {
+  app = await SubscriptionsApp.start();
+  store = app.app.get(SubscriptionStore, { strict: false });
+  bills = await app.createTopic({ name: BILLS, portal: true });
+  await app.createTopic({ name: ORDERS });
+  await app.createTopic({ name: STRICT, requireTenant: true });
+});
+afterAll(() => app.stop());
+
+const hook = { kind: 'webhook', webhook: { url: 'https://93.184.216.34/' } };
+
+async function create(more: object) {
+  const id = uniqueName('hook');
+  const path = `/v1/subscriptions/${id}`;
+  const call = (method: string, json?: object) =>
+    app.client.must<SubscriptionView>(method, path, { json });
+  await call('PUT', { ...hook, ...more });
+  return { id, path, call, stored: async () => (await store.findById(id))! };
+}
+
+async function reaches(topics: string[], id: string): Promise<boolean> {
+  const client = app.as({ topics });
+  const { status } = await client.call('GET', `/v1/subscriptions/${id}`);
+  const { data } = await client.must<{ data: unknown[] }>('GET', `/v1/subscriptions?q=${id}`);
+  expect(data).toHaveLength(status === 200 ? 1 : 0);
+  return status === 200;
+}
+
+describe('a webhook with topics', () => {
+  it.each([
+    {},
+    { topic: BILLS, topics: [ORDERS] },
+    { topics: [] },
+    { topics: null },
+    { topics: ORDERS },
+    { topics: [1] },
+    { topics: 'portal' },
+    { topics: [BILLS], kind: 'queue', webhook: null },
+    { topics: [BILLS], start: { offsets: { 0: 0 } } },
+  ])('cannot have %j', (more) => expect(create(more)).rejects.toThrow('TOPICS_INVALID'));
+
+  it('obeys the rules of each topic', async () => {
+    await expect(create({ topics: [BILLS, STRICT] })).rejects.toThrow('TENANT_REQUIRED');
+    await expect(create({ topics: [BILLS, 'none'] })).rejects.toThrow('TOPIC_NOT_FOUND');
+    const { call } = await create({ topics: [BILLS, STRICT], allTenants: true });
+    await expect(call('PATCH', { allTenants: false })).rejects.toThrow('TENANT_REQUIRED');
+  });
+
+  it('gets one revision in each topic for each change, and none for a repeat', async () => {
+    const { id, call, stored } = await create({ topic: ORDERS });
+    await call('PATCH', { topics: [ORDERS, BILLS] });
+    await call('PUT', { ...hook, topics: [BILLS, ORDERS] });
+    expect(await app.client.must('GET', `/v1/subscriptions?topic=${BILLS}&q=${id}`)).toMatchObject({
+      data: [{ id }],
+    });
+    await call('PATCH', { filter: { exact: { type: 'a' } } });
+    expect(await call('PATCH', { topics: [BILLS] })).toMatchObject({
+      topic: BILLS,
+      topics: [BILLS],
+    });
+    const numbers = [1, 2, 3, 4].map((number) => ({ number }));
+    expect(await stored()).toMatchObject({
+      version: 4,
+      filters: numbers,
+      topics: [
+        { topic: ORDERS, revisions: [{}, {}, {}, { number: 4, isRemoved: true }] },
+        { topic: BILLS, revisions: numbers.slice(1) },
+      ],
+    });
+  });
+
+  it('is hidden from a key that lacks one of its past, present or future topics', async () => {
+    const { id, call } = await create({ topics: [BILLS, ORDERS], tenant: 'acme' });
+    expect(await reaches([BILLS, ORDERS], id)).toBe(true);
+    expect(await reaches([BILLS], id)).toBe(false);
+    await call('PATCH', { topics: [BILLS] });
+    expect(await reaches([BILLS], id)).toBe(false);
+    await expect(call('PATCH', { topics: 'portal' })).rejects.toThrow('TOPICS_INVALID');
+    const follower = await create({ topics: 'portal', tenant: 'acme' });
+    expect(await reaches([BILLS], follower.id)).toBe(false);
+  });
+
+  it.each([
+    [[BILLS, ORDERS], 'AUTH.TOPIC_FORBIDDEN'],
+    ['portal', 'AUTH.KEY_LIMITED'],
+  ])('cannot get %j from a limited key', async (topics, code) => {
+    const { id, path } = await create({ topic: BILLS, tenant: 'acme' });
+    const json = { ...hook, topics, tenant: 'acme' };
+    await expect(
+      app.as({ topics: [BILLS] }).must('POST', '/v1/subscriptions', { json }),
+    ).rejects.toThrow(code);
+    for (const rights of [{ topics: [BILLS] }, { subscriptions: [id] }])
+      await expect(app.as(rights).must('PATCH', path, { json })).rejects.toThrow(code);
+  });
+
+  it('follows the portal at the offsets of the catalog, whenever it learns of them', async () => {
+    const { stored } = await create({ topics: 'portal', tenant: 'acme' });
+    const late = await app.createTopic();
+    for (const [portal, offset, entry] of [
+      [true, 5, { start: { 0: 5 } }],
+      [false, 7, { revisions: [{}, { from: { 0: 7 }, isRemoved: true }] }],
+      [true, 9, { revisions: [{}, {}, { from: { 0: 9 } }] }],
+    ] as const) {
+      const portalBoundary = {
+        kafkaTopicId: late.kafkaTopicId,
+        offsets: { 0: offset },
+        leaderEpochs: {},
+      };
+      app.apply(topicsState, late.uid, { ...late, portal, portalBoundary });
+      await untilMatches(stored, { topics: [{ topicUid: bills.uid }, entry] });
+      expect((await store.countByTopic(late.uid)) > 0).toBe(portal);
+    }
+  });
+
+  it('breaks only when its last topic is deleted', async () => {
+    const [first, second] = [
+      await app.createTopic({ name: uniqueName('a') }),
+      await app.createTopic({ name: uniqueName('b') }),
+    ];
+    const { call } = await create({ topics: [first.name, second.name] });
+    const unitOfWork = app.app.get<UnitOfWork>(unitOfWorkOf('subscriptions'), { strict: false });
+    const changeStatus = app.app.get(ChangeStatus, { strict: false });
+    await unitOfWork.run((tx) => changeStatus.breakAll(tx, second.uid));
+    expect(await call('GET')).toMatchObject({ status: 'active', topics: [first.name] });
+    await expect(call('PATCH', { topics: [first.name, second.name] })).rejects.toThrow(
+      'TOPIC_NOT_FOUND',
+    );
+    await unitOfWork.run((tx) => changeStatus.breakAll(tx, first.uid));
+    expect(await call('GET')).toMatchObject({ status: 'broken' });
+  });
+});
