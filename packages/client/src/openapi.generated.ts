@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 8920867f5c4aa57915481491fed762b877a16b52012fe2a33b95a2986e7d1d98
+ * Source: 6e59b48f8f1da3d4f17f495a6cc3f1be864e132aae561ec37fcd3f302e0239f5
  */
 export interface paths {
     "/livez": {
@@ -2619,6 +2619,13 @@ export interface components {
             openToTenants?: boolean;
             /** @description Send this topic's events to the endpoints that their tenant has added in the portal, and list its event types there. Off in a new topic. */
             portal?: boolean;
+            /** @description Hides fields of the data from every key, token, subscription and batch job that has a tenant. Null: none, as in a new topic. A tenant's key always reads null. */
+            customerTransform?: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+            } | null;
             /**
              * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `registry-values`: the same, but binary keys stay as they are. `none` in a new topic.
              * @enum {string}
@@ -3876,6 +3883,13 @@ export interface components {
             requireTenant: boolean;
             openToTenants: boolean;
             portal: boolean;
+            /** @description Hides fields of the data from every key, token, subscription and batch job that has a tenant. Null: none, as in a new topic. A tenant's key always reads null. */
+            customerTransform: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+            } | null;
             /** @enum {string} */
             decode: "none" | "registry" | "registry-values";
             maxEventBytes: number;
@@ -5091,6 +5105,13 @@ export interface components {
                     [key: string]: number;
                 };
             };
+            /** @description Hides fields of the data from every key, token, subscription and batch job that has a tenant. Null: none, as in a new topic. A tenant's key always reads null. */
+            customerTransform?: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+            } | null;
             /** @enum {string} */
             decode?: "none" | "registry" | "registry-values";
             /** @description Of key, headers and data together. */
@@ -6557,6 +6578,7 @@ export interface operations {
                      *           "requireTenant": false,
                      *           "openToTenants": false,
                      *           "portal": false,
+                     *           "customerTransform": null,
                      *           "decode": "none",
                      *           "replicationFactor": 1,
                      *           "retentionBytes": -1,
@@ -6614,6 +6636,7 @@ export interface operations {
                      *       "requireTenant": false,
                      *       "openToTenants": false,
                      *       "portal": false,
+                     *       "customerTransform": null,
                      *       "decode": "none",
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
@@ -6684,6 +6707,7 @@ export interface operations {
                      *       "requireTenant": false,
                      *       "openToTenants": false,
                      *       "portal": false,
+                     *       "customerTransform": null,
                      *       "decode": "none",
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
@@ -6716,6 +6740,7 @@ export interface operations {
                      *       "requireTenant": false,
                      *       "openToTenants": false,
                      *       "portal": false,
+                     *       "customerTransform": null,
                      *       "decode": "none",
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,

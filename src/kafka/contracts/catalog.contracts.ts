@@ -2,6 +2,7 @@ import * as s from '#common/json/schema.js';
 import { defineChange, defineEvent, defineQuery, defineRequest, defineState } from './contract.js';
 import { dryRun, emptyReply, ifMatch, pageFields, urlText } from './request-schemas.js';
 import * as sample from './samples.js';
+import { cutFields } from './transform-settings.js';
 
 /** Kafka's rule for topic names: the catalog can adopt any topic. */
 export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
@@ -25,6 +26,12 @@ const portalBoundarySchema = s.object({
 /** Where a topic ended when `portal` last changed. Customers' endpoints start or stop there. */
 export type PortalBoundary = s.Infer<typeof portalBoundarySchema>;
 
+const customerTransform = s.nullable(
+  s.closed(cutFields),
+  "Hides fields of the data from every key, token, subscription and batch job that has a tenant. Null: none, as in a new topic. A tenant's key always reads null.",
+);
+export type CustomerTransform = s.ObjectOf<typeof cutFields>;
+
 /** A topic of the catalog. */
 export const topicStateSchema = s.object({
   uid: s.string(),
@@ -39,6 +46,7 @@ export const topicStateSchema = s.object({
   openToTenants: s.optional(s.boolean()),
   portal: s.optional(s.boolean()),
   portalBoundary: s.optional(portalBoundarySchema),
+  customerTransform: s.optional(customerTransform),
   decode: s.optional(s.choice(decodeModes)),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
   deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
@@ -166,6 +174,7 @@ export const topicInputSchema = s.closed({
   portal: flag(
     "Send this topic's events to the endpoints that their tenant has added in the portal, and list its event types there. Off in a new topic.",
   ),
+  customerTransform: s.optional(customerTransform),
   decode: s.optional(
     s.choice(
       decodeModes,
@@ -207,6 +216,7 @@ export const topicSchema = s.named('TopicView', {
   requireTenant: s.boolean(),
   openToTenants: s.boolean(),
   portal: s.boolean(),
+  customerTransform,
   decode: s.choice(decodeModes),
   maxEventBytes: s.integer(),
   deduplicationSeconds: s.integer('0: repeated events are stored again.'),
@@ -230,6 +240,7 @@ export const topicExample: TopicView = {
   requireTenant: false,
   openToTenants: false,
   portal: false,
+  customerTransform: null,
   decode: 'none',
   replicationFactor: 1,
   retentionBytes: -1,
@@ -291,6 +302,7 @@ export const putTopic = defineChange({
     'LOG.REQUEST_INVALID',
     'LOG.TOPIC_EXISTS',
     'REGISTRY.NOT_CONFIGURED',
+    'TRANSFORM.INVALID',
   ],
   example: { request: { name: 'orders', topic: topicInputExample }, reply: topicExample },
 });

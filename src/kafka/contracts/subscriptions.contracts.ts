@@ -1,3 +1,4 @@
+import type { WithHiddenFields } from '#common/events/transform/hidden-fields.js';
 import * as s from '#common/json/schema.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import { defineEvent, defineRequest, defineState, type JsonSchema } from './contract.js';
@@ -110,8 +111,10 @@ export const subscriptionBaseSchema = s.object({
   createdAt: s.time(),
 });
 
-/** A subscription's definition, which every process knows. */
-export type SubscriptionState = s.Infer<typeof subscriptionBaseSchema> & KindAndSettings;
+/** A subscription's definition, which every process knows. `hiddenFields` exists only in memory. */
+export type SubscriptionState = s.Infer<typeof subscriptionBaseSchema> &
+  KindAndSettings &
+  WithHiddenFields;
 
 /** A subscription of one kind. */
 export type SubscriptionOf<Kind extends SubscriptionKind> = SubscriptionState & {

@@ -31,7 +31,7 @@ export const testWebhook = defineRequest({
   owner: 'webhooks',
   access: 'internal',
   description: 'Sends a test event to the endpoint of a webhook subscription.',
-  schema: aboutSubscription({ event: s.nullable(s.anyObject()) }),
+  schema: aboutSubscription({ event: s.nullable(s.anyObject()), topic: s.optional(s.string()) }),
   replySchema: testDeliverySchema,
   // A customer's endpoint may hang. The quota `webhook_requests` limits tests, and is fair to tenants.
   concurrency: 1_000,

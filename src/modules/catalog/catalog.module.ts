@@ -27,6 +27,7 @@ import { AddPortal1798243500001 } from './persistence/migrations/1798243500001-a
 import { AddDecode1798243530000 } from './persistence/migrations/1798243530000-add-decode.js';
 import { AddOpenToTenants1798243710000 } from './persistence/migrations/1798243710000-add-open-to-tenants.js';
 import { AddPortalBoundary1798244150000 } from './persistence/migrations/1798244150000-add-portal-boundary.js';
+import { AddCustomerTransform1798244170000 } from './persistence/migrations/1798244170000-add-customer-transform.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -64,6 +65,7 @@ import { SendExample } from './use-cases/send-example.js';
         AddDecode1798243530000,
         AddOpenToTenants1798243710000,
         AddPortalBoundary1798244150000,
+        AddCustomerTransform1798244170000,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),

@@ -18,7 +18,8 @@ export const decodesFor = (
 ): boolean => !raw && decoder.decodes(topic);
 
 /**
- * A record's event for a request, which cannot wait for the registry to return.
+ * A record's event for a request, which cannot wait for the registry to return. A tenant gets it
+ * without the fields that its topic hides.
  * @param ahead gives the records of the topic that the request has read and will ask for next
  * @returns undefined for the record of another tenant, which is never decoded
  * @throws RegistryUnavailable
@@ -30,11 +31,13 @@ export async function readOnce(
   ahead: () => readonly ReadRecord[] = () => [],
 ): Promise<CloudEvent | undefined> {
   if (!isOfTenant(tenant, record)) return undefined;
-  if (!decodesFor(decoder, { topic: record.topic, raw })) return fromRecord(record);
-  if (decoder.resolveCached([record]) >= 0)
+  const { topic } = record;
+  const decodes = decodesFor(decoder, { topic, raw });
+  if (decodes && decoder.resolveCached([record]) >= 0)
     await decoder.resolveNext(
       record,
       ahead().filter((other) => isOfTenant(tenant, other)),
     );
-  return decoder.eventOf(record);
+  const event = decodes ? decoder.eventOf(record) : fromRecord(record);
+  return decoder.customers.show(tenant, topic, event);
 }

@@ -5,6 +5,7 @@ import { frameOf, type SchemaId } from '#common/events/registry/frame.js';
 import { isOpaque } from '#common/events/registry/opaque.js';
 import { usesRegistry, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { CustomerViews } from '#shared/auth/customer-views.js';
 import { decodedEvent, type DecodeError, type RecordSchemas } from './decoded-event.js';
 import { keyOf, type Schema, type SchemaCache } from './schema-cache.js';
 
@@ -66,6 +67,8 @@ const resolutionOf = (key?: Schema, value?: Schema): Resolution => ({
  * resolved record keeps its schemas. `SchemaRegistryModule` provides one for the process.
  */
 export class RecordDecoder {
+  /** The step after decoding, for a reader that has a tenant. */
+  readonly customers: CustomerViews;
   private readonly decoding = new Set<string>();
   /** They go on decoding, because their readers may end later, and must not get bytes meanwhile. */
   private readonly deleted = new Set<string>();
@@ -79,6 +82,7 @@ export class RecordDecoder {
     private readonly cache: SchemaCache,
     private readonly onDecoded: OnDecoded = () => undefined,
   ) {
+    this.customers = new CustomerViews(topics);
     const follow = (name: string): void => {
       // For a moment, a deleted topic and its successor may have the same name.
       const named = [...topics.values()].filter((topic) => topic.name === name);

@@ -55,8 +55,9 @@ class Decoding {
     metrics.addCollector(() => (this.isInUse ? this.samples() : []));
     let removeCheck: (() => void) | undefined;
     const follow = (): void => {
-      // A new subscription must not read before this process knows that its topic decodes.
-      tables.of(subscriptionsState).after = this.isInUse ? tables.of(topicsState) : undefined;
+      // A new subscription must not read before this process knows what its topic decodes or hides.
+      const waits = this.isInUse || this.decoder.customers.isInUse;
+      tables.of(subscriptionsState).after = waits ? tables.of(topicsState) : undefined;
       removeCheck?.();
       if (this.isInUse) removeCheck = health.register('schema-registry', async () => this.health());
     };

@@ -6,6 +6,7 @@ import { SubscriptionNotFound } from './subscription.errors.js';
 import { subscriptionState } from './testing/subscription-state.js';
 
 const stream = subscriptionState({ uid: 's', id: 'a-stream', tenant: 'acme' });
+const found = { ...stream, hiddenFields: new Map() };
 const queue = subscriptionState({ uid: 'q', id: 'a-queue', kind: 'queue' });
 
 /** A directory of streams. @param unread is applied when the table catches up */
@@ -18,14 +19,17 @@ function directoryOf(known: readonly SubscriptionState[], unread?: SubscriptionS
     return true;
   });
   for (const state of known) put(state.uid, state);
-  return { directory: new SubscriptionDirectory('stream', table), put };
+  return {
+    directory: new SubscriptionDirectory('stream', table, new StateTable(async () => true)),
+    put,
+  };
 }
 
 describe('a directory of subscriptions', () => {
   it('knows only those of its kind', async () => {
     const { directory } = directoryOf([stream, queue]);
-    expect([...directory.values()]).toEqual([stream]);
-    expect([directory.find('s'), directory.find('q')]).toEqual([stream, undefined]);
+    expect([...directory.values()]).toEqual([found]);
+    expect([directory.find('s'), directory.find('q')]).toEqual([found, undefined]);
     await expect(directory.require('q')).rejects.toThrow(SubscriptionNotFound);
     await expect(directory.requireVisible(ADMIN, 'a-queue')).rejects.toThrow(SubscriptionNotFound);
   });
@@ -37,7 +41,7 @@ describe('a directory of subscriptions', () => {
     for (const state of [stream, queue]) put(state.uid, state);
     for (const { uid } of [stream, queue]) put(uid, null);
     expect(changes).toEqual([
-      ['s', stream],
+      ['s', found],
       ['s', undefined],
     ]);
   });
@@ -51,7 +55,7 @@ describe('a directory of subscriptions', () => {
     const { directory } = directoryOf([stream]);
     const grant = { keyUid: 'key', subscriptionUid: 's', expiresAt: new Date(0) };
     const caller = { ...ADMIN, tenant: 'acme', grant };
-    expect(await directory.requireVisible(caller, 'a-stream')).toEqual(stream);
+    expect(await directory.requireVisible(caller, 'a-stream')).toEqual(found);
     for (const change of [{ tenant: 'other' }, { grant: { ...grant, subscriptionUid: 'former' } }])
       await expect(directory.requireVisible({ ...caller, ...change }, 'a-stream')).rejects.toThrow(
         SubscriptionNotFound,

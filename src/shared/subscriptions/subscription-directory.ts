@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import {
   subscriptionsState,
   type SubscriptionKind,
@@ -9,6 +10,7 @@ import {
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { CustomerViews } from '#shared/auth/customer-views.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from './subscription.errors.js';
@@ -16,28 +18,32 @@ import { SubscriptionNotFound } from './subscription.errors.js';
 /** Nest injection token of the kind that a module delivers. */
 export const SUBSCRIPTION_KIND = Symbol('SubscriptionKind');
 
-/** The subscriptions of one kind that this process knows. */
+/** The subscriptions of one kind that this process knows. Those of tenants have `hiddenFields`. */
 @Injectable()
 export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionKind> {
   private readonly byId: StateIndex<SubscriptionState>;
   private readonly byUid: StateIndex<SubscriptionState>;
+  private readonly customers: CustomerViews;
 
   constructor(
     @Inject(SUBSCRIPTION_KIND) readonly kind: Kind,
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
+    this.customers = new CustomerViews(topics);
     this.byId = table.indexBy(({ id }) => id);
     this.byUid = table.indexBy(({ uid }) => uid);
   }
 
   *values(): IterableIterator<SubscriptionOf<Kind>> {
-    for (const state of this.table.values()) if (this.isOwn(state)) yield state;
+    for (const state of this.table.values())
+      if (this.isOwn(state)) yield this.customers.attachTo(state);
   }
 
   /** Reports each later change; undefined: a deletion. @returns a function that ends this */
   onChange(listener: (uid: string, state: SubscriptionOf<Kind> | undefined) => void): () => void {
     return this.table.onChange((uid, state, previous) => {
-      if (this.isOwn(state)) listener(uid, state);
+      if (this.isOwn(state)) listener(uid, this.customers.attachTo(state));
       else if (this.isOwn(previous)) listener(uid, undefined);
     });
   }
@@ -45,7 +51,7 @@ export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionK
   /** A subscription as this process knows it now. */
   find(uid: string): SubscriptionOf<Kind> | undefined {
     const state = this.table.get(uid);
-    return this.isOwn(state) ? state : undefined;
+    return this.isOwn(state) ? this.customers.attachTo(state) : undefined;
   }
 
   /** Waits for changes that were acknowledged before the call. */
@@ -61,7 +67,7 @@ export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionK
     await this.table.caughtUp();
     const state = await this.byUid.lookup(uid);
     if (!this.isOwn(state)) throw new SubscriptionNotFound(uid, this.kind);
-    return state;
+    return this.customers.attachTo(state);
   }
 
   /**
@@ -74,7 +80,7 @@ export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionK
     const granted = principal.grant?.subscriptionUid ?? state?.uid;
     if (!this.isOwn(state) || state.uid !== granted || !seesSubscription(principal, state))
       throw new SubscriptionNotFound(id, this.kind);
-    return state;
+    return this.customers.attachTo(state);
   }
 
   private isOwn(state: SubscriptionState | undefined): state is SubscriptionOf<Kind> {

@@ -7,3 +7,4 @@ import '../sources.test.js';
 import '../scheduling.test.js';
 import '../tenants.test.js';
 import '../tenant-deletion.test.js';
+import '../hidden-fields.test.js';

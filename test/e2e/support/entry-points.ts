@@ -24,7 +24,7 @@ const EXAMPLES = {
   messageId: `msg_${'a'.repeat(26)}`,
 };
 
-function pathOf(method: string, template: string, target: Target): string {
+function pathOf(method: string, template: string, target: Target, given: object): string {
   const { topic, webhook, stream, queue, operation, job, spareJob } = target;
   const ids: Readonly<Record<string, string>> = {
     streams: stream,
@@ -41,20 +41,22 @@ function pathOf(method: string, template: string, target: Target): string {
     id,
     group: id,
     module: 'access',
+    ...given,
   };
   return template.replaceAll(/\{(\w+)\}/g, (_, part: string) => parts[part]!);
 }
 
-/** Every row of the access table as an entry point. */
+/** Every row of the access table as an entry point. @param parts values for the parameters of paths */
 export function entryPoints(
   millrace: () => MillraceClient,
   program: () => ForeignProgram,
+  parts: Readonly<Record<string, string>> = {},
 ): readonly EntryPoint[] {
   const ofRest = Object.entries(routes).map(([name, { request, ...access }]): EntryPoint => {
     const [method = '', template = ''] = name.split(' ');
     const read = async (key: string | null, target: Target) => {
       const { query = '', ...options } = request?.(target) ?? {};
-      const path = pathOf(method, template, target) + query;
+      const path = pathOf(method, template, target, parts) + query;
       return (await millrace().call(method, path, { ...options, key })).body;
     };
     return {

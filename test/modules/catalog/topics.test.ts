@@ -53,6 +53,7 @@ describe('topics', () => {
       enforceSchemas: false,
       requireSchemas: false,
       requireTenant: false,
+      customerTransform: null,
       openToTenants: false,
       portal: false,
       decode: 'none',

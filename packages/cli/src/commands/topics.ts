@@ -51,6 +51,12 @@ export function addTopics(program: Command, session: () => Session): void {
     .option('--no-open-to-tenants', 'close it to them again')
     .option('--portal', 'let customers manage their webhooks on it in the portal')
     .option('--no-portal', 'hide it from the portal again')
+    .option(
+      '--customer-transform <json>',
+      'hide fields from customers: {"omit":["cost"]}',
+      jsonObject,
+    )
+    .option('--no-customer-transform', 'show them all fields again')
     .addOption(decodeOption())
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
@@ -126,6 +132,7 @@ async function create(
     requireTenant?: boolean;
     openToTenants?: boolean;
     portal?: boolean;
+    customerTransform?: object | false;
     decode?: DecodeMode;
     settings?: object;
   },
@@ -137,6 +144,7 @@ async function create(
     requireTenant: options.requireTenant,
     openToTenants: options.openToTenants,
     portal: options.portal,
+    customerTransform: options.customerTransform === false ? null : options.customerTransform,
     decode: options.decode,
     ...options.settings,
   };

@@ -52,6 +52,12 @@ export const compileFilter = (expression: unknown): EventPredicate =>
     ? () => true
     : predicateOf(normaliseFilter(parseFilter(expression)));
 
+const hasData = (node: FilterNode): boolean =>
+  node.op === 'data' || (node.op !== 'attribute' && [node.of].flat().some(hasData));
+
+/** Whether a filter that `compileFilter` accepts has a condition on the payload. */
+export const readsData = (expression: unknown): boolean => hasData(parseFilter(expression ?? []));
+
 /** Makes each condition on the payload true, also a negated one. The filter must be normalised. */
 function withoutData(node: FilterNode): FilterNode {
   if (node.op === 'all' || node.op === 'any') return { op: node.op, of: node.of.map(withoutData) };

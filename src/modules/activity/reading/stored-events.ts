@@ -47,7 +47,9 @@ export class StoredEvents {
     const event = record && (await readOnce(this.decoder, record, principal));
     if (record === undefined || event === undefined) throw new EventNotFound();
     const plain = fromRecord(record);
-    const rawEvent = this.decoder.decodes(topic) ? plain : undefined;
+    const rawEvent = this.decoder.decodes(topic)
+      ? this.decoder.customers.show(principal.tenant, topic, plain)
+      : undefined;
     const isEncoded = encodingOf(record, plain) !== undefined;
     return { position, event, rawEvent, isEncoded, leaderEpoch: record.leaderEpoch, record };
   }

@@ -74,6 +74,7 @@ export const newTopicSettings = (
   | 'requireTenant'
   | 'openToTenants'
   | 'portal'
+  | 'customerTransform'
   | 'decode'
   | 'maxEventBytes'
   | 'deduplicationSeconds'
@@ -86,6 +87,7 @@ export const newTopicSettings = (
   requireTenant: input.requireTenant ?? false,
   openToTenants: input.openToTenants ?? false,
   portal: input.portal ?? false,
+  customerTransform: input.customerTransform ?? null,
   decode: input.decode ?? 'none',
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,
   deduplicationSeconds: input.deduplicationSeconds ?? 0,
@@ -107,7 +109,7 @@ export const factsAfter = (facts: KafkaFacts, input: TopicInput): KafkaFacts => 
 /** The names of the fields in which two states of a topic differ, as REST has them. */
 export const changedFields = (before: Topic, after: Topic): readonly string[] =>
   (Object.keys(before) as (keyof Topic)[])
-    .filter((name) => before[name] !== after[name])
+    .filter((name) => JSON.stringify(before[name]) !== JSON.stringify(after[name]))
     .map((name) => (name === 'missing' ? 'status' : name));
 
 /** Whether a change affects the events that Kafka has or will have. */

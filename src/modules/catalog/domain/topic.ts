@@ -1,6 +1,7 @@
 import * as s from '#common/json/schema.js';
 import {
   topicStateSchema,
+  type CustomerTransform,
   type DecodeMode,
   type PortalBoundary,
   type TopicState,
@@ -51,6 +52,7 @@ export interface Topic {
   readonly openToTenants: boolean;
   readonly portal: boolean;
   readonly portalBoundary?: PortalBoundary | null;
+  readonly customerTransform: CustomerTransform | null;
   readonly decode: DecodeMode;
   readonly maxEventBytes: number;
   /** 0: repeated events are stored again. */

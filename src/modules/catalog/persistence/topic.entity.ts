@@ -1,6 +1,10 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
-import type { DecodeMode, PortalBoundary } from '#kafka/contracts/catalog.contracts.js';
+import type {
+  CustomerTransform,
+  DecodeMode,
+  PortalBoundary,
+} from '#kafka/contracts/catalog.contracts.js';
 import type { Topic, TopicStatus } from '../domain/topic.js';
 
 /** `pg` returns a bigint as text. Retention values fit a double exactly. */
@@ -59,6 +63,9 @@ export class TopicEntity implements Topic {
 
   @Column('jsonb', { name: 'portal_boundary', nullable: true })
   portalBoundary?: PortalBoundary | null;
+
+  @Column('json', { name: 'customer_transform', nullable: true })
+  customerTransform!: CustomerTransform | null;
 
   @Column('text')
   decode!: DecodeMode;

@@ -170,6 +170,8 @@ const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
   requireTenant: input.requireTenant ?? topic.requireTenant,
   openToTenants: input.openToTenants ?? topic.openToTenants,
   portal: input.portal ?? topic.portal,
+  customerTransform:
+    input.customerTransform === undefined ? topic.customerTransform : input.customerTransform,
   decode: input.decode ?? topic.decode,
   maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
   deduplicationSeconds: input.deduplicationSeconds ?? topic.deduplicationSeconds,

@@ -1,7 +1,7 @@
 import { Injectable, Inject } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { byText, pageOf, readPage, type Page } from '#common/collections/paging.js';
+import { byText, mapPage, pageOf, readPage, type Page } from '#common/collections/paging.js';
 import { contains } from '#common/collections/sorted-page.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
@@ -17,6 +17,10 @@ import { ReconcileTopics } from './reconcile-topics.js';
 
 const NONE_NEEDED: readonly number[] = [];
 
+/** A tenant does not learn the names of the hidden fields. */
+const shownTo = ({ tenant }: Principal, topic: Topic): Topic =>
+  tenant === null ? topic : { ...topic, customerTransform: null };
+
 /** Reads the topics of the catalog, and those that it could adopt. */
 @Injectable()
 export class InspectTopics {
@@ -31,10 +35,10 @@ export class InspectTopics {
   async get(principal: Principal, name: string): Promise<Topic> {
     const topic = await this.stored(principal, name);
     try {
-      return await this.reconcile.refresh(topic);
+      return shownTo(principal, await this.reconcile.refresh(topic));
     } catch (error) {
       // While Kafka is down, the last known state is better than an error.
-      if (error instanceof LogUnavailable) return topic;
+      if (error instanceof LogUnavailable) return shownTo(principal, topic);
       throw error;
     }
   }
@@ -66,9 +70,10 @@ export class InspectTopics {
     text?: string,
   ): Promise<Page<Topic>> {
     if (!hasScope(principal, 'manage')) requireScope(principal, 'consume');
-    return readPage({ limit, cursor }, byText('name'), (count, afterName) =>
+    const page = await readPage({ limit, cursor }, byText('name'), (count, afterName) =>
       this.topics.list({ names: principal.topics, text, afterName, limit: count }),
     );
+    return mapPage(page, (topic) => shownTo(principal, topic));
   }
 
   /**

@@ -2,8 +2,11 @@ import { Injectable } from '@nestjs/common';
 
 import { byText, readPage, type Page } from '#common/collections/paging.js';
 import { requireIfMatch } from '#common/entities/etag.js';
+import { EventData } from '#common/events/event-data.js';
+import { shapeEvent } from '#common/events/transform/transform.js';
 import {
   schemaCheckingOf,
+  type CustomerTransform,
   type SchemaChecking,
   schemasState,
 } from '#kafka/contracts/catalog.contracts.js';
@@ -26,6 +29,14 @@ export interface FoundSchema {
   readonly checking: SchemaChecking;
 }
 
+/** The examples as customers would get them. One that cannot be cut is left out. */
+const cutExamples = (hidden: CustomerTransform, examples: readonly unknown[]): unknown[] =>
+  examples.flatMap((example) => {
+    const event = { specversion: '1.0', id: '', source: '', type: '', extensions: {} } as const;
+    const { data } = shapeEvent(hidden, { ...event, data: EventData.json(example) });
+    return data === undefined ? [] : [data.value];
+  });
+
 /** Reads and deletes a topic's event types. `PutSchema` creates and changes them. */
 @Injectable()
 export class ManageSchemas {
@@ -44,7 +55,8 @@ export class ManageSchemas {
   }
 
   /**
-   * Reads an event type with the newest version of its schema, or with a given one.
+   * Reads an event type with the newest version of its schema, or with a given one. If the topic
+   * hides fields, a tenant gets the examples without them, and no schema: any keyword may name them.
    * @throws TopicForbidden, TopicNotFound, SchemaNotFound
    */
   async get(
@@ -55,11 +67,15 @@ export class ManageSchemas {
   ): Promise<FoundSchema> {
     const stored = await this.inspectTopics.stored(principal, topic);
     const subject = await this.schemas.find(stored.uid, type);
+    const hidden = principal.tenant === null ? null : stored.customerTransform;
     const version =
-      subject && (await this.schemas.findVersion(subject.uid, number ?? subject.newest));
+      subject && !hidden
+        ? await this.schemas.findVersion(subject.uid, number ?? subject.newest)
+        : undefined;
     if (subject === undefined || (number !== undefined && version === undefined))
       throw new SchemaNotFound(topic, type, number);
-    return { subject, version, checking: schemaCheckingOf(stored) };
+    const examples = hidden ? cutExamples(hidden, subject.examples) : subject.examples;
+    return { subject: { ...subject, examples }, version, checking: schemaCheckingOf(stored) };
   }
 
   /**

@@ -5,6 +5,7 @@ import { kafkaConfig } from '#common/config/kafka.config.js';
 import { registryConfig } from '#common/config/registry.config.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
+import { requireCustomerTransform } from '#common/events/transform/hidden-fields.js';
 import { usesRegistry, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -50,7 +51,7 @@ export class PutTopic {
 
   /**
    * @throws the errors of the catalog and of src/shared/auth, LogError, PreconditionFailed,
-   *   RegistryNotConfigured
+   *   RegistryNotConfigured, TransformInvalid
    */
   async execute(
     principal: Principal,
@@ -61,6 +62,7 @@ export class PutTopic {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
     if (principal.tenant !== null) throw new CatalogReadOnly();
+    if (input.customerTransform) requireCustomerTransform(input.customerTransform);
     if (usesRegistry(input) && this.registry.connection === undefined)
       throw new RegistryNotConfigured();
     if (adopt && (await this.kafkaTopics.facts(name)) === undefined) throw new TopicNotFound(name);

@@ -43,6 +43,10 @@ export class SendExample {
       data: subject.examples[0],
     };
     const timeoutMs = testTimeoutMs(settings.timeoutSeconds);
-    return this.requests.request(testWebhook, { subscriptionUid: uid, event }, { timeoutMs });
+    return this.requests.request(
+      testWebhook,
+      { subscriptionUid: uid, event, topic },
+      { timeoutMs },
+    );
   }
 }

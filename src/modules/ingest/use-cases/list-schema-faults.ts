@@ -41,6 +41,11 @@ export class ListSchemaFaults {
     if (topic === undefined) throw new TopicNotFound(name);
     await this.counts.flush();
     const faults = await this.store.list(topic.uid, principal.tenant);
-    return { checking: schemaCheckingOf(topic), faults };
+    const hides = principal.tenant !== null && topic.customerTransform;
+    const detail = 'Only the operator can read the details, because the topic hides fields.';
+    return {
+      checking: schemaCheckingOf(topic),
+      faults: hides ? faults.map((fault) => ({ ...fault, detail })) : faults,
+    };
   }
 }

@@ -1,5 +1,5 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { movedEvent, wouldLoop } from './moved-event.js';
+import { disclosureProblem, movedEvent, wouldLoop } from './moved-event.js';
 
 const eventOf = (extensions: CloudEvent['extensions'], tenant?: string): CloudEvent => ({
   specversion: '1.0',
@@ -11,6 +11,16 @@ const eventOf = (extensions: CloudEvent['extensions'], tenant?: string): CloudEv
 });
 
 describe('a moved event', () => {
+  it("leaves the operator's queue only for a topic that hides the same fields", () => {
+    const route = { topic: 'a', target: 'b', tenant: null };
+    const hiding = { customerTransform: { omit: ['cost'] } };
+    expect(disclosureProblem(eventOf({}, 'red'), route, hiding, {})).toMatch(
+      /same customerTransform/,
+    );
+    expect(disclosureProblem(eventOf({}, 'red'), route, hiding, hiding)).toBeUndefined();
+    expect(disclosureProblem(eventOf({}), route, hiding, {})).toBeUndefined();
+  });
+
   it.each([
     ['4', 6],
     ['-1', 2],

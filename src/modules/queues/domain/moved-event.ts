@@ -1,6 +1,7 @@
 /** The rules for moving a dead letter to a topic. See docs/design/engine.md. */
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
+import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
 const COUNT = /^\d{1,9}$/;
@@ -20,6 +21,25 @@ export interface Route {
   readonly topic: string;
   readonly target: string;
   readonly tenant: string | null;
+}
+
+type Hiding = Pick<TopicState, 'customerTransform'>;
+
+/**
+ * The operator's queue moves whole events, so the target must hide the same fields from their tenants.
+ * @returns why the event must stay; undefined: it may move
+ */
+export function disclosureProblem(
+  event: CloudEvent,
+  route: Route,
+  from: Hiding | undefined,
+  to: Hiding,
+): string | undefined {
+  if (route.tenant !== null || event.tenant === undefined || !from?.customerTransform)
+    return undefined;
+  if (JSON.stringify(from.customerTransform) === JSON.stringify(to.customerTransform))
+    return undefined;
+  return `"${route.topic}" hides fields from customers. Give "${route.target}" the same customerTransform.`;
 }
 
 /**

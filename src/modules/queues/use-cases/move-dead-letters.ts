@@ -25,7 +25,7 @@ import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.
 import { ManageDeadLetters } from '#shared/delivery/use-cases/manage-dead-letters.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { movedEvent, wouldLoop, type Route } from '../domain/moved-event.js';
+import { disclosureProblem, movedEvent, wouldLoop, type Route } from '../domain/moved-event.js';
 import { DeadLetterLoop, DeadLetterTopicInvalid } from '../domain/queues.errors.js';
 import { PullDelivery } from '../leasing/engine/pull-delivery.js';
 import { QueueMover, type MoverPorts } from '../leasing/engine/queue-mover.js';
@@ -135,7 +135,9 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
   private async movable(uid: string, route: Route, read: ReadEvent): Promise<CloudEvent> {
     const topic = this.topics.get(route.target);
     if (topic === undefined) throw new TopicNotFound(route.target);
-    const problem = deadLetterTopicProblem(topic);
+    const problem =
+      deadLetterTopicProblem(topic) ??
+      disclosureProblem(read.event, route, this.topics.get(route.topic), topic);
     if (problem !== undefined) throw new DeadLetterTopicInvalid(problem);
     if (wouldLoop(read.event, route, (name) => this.routesFrom(name))) throw new DeadLetterLoop();
     const event = await this.letters.asDelivered(uid, read);

@@ -1,5 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
+import type { EventData } from '#common/events/event-data.js';
 import { membersOf } from '#common/json/json-members.js';
 import { ScheduleInvalid } from './scheduler.errors.js';
 import type { Schedule } from './schedule.js';
@@ -26,6 +27,18 @@ export function requireTemplate(event: Buffer): void {
     const reason = NOT_ALLOWED.get(name);
     if (reason) throw new ScheduleInvalid(`event.${name}`, `Omit "${name}". ${reason}`);
   }
+}
+
+/** A schedule's event with other data, which is JSON or text. @param data undefined: none */
+export function withData(event: Buffer, data: EventData | undefined): Buffer {
+  const members = (membersOf(event) ?? [])
+    .filter(({ name }) => name !== 'data' && name !== 'data_base64')
+    .map(({ name, bytes }) => `${JSON.stringify(name)}:${bytes.toString()}`);
+  if (data)
+    members.push(
+      `"data":${data.kind === 'json' ? data.bytes.toString() : JSON.stringify(data.value)}`,
+    );
+  return Buffer.from(`{${members.join(',')}}`);
 }
 
 /** The error of a run that could not become a scheduled event. */

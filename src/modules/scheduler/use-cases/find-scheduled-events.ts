@@ -13,6 +13,7 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { CustomerViews } from '#shared/auth/customer-views.js';
 import {
   hasScope,
   requirePublishing,
@@ -61,11 +62,13 @@ const ORDER: PageOrder<ScheduledEvent, ListPosition> = {
 @Injectable()
 export class FindScheduledEvents {
   private readonly topics: StateIndex<TopicState>;
+  private readonly customers: CustomerViews;
 
   constructor(
     private readonly store: ScheduledEventStore,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
+    this.customers = new CustomerViews(topics);
     this.topics = topics.indexBy(({ name }) => name);
   }
 
@@ -98,7 +101,11 @@ export class FindScheduledEvents {
   ): Promise<{ scheduled: ScheduledEvent; content: CloudEvent | undefined }> {
     const scheduled = theOnly(await this.store.find(permitted(principal, name)));
     const mayRead = hasScope(principal, 'consume') && seesTopic(principal, name.topic);
-    return { scheduled, content: mayRead ? await this.store.contentOf(scheduled) : undefined };
+    const whole = mayRead ? await this.store.contentOf(scheduled) : undefined;
+    return {
+      scheduled,
+      content: whole && this.customers.show(principal.tenant, name.topic, whole),
+    };
   }
 
   private async isKnown({ topic, tenant }: ListFilter): Promise<boolean> {

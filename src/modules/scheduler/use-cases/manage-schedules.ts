@@ -10,14 +10,18 @@ import {
 } from '#common/collections/paging.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import type { AuditAction } from '#kafka/contracts/audit.contracts.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { CustomerViews } from '#shared/auth/customer-views.js';
 import { seesTenant, seesTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { requireRecurrence } from '../domain/cron.js';
+import { eventOfRun, withData } from '../domain/run-event.js';
 import {
   upcomingRuns,
   type Schedule,
@@ -91,19 +95,24 @@ const entryOf = (principal: Principal, action: AuditAction, schedule: Schedule) 
  */
 @Injectable()
 export class ManageSchedules {
+  private readonly customers: CustomerViews;
+
   constructor(
     private readonly store: ScheduleStore,
     private readonly storeSteps: StoreSteps,
     private readonly runner: RunSchedules,
     private readonly topics: KnownTopics,
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
-  ) {}
+    @InjectStateTable(topicsState) table: StateTable<TopicState>,
+  ) {
+    this.customers = new CustomerViews(table);
+  }
 
   /** @throws TenantForbidden, ScheduleNotFound */
   async get(principal: Principal, requested: RequestedSchedule): Promise<ShownSchedule> {
     const found = await this.store.find(nameFor(principal, requested));
     if (found && this.topics.isDeleted(found)) throw new ScheduleNotFound(requested.id);
-    return shown(visible(principal, requested.id, found));
+    return this.shownTo(principal, visible(principal, requested.id, found));
   }
 
   /** Lists the schedules within the key's limits. @throws CursorInvalid */
@@ -119,7 +128,7 @@ export class ManageSchedules {
       if (this.topics.isDeleted(row)) continue;
       // Five runs take a millisecond or more, and a whole page must not stop the process.
       await setImmediate();
-      data.push(shown(row));
+      data.push(this.shownTo(principal, row));
     }
     return { ...page, data };
   }
@@ -149,7 +158,7 @@ export class ManageSchedules {
     });
     this.storeSteps.committed(steps);
     this.runner.wake();
-    return shown(stored!);
+    return this.shownTo(principal, stored!);
   }
 
   /** @throws ScheduleNotFound, PreconditionFailed */
@@ -168,6 +177,15 @@ export class ManageSchedules {
       return last;
     });
     this.storeSteps.committed(steps);
+  }
+
+  private shownTo({ tenant }: Principal, schedule: InspectedSchedule): ShownSchedule {
+    if (tenant === null || !this.customers.isInUse) return shown(schedule);
+    const whole = eventOfRun(schedule, schedule.updatedAt);
+    const { data } = this.customers.show(tenant, schedule.topic, whole);
+    return shown(
+      data === whole.data ? schedule : { ...schedule, event: withData(schedule.event, data) },
+    );
   }
 
   private async lock(

@@ -80,9 +80,10 @@ export class MoveMessages {
     ]);
     const source = this.directory.findByUid(principal, task.sourceUid);
     if (source === undefined) throw noSuchQueue();
-    if (source.subscription.transform)
+    const { transform, tenant } = source.subscription;
+    if (transform || (tenant !== null && source.topic?.customerTransform))
       throw invalid(
-        'The source queue has a transform, so a move would lose data. Remove it first.',
+        'The source queue or its topic has a transform, so a move would lose data. Remove it first.',
       );
     const rate = task.maxPerSecond ?? MAX_MOVE_RATE;
     const poll = { max: Math.min(left, rate, MESSAGES_PER_STEP), waitMs: 0, isWanted: () => true };

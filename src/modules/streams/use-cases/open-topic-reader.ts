@@ -5,6 +5,7 @@ import { TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { BrowseStart, foundEvent, wantedBy, type BrowseQuery } from '../reading/browse-start.js';
 import { neededFor } from '../reading/offsets-at.js';
 import { RangeStart } from '../reading/range-start.js';
@@ -23,6 +24,7 @@ export class OpenTopicReader {
     private readonly start: BrowseStart,
     private readonly rangeStart: RangeStart,
     private readonly readers: Readers,
+    private readonly decoder: RecordDecoder,
   ) {}
 
   /**
@@ -39,7 +41,11 @@ export class OpenTopicReader {
       ranges,
       tenant: principal.tenant,
       raw: query.raw ?? false,
-      select: (record, event) => (wanted(event) ? foundEvent(principal, record, event) : undefined),
+      select: (record, whole) => {
+        if (principal.tenant !== null && whole.tenant !== principal.tenant) return undefined;
+        const event = this.decoder.customers.show(principal.tenant, name, whole);
+        return wanted(event) ? foundEvent(principal, record, event) : undefined;
+      },
     });
     const follows = ranges.every(({ to }) => to === Infinity);
     this.repeat(reader, follows, async () => {

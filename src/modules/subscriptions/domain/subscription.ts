@@ -63,6 +63,7 @@ interface SubscriptionBase extends Omit<
   SubscriptionState,
   | keyof KindAndSettings
   | keyof SubscriptionOptions
+  | 'hiddenFields'
   | 'name'
   | 'recordHeaders'
   | 'since'

@@ -25,8 +25,12 @@ export class WebhooksHandlers {
   @HandlesRequest(testWebhook)
   async test(
     @Payload()
-    { subscriptionUid, event }: AboutSubscription & { readonly event: JsonCloudEvent | null },
+    {
+      subscriptionUid,
+      event,
+      topic,
+    }: AboutSubscription & { readonly event: JsonCloudEvent | null; readonly topic?: string },
   ): Promise<TestDelivery> {
-    return this.debugWebhook.sendTest(subscriptionUid, event);
+    return this.debugWebhook.sendTest(subscriptionUid, event, topic);
   }
 }

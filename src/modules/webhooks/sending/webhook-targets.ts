@@ -194,7 +194,7 @@ class PreparedWebhook implements DeliveryTarget {
 
   /** An event that has changed gets an object of its own, because others share `prepared`. */
   private shaped(whole: DeliverableEvent, listener?: ShapeListener): OutgoingEvent {
-    const event = shapeFor(this.subscription, whole.event, listener);
+    const event = shapeFor(this.subscription, whole.event, listener, whole.topic);
     if (event === whole.event) return whole;
     return { event, messageId: whole.messageId, timestamp: whole.timestamp };
   }

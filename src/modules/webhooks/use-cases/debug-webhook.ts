@@ -36,14 +36,19 @@ export class DebugWebhook {
   /**
    * Sends one event to the endpoint, without storing, retrying or counting it.
    * @param given the event to send; null: an event of type `millrace.test`
+   * @param topic set for an example: a tenant does not get the fields that this topic hides
    * @throws EventError, SubscriptionNotFound, ShareUsedUp
    */
-  async sendTest(subscriptionUid: string, given: JsonCloudEvent | null): Promise<TestDelivery> {
+  async sendTest(
+    subscriptionUid: string,
+    given: JsonCloudEvent | null,
+    topic?: string,
+  ): Promise<TestDelivery> {
     const subscription = asWebhook(await this.directory.require(subscriptionUid));
     const now = this.clock.now();
     const event = given === null ? testEvent(subscription.id, now) : parseJsonEvent(given);
     const id = messageId(subscription.topic, event);
-    const deliverable = { event, messageId: id, timestamp: now.getTime(), headers: [] };
+    const deliverable = { event, topic, messageId: id, timestamp: now.getTime(), headers: [] };
     const signal = AbortSignal.timeout((subscription.settings.timeoutSeconds + 5) * 1_000);
     const send = async () => this.targets.prepare(subscription, true).deliver(deliverable, signal);
     // A share of its own: a user tests a webhook most often when its deliveries hang.

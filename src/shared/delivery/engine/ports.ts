@@ -28,7 +28,7 @@ export interface DeliveryPolicies<Policy extends DeliveryPolicy = DeliveryPolicy
 export interface DeliverableEvent {
   readonly event: CloudEvent;
   readonly messageId: string;
-  /** A test event has none. */
+  /** A test event has none, unless it is an example. */
   readonly topic?: string;
   /** Timestamp of its Kafka record, Unix milliseconds. */
   readonly timestamp: number;

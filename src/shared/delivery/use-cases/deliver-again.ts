@@ -1,6 +1,7 @@
 import { Injectable, Inject } from '@nestjs/common';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
+import { withoutHidden } from '#common/events/transform/hidden-fields.js';
 import {
   EVENT_LOG,
   type EventLog,
@@ -129,7 +130,7 @@ export class DeliverAgain {
     return async (record, position) => {
       const subscription = await (found ??= this.directory.require(subscriptionUid));
       const read = await asDelivered(this.decoder, subscription, ReadEvent.at(record, position));
-      return passes(read.event);
+      return passes(withoutHidden(subscription, read.event, position.topic));
     };
   }
 

@@ -86,7 +86,8 @@ export class ManageDeadLetters {
     const { directory, decoder } = this;
     const subscription =
       directory.find(subscriptionUid) ?? (await directory.require(subscriptionUid));
-    return shapeFor(subscription, (await asDelivered(decoder, subscription, read)).event);
+    const { event, topic } = await asDelivered(decoder, subscription, read);
+    return shapeFor(subscription, event, undefined, topic);
   }
 
   /**

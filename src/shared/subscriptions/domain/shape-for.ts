@@ -1,4 +1,5 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { withoutHidden } from '#common/events/transform/hidden-fields.js';
 import { shapeEvent } from '#common/events/transform/transform.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 
@@ -10,14 +11,16 @@ export interface ShapeListener {
 /**
  * An event as a subscription may see it. Every delivery kind calls this when it hands an event out.
  * @param listener set it for a delivery, but not for a preview
+ * @param topic the event's; it decides which fields are hidden from a tenant
  * @returns the same object if nothing changes; see `transformFailureOf` for data that cannot be cut
  */
 export function shapeFor(
   subscription: SubscriptionState,
   event: CloudEvent,
   listener?: ShapeListener,
+  topic = subscription.topic,
 ): CloudEvent {
-  const shaped = shapeEvent(subscription.transform, event);
+  const shaped = shapeEvent(subscription.transform, withoutHidden(subscription, event, topic));
   if (shaped !== event && shaped.data === undefined) listener?.unshaped(subscription.uid);
   return shaped;
 }

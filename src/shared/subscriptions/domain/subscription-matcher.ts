@@ -2,8 +2,10 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import {
   compileFilter,
   compileMightPass,
+  readsData,
   type EventPredicate,
 } from '#common/events/filter/compile-filter.js';
+import { withoutHidden } from '#common/events/transform/hidden-fields.js';
 import type { Position } from '#kafka/client/position.js';
 import type {
   FilterRevision,
@@ -72,7 +74,14 @@ export class SubscriptionMatcher {
     const known = this.compiled.get(revision);
     if (known !== undefined) return known;
     const { filter } = revision;
-    const compiled = { passes: compileFilter(filter), mightPass: compileMightPass(filter) };
+    const { subscription } = this;
+    const test = compileFilter(filter);
+    // Otherwise the deliveries would tell a customer the value of a hidden field.
+    const passes: EventPredicate =
+      subscription.hiddenFields && readsData(filter)
+        ? (event) => test(withoutHidden(subscription, event))
+        : test;
+    const compiled = { passes, mightPass: compileMightPass(filter) };
     this.compiled.set(revision, compiled);
     return compiled;
   }

@@ -1,5 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { explainFilter, type Clause } from '#common/events/filter/explain-filter.js';
+import { withoutHidden } from '#common/events/transform/hidden-fields.js';
 import type { EventPosition } from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
@@ -101,7 +102,8 @@ export function explainMatch(
     leaderEpoch,
   });
   if (event === null || result === 'other-tenant' || revision?.filter == null) return match;
-  const { clauses, moreClauses, testsData } = explainFilter(revision.filter, event, MAX_CLAUSES);
+  const seen = withoutHidden(subscription, event);
+  const { clauses, moreClauses, testsData } = explainFilter(revision.filter, seen, MAX_CLAUSES);
   const isUnread = testsData && (event.data ? event.data.kind !== 'json' : located.isEncoded);
   const filter = {
     revision: revision.number,

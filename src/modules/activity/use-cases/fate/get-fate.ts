@@ -20,6 +20,7 @@ import {
   withVisibleDebugInfo,
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { AttemptLog } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import { matchPage, type MatchPage, type MatchQuery } from '../../domain/fate/match-page.js';
@@ -61,6 +62,7 @@ export class GetFate {
     private readonly events: StoredEvents,
     private readonly modules: DeliveryModules,
     private readonly attempts: AttemptLog,
+    private readonly decoder: RecordDecoder,
   ) {}
 
   /**
@@ -96,6 +98,7 @@ export class GetFate {
   /** The subscriptions of a topic that the caller may see. */
   subscriptionsOf(principal: Principal, topicUid: string): readonly SubscriptionState[] {
     return [...this.table.values()]
+      .map((each) => this.decoder.customers.attachTo(each))
       .flatMap(topicViews)
       .filter((each) => each.topicUid === topicUid && seesSubscription(principal, each));
   }

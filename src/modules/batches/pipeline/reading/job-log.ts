@@ -44,19 +44,23 @@ export class JobLog {
     signal?: AbortSignal,
   ): AsyncGenerator<JobPart> {
     const [passes, mightPass] = [matcherOf(definition), matcherOf(definition, compileMightPass)];
+    const { topic, tenant } = definition;
+    const shown = (event: CloudEvent): CloudEvent =>
+      tenant !== null && event.tenant === tenant
+        ? this.decoder.customers.show(tenant, topic, event)
+        : event;
     const skipped: Gap[] = [];
     const matches = (event: CloudEvent, { offset }: LogRecord): boolean => {
-      if (passes(event)) return true;
+      if (passes(definition.filter === null ? event : shown(event))) return true;
       if (mightPass(event))
         skipped.push({ topicId, reason: 'unreadable', from: offset, to: offset + 1 });
       return false;
     };
-    const { topic, tenant } = definition;
     const decoder = definition.decodes ? decoderFor(tenant, this.decoder) : undefined;
     for await (const part of readRange(this.log, { ...range, topic, topicId }, signal)) {
       const { records, outage }: Resolved =
         decoder === undefined ? part : await resolveRecords(decoder, part.records, signal);
-      for (const piece of selectEvents(records, decoder, matches)) {
+      for (const piece of selectEvents(records, decoder, matches, shown)) {
         const last = piece.records.at(-1)!;
         yield {
           ...piece,

@@ -1,10 +1,16 @@
 import type { ReactNode } from 'react';
 import type { Schemas } from '../../../api/client';
-import { Checkbox, Panel, SelectField, TextField } from '../../../components';
+import { Checkbox, Field, Panel, SelectField, TextField } from '../../../components';
 import { plural } from '../../../lib/format';
 import { CHECKINGS } from '../topic-words';
 import { AmountField } from './amount-field';
 import { UNITS, type AmountName, type Draft } from './settings';
+
+const CUSTOMERS_SEE = {
+  all: 'The whole payload',
+  omit: 'All but these fields',
+  keep: 'Only these fields',
+};
 
 function Group({ title, children }: { title: string; children: ReactNode }) {
   return (
@@ -53,6 +59,25 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
           hint="Customers can read the event types, and add endpoints that get their own events."
           {...flag('portal')}
         />
+        <SelectField label="Customers see" options={CUSTOMERS_SEE} {...field('customersSee')} />
+        {draft.customersSee !== 'all' && (
+          <Field
+            label="Fields"
+            hint="One path in each line, such as items.cost. It also applies to stored events and present endpoints."
+          >
+            {(control) => (
+              <textarea
+                className="mono"
+                rows={4}
+                spellCheck={false}
+                autoCapitalize="off"
+                {...field('paths')}
+                onChange={(event) => onEdit({ paths: event.target.value })}
+                {...control}
+              />
+            )}
+          </Field>
+        )}
       </Group>
       <Group title="Publishing">
         <SelectField label="Schemas" options={CHECKINGS} {...field('checking')} />

@@ -13,6 +13,7 @@ const topic: Settings = {
   requireTenant: false,
   openToTenants: false,
   portal: false,
+  customerTransform: { omit: ['cost', 'items.cost'] },
   decode: 'none',
 };
 
@@ -25,6 +26,14 @@ describe("the form of a topic's settings", () => {
         expect(changesOf(stored, draftOf(stored))).toEqual({});
       }),
     );
+  });
+
+  it('reads a hidden field from each line, and turns hiding off with null', () => {
+    const draft = { ...draftOf(topic), customersSee: 'keep', paths: ' id \n\ntotal' };
+    expect(changesOf(topic, draft)).toEqual({ customerTransform: { keep: ['id', 'total'] } });
+    expect(changesOf(topic, { ...draft, customersSee: 'all' })).toEqual({
+      customerTransform: null,
+    });
   });
 
   it('converts units and the use of schemas', () => {

@@ -33,6 +33,7 @@ const CHECKINGS = ['off', 'check', 'enforce', 'require'];
 export type Settings = Record<AmountName | 'partitions', number> &
   Record<(typeof STEPS)[number] | 'requireTenant' | 'openToTenants' | 'portal', boolean> & {
     decode: 'none' | 'registry' | 'registry-values';
+    customerTransform: { omit?: string[] | null; keep?: string[] | null } | null;
   };
 
 /** The settings as the form holds them. */
@@ -42,6 +43,10 @@ export interface Draft extends Record<AmountName, Amount> {
   requireTenant: boolean;
   openToTenants: boolean;
   portal: boolean;
+  /** `all`, `omit` or `keep`. */
+  customersSee: string;
+  /** A path in each line. */
+  paths: string;
   decodes: boolean;
   keepsKeys: boolean;
 }
@@ -66,6 +71,21 @@ const mapAmounts = <Value>(map: (name: AmountName) => Value) =>
     Value
   >;
 
+function hidingOf({ customerTransform }: Settings) {
+  if (!customerTransform) return { customersSee: 'all', paths: '' };
+  const customersSee = customerTransform.keep ? 'keep' : 'omit';
+  return { customersSee, paths: customerTransform[customersSee]?.join('\n') ?? '' };
+}
+
+/** It returns the topic's own object if the form has not changed that. */
+function customerTransformOf(topic: Settings, { customersSee, paths }: Draft) {
+  const present = hidingOf(topic);
+  if (customersSee === present.customersSee && paths === present.paths)
+    return topic.customerTransform;
+  const lines = paths.split('\n').map((line) => line.trim());
+  return customersSee === 'all' ? null : { [customersSee]: lines.filter(Boolean) };
+}
+
 /** The form's values for a topic. */
 export const draftOf = (topic: Settings): Draft => ({
   ...mapAmounts((name) => amountOf(topic[name], UNITS[name])),
@@ -74,6 +94,7 @@ export const draftOf = (topic: Settings): Draft => ({
   requireTenant: topic.requireTenant,
   openToTenants: topic.openToTenants,
   portal: topic.portal,
+  ...hidingOf(topic),
   decodes: topic.decode !== 'none',
   keepsKeys: topic.decode === 'registry-values',
 });
@@ -89,6 +110,7 @@ export function changesOf(topic: Settings, draft: Draft): Partial<Settings> {
     requireTenant: draft.requireTenant,
     openToTenants: draft.openToTenants,
     portal: draft.portal,
+    customerTransform: customerTransformOf(topic, draft),
     decode: draft.decodes ? registry : 'none',
   };
   return Object.fromEntries(
