@@ -100,6 +100,33 @@ describe('subscription form', () => {
     });
   });
 
+  it('rehearses a transform, saves it, and replaces it', async () => {
+    const own = await harness.millrace.createTopic({ partitions: 1 });
+    await publishAll(harness.millrace, own, [
+      { type: 'odd', data: 7 },
+      { type: 'paid', data: { total: 12, card: 'x' } },
+    ]);
+    const id = await harness.millrace.createWebhook(
+      own,
+      { url },
+      { transform: { keep: ['total'] } },
+    );
+    const page = await harness.open(`/subscriptions/${id}/edit`, { allowErrors });
+    await expectText(page, 'It changes 1 of 2 matching events, and fails on 1.');
+    await expectText(page, 'Its data would not be delivered.');
+    await fill(page, { Transform: '{"omit":["a"],"keep":["b"]}' });
+    await expectFault(page, 'Transform', 'not both');
+    await fill(page, { Transform: '{"body":{"text":null}}' });
+    await expectFault(page, 'Transform', 'cannot save null');
+    await fill(page, { Filter: '{"exact":{"type":"paid"}}', Transform: '' });
+    await press(page, 'Slack message');
+    await expectText(page.getByRole('figure', { name: 'After' }), 'paid: 12');
+    await expectGoodLooks(page, 'rehearsal');
+    expect((await save(page))[1]).toBe(200);
+    await expectText(page.getByRole('figure', { name: 'Transform' }), '{{data.total}}');
+    expect(await read(id)).not.toHaveProperty('transform.keep', ['total']);
+  });
+
   it("creates a tenant's queue with the tenant's key", async () => {
     const key = await harness.millrace.createKey({ scopes: ['manage', 'consume'], tenant });
     const page = await openNew('webhook', key);

@@ -33,6 +33,8 @@ export function managementOf(connection: Connection) {
       delete: route('DELETE', TOPIC),
       /** Registers the schema of an event type: `putSchema(topic, type, { schema })`. */
       putSchema: withBody('PUT', `${TOPIC}/schemas/{type}`),
+      /** Tries a filter or a transform on recent events. It stores and sends nothing. */
+      tryFilter: withBody('POST', `${TOPIC}/try-filter`, NO_QUERY),
     },
     subscriptions: {
       /** Creates or replaces a subscription. A setting that you leave out gets its default. */

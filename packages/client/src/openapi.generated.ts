@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 6e59b48f8f1da3d4f17f495a6cc3f1be864e132aae561ec37fcd3f302e0239f5
+ * Source: 447e0a6ee5c54d39cc3e7849cc276333d730c8d75dfc0e8d13ac82e2d5b8ccb5
  */
 export interface paths {
     "/livez": {
@@ -1565,8 +1565,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Try a filter
-         * @description Applies a filter to the last events of each partition, and returns the result for each event, newest first. It stores nothing.
+         * Try a filter or a transform
+         * @description Applies a filter to the last events of each partition, and returns the result for each event, newest first. With a transform, it also returns some payloads before and after. It stores and sends nothing.
          */
         post: operations["TryFilterController_try"];
         delete?: never;
@@ -3437,6 +3437,17 @@ export interface components {
             filter?: {
                 [key: string]: unknown;
             } | null;
+            /** @description Shapes the payload of each event that the subscription delivers. */
+            transform?: {
+                /** @description Paths to remove from the data. A name also passes through arrays. */
+                omit?: string[] | null;
+                /** @description The only paths that stay in the data. Not with `omit`. */
+                keep?: string[] | null;
+                /** @description A template for a webhook's body. Its strings can contain placeholders, such as `{{type}}` and `{{data.total}}`. */
+                body?: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
             /** @description Only this tenant's events. A tenant's key sets its own. */
             tenant?: string | null;
             /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
@@ -4770,10 +4781,38 @@ export interface components {
             /** Format: date-time */
             storedAt: string | null;
             matches: boolean;
+            /**
+             * @description What the transform does to an event that matches.
+             * @enum {string}
+             */
+            effect?: "failed" | "changed" | "unchanged";
+        };
+        TransformSampleView: {
+            partition: number;
+            offset: number;
+            type: string;
+            /** @enum {string} */
+            effect: "failed" | "changed" | "unchanged";
+            /** @description Why the event cannot be shaped. */
+            failure: string | null;
+            /** @description The data as text; null: none, or binary. */
+            before: string | null;
+            /** @description The shaped data, or the template's body. */
+            after: string | null;
+            /** @description Whether a text is cut off after 64 KiB. */
+            isTruncated: boolean;
         };
         FilterTrialView: {
+            counts: {
+                tried: number;
+                matched: number;
+                changed: number;
+                failed: number;
+            };
             /** @description Newest first. */
             events: components["schemas"]["TriedEventView"][];
+            /** @description The newest three events of each effect, failures first. */
+            samples: components["schemas"]["TransformSampleView"][];
         };
         ListedAttemptView: {
             /** @description The subscription's id. */
@@ -12602,6 +12641,13 @@ export interface operations {
                 content: {
                     /**
                      * @example {
+                     *       "counts": {
+                     *         "tried": 1,
+                     *         "matched": 1,
+                     *         "changed": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "samples": [],
                      *       "events": [
                      *         {
                      *           "partition": 0,

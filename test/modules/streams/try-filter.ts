@@ -1,3 +1,4 @@
+import { EventData } from '#common/events/event-data.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { ADMIN } from '#shared/auth/principal.js';
@@ -52,6 +53,41 @@ export function tryFilterTests(app: () => StreamsApp): void {
       const filter = { data: { gt: { n: { number: '1.99999999999999999999' } }, lt: { n: 4 } } };
       const { events } = (await tryOn(name, { json: { filter } })).body;
       expect(events.map(({ matches }) => matches)).toEqual([false, true, true, false]);
+    });
+
+    it('rehearses a transform on the events that match, with every digit', async () => {
+      const { name } = await app().createTopic();
+      const before = '{"n":1234567890123456789,"price":1.10,"card":"x"}';
+      const texts = ['7', '{"n":1}', before, before];
+      await app().publish(
+        name,
+        texts.map((text, at) => ({
+          id: `e${at}`,
+          data: EventData.received(Buffer.from(text), 'application/json'),
+        })),
+      );
+      const filter = { not: { exact: { id: 'e3' } } };
+      const rehearse = async (transform: object) =>
+        (await tryOn(name, { json: { filter, transform } })).body;
+      expect(await rehearse({ omit: ['card'] })).toMatchObject({
+        counts: { tried: 4, matched: 3, changed: 1, failed: 1 },
+        samples: [
+          { offset: 0, before: '7', after: null, failure: expect.stringContaining('JSON object') },
+          { offset: 2, before, after: '{"n":1234567890123456789,"price":1.10}' },
+          { offset: 1, effect: 'unchanged' },
+        ],
+      });
+      expect(
+        await rehearse({ omit: ['card'], body: { text: '{{data.price}}{{data.card}}' } }),
+      ).toHaveProperty('samples.1.after', '{"text":"1.10"}');
+      expect(await rehearse({ omit: ['a'], keep: ['b'] })).toMatchObject({
+        code: 'TRANSFORM.INVALID',
+      });
+      await app().publishNumbers(name, 1, 60);
+      expect(await rehearse({ omit: ['n'] })).toMatchObject({
+        counts: { changed: 50 },
+        samples: [{ offset: 63 }, { offset: 62 }, { offset: 61 }],
+      });
     });
 
     it("finds a tenant's events behind those of others, and shows no others", async () => {

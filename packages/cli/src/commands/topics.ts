@@ -5,6 +5,7 @@ import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
 import { atLeast, duration, jsonObject } from '../values.js';
 import { hasWaitingEvents } from './scheduled-events.js';
+import { addTryFilter } from './try-filter.js';
 
 const PATH = '/v1/topics/{topic}';
 const TYPE_PATH = '/v1/topics/{topic}/schemas/{type}';
@@ -87,6 +88,7 @@ export function addTopics(program: Command, session: () => Session): void {
     .command('delete-type <topic> <type>')
     .description('remove an event type, with all versions of its schema')
     .action((topic, type) => removeType(session(), topic, type));
+  addTryFilter(topics, session);
 }
 
 const listTypes = (session: Session, topic: string) =>

@@ -14,6 +14,8 @@ import * as s from '#common/json/schema.js';
 import { gapSchema, positionFields, recordHeaderSchema } from '#kafka/contracts/delivery-shapes.js';
 import { envelopeFields, filterSchema } from '#kafka/contracts/event-shapes.js';
 import { optionInputFields } from '#kafka/contracts/subscription-options.js';
+import { transformSchema } from '#kafka/contracts/transform-settings.js';
+import { effects } from '../domain/rehearsal.js';
 
 const MAX_CURSOR = 64 * 1024;
 
@@ -106,6 +108,9 @@ export class TryFilterBody {
   @OptionalField(s.nullable(filterSchema))
   readonly filter?: object | null;
 
+  @OptionalField(transformSchema)
+  readonly transform?: object | null;
+
   @OptionalText(249, {
     nullable: true,
     description: "Only this tenant's events. A tenant's key sets its own.",
@@ -125,11 +130,33 @@ const triedEvent = s.named('TriedEventView', {
   subject: s.nullable(s.string()),
   storedAt: s.nullable(s.time()),
   matches: s.boolean(),
+  effect: s.optional(s.choice(effects, 'What the transform does to an event that matches.')),
 });
 
-/** The result of a filter for the last events of a topic. */
+/** An event before and after a transform. */
+export const transformSampleSchema = s.named('TransformSampleView', {
+  ...positionFields,
+  type: s.string(),
+  effect: s.choice(effects),
+  failure: s.nullable(s.string('Why the event cannot be shaped.')),
+  before: s.nullable(s.string('The data as text; null: none, or binary.')),
+  after: s.nullable(s.string("The shaped data, or the template's body.")),
+  isTruncated: s.boolean('Whether a text is cut off after 64 KiB.'),
+});
+
+/** The result of a filter and a transform for the last events of a topic. */
 export const filterTrialSchema = s.named('FilterTrialView', {
+  counts: s.object({
+    tried: s.integer(),
+    matched: s.integer(),
+    changed: s.integer(),
+    failed: s.integer(),
+  }),
   events: s.array(triedEvent, 'Newest first.'),
+  samples: s.array(
+    transformSampleSchema,
+    'The newest three events of each effect, failures first.',
+  ),
 });
 export type FilterTrialView = s.Infer<typeof filterTrialSchema>;
 

@@ -4,6 +4,7 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import { recordTime } from '#common/events/record-time.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
@@ -11,11 +12,16 @@ import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { InspectEvents } from '../use-cases/inspect-events.js';
-import { filterTrialSchema, TryFilterBody, type FilterTrialView } from './streams.dto.js';
+import {
+  filterTrialSchema,
+  transformSampleSchema,
+  TryFilterBody,
+  type FilterTrialView,
+} from './streams.dto.js';
 
 import * as sample from '#kafka/contracts/samples.js';
 
-/** Lets a client see a filter's effect before a subscription has it. */
+/** Lets a client see the effect of a filter or a transform before a subscription has it. */
 @ApiTags('topics')
 @PathExamples({ topic: 'orders' })
 @Controller('topics/:topic/try-filter')
@@ -30,11 +36,13 @@ export class TryFilterController {
   @ExactNumbers()
   @RequireScope('consume')
   @Explain({
-    summary: 'Try a filter',
+    summary: 'Try a filter or a transform',
     description:
-      'Applies a filter to the last events of each partition, and returns the result for each event, newest first. It stores nothing.',
+      'Applies a filter to the last events of each partition, and returns the result for each event, newest first. With a transform, it also returns some payloads before and after. It stores and sends nothing.',
     request: { filter: { prefix: { type: 'order.' } }, limit: 20 },
     response: {
+      counts: { tried: 1, matched: 1, changed: 0, failed: 0 },
+      samples: [],
       events: [
         {
           partition: 0,
@@ -57,10 +65,20 @@ export class TryFilterController {
     const tried = await this.quotas.scan(holderOf(principal), gone, () =>
       this.inspect.tryFilter(principal, topic, body),
     );
-    const events = tried.map(({ storedAtMs, ...event }) => ({
+    const events = tried.events.map(({ storedAtMs, ...event }) => ({
       ...event,
       storedAt: recordTime(storedAtMs) ?? null,
     }));
-    return { events };
+    const counts = {
+      tried: events.length,
+      matched: events.filter(({ matches }) => matches).length,
+      changed: events.filter(({ effect }) => effect === 'changed').length,
+      failed: events.filter(({ effect }) => effect === 'failed').length,
+    };
+    return {
+      counts,
+      events,
+      samples: tried.samples.map((each) => s.pick(transformSampleSchema, each)),
+    };
   }
 }

@@ -1,8 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { setImmediate } from 'node:timers/promises';
 
 import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
+import { compileTransform, type Transform } from '#common/events/transform/transform.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import { readRecord } from '#kafka/client/read-record.js';
@@ -10,15 +12,18 @@ import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { effects, rehearse, type Rehearsal } from '../domain/rehearsal.js';
 import { BrowseStart, foundEvent, type BrowsedTopic } from '../reading/browse-start.js';
 import type { FoundEvent } from '../reading/reader-items.js';
 import { BackwardScan } from '../reading/reverse-scan.js';
 
 const WAIT_MS = 2_000;
+const SAMPLES_PER_EFFECT = 3;
 
-/** A filter, and the events to try it on. */
+/** A filter and a transform, and the events to try them on. */
 export interface FilterTrial {
   readonly filter?: unknown;
+  readonly transform?: Transform | null;
   /** Only this tenant's events, as for a subscription of the tenant. */
   readonly tenant?: string | null;
   /** As for a subscription with `raw`. */
@@ -34,7 +39,28 @@ export interface TriedEvent {
   readonly subject: string | null;
   readonly storedAtMs: number;
   readonly matches: boolean;
+  /** Only if it matches, and the trial has a transform. */
+  readonly effect?: Rehearsal['effect'];
 }
+
+/** The result of a trial. */
+export interface TrialResult {
+  /** Newest first. */
+  readonly events: readonly TriedEvent[];
+  /** The newest events of each effect, failures first. */
+  readonly samples: readonly (TriedEvent & Rehearsal)[];
+}
+
+const newestFirst = (a: TriedEvent, b: TriedEvent): number =>
+  b.storedAtMs - a.storedAtMs || b.offset - a.offset || a.partition - b.partition;
+
+const fewOfEach = (samples: TrialResult['samples']) =>
+  effects.flatMap((wanted) =>
+    samples
+      .filter(({ effect }) => effect === wanted)
+      .sort(newestFirst)
+      .slice(0, SAMPLES_PER_EFFECT),
+  );
 
 /** Reads a few events of a topic once, without a cursor. */
 @Injectable()
@@ -80,28 +106,36 @@ export class InspectEvents {
   }
 
   /**
-   * Applies a filter to the last events of each partition.
-   * @returns the events, newest first
+   * Applies a filter to the last events of each partition, and a transform to those that match.
    * @throws TopicNotFound, TopicForbidden, TenantForbidden, FilterInvalid, LogUnavailable,
-   *   RegistryUnavailable
+   *   RegistryUnavailable, TransformInvalid
    */
-  async tryFilter(principal: Principal, name: string, trial: FilterTrial): Promise<TriedEvent[]> {
+  async tryFilter(principal: Principal, name: string, trial: FilterTrial): Promise<TrialResult> {
     const tenant = tenantFor(principal, trial.tenant);
     const passes = compileFilter(trial.filter);
+    const transform = trial.transform && compileTransform(trial.transform);
     const limit = trial.limit ?? DEFAULT_PAGE_LIMIT;
     const topic = await this.start.requireTopic(principal, name);
     const scan = new BackwardScan(this.log, topic, await this.start.ranges(topic, {}, limit));
     const view = { tenant, raw: trial.raw };
     const tried: TriedEvent[] = [];
+    let samples: TrialResult['samples'] = [];
     for (let offsets = limit; tried.length < limit && !scan.finished; offsets *= 2) {
       for await (const record of scan.step(offsets)) {
         const event = await readOnce(this.decoder, record, view, () => scan.buffered);
         if (event === undefined) continue;
         const { partition, offset, timestamp: storedAtMs } = record;
         const { type, subject = null } = event;
-        tried.push({ partition, offset, type, subject, storedAtMs, matches: passes(event) });
+        const found = { partition, offset, type, subject, storedAtMs, matches: passes(event) };
+        const rehearsal = transform && found.matches ? rehearse(transform, event) : undefined;
+        tried.push({ ...found, effect: rehearsal?.effect });
+        if (rehearsal === undefined) continue;
+        samples = fewOfEach([...samples, { ...found, ...rehearsal }]);
+        // A template can make a large body of each small event. Deliveries must go on meanwhile.
+        await setImmediate();
       }
     }
-    return tried.sort((a, b) => b.storedAtMs - a.storedAtMs || b.offset - a.offset).slice(0, limit);
+    const events = tried.sort(newestFirst).slice(0, limit);
+    return { events, samples: samples.filter((each) => newestFirst(each, events.at(-1)!) <= 0) };
   }
 }

@@ -117,6 +117,11 @@ export function SettingsPanel() {
           <JsonView label="Filter" value={filter} />
         </Section>
       )}
+      {more.transform && (
+        <Section title="Transform">
+          <JsonView label="Transform" value={more.transform} />
+        </Section>
+      )}
     </Panel>
   );
 }

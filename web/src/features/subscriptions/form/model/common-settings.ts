@@ -65,6 +65,9 @@ export const NAME: Setting = {
 /** The filter, which has its own panel. */
 export const FILTER: Setting = { path: 'filter', label: 'Filter', type: 'json' };
 
+/** The transform, which stands below the filter. */
+export const TRANSFORM: Setting = { path: 'transform', label: 'Transform', type: 'json' };
+
 /** Turns decoding off, for every kind. */
 export const RAW: Setting = {
   path: 'raw',

@@ -8,8 +8,9 @@ import {
   RAW,
   RECORD_HEADERS,
   TOPICS,
+  TRANSFORM,
 } from './common-settings';
-import { filterPatch, isObject, replacing } from './filter-patch';
+import { filterPatch, hasNull, isObject, replacing } from './filter-patch';
 import { QUEUE } from './queue-settings';
 import { textOf, valueOf, type Group, type Setting, type Texts } from './setting';
 import { WEBHOOK } from './webhook-settings';
@@ -45,6 +46,7 @@ export const settingsOf = (kind: Draft['kind']): Setting[] => [
   TOPICS,
   ALL_TENANTS,
   FILTER,
+  TRANSFORM,
   ...GROUPS[kind].flatMap(({ settings }) => settings),
 ];
 
@@ -112,4 +114,10 @@ export function repeatedHeader(draft: Draft, stored?: Subscription): string | un
     ...draft.addedHeaders.map(({ name }) => name.trim().toLowerCase()),
   ];
   return names.find((name, index) => name && names.indexOf(name) < index);
+}
+
+/** Whether a changed template has a member that is null. A merge patch would drop it unnoticed. */
+export function losesNull({ edits }: Draft, stored?: Subscription): boolean {
+  const transform = valueOf(TRANSFORM, edits['transform']);
+  return stored !== undefined && isObject(transform) && hasNull(transform['body']);
 }

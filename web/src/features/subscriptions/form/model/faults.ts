@@ -26,6 +26,7 @@ const PATHS: Record<string, string> = {
   'SUBSCRIPTIONS.WEBHOOK_BATCH_INVALID': 'webhook.batch.',
   'SUBSCRIPTIONS.WEBHOOK_CREDENTIALS_INVALID': 'webhook.',
   'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID': 'webhook.retry.scheduleSeconds',
+  TRANSFORM: 'transform',
   'WEBHOOKS.SECRET_INVALID': 'webhook.secret',
   'WEBHOOKS.URL_INVALID': 'webhook.url',
 };

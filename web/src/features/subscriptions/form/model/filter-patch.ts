@@ -5,7 +5,8 @@ export const isObject = (value: unknown): value is Record<string, unknown> =>
   !Array.isArray(value) &&
   typeof (value as { toJSON?: unknown }).toJSON !== 'function';
 
-const hasNull = (value: unknown): boolean =>
+/** Whether an object has a null outside of arrays. */
+export const hasNull = (value: unknown): boolean =>
   isObject(value) && Object.values(value).some((member) => member === null || hasNull(member));
 
 /** The merge patch that replaces an object, and so removes the members that it lacks. */
