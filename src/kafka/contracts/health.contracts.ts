@@ -1,6 +1,6 @@
 import * as s from '#common/json/schema.js';
 import { defineEvent } from './contract.js';
-import { gapReasons } from './delivery-shapes.js';
+import { gapReasons, undeliveredSchema } from './delivery-shapes.js';
 import type { ModuleName } from './module-names.js';
 import * as sample from './samples.js';
 import { stallReasons } from './stall.js';
@@ -68,6 +68,7 @@ const reportSchema = s.object({
   at: s.time('Rises with each report about the subscription.'),
   health: deliveryHealthSchema,
   alerts: s.array(s.choice(healthAlerts)),
+  undelivered: s.optional(undeliveredSchema),
   error: s.optional(
     s.object({ code: s.string(), status: s.optional(s.integer()) }, 'The cause of `failing`.'),
   ),

@@ -11,6 +11,7 @@ import type {
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from './domain/backlog.js';
 import type { StatusRow } from './domain/delivery-status.js';
+import type { PendingFacts } from './domain/undelivered.js';
 
 /** A seek to start. A purge also ends the events that were redriven or resent before it. */
 export interface Seek extends Omit<SeekRequest, 'dryRun' | 'audit'> {
@@ -28,6 +29,11 @@ export interface KindTables {
   readonly status: { readonly columns: string; readonly joins: string };
   /** Reads positions and failures, for each topic. Subscriptions without rows may be missing. */
   backlogs(manager: EntityManager, uids: readonly string[]): Promise<readonly BacklogFacts[]>;
+  /** One result for each subscription. A kind whose positions say everything leaves it out. */
+  pending?(
+    manager: EntityManager,
+    subscriptions: readonly Pick<SubscriptionState, 'uid' | 'topic'>[],
+  ): Promise<readonly PendingFacts[]>;
   /** Deletes the rows of a subscription. The kit then deletes its gaps and operations. */
   deleteRows(manager: EntityManager, subscriptionUid: string): Promise<void>;
 }

@@ -37,11 +37,14 @@ import { AddOffsetHistory1798243820000 } from './persistence/migrations/17982438
 import { AddMixedOffsets1798244080000 } from './persistence/migrations/1798244080000-add-mixed-offsets.js';
 import { CountSkipped1798243780000 } from './persistence/migrations/1798243780000-count-skipped.js';
 import { NameAssessments1798243620003 } from './persistence/migrations/1798243620003-name-assessments.js';
+import { AddTallies1798244100000 } from './persistence/migrations/1798244100000-add-tallies.js';
 import { NameTopicsOfNewGaps1798244140001 } from './persistence/migrations/1798244140001-name-topics-of-new-gaps.js';
 import { AddUnshaped1798244160000 } from './persistence/migrations/1798244160000-add-unshaped.js';
 import { OperationStore } from './persistence/operations.js';
+import { TallyStore } from './persistence/tally.store.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
 import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
+import { CountUndelivered } from './use-cases/count-undelivered.js';
 import { InspectSubscriptions } from './use-cases/inspect-subscriptions.js';
 import { ReadBacklogs } from './use-cases/read-backlogs.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
@@ -93,6 +96,7 @@ export class SubscriptionKitModule {
       CountSkipped1798243780000,
       AddOffsetHistory1798243820000,
       AddMixedOffsets1798244080000,
+      AddTallies1798244100000,
       NameTopicsOfNewGaps1798244140001,
       AddUnshaped1798244160000,
       ...options.migrations,
@@ -115,7 +119,9 @@ export class SubscriptionKitModule {
         storeOf(HealthStore, module),
         storeOf(KindStore, module, tables),
         storeOf(OperationStore, module),
+        storeOf(TallyStore, module),
         CheckHealth,
+        CountUndelivered,
         DecodingReports,
         DeliveryMetrics,
         EventSampler,

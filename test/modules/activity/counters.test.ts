@@ -186,7 +186,7 @@ describe('counters', () => {
     const [operator, tenant] = [as({ topics }), as({ topics, tenant: 'green' })];
     await eventually(
       () => subscriptionList(operator, 'tenant=green'),
-      ({ data }) => data.length === 1 && data[0]!.backlog === 5,
+      ({ data }) => data.length === 1 && data[0]!.backlog === 0 && data[0]!.undelivered!.isExact,
     );
     const { data } = await eventually(
       () => topicList(operator, 'sort=sizeBytes&order=desc'),

@@ -166,6 +166,7 @@ describe('a stream', () => {
     const stats = await app.client.must('GET', `/v1/subscriptions/${stream}/stats`);
     expect(stats).toEqual({
       readers: 1,
+      undelivered: { events: 2, isExact: true },
       partitions: [
         { partition: 0, committedOffset: 2, startOffset: 0, endOffset: 4, lag: 2, leased: true },
       ],

@@ -2,12 +2,16 @@ import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import type { Counted, DeliveryStats } from '#kafka/contracts/delivery-requests.js';
 import { webhookHealthReported, type HealthAlert } from '#kafka/contracts/health.contracts.js';
 import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import { EndpointStore } from '#modules/webhooks/persistence/endpoint.store.js';
+import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';
+import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { failing, LabelledReceiver } from '../../support/labelled-receiver.js';
+import { untilPasses } from '../../support/until-passes.js';
 import { testBed, webhookState, WebhooksApp, type TestBed } from './webhooks-app.js';
 
 describe('a failing endpoint', () => {
@@ -52,6 +56,7 @@ describe('a failing endpoint', () => {
     expect(await alerted('failing')).toMatchObject({
       health: { state: 'failing', reason: 'endpoint', message: expect.any(String) },
       error: { code: 'WEBHOOKS.STATUS', status: 500 },
+      undelivered: { events: 4 },
     });
     await receiver.tried('a1', 4);
     receiver.respond(failing());
@@ -63,6 +68,59 @@ describe('a failing endpoint', () => {
     );
     expect(logged).toEqual([expect.stringContaining('is failing: HTTP 500.')]);
     expect(logged[0]).not.toContain('hidden');
+  });
+
+  it('has the same count of its own events and the same next probe in each process', async () => {
+    const topic = await apps[0]!.createKafkaTopic(1);
+    const filters = [{ number: 1, from: {}, filter: { prefix: { id: 'o' } } }];
+    const state = webhookState(topic, 'http://127.0.0.1:1/', {}, { filters });
+    const about = { subscriptionUid: state.uid };
+    const labels = Array.from({ length: 150 }, (_, at) => `${at % 3 ? 'x' : 'o'}${at}`);
+    const statsIn = (app: WebhooksApp) =>
+      app.get(InspectSubscriptions).stats(about) as Promise<Counted<DeliveryStats>>;
+    const allCount = (events: number) =>
+      untilPasses(async () => {
+        for (const app of apps)
+          expect((await statsIn(app)).undelivered).toEqual({ events, isExact: true });
+      });
+    for (const each of apps) each.know(state.uid, state);
+    await apps[0]!.publish(topic.name, labels);
+    await untilPasses(async () => {
+      const { nextAttemptAt } = await statsIn(apps[0]!);
+      const { waiting } = await apps[1]!
+        .get(ListWaitingEvents)
+        .execute({ ...about, limit: 100, after: null });
+      // The schedule alone would retry within a second.
+      expect(Date.parse(nextAttemptAt!)).toBeGreaterThan(Date.now() + 1_000);
+      expect(waiting[0]).toMatchObject({ nextAttemptAt });
+    });
+    await allCount(50);
+    const paused = { ...state, status: 'paused' } as const;
+    for (const each of apps) each.know(state.uid, paused);
+    await apps[0]!.publish(topic.name, labels);
+    await allCount(100);
+    await untilPasses(async () => {
+      const read = jest.spyOn(apps[1]!.log, 'read');
+      const stats = await statsIn(apps[1]!);
+      const reads = read.mock.calls.length;
+      read.mockRestore();
+      expect([reads, stats.undelivered.events, stats.nextAttemptAt]).toEqual([0, 100, null]);
+    });
+    const wider = [...filters, { number: 2, from: { 0: 270 }, filter: null }];
+    for (const each of apps) each.know(state.uid, { ...paused, filters: wider });
+    await allCount(120);
+    const second = await apps[0]!.createKafkaTopic(1);
+    await apps[0]!.publish(second.name, labels);
+    const topics = [topic, second].map(({ name, id }) => ({
+      topic: name,
+      topicUid: state.topicUid,
+      kafkaTopicId: id,
+      start: {},
+      revisions: wider.map(({ number, from }) => ({ number, from })),
+    }));
+    for (const each of apps) each.know(state.uid, { ...paused, filters: wider, topics });
+    await allCount(170);
+    for (const each of apps) each.know(state.uid, null);
   });
 
   it('is reported for disabling when it has failed for too long', async () => {

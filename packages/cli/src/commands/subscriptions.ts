@@ -106,15 +106,33 @@ async function show(session: Session, id: string) {
   const {
     partitions,
     limitedGroups = [],
+    undelivered: count,
     ...numbers
-  } = stats as { partitions?: object[]; limitedGroups?: object[] };
+  } = stats as {
+    undelivered?: { events: number; isExact: boolean };
+    partitions?: object[];
+    limitedGroups?: object[];
+  };
+  const undelivered = count && `${count.isExact ? '' : 'at least '}${count.events}`;
   const { subject, expiresAt } = found.webhook?.clientCertificate ?? {};
   // Only `--json` has the PEM, which would fill the screen.
   const clientCertificate = expiresAt ? { subject, expiresAt } : null;
   const webhook = found.webhook && { ...found.webhook, clientCertificate };
   const settings = found.queue ?? found.batch ?? webhook;
   const text = facts(
-    { id, name: found.name, topic, kind, ...health, tenant, ...form, filter, settings, ...numbers },
+    {
+      id,
+      name: found.name,
+      topic,
+      kind,
+      ...health,
+      undelivered,
+      tenant,
+      ...form,
+      filter,
+      settings,
+      ...numbers,
+    },
     partitions,
   );
   const waits = limitedGroups.length > 0 ? `\n\n${table(limitedGroups)}` : '';

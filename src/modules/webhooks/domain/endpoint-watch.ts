@@ -6,8 +6,12 @@ export interface EndpointChanges {
   readonly succeededAt: Date | null;
   /** Time of the first failed attempt after the last success; null: none failed. */
   readonly failingSince: Date | null;
-  /** The last failed attempt. */
-  readonly failure: { readonly at: Date; readonly error: AttemptFault } | null;
+  /** The last failed attempt, and until when it has stopped all requests. */
+  readonly failure: {
+    readonly at: Date;
+    readonly error: AttemptFault;
+    readonly heldUntil?: Date | undefined;
+  } | null;
 }
 
 /** Joins two observations of an endpoint. */
@@ -38,8 +42,8 @@ export class EndpointWatch {
       this.add(uid, { succeededAt: at, failingSince: null, failure: null });
   }
 
-  failed(uid: string, at: Date, error: AttemptFault): void {
-    this.add(uid, { succeededAt: null, failingSince: at, failure: { at, error } });
+  failed(uid: string, at: Date, error: AttemptFault, heldUntil?: Date): void {
+    this.add(uid, { succeededAt: null, failingSince: at, failure: { at, error, heldUntil } });
   }
 
   /** Returns the unsaved changes, and starts anew. */

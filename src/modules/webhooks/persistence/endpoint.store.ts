@@ -65,6 +65,7 @@ export class EndpointStore {
         ...columnsOf(failures, 'uid', 'failingSince', 'at'),
         failures.map(({ error }) => JSON.stringify(error)),
         failures.map(({ succeededAt }) => succeededAt),
+        failures.map(({ heldUntil }) => heldUntil ?? null),
       ]);
     });
   }
@@ -108,15 +109,17 @@ const STORE_SUCCESSES = `
     AND coalesce(e.succeeded_at < w.succeeded_at, true)`;
 
 const STORE_FAILURES = `
-  INSERT INTO endpoints AS e (subscription_uid, failing_since, failed_at, error, succeeded_at)
-  SELECT * FROM unnest($1::uuid[], $2::timestamptz[], $3::timestamptz[], $4::json[], $5::timestamptz[])
-    AS w (subscription_uid, failing_since, failed_at, error, succeeded_at)
+  INSERT INTO endpoints AS e (subscription_uid, failing_since, failed_at, error, succeeded_at, held_until)
+  SELECT * FROM unnest($1::uuid[], $2::timestamptz[], $3::timestamptz[], $4::json[], $5::timestamptz[],
+      $6::timestamptz[])
+    AS w (subscription_uid, failing_since, failed_at, error, succeeded_at, held_until)
   WHERE ${OF_KNOWN_SUBSCRIPTION} ORDER BY subscription_uid
   ON CONFLICT (subscription_uid) DO UPDATE
   SET failing_since = coalesce(e.failing_since, CASE
       WHEN coalesce(excluded.failing_since > e.succeeded_at, true) THEN excluded.failing_since
       WHEN excluded.failed_at > e.succeeded_at THEN excluded.failed_at END),
     failed_at = greatest(e.failed_at, excluded.failed_at),
+    held_until = CASE WHEN excluded.failed_at < e.failed_at THEN e.held_until ELSE excluded.held_until END,
     error = CASE WHEN excluded.failed_at < e.failed_at THEN e.error ELSE excluded.error END`;
 
 const COUNT_FAILURES = `

@@ -56,9 +56,12 @@ export class EndpointMonitor {
     this.seen.succeeded(subscriptionUid, this.clock.now());
   }
 
-  failed(subscriptionUid: string, error: AttemptFault): void {
+  /** @param heldMs if it is above 0, the endpoint gets no request for this time */
+  failed(subscriptionUid: string, error: AttemptFault, heldMs = 0): void {
     this.hasSent = true;
-    this.seen.failed(subscriptionUid, this.clock.now(), error);
+    const at = this.clock.now();
+    const heldUntil = heldMs > 0 ? new Date(at.getTime() + heldMs) : undefined;
+    this.seen.failed(subscriptionUid, at, error, heldUntil);
   }
 
   /** The module that owns the subscription then disables it. @throws DatabaseUnavailable */

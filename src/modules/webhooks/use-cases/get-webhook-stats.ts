@@ -1,9 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { DeliveryStats } from '#kafka/contracts/delivery-requests.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { DELIVERY_LIMITS } from '#shared/delivery/delivery-module.options.js';
+import { DELIVERY_LIMITS, DELIVERY_POLICIES } from '#shared/delivery/delivery-module.options.js';
 import type { DeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
+import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
+import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
+import { nextRequestOf } from '#shared/delivery/status/next-attempt.js';
 import { SubscriptionProgress } from '#shared/delivery/status/subscription-progress.js';
 import { EndpointStore } from '../persistence/endpoint.store.js';
 
@@ -12,6 +16,9 @@ import { EndpointStore } from '../persistence/endpoint.store.js';
 export class GetWebhookStats {
   constructor(
     @Inject(DELIVERY_LIMITS) private readonly limits: DeliveryLimits,
+    @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly waiting: WaitingStore,
     private readonly progress: SubscriptionProgress,
     private readonly rows: ProgressQueries,
     private readonly endpoints: EndpointStore,
@@ -23,12 +30,22 @@ export class GetWebhookStats {
     // Not earlier: rows that these floors rely on could be missing.
     const pending = await this.rows.pending(subscription.uid);
     const health = await this.endpoints.find(subscription.uid);
+    const mayRetry =
+      subscription.status === 'active' && (pending.retrying > 0 || health.failingSince !== null);
+    const nextAttemptAt = mayRetry
+      ? nextRequestOf(
+          this.policies.policyOf(subscription),
+          await this.waiting.retryPlan(subscription.uid),
+          progress.partitions.some(({ lag }) => lag > 0),
+          this.clock.now().getTime(),
+        )
+      : null;
     return {
       ...progress,
       pending,
       maxPending: this.limits.maxPending,
       ...health,
-      nextAttemptAt: null,
+      nextAttemptAt,
     };
   }
 }

@@ -18,6 +18,7 @@ import { AddResults1798244050000 } from './migrations/1798244050000-add-results.
 import { KeepDebugInfo1798244070000 } from './migrations/1798244070000-keep-debug-info.js';
 import { KeepLastErrors1798244070001 } from './migrations/1798244070001-keep-last-errors.js';
 import { AddLimitReports1798244030001 } from './migrations/1798244030001-add-limit-reports.js';
+import { AddEndpointHolds1798244100001 } from './migrations/1798244100001-add-endpoint-holds.js';
 import { KeyLanesByTopic1798244140000 } from './migrations/1798244140000-key-lanes-by-topic.js';
 
 /** The migrations of the engine's tables. */
@@ -42,5 +43,6 @@ export const deliveryMigrations = [
   KeepDebugInfo1798244070000,
   KeepLastErrors1798244070001,
   AddLimitReports1798244030001,
+  AddEndpointHolds1798244100001,
   KeyLanesByTopic1798244140000,
 ];

@@ -7,7 +7,9 @@ import { removeDelayed } from './delayed.store.js';
 import { EARLY_END, removeEarlyEnds } from './early-ends.js';
 import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
 import { containsOffset } from './packed-offsets.js';
+import { pendingFacts } from './pending-facts.js';
 import { removeResults } from './results.js';
+import { heldUntilOf } from './waiting.store.js';
 
 const REMOVED_AT_ONCE = 1_000;
 const SMALL_TABLES = [
@@ -50,7 +52,7 @@ const PENDING = `(
   SELECT coalesce(json_agg(json_build_object(
     'id', e.id::text, 'state', ${SHOWN_STATE}, 'attempts', e.attempts, 'error', e.error,
     'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
-    'lease', e.lease, 'due', ${milliseconds('e.due')},
+    'lease', e.lease, 'due', ${milliseconds('e.due')}, 'heldUntil', ${heldUntilOf('asked.uid')},
     'pause', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(
       'since', ${milliseconds('e.waits_since')}, 'notBefore', ${milliseconds('e.not_before')}) END,
     'waitsForOffset', CASE WHEN ${SHOWN_STATE} = 'parked' THEN (
@@ -142,6 +144,8 @@ export const laneTables: KindTables = {
        FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`,
       [uids],
     ),
+
+  pending: pendingFacts,
 
   async deleteRows(manager, uid) {
     let removed = REMOVED_AT_ONCE;

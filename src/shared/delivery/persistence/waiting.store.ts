@@ -4,6 +4,7 @@ import type { RecordPosition } from '#kafka/client/read-record.js';
 import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { PendingName, PendingState } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
+import type { RetryPlan } from '../status/next-attempt.js';
 import { pauseOf, type PauseColumns } from './pending-records.js';
 
 /** States of pending records whose event must still be delivered. */
@@ -18,6 +19,8 @@ export interface StoredWaiting extends RecordPosition, PendingName {
   /** Set for `retry` and `delayed`: time of the next attempt, by the schedule at the time of the failure. */
   readonly due: number | null;
   readonly pause: RetryPause | null;
+  /** See `RetryPlan`. */
+  readonly heldUntil: number | null;
   readonly summary: EventSummary;
   /** Error of the last failed attempt; null: none has failed. */
   readonly error: AttemptFault | null;
@@ -36,6 +39,11 @@ export interface WaitingPosition {
 const FIRST_WAITING: WaitingPosition = { partition: 0, offset: 0, rowId: 0 };
 
 const IS_WAITING = `state IN ('retry', 'parked', 'redrive', 'delayed')`;
+
+/** SQL: `RetryPlan.heldUntil`. A success ends the hold. @param uid an SQL expression */
+export const heldUntilOf = (uid: string): string => `(
+  SELECT round(extract(epoch FROM held_until) * 1000)::float8 FROM endpoints
+  WHERE subscription_uid = ${uid} AND failing_since IS NOT NULL)`;
 
 /** The events of subscriptions that wait for delivery. */
 export class WaitingStore {
@@ -60,6 +68,28 @@ export class WaitingStore {
       due: row.due?.getTime() ?? null,
       pause: pauseOf({ waits_since, not_before }),
     }));
+  }
+
+  /** The schedule may have changed, so this returns the first record for each number of attempts. */
+  async retryPlan(subscriptionUid: string): Promise<RetryPlan> {
+    const [{ heldUntil }] = await this.dataSource.query<[Pick<RetryPlan, 'heldUntil'>]>(
+      `SELECT ${heldUntilOf('$1')} AS "heldUntil"`,
+      [subscriptionUid],
+    );
+    const rows = await this.dataSource.query<
+      (Pick<WaitingRow, 'state' | 'attempts' | 'due'> & PauseColumns)[]
+    >(
+      `SELECT DISTINCT ON (state, attempts) state, attempts, due, waits_since, not_before
+       FROM pending_records WHERE subscription_uid = $1 AND state IN ('retry', 'redrive')
+       ORDER BY state, attempts, due`,
+      [subscriptionUid],
+    );
+    const records = rows.map((row) => ({
+      ...row,
+      due: row.due?.getTime() ?? null,
+      pause: pauseOf(row),
+    }));
+    return { heldUntil, records };
   }
 
   /** The rows of the waiting events with these message ids. */
@@ -94,7 +124,7 @@ const LIST = `
   SELECT p.id AS "rowId", p.subscription_uid AS "subscriptionUid", p.topic, p.topic_id AS "topicId",
     p.partition, p."offset", p.state, p.attempts, p.waits_since, p.not_before, p.summary, p.error,
     CASE WHEN p.lease IS NULL AND NOT (p.blocked AND p.due <= now()) THEN p.due END AS due,
-    h.summary AS "waitsFor"
+    h.summary AS "waitsFor", ${heldUntilOf('$1')} AS "heldUntil"
   FROM page p LEFT JOIN heads h
     ON (p.state = 'parked' OR p.blocked)
       AND h.topic = p.topic AND h.partition = p.partition AND h.order_key = p.order_key

@@ -2,7 +2,13 @@ import type { PendingRecord } from '../core/checkpoint.js';
 import { dueUnder, type RetrySchedule } from '../core/retry-schedule.js';
 
 /** The columns of a pending record that determine its next attempt. */
-export type ScheduledRecord = Pick<PendingRecord, 'state' | 'attempts' | 'due' | 'pause'>;
+export interface ScheduledRecord extends Pick<
+  PendingRecord,
+  'state' | 'attempts' | 'due' | 'pause'
+> {
+  /** Its endpoint gets no request before this time, Unix milliseconds. */
+  readonly heldUntil?: number | null;
+}
 
 /** The part of a subscription's policy that determines it. */
 export interface SchedulingPolicy {
@@ -16,12 +22,40 @@ export interface SchedulingPolicy {
  */
 export function nextAttemptOf(
   policy: SchedulingPolicy,
-  { state, attempts, due, pause }: ScheduledRecord,
+  { state, attempts, due, pause, heldUntil }: ScheduledRecord,
 ): string | null {
   if ((state !== 'retry' && state !== 'delayed') || due === null) return null;
   if (policy.keepsDueTimes) return new Date(due).toISOString();
   // The failure of a batch starts a pause, but uses up no attempt.
-  if (attempts === 0) return pause === null ? null : new Date(due).toISOString();
-  const at = pause === null ? due : dueUnder(policy.schedule, attempts, { ...pause, due });
-  return new Date(at).toISOString();
+  if (attempts === 0 && pause === null) return null;
+  const at =
+    pause === null || attempts === 0 ? due : dueUnder(policy.schedule, attempts, { ...pause, due });
+  return new Date(Math.max(at, heldUntil ?? 0)).toISOString();
+}
+
+/** What decides when a failing endpoint gets its next request. */
+export interface RetryPlan {
+  /** The next probe, or the end of a `Retry-After`, in Unix milliseconds; null: there is neither. */
+  readonly heldUntil: number | null;
+  /** They include the one that is due first. */
+  readonly records: readonly ScheduledRecord[];
+}
+
+/**
+ * The time of a webhook's next retry or probe, RFC 3339; null: none is planned. A probe needs an
+ * event that is due.
+ * @param hasUntried whether events without a pending record wait
+ * @param now Unix milliseconds; the result is never earlier
+ */
+export function nextRequestOf(
+  policy: SchedulingPolicy,
+  { heldUntil, records }: RetryPlan,
+  hasUntried: boolean,
+  now: number,
+): string | null {
+  const planned = records.map((record) => nextAttemptOf(policy, record));
+  const times = planned.flatMap((time) => (time === null ? [] : Date.parse(time)));
+  if (heldUntil !== null && (hasUntried || planned.includes(null))) times.push(heldUntil);
+  if (times.length === 0) return null;
+  return new Date(Math.max(Math.min(...times), heldUntil ?? 0, now)).toISOString();
 }

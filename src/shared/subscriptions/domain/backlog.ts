@@ -1,7 +1,7 @@
 import type { TopicOffsets } from '#kafka/client/event-log.js';
 import type { Position } from '#kafka/client/position.js';
 import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import type { Stall } from '#kafka/contracts/stall.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -55,6 +55,8 @@ export interface BacklogFacts {
 export interface TopicBounds {
   readonly starts: TopicOffsets | undefined;
   readonly ends: TopicOffsets | undefined;
+  /** How many partitions it has. Those without a leader have no offsets. */
+  readonly partitions?: number | undefined;
 }
 
 /** The progress of a subscription in one topic. */
@@ -118,6 +120,7 @@ export function backlogOf(
   state: SubscriptionState,
   facts: BacklogFacts,
   bounds: TopicBounds,
+  undelivered: Undelivered,
   health: DeliveryHealth | null = null,
   parts?: readonly TopicReading[],
 ): Backlog | undefined {
@@ -125,8 +128,7 @@ export function backlogOf(
   const lag = lags?.reduce((sum, each) => sum + each) ?? lagOf(state, facts, bounds);
   const waiting = facts.waiting ?? 0;
   const deadLetters = facts.deadLetters ?? 0;
-  if (lag + waiting + deadLetters === 0 && health === null) return undefined;
-  const takesAll = state.tenant === null && state.filters.every(({ filter }) => filter === null);
-  const undelivered = { events: waiting + (takesAll ? lag : 0), isExact: takesAll || lag === 0 };
+  const isEmpty = lag + waiting + deadLetters + undelivered.events === 0 && undelivered.isExact;
+  if (isEmpty && health === null) return undefined;
   return { uid: facts.uid, undelivered, lag, ...(lags && { lags }), waiting, deadLetters, health };
 }

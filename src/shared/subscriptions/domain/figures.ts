@@ -1,10 +1,11 @@
+import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
-import { lagOf, type TopicBounds, type TopicReading } from './backlog.js';
+import type { TopicBounds, TopicReading } from './backlog.js';
 import type { Observation } from './assess-health.js';
 
 /** What the last check of health has measured of a subscription. Undefined: it is unknown. */
 export interface Figures {
-  /** Its lag, and the events that wait for a retry or behind their key. */
+  /** Its own undelivered events, as far as they are counted. */
   readonly backlog: number | undefined;
   /** How long its oldest due event had waited; 0: none waited. */
   readonly oldestAgeSeconds: number | undefined;
@@ -18,16 +19,14 @@ export interface Figures {
 export function figuresOf(
   { subscription, facts, wait, now, bounds }: Observation & { readonly bounds: TopicBounds },
   health: DeliveryHealth | undefined,
+  undelivered: Undelivered,
   parts: readonly TopicReading[] = [{ state: subscription, facts, bounds }],
 ): Figures {
   const { kind, status } = subscription;
-  const lag = facts.isOnlyWatched
-    ? 0
-    : parts.reduce((sum, part) => sum + lagOf(part.state, part.facts, part.bounds), 0);
   const isLagKnown = parts.every((part) => part.bounds.ends !== undefined) || status === 'broken';
   const oldestAt = wait.oldestAt ?? (wait.isComplete ? now : undefined);
   return {
-    backlog: isLagKnown ? lag + (facts.waiting ?? 0) : undefined,
+    backlog: isLagKnown ? undelivered.events : undefined,
     oldestAgeSeconds: oldestAt === undefined ? undefined : (now - oldestAt) / 1_000,
     deadLetters: kind === 'queue' || kind === 'webhook' ? (facts.deadLetters ?? 0) : undefined,
     health,

@@ -1,4 +1,7 @@
 import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { positionOf, type BacklogFacts, type TopicBounds } from './backlog.js';
+import { Tally, type Span } from './tally.js';
 
 /** The count of a subscription that has delivered everything. */
 export const ALL_DELIVERED: Undelivered = { events: 0, isExact: true };
@@ -8,3 +11,88 @@ export const sumUndelivered = (counts: readonly Undelivered[]): Undelivered => (
   events: counts.reduce((sum, { events }) => sum + events, 0),
   isExact: counts.every(({ isExact }) => isExact),
 });
+
+/** What a lane has stored about the events of its partition. */
+export interface LaneFacts {
+  readonly topicId: string;
+  /** The events before it are finished, or have a row, or wait in a flood. */
+  readonly offset: number;
+  /** The same holds before `until`, except for these events. */
+  readonly settled: { readonly until: number; readonly except: readonly number[] } | null;
+  /** The offsets of its rows in any state, from `offset` on. */
+  readonly rows: readonly number[];
+  readonly floods: readonly { readonly from: number; readonly count: number }[];
+}
+
+/** The stored state of a webhook or a queue in one topic, at one moment. */
+export interface PendingFacts {
+  /** The undelivered events that have rows. */
+  readonly rows: Undelivered;
+  /** By partition. */
+  readonly lanes: Readonly<Record<string, LaneFacts>>;
+}
+
+/** The counted parts of a topic, by partition. */
+export type SpansByPartition = Readonly<Record<string, readonly Span[]>>;
+
+/** The undelivered events of a subscription in one topic: its rows, and the rest of the log. Pure. */
+export class UndeliveredCount {
+  /** By partition: the offsets that only the log can tell about. */
+  readonly tallies = new Map<number, Tally>();
+  readonly hasFilter: boolean;
+  private readonly known: Undelivered[];
+  /** How many events of each tally have rows. */
+  private readonly withRows = new Map<Tally, number>();
+
+  constructor(
+    readonly state: SubscriptionState,
+    readonly facts: BacklogFacts,
+    readonly bounds: TopicBounds,
+    pending?: PendingFacts,
+    spans?: SpansByPartition,
+  ) {
+    this.hasFilter = state.filters.some(({ filter }) => filter !== null);
+    this.known = [pending?.rows ?? { events: facts.waiting ?? 0, isExact: true }];
+    if (state.status === 'broken' || facts.isOnlyWatched) return;
+    const { ends, partitions = 0 } = bounds;
+    this.known.push({ events: 0, isExact: ends !== undefined && ends.offsets.size >= partitions });
+    for (const [partition, end] of ends?.offsets ?? [])
+      this.addPartition(partition, end, pending?.lanes[partition], spans?.[partition]);
+  }
+
+  /** It is exact once all tallies are complete. */
+  get result(): Undelivered {
+    const inLog = Array.from(this.withRows, ([{ events, missing }, rows]) => ({
+      events: Math.max(0, events - rows),
+      isExact: missing === 0,
+    }));
+    return sumUndelivered([...this.known, ...inLog]);
+  }
+
+  get spans(): SpansByPartition {
+    return Object.fromEntries(Array.from(this.tallies, ([at, { spans }]) => [at, spans]));
+  }
+
+  private addPartition(partition: number, end: number, lane?: LaneFacts, spans?: readonly Span[]) {
+    const stored = lane ?? positionOf(this.state, this.facts, partition);
+    // A recreated topic is read from its start.
+    const present: Partial<LaneFacts> = stored.topicId === this.bounds.ends?.topicId ? stored : {};
+    const { offset = 0, settled, rows = [], floods = [] } = present;
+    const logStart = this.bounds.starts?.offsets.get(partition) ?? 0;
+    const start = Math.max(offset, logStart);
+    for (const { from, count } of floods) {
+      const expired = Math.max(0, logStart - from);
+      this.known.push({ events: Math.max(0, count - expired), isExact: expired === 0 });
+    }
+    if (settled) {
+      const hasRow = new Set(rows);
+      const open = settled.except.filter((each) => each >= start && !hasRow.has(each));
+      this.known.push({ events: open.length, isExact: true });
+    }
+    const from = Math.max(start, settled?.until ?? 0);
+    if (from >= end) return;
+    const tally = new Tally(from, end, this.state.tenant === null && !this.hasFilter, spans);
+    this.tallies.set(partition, tally);
+    this.withRows.set(tally, rows.filter((each) => from <= each && each < end).length);
+  }
+}

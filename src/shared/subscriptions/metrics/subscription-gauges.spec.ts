@@ -108,11 +108,12 @@ describe('the figures of a check', () => {
         now: 9_000,
       },
       undefined,
+      { events: 3, isExact: true },
     );
 
   it.each([
-    ['add retries to the lag', figures({ waiting: 2 }, { oldestAt: 1_000 }, 10), 12, 8],
-    ['have no backlog for watchers', figures({ isOnlyWatched: true }, {}, 10), 0, 0],
+    ['have the count, not the lag', figures({ waiting: 2 }, { oldestAt: 1_000 }, 10), 3, 8],
+    ['have no age while nothing is due', figures({}, {}, 10), 3, 0],
     ['are unknown without offsets', figures({}, { isComplete: false }), undefined, undefined],
   ])('%s', (_, found, backlog, oldestAgeSeconds) => {
     expect(found).toEqual({ backlog, oldestAgeSeconds });

@@ -53,7 +53,7 @@ const namingGauges: readonly NamingGauge[] = [
     labelsOf: ({ health: { state, reason } }) => ({ health: state, ...(reason && { reason }) }),
   },
   {
-    metric: defineGauge('millrace_subscription_backlog_events', 'Its lag and its waiting retries.'),
+    metric: defineGauge('millrace_subscription_backlog_events', 'Its own undelivered events.'),
     read: ({ figures }) => figures.backlog,
   },
   {

@@ -4,8 +4,10 @@ import type { DataSource, EntityManager } from 'typeorm';
 
 import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from '../domain/backlog.js';
 import type { StatusRow } from '../domain/delivery-status.js';
+import type { PendingFacts } from '../domain/undelivered.js';
 import type { KindTables } from '../kind-adapter.js';
 import { forget } from './deleted-subscriptions.js';
 import { recordedAt } from './offset-history.js';
@@ -57,6 +59,12 @@ export class KindStore {
        ${joins}`,
       [subscriptionUids, topic, topicId, partition, offset],
     );
+  }
+
+  /** See `KindTables.pending`. The result is empty for a kind without pending records. */
+  async pending(subscriptions: readonly SubscriptionState[]): Promise<readonly PendingFacts[]> {
+    if (subscriptions.length === 0) return [];
+    return this.tables.pending?.(this.dataSource.manager, subscriptions) ?? [];
   }
 
   /** See `forget`. @param manager of an open transaction; default: it has its own */

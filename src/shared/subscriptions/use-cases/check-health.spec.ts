@@ -50,6 +50,7 @@ function checksOf(all: readonly SubscriptionState[]) {
     { recordUnread: async () => undefined, newGaps: async () => [] } as never,
     {} as never,
     { set: () => undefined, checkCompleted: () => (seen.completed += 1) } as never,
+    { execute: async (page: unknown[]) => page.map(() => ({ events: 0, isExact: true })) } as never,
     new TaskRunner(),
   );
   const at = async (second: number) => {

@@ -5,6 +5,7 @@ import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog, type TopicOffsets } from '#kafka/client/event-log.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
+import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { HealthReport } from '#kafka/contracts/health.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
@@ -19,6 +20,7 @@ import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { SubscriptionGauges } from '../metrics/subscription-gauges.js';
 import { HealthStore, type NewGap, type StoredHealth } from '../persistence/health.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
+import { CountUndelivered, isHeldUp } from './count-undelivered.js';
 import { PAGE_SIZE, partsOf, ReadBacklogs, type BacklogReading } from './read-backlogs.js';
 
 /** Nest injection token of the domain event that reports the health of a kind's subscriptions. */
@@ -73,6 +75,7 @@ export class CheckHealth {
     private readonly store: HealthStore,
     private readonly signals: HealthSignals,
     private readonly gauges: SubscriptionGauges,
+    private readonly count: CountUndelivered,
     tasks: TaskRunner,
   ) {
     tasks.add({
@@ -183,12 +186,16 @@ export class CheckHealth {
   }
 
   private async assess(readings: readonly BacklogReading[]): Promise<readonly Assessed[]> {
+    const counts = await this.count.execute(readings, 'health', (each) =>
+      this.isWorthCounting(each),
+    );
     const newGaps = new Map<string, NewGap[]>(readings.map(({ state }) => [state.uid, []]));
     for (const gap of await this.store.newGaps([...newGaps.keys()]))
       newGaps.get(gap.uid)!.push(gap);
     const now = this.clock.now().getTime();
     const { maxPending } = this.adapter;
-    return readings.map((reading) => {
+    return readings.map((reading, index) => {
+      const undelivered = counts[index]!;
       const { uid } = reading.state;
       const wait = this.watchedOf(reading)
         .map(({ topic, watch }) => watch.wait(this.sampler.retentionOf(topic), now))
@@ -203,10 +210,25 @@ export class CheckHealth {
         now,
       };
       const assessed = assessHealth(seen, reading.stored?.assessment, this.limits);
-      const change = assessed && changeOf(reading, assessed, found, now);
-      const figures = figuresOf(seen, (change ?? reading.stored)?.assessment.health, reading.parts);
+      const change = assessed && changeOf(reading, assessed, found, now, undelivered);
+      const figures = figuresOf(
+        seen,
+        (change ?? reading.stored)?.assessment.health,
+        undelivered,
+        reading.parts,
+      );
       return { reading, change, figures };
     });
+  }
+
+  /** Nothing is read twice for a subscription that keeps up. Streams and files lag on purpose. */
+  private isWorthCounting(reading: BacklogReading): boolean {
+    if (isHeldUp(reading)) return true;
+    const { kind } = reading.state;
+    return (
+      (kind === 'queue' || kind === 'webhook') &&
+      this.watchedOf(reading).some(({ watch }) => watch.standings.some(({ waits }) => waits))
+    );
   }
 
   private async report(changes: readonly Change[]): Promise<void> {
@@ -238,6 +260,7 @@ function changeOf(
   { assessment, alerts }: NonNullable<ReturnType<typeof assessHealth>>,
   gaps: readonly NewGap[],
   now: number,
+  undelivered: Undelivered,
 ): Change {
   const { uid } = state;
   // Receivers order reports by their time, and the clocks of processes differ.
@@ -250,7 +273,7 @@ function changeOf(
     at,
     assessment,
     state,
-    report: { subscriptionUid: uid, at: at.toISOString(), health, alerts, error },
+    report: { subscriptionUid: uid, at: at.toISOString(), health, alerts, error, undelivered },
     gaps: alerts.includes('gap') ? gaps : [],
   };
 }

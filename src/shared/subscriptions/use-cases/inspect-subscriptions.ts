@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import {
   isUnfinished,
   type DeliveryStatus,
@@ -11,15 +12,17 @@ import {
   type DeliveryStatusRequest,
 } from '#kafka/contracts/delivery-status.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { backlogOf } from '../domain/backlog.js';
 import { ownStats } from '../domain/own-stats.js';
-import { ALL_DELIVERED } from '../domain/undelivered.js';
+import { sumUndelivered } from '../domain/undelivered.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { OperationStore } from '../persistence/operations.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { OperationNotFound } from '../subscription.errors.js';
+import { CountUndelivered } from './count-undelivered.js';
 import { PAGE_SIZE, ReadBacklogs } from './read-backlogs.js';
 
 const MAX_RESULTS_BYTES = 400_000;
@@ -39,6 +42,7 @@ export class InspectSubscriptions {
     private readonly store: KindStore,
     private readonly read: ReadBacklogs,
     private readonly operations: OperationStore,
+    private readonly count: CountUndelivered,
   ) {}
 
   /**
@@ -47,17 +51,24 @@ export class InspectSubscriptions {
    */
   async stats({ subscriptionUid, ownEventsOnly }: StatsRequest): Promise<object> {
     const subscription = await this.directory.require(subscriptionUid);
-    const [stats, undecodable] = await Promise.all([
+    const [stats, undecodable, undelivered] = await Promise.all([
       this.adapter.stats(subscription, ownEventsOnly),
       this.decoding.undecodable(subscriptionUid),
+      this.undelivered(subscription),
     ]);
-    const { facts, bounds } = (await this.read.execute([subscription]))[0]!;
-    const undelivered = backlogOf(subscription, facts, bounds)?.undelivered ?? ALL_DELIVERED;
     return {
       ...(ownEventsOnly ? ownStats(stats) : stats),
       undelivered,
       ...(undecodable && { undecodable }),
     };
+  }
+
+  private async undelivered(subscription: SubscriptionState): Promise<Undelivered> {
+    const { tenant } = subscription;
+    const readings = await this.read.execute([subscription]);
+    return sumUndelivered(
+      await this.count.execute(readings, tenant === null ? 'operator' : `tenant ${tenant}`),
+    );
   }
 
   /**
@@ -108,9 +119,11 @@ export class InspectSubscriptions {
       .filter(({ uid }) => uid > (after ?? ''))
       .sort((a, b) => (a.uid < b.uid ? -1 : 1));
     const page = remaining.slice(0, PAGE_SIZE);
-    const backlogs = (await this.read.execute(page)).flatMap(
-      ({ state, facts, bounds, stored, parts }) =>
-        backlogOf(state, facts, bounds, stored?.assessment.health, parts) ?? [],
+    const readings = await this.read.execute(page);
+    const counts = await this.count.execute(readings, 'lists');
+    const backlogs = readings.flatMap(
+      ({ state, facts, bounds, stored, parts }, index) =>
+        backlogOf(state, facts, bounds, counts[index]!, stored?.assessment.health, parts) ?? [],
     );
     return { backlogs, next: remaining.length > PAGE_SIZE ? page.at(-1)!.uid : null };
   }

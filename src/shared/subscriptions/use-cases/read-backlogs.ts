@@ -49,7 +49,11 @@ export class ReadBacklogs {
     const readingOf = (state: SubscriptionState, facts?: Partial<BacklogFacts>) => ({
       state,
       facts: { uid: state.uid, ...facts, ...decoding.get(state.uid) },
-      bounds: { starts: starts.get(state.topic), ends: ends.get(state.topic) },
+      bounds: {
+        starts: starts.get(state.topic),
+        ends: ends.get(state.topic),
+        partitions: this.log.partitionCount(state.topic),
+      },
       stored: health.get(state.uid),
     });
     return page.map((state) => {

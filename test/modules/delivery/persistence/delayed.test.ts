@@ -61,6 +61,14 @@ describe('delayed rows', () => {
     const [backlog] = await laneTables.backlogs(schema.dataSource.manager, [uid]);
     expect(backlog).toMatchObject({ waiting: null, firstDue: new Date(DUE - 4) });
     expect(backlog!.delayed).toEqual({ [partition.partition]: [expect.any(String), 0, DUE] });
+    expect(
+      await laneTables.pending!(schema.dataSource.manager, [{ uid, ...partition }]),
+    ).toMatchObject([
+      {
+        rows: { events: 5, isExact: true },
+        lanes: { [partition.partition]: { offset: 3, rows: expect.arrayContaining([3, 4]) } },
+      },
+    ]);
   });
 
   it('are left out of a search by their tenant or key', async () => {

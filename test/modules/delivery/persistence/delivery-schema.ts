@@ -25,6 +25,7 @@ import { AddOffsetHistory1798243820000 } from '#shared/subscriptions/persistence
 import { AddMixedOffsets1798244080000 } from '#shared/subscriptions/persistence/migrations/1798244080000-add-mixed-offsets.js';
 import { CountSkipped1798243780000 } from '#shared/subscriptions/persistence/migrations/1798243780000-count-skipped.js';
 import { NameAssessments1798243620003 } from '#shared/subscriptions/persistence/migrations/1798243620003-name-assessments.js';
+import { AddTallies1798244100000 } from '#shared/subscriptions/persistence/migrations/1798244100000-add-tallies.js';
 import { NameTopicsOfNewGaps1798244140001 } from '#shared/subscriptions/persistence/migrations/1798244140001-name-topics-of-new-gaps.js';
 import { AddUnshaped1798244160000 } from '#shared/subscriptions/persistence/migrations/1798244160000-add-unshaped.js';
 import { freshDatabase } from '../../../support/fresh-database.js';
@@ -54,6 +55,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
       CountSkipped1798243780000,
       AddOffsetHistory1798243820000,
       AddMixedOffsets1798244080000,
+      AddTallies1798244100000,
       NameTopicsOfNewGaps1798244140001,
       AddUnshaped1798244160000,
     ],

@@ -15,7 +15,7 @@ import { healthOf } from '#shared/subscriptions/domain/health.js';
 
 /** A change of a subscription that people should hear of. Subscription, type and time identify it. */
 export type SubscriptionIncident = { readonly subscriptionUid: string; readonly at: string } & (
-  | ({ readonly type: HealthAlert } & Pick<HealthReport, 'health' | 'error'>)
+  | ({ readonly type: HealthAlert } & Pick<HealthReport, 'health' | 'error' | 'undelivered'>)
   | { readonly type: 'dead-lettered'; readonly count: number }
   | ({ readonly type: 'disabled' } & Pick<SubscriptionLifecycle, 'status' | 'reason'>)
 );
@@ -114,7 +114,8 @@ function describe(
       const needsActive = ['failing', 'stalled', 'recovered'].includes(incident.type);
       const status = needsActive ? 'active' : subscription.status;
       const { message: _, ...health } = healthOf({ ...subscription, status }, incident.health);
-      return [alertText(incident.type, incident), { health, error: incident.error }];
+      const { error, undelivered } = incident;
+      return [alertText(incident.type, incident), { health, error, undelivered }];
     }
   }
 }

@@ -64,8 +64,8 @@ export interface DeliveryTargets extends DeliveryPolicies<PushPolicy> {
 
 /** The engine tells this listener about attempts, and about receivers that are gone. */
 export interface DeliveryListener {
-  /** An attempt ended. */
-  attempted(subscription: SubscriptionState, outcome: AttemptOutcome): void;
+  /** An attempt ended. @param heldMs how long the breaker or the receiver now stops all requests */
+  attempted(subscription: SubscriptionState, outcome: AttemptOutcome, heldMs: number): void;
   /** The receiver is gone. Disables the subscription, and rejects to be called again. */
   gone(subscription: SubscriptionState): Promise<void>;
 }

@@ -77,9 +77,9 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     );
   }
 
-  attempted({ uid }: SubscriptionState, result: AttemptOutcome): void {
-    if (result.outcome !== 'delivered') this.endpoints.failed(uid, result.error);
-    else if (result.rejected?.all) this.endpoints.failed(uid, result.rejected.error);
+  attempted({ uid }: SubscriptionState, result: AttemptOutcome, heldMs: number): void {
+    if (result.outcome !== 'delivered') this.endpoints.failed(uid, result.error, heldMs);
+    else if (result.rejected?.all) this.endpoints.failed(uid, result.rejected.error, heldMs);
     else this.endpoints.succeeded(uid);
   }
 

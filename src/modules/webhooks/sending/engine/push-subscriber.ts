@@ -227,8 +227,9 @@ export class PushSubscriber extends Subscriber {
       const outcome = await this.send(owned, delivery);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
-      this.services.listener.attempted(this.state, outcome);
       this.applyAndLog(owned, delivery, outcome, tookMs);
+      const heldUntil = Math.max(this.holdUntil, this.breaker.nextProbeAt ?? 0);
+      this.services.listener.attempted(this.state, outcome, heldUntil - startedAt - tookMs);
     } catch (error) {
       this.abandon(delivery);
       this.onAttemptError(owned, delivery, error);

@@ -7,7 +7,13 @@ import { Quota } from '#common/quota/quota.js';
 import type { EventLog, LogRecord, PartitionReader } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
+import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { LogCounter } from '#shared/subscriptions/counting/log-counter.js';
+import {
+  UndeliveredCount,
+  type SpansByPartition,
+} from '#shared/subscriptions/domain/undelivered.js';
 import { PARTITION } from '../../core/testing/store-model.js';
 import { DeliveryEngine, type DeliveryLimits } from '../delivery-engine.js';
 import type { Subscriber, SubscriberServices } from '../subscriber.js';
@@ -17,6 +23,7 @@ import { DECODED, SimulatedRegistry } from './simulated-registry.js';
 export const TOPIC_ID = 'i';
 const SLICE_RECORDS = 3;
 const ignore = (): void => undefined;
+const offsetsAt = (offset: number) => ({ topicId: TOPIC_ID, offsets: new Map([[0, offset]]) });
 
 /** An event to publish. */
 export interface SimulatedEvent {
@@ -64,6 +71,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   owner!: SimulatedProcess<Kind>;
   private readonly appends = new EventEmitter();
   private seeks = 0;
+  private spans: SpansByPartition = {};
   /** How many slices were read from the log. */
   reads = 0;
   /** How far each of the next reads moves the clock. */
@@ -111,6 +119,26 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       this.owner.engine.wake();
       await turn();
     }
+  }
+
+  /**
+   * Counts from the store and the log, as any process may. It continues the last count.
+   * @param units see `CountBudget`
+   */
+  async undelivered(units = Infinity): Promise<Undelivered> {
+    const bounds = { starts: offsetsAt(this.startOffset), ends: offsetsAt(this.records.length) };
+    const count = new UndeliveredCount(
+      this.state,
+      { uid: UID },
+      bounds,
+      this.store.pendingFacts,
+      this.spans,
+    );
+    let left = units;
+    const budget = { spend: (spent: number) => void (left -= spent), isUsedUp: () => left <= 0 };
+    await new LogCounter(this.log, this.registry, budget).complete([count]);
+    this.spans = count.spans;
+    return count.result;
   }
 
   private startProcess(): SimulatedProcess<Kind> {

@@ -1,3 +1,4 @@
+import type { PendingFacts } from '#shared/subscriptions/domain/undelivered.js';
 import type { CheckpointStore } from '../../core/checkpoint.js';
 import { PARTITION, StoreModel } from '../../core/testing/store-model.js';
 import type { DelayedRows } from '../ports.js';
@@ -16,6 +17,21 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   /** Searches for due rows read at once, but respond only after this. */
   searching: Promise<void> | undefined;
   private ownerEpoch = 0;
+
+  get pendingFacts(): PendingFacts {
+    const { lane, partition, readsFrom: offset } = this.model;
+    const all = [...this.model.rows.values()];
+    const events = all.filter(({ state }) => state !== 'dead' && state !== 'done').length;
+    const rows = { events, isExact: true };
+    if (lane === undefined || partition === undefined) return { rows, lanes: {} };
+    const { topicId } = partition;
+    const offsets = all.filter((row) => row.topicId === topicId).map((row) => row.offset);
+    const floods = lane.floods?.all ?? [];
+    return {
+      rows,
+      lanes: { 0: { topicId, offset, settled: lane.settled, floods, rows: offsets } },
+    };
+  }
 
   acquire: CheckpointStore['acquire'] = async () => {
     const acquired = this.model.acquire(UID);

@@ -228,6 +228,7 @@ export class QueueRun {
     await this.crash();
     for (let idle = 0; idle < 3 || (idle < 50 && this.model.unfinished.length > 0); idle += 1) {
       await this.wait(LEASE_MS, null);
+      await this.checkCount();
       for (const age of (await this.receive(100)).keys()) {
         await this.settle(age, ACK);
         idle = 0;
@@ -241,6 +242,27 @@ export class QueueRun {
         `the dead letter ${offset} is lost`,
       );
     }
+  }
+
+  /** The model is unsure of acks without an `ok`, and of events that an outdated filter has seen. */
+  private async checkCount(): Promise<void> {
+    this.noteSuperseded();
+    const { messages } = this.model;
+    const stored = this.simulation.store.model;
+    // A dead letter is stored only after its record is loaded.
+    const isUnsure = messages.map(
+      ({ fate, hasStaleFilter }, offset) =>
+        fate === 'unsure' ||
+        (fate === 'open' && hasStaleFilter) ||
+        (fate === 'dead' && stored.row(TOPIC_ID, offset)?.state !== 'dead'),
+    );
+    const least = this.model.unfinished.filter((offset) => !isUnsure[offset]).length;
+    const most = least + isUnsure.filter(Boolean).length;
+    const { events, isExact } = await this.simulation.undelivered();
+    promise(
+      isExact && least <= events && events <= most,
+      `it counts ${events}, not ${least} to ${most}`,
+    );
   }
 
   private noteSuperseded(): void {

@@ -1,0 +1,29 @@
+import * as fc from 'fast-check';
+
+import { Tally, type Span } from './tally.js';
+
+/** Each seventh offset before 60,000 has an event. */
+const eventsBefore = (offset: number): number => Math.ceil(Math.min(offset, 60_000) / 7);
+
+describe('a tally', () => {
+  it('never counts too many and ends exact, however its range moves', () => {
+    const moves = fc.array(fc.tuple(fc.nat(100_000), fc.nat(50_000), fc.nat(120)));
+    fc.assert(
+      fc.property(moves, (list) => {
+        let known: readonly Span[] = [];
+        for (const [start, length, reads] of list) {
+          const tally: Tally = new Tally(start, start + length, false, known);
+          for (let left = reads; left > 0 && tally.missing > 0; left -= 1) {
+            const { from, to } = tally.nextRange()!;
+            const end = Math.min(to, from + 500);
+            tally.add([from, end, eventsBefore(end) - eventsBefore(from)]);
+          }
+          const uncounted = eventsBefore(start + length) - eventsBefore(start) - tally.events;
+          expect(uncounted).toBeGreaterThanOrEqual(0);
+          expect(uncounted).toBeLessThanOrEqual(tally.missing);
+          known = tally.spans;
+        }
+      }),
+    );
+  });
+});
