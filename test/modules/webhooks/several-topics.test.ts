@@ -178,6 +178,28 @@ describe('a webhook with several topics', () => {
     expect(performance.now() - begun).toBeGreaterThan(350);
   });
 
+  it('debounces a key in each topic', async () => {
+    await subscribe({ debounce: { seconds: 0.2, maxSeconds: 60 } });
+    await app.publish(one.topic, ['a1', 'a2']);
+    await app.publish(two.topic, ['a11', 'a12']);
+    expect((await receiver.takes(2)).toSorted()).toEqual(['a12', 'a2']);
+    await eventually(
+      () => statusIn(two, 0),
+      (status) => status === 'superseded',
+    );
+  });
+
+  it('counts the events that wait for a limit in all topics', async () => {
+    await subscribe({ ordering: 'none', perKey: { concurrency: null, maxPerSecond: 0.001 } });
+    await app.publish(one.topic, labels('a', 2));
+    await app.publish(two.topic, labels('b', 3));
+    const found = await eventually(
+      () => inspect().stats(page()),
+      (stats) => 'limited' in stats && stats.limited === 3,
+    );
+    expect(found).toMatchObject({ limited: 3 });
+  });
+
   it('gets the events of a topic from its addition to its removal', async () => {
     await subscribe({}, [one]);
     await app.publish(two.topic, labels('b', 4));
