@@ -159,7 +159,8 @@ describe('the portal, in a frame of another site', () => {
   it('takes a customer from no endpoint to a verified delivery, and back', async () => {
     const { page, portal } = await openSaas({
       // The refused URL, and a refresh that meets the deletion.
-      allowErrors: /status of (?:503|4\d\d .*\/endpoints$|404 .*\/attempts)/,
+      allowErrors:
+        /status of (?:503|4\d\d .*\/endpoints$|404 .*\/(?:attempts|deliveries|progress))/,
       prepare: (opened) => opened.context().grantPermissions(['clipboard-read', 'clipboard-write']),
     });
     async function copy(button: string): Promise<string> {
@@ -225,7 +226,7 @@ describe('the portal, in a frame of another site', () => {
     await expectText(portal, 'This endpoint has been paused since');
     await page.getByRole('button', { name: 'Ship a parcel' }).click();
     await press(portal, 'Resume');
-    await expectRows(portal, '204 Delivered', 1);
+    await expectRows(portal, 'Delivered', 1);
     await expectRows(portal, 'parcel.delivered', 0);
     await inspect(portal, 'endpoint');
 
@@ -262,11 +263,11 @@ describe('the portal, in a frame of another site', () => {
     await inspect(portal, 'endpoints');
 
     await follow(portal, 'Deliveries');
-    await expectRows(portal, '500 Failed', 3);
-    await expectRows(portal, 'msg_', 3);
+    await expectRows(portal, 'Given up', 3);
+    await expectRows(portal, 'parcel.', 3);
     await expectText(portal, 'Times in ');
     await inspect(portal, 'deliveries');
-    await portal.getByLabel('Event ID or webhook-id').fill('wanted');
+    await portal.getByLabel('Key, event ID or webhook-id').fill('wanted');
     await expectRows(portal, 'parcel.sent', 1);
     await follow(portal, 'parcel.sent');
     await expectText(portal.getByRole('figure', { name: 'Payload' }), HOSTILE);
@@ -279,7 +280,7 @@ describe('the portal, in a frame of another site', () => {
     await expectText(portal.getByRole('dialog'), '200 Delivered');
     expect(await portal.getByText('is being sent again').count()).toBe(0);
     // The list follows, although it is a search and its row is open.
-    await expectRows(portal, '500 Failed delivered later', 1);
+    await expectRows(portal, 'Delivered', 1);
     await eventually(
       () => millrace.must<{ data: unknown[] }>('GET', `${path}/dead-letters`),
       (letters) => letters.data.length === 2,
@@ -294,21 +295,21 @@ describe('the portal, in a frame of another site', () => {
     await choose(portal, 'Failed since', 'Another time');
     await portal.getByLabel('Date and time').fill('2020-01-01T00:00');
     await press(portal, 'Recover');
-    await expectText(portal, '2 events will be sent again');
+    await expectText(portal, '2 events will be sent');
     await close(portal, 'Done');
-    await expectRows(portal, 'delivered later', 3);
+    await expectRows(portal, 'Delivered', 3);
     await inspect(portal, 'recovered');
-    await choose(portal, 'Result', 'Delivered');
-    await expectRows(portal, '200 Delivered', 3);
-    await expectRows(portal, 'Failed', 0);
+    await choose(portal, 'Status', 'Delivered');
+    await expectRows(portal, 'Delivered', 3);
+    await expectRows(portal, 'Given up', 0);
 
     receiver.respond(() => ({ status: 410 }));
     await publish({});
     await expectText(portal, 'The endpoint responded with 410');
     await inspect(portal, 'disabled');
     receiver.respond(() => ({ status: 200 }));
-    await press(portal, 'Enable');
-    await expectRows(portal, '200 Delivered', 4);
+    await press(portal, 'Enable and send all');
+    await expectRows(portal, 'Delivered', 4);
   });
 
   it('needs no storage, and gets a new link from its host when the session ends', async () => {

@@ -48,6 +48,7 @@ import { AwaitMessages } from './use-cases/await-messages.js';
 import { ExpireAttempts } from './use-cases/attempts/expire-attempts.js';
 import { GetDelivery } from './use-cases/attempts/get-delivery.js';
 import { ListAttempts } from './use-cases/attempts/list-attempts.js';
+import { ListDeliveries } from './use-cases/attempts/list-deliveries.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
 import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
 import { ListAuditEntries } from './use-cases/audit/list-audit-entries.js';
@@ -109,6 +110,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     AwaitMessages,
     ExpireAttempts,
     GetDelivery,
+    ListDeliveries,
     ListAttempts,
     NamesInTopics,
     PeriodStore,

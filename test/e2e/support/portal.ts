@@ -1,7 +1,10 @@
 /** The portal's routes, as a customer and a stranger use them. */
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import type { PortalSessionView } from '#modules/access/http/portal-link.dto.js';
-import type { PortalAttemptPageView } from '#modules/activity/http/portal.dto.js';
+import type {
+  PortalAttemptPageView,
+  PortalDeliveryPageView,
+} from '#modules/activity/http/portal.dto.js';
 import type { EventTypesView } from '#modules/catalog/http/portal.dto.js';
 import type { EndpointView } from '#modules/subscriptions/http/portal-endpoint.dto.js';
 import type { SecretsView } from '#modules/subscriptions/http/secret.dto.js';
@@ -261,8 +264,21 @@ export function describePortal(millrace: () => MillraceClient): void {
         body: { request: { body: expect.stringContaining('early1') }, attempts: [{ error }] },
       });
 
+      const givenUp = 'deliveries?status=given-up&limit=1';
+      const first = (await call<PortalDeliveryPageView>('GET', givenUp)).body;
+      expect(first.data).toMatchObject([{ eventId: 'early1', id: data[1]!.deliveryId }]);
+      await untilMatches(() => call('GET', `${givenUp}&cursor=${first.nextCursor}`), {
+        body: { data: [{ eventId: 'late1' }], nextCursor: null },
+      });
+      await untilMatches(() => call('GET', `${path}/progress`), {
+        body: { waiting: { events: 0, isExact: true }, givenUp: 2 },
+      });
+
       hook.respond(failing());
-      expect((await call('POST', `${path}/recover`, { since })).body).toEqual({ events: 1 });
+      expect((await call('POST', `${path}/recover`, { since })).body).toEqual({
+        events: 1,
+        isExact: true,
+      });
       expect(await hook.takes(1)).toEqual(['late1']);
       expect((await call('POST', `${delivery}/resend`)).body).toEqual({ events: 1 });
       expect(await hook.takes(2)).toEqual(['late1', 'early1']);
@@ -276,6 +292,39 @@ export function describePortal(millrace: () => MillraceClient): void {
       }
       expect((await stranger.call('GET', 'attempts')).body['data']).toEqual([]);
       await stranger.call('DELETE', `endpoints/${own.body.id}`);
+    });
+
+    it('lists and finds the events that wait without an attempt, and no others', async () => {
+      const tenant = uniqueName('cus');
+      const { call } = await openPortal(millrace(), tenant);
+      await publish(tenant, 'before1');
+      const hook = await subscribe(group, {}, { tenant, filter: { exact: { type: 'told' } } });
+      const path = `endpoints/${hook.id}`;
+      hook.respond(() => ({ status: 410 }));
+      await publish(tenant, 'gone1');
+      await untilMatches(() => call('GET', path), { body: { status: 'disabled' } });
+      await publish(uniqueName('other'), 'foreign1');
+      await publish(tenant, 'unwanted1', 'other');
+      await millrace().publish(group, 'payload1', { tenant, type: 'told', id: 'held1' });
+
+      const list = async (query = '') =>
+        (await call<PortalDeliveryPageView>('GET', `deliveries?${query}`)).body;
+      const held = { eventId: 'held1', status: 'waiting', waitsFor: 'activation' };
+      await untilMatches(list, { data: [held, { eventId: 'gone1' }], nextCursor: null });
+      const { data, nextCursor } = await list('limit=1');
+      expect((await list(`cursor=${nextCursor}`)).data).toMatchObject([{ eventId: 'gone1' }]);
+      for (const q of ['held1', data[0]!.messageId])
+        await untilMatches(() => list(`q=${q}`), { data: [held] });
+      for (const query of [
+        'q=payload1',
+        'q=foreign1',
+        'status=delivered',
+        'until=2020-01-01T00:00:00Z',
+      ])
+        expect((await list(query)).data).toEqual([]);
+      await untilMatches(() => call('GET', `${path}/deliveries/${data[0]!.id}`), {
+        body: { ...held, attempts: [], request: { body: expect.stringContaining('payload1') } },
+      });
     });
 
     it('resends an event that waits for its retry', async () => {
@@ -292,6 +341,9 @@ export function describePortal(millrace: () => MillraceClient): void {
         () => call<PortalAttemptPageView>('GET', 'attempts'),
         (answer) => answer.body.data.length === 1,
       );
+      await untilMatches(() => call('GET', 'deliveries?status=retrying'), {
+        body: { data: [{ eventId: 'waits1', nextAttemptAt: expect.any(String) }] },
+      });
       hook.respond(failing());
       await call('POST', `endpoints/${hook.id}/deliveries/${body.data[0]!.deliveryId}/resend`);
       expect(await hook.takes(1)).toEqual(['waits1']);
@@ -315,6 +367,8 @@ export function describePortal(millrace: () => MillraceClient): void {
           ...posts.map((verb) => call('POST', `${path}/${verb}`)),
           call('PATCH', path, { url }),
           call('GET', `attempts?endpoint=${id}`),
+          call('GET', `deliveries?endpoint=${id}`),
+          call('GET', `${path}/progress`),
         ]);
         expect(answers).toMatchObject(answers.map(() => missing));
       }

@@ -2,6 +2,7 @@ import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { ClientGone } from '#common/http/client-gone.decorator.js';
+import { pick } from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
 import * as sample from '#kafka/contracts/samples.js';
@@ -12,19 +13,33 @@ import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
 import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
 import { GetDelivery } from '../use-cases/attempts/get-delivery.js';
 import { ListAttempts } from '../use-cases/attempts/list-attempts.js';
+import { ListDeliveries } from '../use-cases/attempts/list-deliveries.js';
 import { attemptExample, filterOf } from './attempt.dto.js';
 import {
   attemptFacts,
   eventNames,
+  listedDeliverySchema,
   portalAttemptPageSchema,
   PortalAttemptsQuery,
+  PortalDeliveriesQuery,
+  portalDeliveryPageSchema,
   portalDeliverySchema,
   type PortalAttemptPageView,
+  type PortalDeliveryPageView,
   type PortalDeliveryView,
 } from './portal.dto.js';
+import { timeOf } from './time-range.js';
 
 const facts = attemptFacts(attemptExample);
 const names = { endpoint: `sub-${sample.uid}`, ...eventNames(attemptExample) };
+const example = {
+  id: 'v1.…',
+  ...names,
+  key: 'order-1042',
+  status: 'retrying',
+  waitsFor: 'turn',
+  nextAttemptAt: sample.at,
+};
 
 /** A customer's deliveries. */
 @ApiTags('portal')
@@ -33,10 +48,39 @@ const names = { endpoint: `sub-${sample.uid}`, ...eventNames(attemptExample) };
 export class PortalDeliveriesController {
   constructor(
     private readonly listAttempts: ListAttempts,
+    private readonly listDeliveries: ListDeliveries,
     private readonly getDelivery: GetDelivery,
     private readonly quotas: Quotas,
     private readonly ids: OpaqueIds,
   ) {}
+
+  @Get('deliveries')
+  @PortalRoute()
+  @Explain({
+    summary: "List a customer's events",
+    description:
+      'Returns up to 50 events, newest first, with a row for each endpoint that wants them. The statuses `retrying` and `given-up` without a search come by endpoint instead.',
+    response: { ...sample.page({ ...example, at: sample.at }), isPartial: false },
+  })
+  @ApiResponse({ status: 200, schema: portalDeliveryPageSchema })
+  async deliveries(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Query() query: PortalDeliveriesQuery,
+  ): Promise<PortalDeliveryPageView> {
+    const cursor = query.cursor === undefined ? undefined : this.ids.openCursor(query.cursor);
+    const selected = { ...query, cursor, from: timeOf(query, 'since'), to: timeOf(query, 'until') };
+    const { data, nextCursor, isPartial } = await this.quotas.scan(holderOf(principal), gone, () =>
+      this.listDeliveries.execute(principal, selected),
+    );
+    return {
+      data: data.map((each) =>
+        pick(listedDeliverySchema, { ...each, id: this.ids.deliveryId(each.endpoint, each) }),
+      ),
+      nextCursor: nextCursor && this.ids.hideCursor(nextCursor),
+      isPartial,
+    };
+  }
 
   @Get('attempts')
   @PortalRoute()
@@ -76,7 +120,7 @@ export class PortalDeliveriesController {
   @Explain({
     summary: "Read a customer's delivery",
     description: 'Returns the request that carries its event, and its attempts.',
-    response: { id: 'v1.…', ...names, expired: true, request: null, attempts: [facts] },
+    response: { ...example, expired: true, request: null, attempts: [facts] },
   })
   @ApiResponse({ status: 200, schema: portalDeliverySchema })
   async get(
@@ -85,12 +129,16 @@ export class PortalDeliveriesController {
     @Param('id') endpoint: string,
     @Param('deliveryId') id: string,
   ): Promise<PortalDeliveryView> {
-    const { topic, partition, offset } = this.ids.eventOf(endpoint, id);
-    const delivery = await this.quotas.scan(holderOf(principal), gone, () =>
-      this.getDelivery.execute(principal, endpoint, { topic, partition, offset }),
+    const { messageId, ...chosen } = this.ids.eventOf(endpoint, id);
+    const [delivery, status] = await this.quotas.scan(holderOf(principal), gone, () =>
+      Promise.all([
+        this.getDelivery.execute(principal, endpoint, chosen, messageId),
+        this.listDeliveries.statusOf(principal, endpoint, chosen),
+      ]),
     );
+    const key = delivery.event?.partitionkey ?? null;
     const { expired, request, attempts } = delivery;
     const shown = { expired, request, attempts: attempts.map(attemptFacts) };
-    return { id, endpoint, ...eventNames(delivery), ...shown };
+    return { id, endpoint, ...eventNames(delivery), key, ...status, ...shown };
   }
 }

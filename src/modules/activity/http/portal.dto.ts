@@ -1,15 +1,47 @@
 /** Attempts and deliveries as customers see them: without positions, and in their words. */
-import { OptionalText } from '#common/http/fields.js';
+import { PickType } from '@nestjs/swagger';
+
+import { OptionalField, OptionalText } from '#common/http/fields.js';
+import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { rebuiltRequestSchema } from '#kafka/contracts/webhooks.contracts.js';
 import { failureSchema, failureView } from '#shared/auth/portal/failure.dto.js';
 import type { Attempt } from '../domain/attempts/attempt.js';
+import {
+  selectableStatuses,
+  waitReasons,
+  type SelectableStatus,
+} from '../domain/attempts/customer-status.js';
 import { attemptPageSchema, AttemptsQuery } from './attempt.dto.js';
 
 /** The query of `GET /v1/portal/attempts`. */
 export class PortalAttemptsQuery extends AttemptsQuery {
   @OptionalText(64, 'Only the attempts of the endpoint with this id.')
   readonly endpoint?: string;
+}
+
+/** The query of `GET /v1/portal/deliveries`. */
+export class PortalDeliveriesQuery extends PickType(PageQuery, ['limit']) {
+  @OptionalText(12_000, '`nextCursor` of the previous page.')
+  readonly cursor?: string;
+
+  @OptionalText(64, 'Only the events of the endpoint with this id.')
+  readonly endpoint?: string;
+
+  @OptionalField(s.choice(selectableStatuses))
+  readonly status?: SelectableStatus;
+
+  @OptionalText(4_096, "An event's whole id, key or message id.")
+  readonly q?: string;
+
+  @OptionalText(4_096, 'Only events of this type.')
+  readonly type?: string;
+
+  @OptionalText(64, { format: 'date-time', description: 'Only events at or after this time.' })
+  readonly since?: string;
+
+  @OptionalText(64, { format: 'date-time', description: 'Only events before this time.' })
+  readonly until?: string;
 }
 
 const factsSchema = s.named('PortalAttemptFactsView', {
@@ -40,10 +72,35 @@ export const portalAttemptPageSchema = s.named('PortalAttemptPageView', {
 });
 export type PortalAttemptPageView = s.Infer<typeof portalAttemptPageSchema>;
 
-/** One event on its way to one endpoint. */
-export const portalDeliverySchema = s.named('PortalDeliveryView', {
+const deliveryFields = {
   id: s.string(),
   ...names,
+  key: name,
+  status: s.choice([...selectableStatuses, 'skipped', 'unknown']),
+  waitsFor: s.nullable(
+    s.choice(waitReasons),
+    '`recovery`: a test of the failing endpoint must succeed first.',
+  ),
+  nextAttemptAt: s.nullable(s.time()),
+};
+
+/** A delivery in a list. */
+export const listedDeliverySchema = s.named('PortalListedDeliveryView', {
+  ...deliveryFields,
+  at: s.nullable(s.time(), 'When the event was stored. Null: it is no longer kept.'),
+});
+
+/** A page of deliveries. */
+export const portalDeliveryPageSchema = s.named('PortalDeliveryPageView', {
+  data: s.array(listedDeliverySchema),
+  nextCursor: portalAttemptPageSchema.properties.nextCursor,
+  isPartial: s.boolean('Whether some events could not be read, and may be missing.'),
+});
+export type PortalDeliveryPageView = s.Infer<typeof portalDeliveryPageSchema>;
+
+/** One event on its way to one endpoint. */
+export const portalDeliverySchema = s.named('PortalDeliveryView', {
+  ...deliveryFields,
   expired: s.boolean('Whether the event is no longer kept.'),
   request: s.nullable(rebuiltRequestSchema),
   attempts: s.array(factsSchema, 'Oldest first.'),

@@ -7,6 +7,7 @@ import { keysConfig } from '#common/config/keys.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
+import type { PageRequest } from '#kafka/contracts/delivery-requests.js';
 import type { EventPosition, DeliveryStatuses } from '#kafka/contracts/delivery-status.js';
 import { decryptUrl } from '#kafka/contracts/stored-url.js';
 import {
@@ -15,7 +16,11 @@ import {
   type SubscriptionOf,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { rebuildRequest, type RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
+import {
+  rebuildRequest,
+  webhookRequests,
+  type RebuiltRequest,
+} from '#kafka/contracts/webhooks.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 
@@ -64,6 +69,19 @@ export class DeliveryModules {
       this.logger.warn(`A delivery lacks its request: ${error.message}`);
       return null;
     }
+  }
+
+  /**
+   * A page of a webhook's dead letters, or of its events that wait for a retry.
+   * @throws RequestTimedOut, RemoteError
+   */
+  async failedEvents(page: PageRequest, areDead: boolean) {
+    if (areDead) {
+      const { deadLetters, next } = await this.client.request(webhookRequests.deadLetters, page);
+      return { rows: deadLetters, next };
+    }
+    const { waiting, next } = await this.client.request(webhookRequests.waiting, page);
+    return { rows: waiting.filter(({ attempts }) => attempts > 0), next };
   }
 
   private async ask(

@@ -1,6 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { encodingOf } from '#common/events/registry/encoding.js';
 import { EventNotFound, TopicNotFound } from '#common/events/topic.errors.js';
@@ -46,9 +45,15 @@ export class StoredEvents {
     if (record === undefined && principal.tenant === null) return { position, event: null, record };
     const event = record && (await readOnce(this.decoder, record, principal));
     if (record === undefined || event === undefined) throw new EventNotFound();
+    return this.describe({ position, record, event }, principal.tenant);
+  }
+
+  /** Adds the facts that matching needs to an event that was read. */
+  describe({ position, record, event }: LocatedEvent & { record: LogRecord }, tenant: string | null): StoredEvent {
     const plain = fromRecord(record);
+    const { topic } = position;
     const rawEvent = this.decoder.decodes(topic)
-      ? this.decoder.customers.show(principal.tenant, topic, plain)
+      ? this.decoder.customers.show(tenant, topic, plain)
       : undefined;
     const isEncoded = encodingOf(record, plain) !== undefined;
     return { position, event, rawEvent, isEncoded, leaderEpoch: record.leaderEpoch, record };
@@ -59,10 +64,11 @@ export class StoredEvents {
    * @returns undefined if Kafka has lost it, or has another tenant's event there
    * @throws LogUnavailable, RegistryUnavailable
    */
-  async find(position: EventPosition, view: RecordView): Promise<CloudEvent | undefined> {
+  async find(position: EventPosition, view: RecordView): Promise<StoredEvent | undefined> {
     try {
       const record = await this.recordAt(position);
-      return record && (await readOnce(this.decoder, record, view));
+      const event = record && (await readOnce(this.decoder, record, view));
+      return record && event && this.describe({ position, record, event }, view.tenant);
     } catch (error) {
       if (error instanceof EventNotFound || error instanceof LogTopicGone) return undefined;
       throw error;

@@ -1,7 +1,8 @@
-import { Body, Controller, HttpCode, Param, Post } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { undeliveredSchema, type Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import {
@@ -24,11 +25,12 @@ import {
   sinceOf,
   type SendingView,
 } from './portal-endpoint.dto.js';
+import { progressSchema, progressView, type ProgressView } from './portal-progress.dto.js';
 import { secretsSchema, type SecretsView } from './secret.dto.js';
 
 const secrets = { secrets: [{ secret: 'whsec_…', expiresAt: null }] };
 
-/** A customer's actions on an endpoint. All use POST, so a read-only token cannot call them. */
+/** An endpoint's progress and actions. Actions use POST, so a read-only token cannot call them. */
 @ApiTags('portal')
 @PathExamples({ id: endpointExample.id, deliveryId: 'v1.…' })
 @Controller('portal/endpoints/:id')
@@ -39,6 +41,27 @@ export class PortalActionsController {
     private readonly sendAgain: SendAgain,
     private readonly ids: OpaqueIds,
   ) {}
+
+  @Get('progress')
+  @PortalRoute()
+  @Explain({
+    summary: "Read an endpoint's progress",
+    description: 'Counts the events that it has not got, and gives the cause and the next attempt.',
+    response: {
+      waiting: { events: 12, isExact: true },
+      givenUp: 0,
+      nextAttemptAt: sample.at,
+      failingSince: sample.at,
+      lastFailure: { message: 'The endpoint did not respond in time.', responseStatus: null },
+    },
+  })
+  @ApiResponse({ status: 200, schema: progressSchema })
+  async progress(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+  ): Promise<ProgressView> {
+    return progressView(await this.sendAgain.outstanding(principal, id));
+  }
 
   @Post('secret/reveal')
   @HttpCode(200)
@@ -114,16 +137,16 @@ export class PortalActionsController {
   @Explain({
     summary: 'Recover failed deliveries',
     description:
-      'Sends the events again that were given up since a time, and retries all that wait.',
+      'Sends the events again that were given up since a time, and retries all that wait. It counts both.',
     request: { since: sample.at },
-    response: { events: 12 },
+    response: { events: 12, isExact: true },
   })
-  @ApiResponse({ status: 202, schema: sendingSchema })
-  async recover(
+  @ApiResponse({ status: 202, schema: undeliveredSchema })
+  recover(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Body() body: RecoverBody,
-  ): Promise<SendingView> {
-    return { events: await this.sendAgain.failedSince(principal, id, sinceOf(body)) };
+  ): Promise<Undelivered> {
+    return this.sendAgain.failedSince(principal, id, sinceOf(body));
   }
 }

@@ -134,7 +134,7 @@ export const endpointPageSchema = s.named('PortalEndpointPageView', {
 });
 export type EndpointPageView = s.Infer<typeof endpointPageSchema>;
 
-/** The result of a resend or a recovery. */
+/** The result of a resend. */
 export const sendingSchema = s.named('PortalSendingView', {
   events: s.integer('How many will be sent.'),
 });

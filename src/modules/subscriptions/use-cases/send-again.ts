@@ -1,18 +1,23 @@
 import { Injectable } from '@nestjs/common';
 
+import type { Counted, DeliveryStats } from '#kafka/contracts/delivery-requests.js';
+import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { AttemptedEvent } from '#shared/auth/portal/opaque-ids.js';
 import { AskDelivery } from './ask-delivery.js';
 
 /**
  * Sends events again for a customer, who does not know whether they wait for a retry, are dead
- * letters or were delivered. Both methods return the number of events.
+ * letters or were delivered.
  */
 @Injectable()
 export class SendAgain {
   constructor(private readonly askDelivery: AskDelivery) {}
 
-  /** @throws EventNotFound, and the errors of AskDelivery */
+  /**
+   * @returns the number of events that it sends
+   * @throws EventNotFound, and the errors of AskDelivery
+   */
   async one(principal: Principal, id: string, event: AttemptedEvent): Promise<number> {
     const { messageId, ...position } = event;
     const resent = await this.askDelivery.start(principal, id, 'resend', { events: [position] });
@@ -24,13 +29,21 @@ export class SendAgain {
 
   /**
    * Retries all events that wait, and redrives those that were given up since a time.
+   * @returns all events that will be sent, also those that have had no attempt
    * @throws the errors of AskDelivery
    */
-  async failedSince(principal: Principal, id: string, since: Date): Promise<number> {
+  async failedSince(principal: Principal, id: string, since: Date): Promise<Undelivered> {
     // First, because it would count the redriven events again.
-    const retried = await this.askDelivery.start(principal, id, 'retry', { messageIds: null });
+    const { undelivered } = await this.outstanding(principal, id);
+    await this.askDelivery.start(principal, id, 'retry', { messageIds: null });
     const letters = { ids: null, filter: null, deadSince: since.toISOString() };
     const redriven = await this.askDelivery.start(principal, id, 'redrive', letters);
-    return retried.total + redriven.total;
+    return { ...undelivered, events: undelivered.events + redriven.total };
+  }
+
+  /** The stats of a customer's webhook, which count what it has not got. @throws the errors of AskDelivery */
+  async outstanding(principal: Principal, id: string): Promise<Counted<DeliveryStats>> {
+    const stats = await this.askDelivery.execute(principal, id, 'stats', { ownEventsOnly: true });
+    return stats as Counted<DeliveryStats>;
   }
 }

@@ -124,7 +124,7 @@ class PreparedWebhook implements DeliveryTarget {
   readonly causeOf = causeOf;
   readonly policy: PushPolicy;
   readonly batches: BatchTarget | undefined;
-  private readonly url: string = '';
+  readonly url: string = '';
   private readonly secrets: readonly DecryptedSecret[] = [];
   private readonly headers: Readonly<Record<string, string>> = {};
   private readonly credentials: WebhookCredentials | undefined;

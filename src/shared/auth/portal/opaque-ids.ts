@@ -54,7 +54,8 @@ export class OpaqueIds {
   }
 
   hideCursor(cursor: string): string {
-    return this.cipher.encrypt(cursor.padEnd(CURSOR_LENGTH), 'cursor');
+    const length = Math.ceil(cursor.length / CURSOR_LENGTH) * CURSOR_LENGTH;
+    return this.cipher.encrypt(cursor.padEnd(length), 'cursor');
   }
 
   /** @throws CursorInvalid */

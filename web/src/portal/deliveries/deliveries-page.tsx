@@ -5,7 +5,7 @@ import { DeliveryList } from './delivery-list';
 export function DeliveriesPage() {
   return (
     <>
-      <PageHeader title="Deliveries" description="Every attempt to send an event to you." />
+      <PageHeader title="Deliveries" description="Your events, and whether they have arrived." />
       <DeliveryList />
     </>
   );

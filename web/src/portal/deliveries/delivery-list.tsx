@@ -12,63 +12,48 @@ import {
 } from '../../components/portable';
 import { useDebounced } from '../../hooks/use-debounced';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
+import { fromLocalInput } from '../../lib/format';
 import { useCatalogue } from '../catalogue/queries';
 import { titleOf, useEndpoints } from '../endpoints/queries';
 import { hrefWith, setParams, useRoute } from '../route';
 import { DeliveryPanel } from './delivery-panel';
-import { Outcome } from './outcome';
-import { useAttempts, useExpectsAttempts, type Attempt, type Filter } from './queries';
-
-const STATUSES = { '': 'Any', delivered: 'Delivered', failed: 'Failed' };
+import { DeliveryStatus, NextStep } from './outcome';
+import {
+  STATUSES,
+  useDeliveries,
+  useExpectsAttempts,
+  type Filter,
+  type ListedDelivery,
+} from './queries';
 
 const ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-const keyOf = ({ endpoint, deliveryId, at }: Attempt) => `${endpoint}/${deliveryId}/${at}`;
-
-/** Whether an attempt has failed, and one of `rows` has delivered its event since. */
-const wasDeliveredLater = (
-  { status, endpoint, deliveryId, at }: Attempt,
-  rows: readonly Attempt[],
-) =>
-  status === 'failed' &&
-  rows.some(
-    (row) =>
-      row.status === 'delivered' &&
-      row.endpoint === endpoint &&
-      row.deliveryId === deliveryId &&
-      row.at > at,
-  );
+const keyOf = ({ id }: ListedDelivery) => id;
 
 /** Without `names`, the list is of one endpoint. */
-function columnsOf(rows: readonly Attempt[], names?: Record<string, string>): Column<Attempt>[] {
-  const columns: (Column<Attempt> | undefined)[] = [
+function columnsOf(names?: Record<string, string>): Column<ListedDelivery>[] {
+  const columns: (Column<ListedDelivery> | undefined)[] = [
     {
       header: 'Event',
-      cell: ({ endpoint, deliveryId, type }) => (
+      cell: ({ endpoint, id, type }) => (
         <a
           className="event-type"
           title={type ?? undefined}
-          href={hrefWith({ to: endpoint, delivery: deliveryId })}
+          href={hrefWith({ to: endpoint, delivery: id })}
         >
           {type ?? 'Event'}
         </a>
       ),
     },
-    {
-      header: 'Result',
-      cell: (attempt) => (
-        <>
-          <Outcome attempt={attempt} />{' '}
-          {wasDeliveredLater(attempt, rows) && <span className="muted">delivered later</span>}
-        </>
-      ),
-    },
-    { header: 'Attempt', cell: ({ manual, number }) => (manual ? 'Resent' : (number ?? '–')) },
-    {
-      header: 'webhook-id',
+    { header: 'Status', cell: (delivery) => <DeliveryStatus {...delivery} /> },
+    { header: 'Key', wide: true, cell: ({ key }) => <span className="mono">{key ?? '–'}</span> },
+    names && {
+      header: 'Event ID',
       wide: true,
-      cell: ({ messageId }) => <span className="mono muted">{messageId ?? '–'}</span>,
+      secondary: true,
+      cell: ({ eventId }) => <span className="mono muted">{eventId}</span>,
     },
+    { header: 'Next attempt', cell: (delivery) => <NextStep {...delivery} /> },
     names && {
       header: 'Endpoint',
       cell: ({ endpoint }) => <span className="endpoint-cell">{names[endpoint] ?? endpoint}</span>,
@@ -90,56 +75,80 @@ function Filters({ names, children }: { names?: Record<string, string>; children
       onChange={(value) => setParams({ [param]: value })}
     />
   );
+  const time = (label: string, param: string) => (
+    <label className="cell-row muted small">
+      {label}
+      <input
+        type="datetime-local"
+        value={params[param] ?? ''}
+        onChange={({ target }) => setParams({ [param]: target.value })}
+      />
+    </label>
+  );
   return (
     <div className="toolbar">
       <SearchInput
-        label="Event ID or webhook-id"
-        placeholder="Event ID or webhook-id"
+        label="Key, event ID or webhook-id"
+        placeholder="Key, event ID or webhook-id"
         value={params['id'] ?? ''}
         onChange={(id) => setParams({ id })}
       />
-      {select('Result', 'status', STATUSES)}
+      {select('Status', 'status', STATUSES)}
       {types.length > 0 && select('Type', 'type', Object.fromEntries(types))}
       {names && select('Endpoint', 'endpoint', names)}
+      {time('From', 'since')}
+      {time('Until', 'until')}
       {children}
     </div>
   );
 }
 
 function Nothing({ filtered, more }: { filtered: boolean; more: boolean }) {
-  if (filtered)
+  if (filtered || more)
     return (
       <Empty icon="search" title={more ? 'No match so far' : 'No delivery matches'}>
-        {more ? 'Older deliveries may match.' : 'An ID must match exactly.'}
+        {more ? 'Older deliveries may match.' : 'A key or an ID must match exactly.'}
       </Empty>
     );
   return (
     <Empty icon="send" title="No recent deliveries">
-      An event appears here some seconds after it was sent.
+      An event appears here some seconds after it has happened.
     </Empty>
   );
 }
 
-/** The attempts to one endpoint or to all, with their filters. A row opens its delivery. */
+/** The events for one endpoint or to all, with their filters. A row opens its delivery. */
 export function DeliveryList({ endpoint }: { endpoint?: string }) {
   const { params } = useRoute();
   const { status, type, to, delivery } = params;
-  const id = useDebounced(params['id']?.trim());
-  const filter: Filter = { endpoint: endpoint ?? params['endpoint'], status, type, id };
-  const attempts = useAttempts(filter);
+  const q = useDebounced(params['id']?.trim());
+  const since = fromLocalInput(useDebounced(params['since']) ?? '');
+  const until = fromLocalInput(useDebounced(params['until']) ?? '');
+  const filter: Filter = {
+    endpoint: endpoint ?? params['endpoint'],
+    status,
+    type,
+    q,
+    since,
+    until,
+  };
+  const deliveries = useDeliveries(filter);
   const all = useEndpoints().data?.all ?? [];
   const names = endpoint
     ? undefined
     : Object.fromEntries(all.map((each) => [each.id, titleOf(each)]));
-  const latest = attempts.data?.pages.flatMap(({ data }) => data) ?? [];
-  const completeSince = attempts.data?.pages[0]?.completeSince;
-  const view = JSON.stringify([filter, attempts.isPlaceholderData, attempts.data?.pages.length]);
+  const latest = deliveries.data?.pages.flatMap(({ data }) => data) ?? [];
+  const isPartial = deliveries.data?.pages.some((page) => page.isPartial);
+  const view = JSON.stringify([
+    filter,
+    deliveries.isPlaceholderData,
+    deliveries.data?.pages.length,
+  ]);
   const { rows, changed, update } = useSteadyRows(latest, keyOf, view);
   const [focused, setFocused] = useState(false);
   // The rows stay in place while the customer works with one, unless they wait for new ones.
   const follows = useExpectsAttempts() || !(delivery || focused);
   if (changed && follows) update();
-  const selected = rows.find((row) => row.endpoint === to && row.deliveryId === delivery);
   return (
     <div className="stack">
       <Panel title={endpoint && 'Deliveries'}>
@@ -151,7 +160,7 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
             </Button>
           )}
         </Filters>
-        <Loaded query={attempts} what="the deliveries">
+        <Loaded query={deliveries} what="the deliveries">
           {() => (
             <div
               role="presentation"
@@ -160,27 +169,28 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
             >
               <Table
                 label="Deliveries"
-                columns={columnsOf(rows, names)}
+                columns={columnsOf(names)}
                 rows={rows}
                 rowKey={keyOf}
-                selectedKey={selected && keyOf(selected)}
+                selectedKey={delivery}
                 empty={
-                  <Nothing filtered={Boolean(status || type || id)} more={attempts.hasNextPage} />
+                  <Nothing
+                    filtered={Boolean(status || type || q || since || until)}
+                    more={deliveries.hasNextPage}
+                  />
                 }
               />
             </div>
           )}
         </Loaded>
       </Panel>
-      {completeSince && (
-        <p className="muted small">
-          Deliveries before <Time value={completeSince} /> may be missing from this list.
-        </p>
+      {isPartial && (
+        <p className="muted small">Some events cannot be read now, and may be missing here.</p>
       )}
-      {attempts.hasNextPage && (
+      {deliveries.hasNextPage && (
         <div className="row">
-          <Button busy={attempts.isFetchingNextPage} onClick={() => attempts.fetchNextPage()}>
-            Show older
+          <Button busy={deliveries.isFetchingNextPage} onClick={() => deliveries.fetchNextPage()}>
+            Show more
           </Button>
         </div>
       )}

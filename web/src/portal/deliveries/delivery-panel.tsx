@@ -1,7 +1,6 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import {
   Button,
-  Chip,
   Facts,
   Failure,
   Icon,
@@ -20,18 +19,13 @@ import { REFRESH_MS, titleOf, useEndpoints } from '../endpoints/queries';
 import { isStopped } from '../endpoints/status';
 import { hrefOf } from '../route';
 import { api, useSession } from '../session';
-import { Outcome } from './outcome';
+import { DeliveryStatus, NextStep, Outcome } from './outcome';
 import { expectAttempts, type Delivery } from './queries';
 
 type Request = NonNullable<Delivery['request']>;
 type Tried = Delivery['attempts'][number];
 
 const isJson = (text: string) => readJson(text).value !== undefined;
-
-function Status({ last }: { last: Tried }) {
-  if (last.status === 'delivered') return <Chip tone="good">Delivered</Chip>;
-  return last.final ? <Chip tone="bad">Failed</Chip> : <Chip tone="warn">Will be retried</Chip>;
-}
 
 function Payload({ body, bodyEncoding, bodyBytes, bodyTruncated }: Request) {
   return (
@@ -94,7 +88,8 @@ function Details({ expired, request, attempts }: Delivery) {
         )}
       </Section>
       <Section title="Attempts">
-        <div className="attempts">
+        {attempts.length === 0 && <p className="muted">No attempt is recorded.</p>}
+        <div className="attempts" hidden={attempts.length === 0}>
           {attempts.toReversed().map((attempt, index) => (
             <AttemptItem
               key={attempt.at}
@@ -132,10 +127,11 @@ export function DeliveryPanel({
   return (
     <SidePanel
       title={delivery?.type ?? 'Delivery'}
-      badges={last && <Status last={last} />}
+      badges={delivery && <DeliveryStatus {...delivery} />}
       actions={
         !readOnly &&
-        delivery?.expired === false && (
+        delivery?.expired === false &&
+        delivery.status !== 'waiting' && (
           <Button icon="replay" busy={resend.isPending} onClick={() => resend.mutate(last?.at)}>
             Resend
           </Button>
@@ -166,6 +162,8 @@ export function DeliveryPanel({
                     <Outcome attempt={last} /> {last.error?.message}
                   </>
                 ),
+                'Next attempt': found.waitsFor && <NextStep {...found} />,
+                Key: found.key,
                 'Event ID': found.eventId && <Id value={found.eventId} label="Copy the event ID" />,
                 'webhook-id': found.messageId && (
                   <Id value={found.messageId} label="Copy the webhook-id" />

@@ -1,5 +1,6 @@
-import { Chip } from '../../components/portable';
-import type { Delivery } from './queries';
+import { useEffect, useState } from 'react';
+import { Chip, Time, type Tone } from '../../components/portable';
+import type { Delivery, ListedDelivery } from './queries';
 
 /** The result of an attempt, with the endpoint's HTTP status. */
 export function Outcome({ attempt }: { attempt: Delivery['attempts'][number] }) {
@@ -9,4 +10,49 @@ export function Outcome({ attempt }: { attempt: Delivery['attempts'][number] }) 
       {responseStatus} {status === 'delivered' ? 'Delivered' : 'Failed'}
     </Chip>
   );
+}
+
+const STATUSES: Record<ListedDelivery['status'], [Tone, string, string?]> = {
+  delivered: ['good', 'Delivered'],
+  waiting: ['neutral', 'Waiting'],
+  retrying: ['warn', 'Retrying'],
+  'given-up': ['bad', 'Given up'],
+  skipped: ['neutral', 'Skipped', 'It was replaced, removed or too old, and will not be sent.'],
+  unknown: ['neutral', 'Unknown'],
+};
+
+/** What has become of an event. */
+export function DeliveryStatus({ status }: Pick<ListedDelivery, 'status'>) {
+  const [tone, word, meaning] = STATUSES[status];
+  return (
+    <Chip tone={tone} title={meaning}>
+      {word}
+    </Chip>
+  );
+}
+
+/** Counts down to an attempt. It never shows a time in the past. */
+export function NextAttempt({ at }: { at: string }) {
+  const [now, setNow] = useState(Date.now);
+  useEffect(() => {
+    const timer = setInterval(() => setNow(Date.now()), 1000);
+    return () => clearInterval(timer);
+  }, []);
+  return Date.parse(at) > now + 1000 ? <Time value={at} relative /> : 'now';
+}
+
+const WAITS_FOR = {
+  activation: 'When the endpoint is active',
+  recovery: 'When the endpoint works',
+  'earlier-event': 'After an earlier event',
+  turn: 'Soon',
+};
+
+/** When an event is sent, or what it waits for. */
+export function NextStep({
+  nextAttemptAt,
+  waitsFor,
+}: Pick<ListedDelivery, 'nextAttemptAt' | 'waitsFor'>) {
+  if (nextAttemptAt) return <NextAttempt at={nextAttemptAt} />;
+  return <span className="muted">{waitsFor ? WAITS_FOR[waitsFor] : '–'}</span>;
 }

@@ -10,30 +10,46 @@ export type Attempt = AttemptPage['data'][number];
 /** One event on its way to one endpoint. */
 export type Delivery = ResponseOf<'GET', '/v1/portal/endpoints/{id}/deliveries/{deliveryId}'>;
 
-/** Selects attempts. Empty values select all. */
+/** A delivery in a list. */
+export type ListedDelivery = ResponseOf<'GET', '/v1/portal/deliveries'>['data'][number];
+
+/** The statuses that a filter can select, with their names. */
+export const STATUSES = {
+  delivered: 'Delivered',
+  waiting: 'Waiting',
+  retrying: 'Retrying',
+  'given-up': 'Given up',
+};
+
+/** Selects deliveries. Empty values select all. */
 export interface Filter {
   readonly endpoint?: string;
   readonly status?: string;
   readonly type?: string;
-  /** An event's id, or its `webhook-id`. */
-  readonly id?: string;
+  /** An event's id, key or `webhook-id`. */
+  readonly q?: string;
+  readonly since?: string;
+  readonly until?: string;
 }
 
 const PAGE_SIZE = 25;
-const MESSAGE_ID = /^msg_[a-z2-7]{26}$/;
-/** A search reads a limited part of the log with each request, and may find nothing in it. */
+/** A request reads a limited part of the log, and may find nothing in it. */
 const REQUESTS_PER_SEARCH = 10;
+/** A list spends at most about a tenth of its time on refreshing. */
+const REST_FACTOR = 10;
 
-async function readPage({ id = '', status, ...filter }: Filter, from: string) {
+async function readPage({ status = '', ...filter }: Filter, from: string, signal: AbortSignal) {
+  const startedAt = performance.now();
   const query = {
     ...filter,
-    status: (['delivered', 'failed'] as const).find((each) => each === status),
-    [MESSAGE_ID.test(id) ? 'messageId' : 'eventId']: id,
+    status: status in STATUSES ? (status as keyof typeof STATUSES) : undefined,
     limit: PAGE_SIZE,
   };
   for (let cursor = from, requests = 1; ; requests += 1) {
-    const page = await api('GET', '/v1/portal/attempts', { query: { ...query, cursor } });
-    if (page.data.length > 0 || !page.nextCursor || requests === REQUESTS_PER_SEARCH) return page;
+    signal.throwIfAborted();
+    const page = await api('GET', '/v1/portal/deliveries', { query: { ...query, cursor } });
+    if (page.data.length > 0 || !page.nextCursor || requests === REQUESTS_PER_SEARCH)
+      return { ...page, tookMs: performance.now() - startedAt };
     cursor = page.nextCursor;
   }
 }
@@ -53,19 +69,19 @@ export function expectAttempts(): void {
 /** Whether the customer has just asked for new attempts. */
 export const useExpectsAttempts = (): boolean => useStore(expecting);
 
-/** Attempts, newest first. A search or a longer list refreshes only after `expectAttempts`. */
-export function useAttempts(filter: Filter) {
+/** Deliveries. A list that takes long to read refreshes less often, except after `expectAttempts`. */
+export function useDeliveries(filter: Filter) {
   const expected = useExpectsAttempts();
   return useInfiniteQuery({
-    queryKey: ['attempts', filter],
-    queryFn: ({ pageParam }) => readPage(filter, pageParam),
+    queryKey: ['deliveries', filter],
+    queryFn: ({ pageParam, signal }) => readPage(filter, pageParam, signal),
     initialPageParam: '',
     getNextPageParam: ({ nextCursor }) => nextCursor,
     placeholderData: keepPreviousData,
     gcTime: 0,
     refetchInterval({ state }) {
-      const isCheap = !filter.id && !filter.type && (state.data?.pages.length ?? 0) <= 1;
-      return (isCheap || expected) && REFRESH_MS;
+      const tookMs = state.data?.pages.reduce((sum, page) => sum + page.tookMs, 0) ?? 0;
+      return Math.max(REFRESH_MS, expected ? 0 : tookMs * REST_FACTOR);
     },
   });
 }

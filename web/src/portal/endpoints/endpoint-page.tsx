@@ -1,5 +1,4 @@
 import { useMutation } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
 import {
   Button,
   Confirm,
@@ -10,13 +9,11 @@ import {
   Id,
   Loaded,
   Menu,
-  Notice,
   PageHeader,
   Panel,
   Time,
   type Closable,
 } from '../../components/portable';
-import { formatZonedTime } from '../../lib/format';
 import { DeliveryList } from '../deliveries/delivery-list';
 import { isPattern } from '../model/type-patterns';
 import { hrefOf, navigate } from '../route';
@@ -28,6 +25,7 @@ import { RecoverDialog } from './recover-dialog';
 import { SecretPanel } from './secret-panel';
 import { eventsOf, isStopped, StatusChip } from './status';
 import { TestDialog } from './test-dialog';
+import { Trouble } from './trouble';
 
 const CRUMBS = <a href={hrefOf('/')}>Endpoints</a>;
 
@@ -56,26 +54,6 @@ function DeleteDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) 
         wait for it are lost. To stop it for a while, pause it instead.
       </p>
     </Confirm>
-  );
-}
-
-const TROUBLES = {
-  failing: ['warn', 'Open a delivery to see the response.'],
-  paused: ['info', 'New events wait for a limited time, and are sent when you resume it.'],
-  // The advice depends on the reason, so the server's message has it.
-  disabled: ['bad', ''],
-} as const;
-
-/** Says why an endpoint gets no events, and what to do. */
-function Trouble({ endpoint, action }: { endpoint: Endpoint; action: ReactNode }) {
-  const { status, statusSince, statusMessage } = endpoint;
-  if (status === 'active') return null;
-  const [tone, advice] = TROUBLES[status];
-  const title = `This endpoint has been ${status} since ${formatZonedTime(statusSince)}.`;
-  return (
-    <Notice tone={tone} title={title} action={action}>
-      {statusMessage} {advice}
-    </Notice>
   );
 }
 
@@ -112,12 +90,11 @@ function Details({ endpoint }: { endpoint: Endpoint }) {
 }
 
 function Found({ endpoint }: { endpoint: Endpoint }) {
-  const { id, url, status } = endpoint;
+  const { id, url } = endpoint;
   const { readOnly } = useSession();
   const showChange = useShowChange();
-  const toggle = useMutation({
-    mutationFn: (action: 'pause' | 'resume') =>
-      api('POST', `/v1/portal/endpoints/{id}/${action}`, { params: { id } }),
+  const pause = useMutation({
+    mutationFn: () => api('POST', '/v1/portal/endpoints/{id}/pause', { params: { id } }),
     onSuccess: (changed) => showChange(id, changed),
   });
   const actions = !readOnly && (
@@ -146,7 +123,7 @@ function Found({ endpoint }: { endpoint: Endpoint }) {
           !isStopped(endpoint) && {
             label: 'Pause',
             icon: 'pause',
-            onAction: () => toggle.mutate('pause'),
+            onAction: () => pause.mutate(),
           },
           {
             label: 'Delete',
@@ -158,11 +135,6 @@ function Found({ endpoint }: { endpoint: Endpoint }) {
       />
     </>
   );
-  const resume = !readOnly && isStopped(endpoint) && (
-    <Button icon="play" busy={toggle.isPending} onClick={() => toggle.mutate('resume')}>
-      {status === 'paused' ? 'Resume' : 'Enable'}
-    </Button>
-  );
   return (
     <>
       <PageHeader
@@ -172,8 +144,8 @@ function Found({ endpoint }: { endpoint: Endpoint }) {
         description={<Id value={url} label="Copy the URL" />}
         actions={actions}
       />
-      <Failure error={toggle.error} />
-      <Trouble endpoint={endpoint} action={resume} />
+      <Failure error={pause.error} />
+      <Trouble endpoint={endpoint} />
       <Figures id={id} />
       <div className="with-aside">
         <div className="endpoint-aside">

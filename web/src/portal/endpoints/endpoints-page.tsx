@@ -13,12 +13,13 @@ import { plural } from '../../lib/format';
 import { hrefOf } from '../route';
 import { useSession } from '../session';
 import { EndpointDialog } from './endpoint-dialog';
-import { LastAttempt, RecentAttempts } from './figures';
+import { LastAttempt, RecentAttempts, Waiting } from './figures';
 import { shortTitleOf, useEndpoints, type Endpoint } from './queries';
 import { eventsOf, StatusChip } from './status';
 
-/** Each row asks for its own attempts. */
+/** Each row asks for its own attempts and progress. */
 const ROWS_AT_ONCE = 25;
+const ROW_REFRESH_MS = 15_000;
 
 const COLUMNS: Column<Endpoint>[] = [
   {
@@ -34,6 +35,7 @@ const COLUMNS: Column<Endpoint>[] = [
     ),
   },
   { header: 'Status', cell: (endpoint) => <StatusChip endpoint={endpoint} /> },
+  { header: 'Waiting', cell: ({ id }) => <Waiting id={id} refreshMs={ROW_REFRESH_MS} /> },
   { header: 'Listens to', cell: eventsOf },
   { header: 'Recent attempts', secondary: true, cell: ({ id }) => <RecentAttempts id={id} /> },
   { header: 'Last attempt', numeric: true, cell: ({ id }) => <LastAttempt id={id} /> },

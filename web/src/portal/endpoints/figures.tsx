@@ -1,9 +1,10 @@
 import { useQuery } from '@tanstack/react-query';
 import { Sparkline, Stat, Stats, Time } from '../../components/portable';
-import { formatSeconds, formatShare, plural } from '../../lib/format';
+import { formatCount, formatSeconds, formatShare, plural } from '../../lib/format';
 import type { Attempt } from '../deliveries/queries';
+import { hrefOf } from '../route';
 import { api } from '../session';
-import { REFRESH_MS } from './queries';
+import { REFRESH_MS, useProgress } from './queries';
 
 const BARS = 20;
 const SAMPLE = 100;
@@ -45,9 +46,18 @@ export function LastAttempt({ id }: { id: string }) {
   return <Time value={useLastAttempts(id, BARS).data?.[0]?.at} relative />;
 }
 
-/** The success rate and the response time of an endpoint's last attempts. */
+/** The number of events that wait for an endpoint. It keeps the endpoint's progress fresh. */
+export function Waiting({ id, refreshMs }: { id: string; refreshMs: number }) {
+  const { data, error } = useProgress(id, refreshMs);
+  if (error || !data) return <span className="muted">{error ? 'Not available' : '–'}</span>;
+  return `${data.waiting.isExact ? '' : 'at least '}${formatCount(data.waiting.events)}`;
+}
+
+/** The events that an endpoint has not got, and the results of its last attempts. */
 export function Figures({ id }: { id: string }) {
   const { data: attempts = [] } = useLastAttempts(id, SAMPLE, REFRESH_MS);
+  const givenUp = useProgress(id).data?.givenUp;
+  const givenUpList = hrefOf(`/endpoints/${id}`, { status: 'given-up' });
   const [last] = attempts;
   const delivered = attempts.filter(isDelivered).length;
   const durations = attempts.flatMap(({ durationMs, responseStatus }) =>
@@ -56,6 +66,17 @@ export function Figures({ id }: { id: string }) {
   const median = durations.toSorted((a, b) => a - b)[Math.floor(durations.length / 2)];
   return (
     <Stats>
+      <Stat
+        label="Waiting"
+        value={<Waiting id={id} refreshMs={REFRESH_MS} />}
+        hint="Including retries"
+      />
+      <Stat
+        label="Given up"
+        value={givenUp ? <a href={givenUpList}>{formatCount(givenUp)}</a> : (givenUp ?? '–')}
+        tone={givenUp ? 'bad' : undefined}
+        hint="No retry follows"
+      />
       <Stat
         label="Success rate"
         value={last ? formatShare(delivered / attempts.length) : '–'}

@@ -8,11 +8,11 @@ import {
   TextField,
   type Closable,
 } from '../../components/portable';
-import { fromLocalInput, plural } from '../../lib/format';
+import { fromLocalInput } from '../../lib/format';
 import { expectAttempts } from '../deliveries/queries';
 import { api } from '../session';
 import type { Endpoint } from './queries';
-import { isStopped } from './status';
+import { countOfEvents, isStopped } from './status';
 
 const HOUR_MS = 3_600_000;
 /** By their hours. */
@@ -44,14 +44,13 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
     set(value);
     if (!recover.isPending) recover.reset();
   };
-  const events = recover.data?.events;
-  if (events)
+  const sending = recover.data;
+  if (sending && (sending.events > 0 || !sending.isExact))
     return (
       <Dialog title="Recovery has started" onClose={onClose}>
         <p>
-          {plural(events, 'event')} will be sent again
-          {isStopped(endpoint) && ' when the endpoint is active'}. The new attempts will appear
-          among the deliveries.
+          {countOfEvents(sending, 'event')} will be sent
+          {isStopped(endpoint) && ' when the endpoint is active'}.
         </p>
         <div className="dialog-actions">
           <Button variant="primary" onClick={onClose}>
@@ -71,7 +70,7 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
     >
       <p>
         Events that have used up their retries since this time are sent again. All events that wait
-        for a retry are sent at once.
+        are sent at once.
       </p>
       <SelectField
         label="Failed since"
@@ -90,7 +89,7 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
           onChange={edit(setTime)}
         />
       )}
-      <output className="muted">{events === 0 && 'There was nothing to recover.'}</output>
+      <output className="muted">{sending && 'There was nothing to recover.'}</output>
     </Confirm>
   );
 }

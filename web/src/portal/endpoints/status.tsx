@@ -1,7 +1,7 @@
 import { Chip, type Tone } from '../../components/portable';
-import { plural } from '../../lib/format';
+import { formatCount, plural } from '../../lib/format';
 import { isPattern } from '../model/type-patterns';
-import type { Endpoint } from './queries';
+import { useProgress, type Endpoint, type Progress } from './queries';
 
 const STATUSES: Record<Endpoint['status'], [Tone, string]> = {
   active: ['good', 'Active'],
@@ -10,13 +10,19 @@ const STATUSES: Record<Endpoint['status'], [Tone, string]> = {
   disabled: ['bad', 'Disabled'],
 };
 
-/** An endpoint's status in one word. */
+/** An endpoint's status in one word, and the events that were given up. */
 export function StatusChip({ endpoint }: { endpoint: Endpoint }) {
-  const [tone, word] = STATUSES[endpoint.status];
+  const progress = useProgress(endpoint.id).data;
+  // The progress is newer than the status, which follows a periodic check.
+  const latest = progress?.failingSince ? 'failing' : 'active';
+  const [tone, word] = STATUSES[progress && !isStopped(endpoint) ? latest : endpoint.status];
   return (
-    <Chip tone={tone} title={endpoint.statusMessage ?? undefined}>
-      {word}
-    </Chip>
+    <span className="cell-row">
+      <Chip tone={tone}>{word}</Chip>
+      {progress && progress.givenUp > 0 && (
+        <Chip tone="bad">{formatCount(progress.givenUp)} given up</Chip>
+      )}
+    </span>
   );
 }
 
@@ -32,5 +38,12 @@ export function eventsOf({ eventTypes, customFilter, limited }: Endpoint): strin
 }
 
 /** Whether events wait until the customer resumes or enables the endpoint. */
-export const isStopped = ({ status }: Endpoint): boolean =>
+export const isStopped = ({ status }: Pick<Endpoint, 'status'>): boolean =>
   status === 'paused' || status === 'disabled';
+
+/** Begins a sentence with a count: "At least 3 events wait". */
+export const countOfEvents = (
+  { events, isExact }: Progress['waiting'],
+  one: string,
+  many?: string,
+): string => `${isExact ? '' : 'At least '}${plural(events, one, many)}`;

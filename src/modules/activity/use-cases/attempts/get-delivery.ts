@@ -35,7 +35,8 @@ export class GetDelivery {
   ) {}
 
   /**
-   * Only an attempt proves that the webhook may have the event, so there is no delivery without one.
+   * An attempt or `listedAs` must prove that the webhook may have the event.
+   * @param listedAs the message id with which the portal has listed the event for this webhook
    * @throws SubscriptionForbidden, SubscriptionNotFound, DeliveryNotFound, LogUnavailable,
    *   RegistryUnavailable
    */
@@ -43,15 +44,22 @@ export class GetDelivery {
     principal: Principal,
     id: string,
     { topic: named, ...chosen }: EventInTopic,
+    listedAs?: string | null,
   ): Promise<Delivery> {
     const subscription = requireTopic(await this.subscriptions.require(principal, id), named);
     const { uid, topic, kind } = subscription;
     if (kind !== 'webhook') throw new SubscriptionNotFound(id, 'webhook');
     const position = { topic, topicId: this.subscriptions.topicIdOf(subscription), ...chosen };
     const all = (await this.attempts.ofEvent(position, [uid])).get(uid) ?? [];
-    const newest = all.at(-1);
+    const newest = listedAs
+      ? (all.findLast((each) => each.messageId === listedAs) ?? {
+          type: null,
+          eventId: null,
+          messageId: listedAs,
+        })
+      : all.at(-1);
     if (newest === undefined) throw new DeliveryNotFound(id);
-    const stored = await this.events.find(position, subscription);
+    const stored = (await this.events.find(position, subscription))?.event;
     const event = stored && isEventOf(subscription, newest.messageId, stored) ? stored : null;
     const names = event ? namesOf(event, messageId(topic, event)) : newest;
     return {

@@ -50,6 +50,8 @@ export interface BatchTarget {
 /** The receiver of one version of a subscription, prepared once and used for each event. */
 export interface DeliveryTarget {
   readonly policy: PushPolicy;
+  /** A change of it ends the pause of an open breaker. */
+  readonly url?: string;
   /** Set if the subscription asks for batches. */
   readonly batches?: BatchTarget | undefined;
   readonly causeOf: BatchTarget['causeOf'];

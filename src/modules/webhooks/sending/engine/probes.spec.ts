@@ -119,3 +119,21 @@ it('probes with a new event of one partition before the retries of others', asyn
   await simulation.answer(1, 0).finally(() => simulation.end());
   expect(other.lane.position.isSettled(0)).toBe(true);
 });
+
+it('probes a changed URL at once, despite a Retry-After or a hanging probe', async () => {
+  const simulation = new SubscriberSimulation({ from: 20, to: 20 });
+  simulation.fill(50);
+  const error = { code: 'failed', message: '', status: 503 };
+  await simulation.answer(20, 0, {
+    outcome: 'failed',
+    error,
+    slowDown: true,
+    retryAfterMs: MINUTE,
+  });
+  const open = ['first', 'second', 'third'].map((url) => {
+    simulation.moveTo(url);
+    return simulation.open.length;
+  });
+  simulation.end();
+  expect(open).toEqual([0, 1, 2]);
+});

@@ -113,11 +113,17 @@ export class PushSubscriber extends Subscriber {
 
   override update(state: SubscriptionState): void {
     const { status, since, settings } = this.state;
+    const { url } = this.target;
     const changed = state.status !== status || state.since !== since;
     if (changed) this.gone = false;
     if (changed || state.settings !== settings) this.target = this.services.targets.prepare(state);
     this.limit.setRange(this.policy.inFlight);
     super.update(state);
+    if (this.target.url === url) return;
+    // A probe that still waits for the former URL says nothing about the new one.
+    this.probe = undefined;
+    this.breaker.probeAbandoned();
+    this.retryNow();
   }
 
   /** The breaker allows a probe now, and the receiver's pause ends. */

@@ -41,6 +41,7 @@ export class SubscriberSimulation {
   /** How many partitions the topic has. The subscription has one of them here. */
   partitions: number | undefined = 1;
   private policy: PushPolicy;
+  private url = 'first';
   private offset = 0;
   private sent = 0;
   readonly lane: Lane;
@@ -74,7 +75,7 @@ export class SubscriberSimulation {
       decoder: new SimulatedRegistry(),
       decodingListener: new SimulatedRegistry(),
       targets: {
-        prepare: () => ({ policy: this.policy, deliver, causeOf: () => 'events' }),
+        prepare: () => ({ policy: this.policy, url: this.url, deliver, causeOf: () => 'events' }),
         policyOf: () => this.policy,
       },
       listener: { attempted: ignore, gone: () => Promise.resolve() },
@@ -154,6 +155,12 @@ export class SubscriberSimulation {
   /** A user changes the rate limit. */
   limitTo(maxPerSecond: number | null): void {
     this.policy = { ...this.policy, maxPerSecond };
+    this.subscriber.update({ ...state, settings: {} } as SubscriptionState);
+  }
+
+  /** A user saves the webhook with this URL. */
+  moveTo(url: string): void {
+    this.url = url;
     this.subscriber.update({ ...state, settings: {} } as SubscriptionState);
   }
 

@@ -1,0 +1,207 @@
+import { Inject, Injectable } from '@nestjs/common';
+import pLimit from 'p-limit';
+
+import { groupBy } from '#common/collections/group-by.js';
+import { decodePageCursor, encodePageCursor, type Page } from '#common/collections/paging.js';
+import { isMessageId, messageId } from '#common/events/message-id.js';
+import { recordTime } from '#common/events/record-time.js';
+import { RequestInvalid } from '#common/http/request-errors.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { EventInTopic, EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import { MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
+import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
+import { AttemptLog } from '../../domain/attempts/attempt.js';
+import {
+  customerStatus,
+  type CustomerStatus,
+  type SelectableStatus,
+} from '../../domain/attempts/customer-status.js';
+import { checkedStatus } from '../../domain/fate/checked-status.js';
+import { explainMatch, matchResultOf } from '../../domain/fate/match.js';
+import { subscriptionFate } from '../../domain/fate/subscription-fate.js';
+import { DeliveryModules } from '../../reading/delivery-modules.js';
+import { StoredEvents, type StoredEvent } from '../../reading/stored-events.js';
+import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
+import { SearchEvents, type Hit, type SearchQuery } from '../fate/search-events.js';
+
+/** Each event costs a query in the module `webhooks`, whose checkpoints must not wait for those. */
+const EVENTS_AT_ONCE = 4;
+const MAX_EVENTS = 50;
+
+/** Which deliveries to list. */
+export interface DeliveryQuery extends Pick<
+  SearchQuery,
+  'type' | 'from' | 'to' | 'limit' | 'cursor'
+> {
+  readonly endpoint?: string;
+  readonly status?: SelectableStatus;
+  /** An event's whole id, key or message id. */
+  readonly q?: string;
+}
+
+type Names = Pick<EventSummary, 'type' | 'eventId' | 'messageId' | 'key'>;
+
+/** One event on its way to one endpoint. `at` is null if its topic no longer has it. */
+export interface ListedDelivery extends Names, CustomerStatus, EventInTopic {
+  readonly endpoint: string;
+  readonly at: string | null;
+}
+
+interface Result<Item> extends Page<Item> {
+  /** Whether a part of the log, or a status that the query selects by, could not be read. */
+  readonly isPartial: boolean;
+}
+
+/** An event, and the webhooks that want it, each as it reads the event's topic. */
+interface Candidate {
+  readonly names: Names;
+  readonly stored: StoredEvent;
+  readonly webhooks: readonly SubscriptionState[];
+}
+
+/** Lists a customer's events with their status, also those that have had no attempt. */
+@Injectable()
+export class ListDeliveries {
+  constructor(
+    private readonly subscriptions: VisibleSubscriptions,
+    private readonly search: SearchEvents,
+    private readonly events: StoredEvents,
+    private readonly modules: DeliveryModules,
+    private readonly attempts: AttemptLog,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {}
+
+  /**
+   * @param principal a portal token
+   * @throws SubscriptionNotFound, RequestInvalid, CursorInvalid, LogUnavailable, RequestTimedOut
+   */
+  async execute(principal: Principal, asked: DeliveryQuery): Promise<Result<ListedDelivery>> {
+    const query = { ...asked, limit: Math.min(asked.limit, MAX_EVENTS) };
+    const { endpoint, status, q, type, from, to } = query;
+    if ((from ?? 0) >= (to ?? this.clock.now().getTime()))
+      throw new RequestInvalid('The period must begin in the past, and before its end.');
+    const webhooks =
+      endpoint === undefined
+        ? this.subscriptions.webhooksOf(principal, principal.tenant!)
+        : [await this.subscriptions.require(principal, endpoint)];
+    const hasRows = status === 'given-up' || status === 'retrying';
+    const { data, nextCursor, isPartial } = await (hasRows &&
+    (q ?? type ?? from ?? to) === undefined
+      ? this.fromRows(webhooks, query)
+      : this.fromLog(principal, webhooks, query));
+    const limit = pLimit(EVENTS_AT_ONCE);
+    const all = (
+      await Promise.all(data.map((each) => limit(() => this.deliveriesOf(each))))
+    ).flat();
+    if (status === undefined) return { data: all, nextCursor, isPartial };
+    return {
+      data: all.filter((each) => each.status === status),
+      nextCursor,
+      isPartial: isPartial || all.some((each) => each.status === 'unknown'),
+    };
+  }
+
+  /** The present status of a listed event. @throws like `execute` */
+  async statusOf(principal: Principal, id: string, chosen: EventInTopic): Promise<CustomerStatus> {
+    const { stored, webhooks } = await this.locate(
+      await this.subscriptions.require(principal, id),
+      chosen,
+    );
+    return (await this.statuses(stored, webhooks))[0]!;
+  }
+
+  /** It never searches payloads, because an endpoint's transform may hide parts of them. */
+  private async fromLog(
+    { tenant }: Principal,
+    webhooks: readonly SubscriptionState[],
+    { q, ...query }: DeliveryQuery,
+  ): Promise<Result<Candidate>> {
+    const byTopic = groupBy(webhooks.flatMap(topicViews), ({ topic }) => topic);
+    const wanting = (stored: StoredEvent) =>
+      byTopic
+        .get(stored.position.topic)!
+        .filter((each) => matchResultOf(each, stored) === 'matched');
+    const isNamed = ({ event, position }: Hit) =>
+      q === undefined ||
+      q === event.id ||
+      q === event.partitionkey ||
+      (isMessageId(q) && q === messageId(position.topic, event));
+    const firstOffset: SearchQuery['firstOffset'] = (at) =>
+      Math.min(...byTopic.get(at.topic)!.map((each) => startOffsetOf(each, at)));
+    const { data, nextCursor, searched } = await this.search.execute(
+      { tenant },
+      [...byTopic.keys()],
+      { ...query, firstOffset },
+      (hit) => isNamed(hit) && wanting(this.events.describe(hit, tenant)).length > 0,
+    );
+    const candidates = data.map((hit) => {
+      const { id: eventId, type, partitionkey: key = null } = hit.event;
+      const names = { eventId, type, key, messageId: messageId(hit.position.topic, hit.event) };
+      const stored = this.events.describe(hit, tenant);
+      return { names, stored, webhooks: wanting(stored) };
+    });
+    return { data: candidates, nextCursor, isPartial: searched.skippedTopics.length > 0 };
+  }
+
+  /** Failed events may be rare in the log, or gone from it. Their rows name them all. */
+  private async fromRows(
+    webhooks: readonly SubscriptionState[],
+    { status, limit, cursor }: DeliveryQuery,
+  ): Promise<Result<Candidate>> {
+    const [first = '', resumed] = cursor ? decodePageCursor(cursor, 2).map(String) : [];
+    const left = webhooks
+      .filter(({ uid }) => uid >= first)
+      .sort((a, b) => (a.uid < b.uid ? -1 : 1));
+    const page = { data: [] as Candidate[], nextCursor: null, isPartial: false };
+    for (const webhook of left) {
+      const { uid } = webhook;
+      if (page.data.length === limit) return { ...page, nextCursor: encodePageCursor([uid, '']) };
+      const after = (uid === first && resumed) || null;
+      const request = { subscriptionUid: uid, limit: limit - page.data.length, after };
+      const { rows, next } = await this.modules.failedEvents(request, status === 'given-up');
+      for (const names of rows) page.data.push({ names, ...(await this.locate(webhook, names)) });
+      if (next !== null) return { ...page, nextCursor: encodePageCursor([uid, next]) };
+    }
+    return page;
+  }
+
+  private async locate(webhook: SubscriptionState, { topic, partition, offset }: EventInTopic) {
+    const view = inTopic(webhook, topic ?? webhook.topic);
+    // The topic was deleted. The empty id finds no other event in its place.
+    const topicId = view ? this.subscriptions.topicIdOf(view) : '';
+    const position = { topic: topic ?? webhook.topic, topicId, partition, offset };
+    const stored = view && (await this.events.find(position, view));
+    return {
+      stored: stored ?? { position, event: null, record: undefined },
+      webhooks: [view ?? webhook],
+    };
+  }
+
+  private async deliveriesOf({ names, stored, webhooks }: Candidate): Promise<ListedDelivery[]> {
+    const at = recordTime(stored.record?.timestamp ?? -1) ?? null;
+    const statuses: CustomerStatus[] = [];
+    for (let first = 0; first < webhooks.length; first += MAX_STATUSES)
+      statuses.push(...(await this.statuses(stored, webhooks.slice(first, first + MAX_STATUSES))));
+    const event = { ...names, ...stored.position, at };
+    return webhooks.map(({ id, topics }, index) => ({ ...event, ...statuses[index]!, endpoint: id, topic: topics && event.topic }));
+  }
+
+  /** It applies the rules of an event's fate, so the portal and the console agree. */
+  private async statuses(stored: StoredEvent, webhooks: readonly SubscriptionState[]) {
+    const uids = webhooks.map(({ uid }) => uid);
+    const [statuses, attempts] = await Promise.all([
+      this.modules.statuses(stored.position, webhooks),
+      this.attempts.ofEvent(stored.position, uids),
+    ]);
+    return webhooks.map((subscription) => {
+      const match = explainMatch(subscription, stored, false);
+      const status = statuses[subscription.uid];
+      const checked = status && checkedStatus(subscription, stored, match, status);
+      const logged = attempts.get(subscription.uid) ?? [];
+      return customerStatus(subscriptionFate({ subscription, match }, checked, logged));
+    });
+  }
+}

@@ -1,0 +1,28 @@
+import * as s from '#common/json/schema.js';
+import type { Counted, DeliveryStats } from '#kafka/contracts/delivery-requests.js';
+import { undeliveredSchema } from '#kafka/contracts/delivery-shapes.js';
+import { failureView } from '#shared/auth/portal/failure.dto.js';
+
+/** The events that an endpoint has not got, and why. */
+export const progressSchema = s.named('PortalProgressView', {
+  waiting: undeliveredSchema,
+  givenUp: s.integer('Events that have used up their attempts.'),
+  nextAttemptAt: s.nullable(s.time(), 'Null: nothing has failed, or the endpoint is not active.'),
+  failingSince: s.nullable(s.time(), 'The first failure since the last success.'),
+  lastFailure: s.nullable(
+    s.object({ message: s.string(), responseStatus: s.nullable(s.integer()) }),
+  ),
+});
+export type ProgressView = s.Infer<typeof progressSchema>;
+
+/** Shows a webhook's stats to its customer. */
+export const progressView = ({ lastFailure, ...stats }: Counted<DeliveryStats>): ProgressView => ({
+  waiting: stats.undelivered,
+  givenUp: stats.pending.deadLetters,
+  nextAttemptAt: stats.nextAttemptAt,
+  failingSince: stats.failingSince,
+  lastFailure: lastFailure && {
+    message: failureView(lastFailure.error)!.message,
+    responseStatus: lastFailure.error.status ?? null,
+  },
+});
