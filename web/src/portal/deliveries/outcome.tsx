@@ -1,4 +1,3 @@
-import { useEffect, useState } from 'react';
 import { Chip, Time, type Tone } from '../../components/portable';
 import type { Delivery, ListedDelivery } from './queries';
 
@@ -31,16 +30,6 @@ export function DeliveryStatus({ status }: Pick<ListedDelivery, 'status'>) {
   );
 }
 
-/** Counts down to an attempt. It never shows a time in the past. */
-export function NextAttempt({ at }: { at: string }) {
-  const [now, setNow] = useState(Date.now);
-  useEffect(() => {
-    const timer = setInterval(() => setNow(Date.now()), 1000);
-    return () => clearInterval(timer);
-  }, []);
-  return Date.parse(at) > now + 1000 ? <Time value={at} relative /> : 'now';
-}
-
 const WAITS_FOR = {
   activation: 'When the endpoint is active',
   recovery: 'When the endpoint works',
@@ -53,6 +42,6 @@ export function NextStep({
   nextAttemptAt,
   waitsFor,
 }: Pick<ListedDelivery, 'nextAttemptAt' | 'waitsFor'>) {
-  if (nextAttemptAt) return <NextAttempt at={nextAttemptAt} />;
+  if (nextAttemptAt) return <Time relative planned value={nextAttemptAt} />;
   return <span className="muted">{waitsFor ? WAITS_FOR[waitsFor] : '–'}</span>;
 }

@@ -1,8 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { Button, Failure, Notice } from '../../components/portable';
+import { Button, Failure, Notice, Time } from '../../components/portable';
 import { formatZonedTime, plural } from '../../lib/format';
-import { NextAttempt } from '../deliveries/outcome';
 import { expectAttempts } from '../deliveries/queries';
 import { api, useSession } from '../session';
 import { useProgress, useShowChange, type Endpoint, type Progress } from './queries';
@@ -37,7 +36,7 @@ function Counts({ waiting, givenUp, nextAttemptAt }: Progress) {
       {givenUp > 0 && `${plural(givenUp, 'event was', 'events were')} given up. `}
       {nextAttemptAt && (
         <>
-          Next attempt: <NextAttempt at={nextAttemptAt} />.
+          Next attempt: <Time relative planned value={nextAttemptAt} />.
         </>
       )}
     </p>
