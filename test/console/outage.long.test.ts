@@ -116,7 +116,7 @@ async function expectList(givenUp: number): Promise<void> {
 /** The receiver has asked for a pause until about `at`. */
 const expectNextAttempt = (page: Page, at: number) =>
   untilPasses(async () => {
-    const time = page.getByText('Next attempt:').locator('time').last();
+    const time = page.getByText('Next attempt:').locator('..').locator('time').last();
     expect(Math.abs(Date.parse((await time.getAttribute('datetime'))!) - at)).toBeLessThan(20_000);
   });
 

@@ -6,6 +6,7 @@ import { millisecondsOf } from '#common/events/record-time.js';
 import type { EventLog, LogRecord, OffsetAt, TopicDescription } from '#kafka/client/event-log.js';
 import { LogError, LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
+import type { EventPosition } from '#kafka/contracts/delivery-status.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { tagOf, type SearchPosition } from '../domain/fate/search-position.js';
 
@@ -28,6 +29,8 @@ export interface SearchTask<Found> {
   /** Whether to begin at the end of the log, whatever the clocks of producers say. */
   readonly atEnd: boolean;
   readonly limit: number;
+  /** The search reads nothing below this offset of a partition. */
+  readonly firstOffset?: (at: Omit<EventPosition, 'offset'>) => number;
   /** Returns undefined for other records. @param ahead gives the partition's next records */
   pick(
     record: LogRecord,
@@ -91,7 +94,11 @@ export class LogSearch<Found> {
       const to = Math.min(named?.get(partition) ?? end, latest?.get(partition) ?? end);
       const first = starts.get(partition);
       if (first === undefined) return [];
-      return { topic, scan: new ReverseScan(this.log, topic, { partition, from: first, to }) };
+      const wanted = this.task.firstOffset?.({ topic: name, topicId: topic.id, partition }) ?? 0;
+      return {
+        topic,
+        scan: new ReverseScan(this.log, topic, { partition, from: Math.max(first, wanted), to }),
+      };
     });
     if (sources.length < topic.partitions.length) this.skipped.add(name);
     return sources;

@@ -8,6 +8,8 @@ import { useShowChange, type Endpoint } from './queries';
 import { TypePicker } from './type-picker';
 
 const MAX_TYPES = 100;
+/** A new URL gets the events that wait for a retry at once, but none that was given up. */
+const ONLY_RETRIES = { since: '9999-01-01T00:00:00Z' };
 
 interface Draft {
   readonly url: string;
@@ -41,13 +43,17 @@ function create(draft: Draft): Promise<Endpoint> {
 }
 
 /** Sends only the changes, so that it undoes nothing that a colleague has saved meanwhile. */
-function change(id: string, opened: Draft, draft: Draft): Promise<Endpoint> {
+async function change(id: string, opened: Draft, draft: Draft): Promise<Endpoint> {
   const before: Record<string, unknown> = fieldsOf(opened);
   const changes = Object.entries(fieldsOf(draft)).filter(
     ([field, value]) => JSON.stringify(value) !== JSON.stringify(before[field]),
   );
   const body = Object.fromEntries(changes);
-  return api('PATCH', '/v1/portal/endpoints/{id}', { params: { id }, body });
+  const params = { id };
+  const saved = await api('PATCH', '/v1/portal/endpoints/{id}', { params, body });
+  if ('url' in body)
+    await api('POST', '/v1/portal/endpoints/{id}/recover', { params, body: ONLY_RETRIES });
+  return saved;
 }
 
 function faultOf({ events, chosen }: Draft): string | undefined {

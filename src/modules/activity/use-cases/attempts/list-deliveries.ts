@@ -186,7 +186,12 @@ export class ListDeliveries {
     for (let first = 0; first < webhooks.length; first += MAX_STATUSES)
       statuses.push(...(await this.statuses(stored, webhooks.slice(first, first + MAX_STATUSES))));
     const event = { ...names, ...stored.position, at };
-    return webhooks.map(({ id, topics }, index) => ({ ...event, ...statuses[index]!, endpoint: id, topic: topics && event.topic }));
+    return webhooks.map(({ id, topics }, index) => ({
+      ...event,
+      ...statuses[index]!,
+      endpoint: id,
+      topic: topics && event.topic,
+    }));
   }
 
   /** It applies the rules of an event's fate, so the portal and the console agree. */

@@ -16,7 +16,7 @@ import { decodeSearch, encodeSearch } from '../../domain/fate/search-position.js
 import { LogSearch, type SearchTask } from '../../reading/log-search.js';
 
 /** What to search for. Times are Unix milliseconds. */
-export interface SearchQuery {
+export interface SearchQuery extends Pick<SearchTask<Hit>, 'firstOffset'> {
   /** A message id, or a part of an event's id, key, subject or payload. */
   readonly text?: string;
   readonly tenant?: string;
@@ -68,7 +68,7 @@ export class SearchEvents {
     query: SearchQuery,
     accepts: (hit: Hit) => boolean = () => true,
   ): Promise<SearchResult> {
-    const { limit, cursor, rangeMs = Infinity } = query;
+    const { limit, cursor, firstOffset, rangeMs = Infinity } = query;
     const name = JSON.stringify([query.text, query.tenant, query.type, query.from, query.to]);
     const resumed = cursor === undefined ? undefined : decodeSearch(name, cursor);
     const to = resumed?.to ?? query.to ?? this.clock.now().getTime();
@@ -76,7 +76,14 @@ export class SearchEvents {
     const from = Math.max(0, query.from ?? to - rangeMs);
     if (from >= to) throw new RequestInvalid('`from` must be before `to`, whose default is now.');
     const atEnd = resumed === undefined && query.to === undefined;
-    const task = { topics, from, atEnd, limit, pick: this.picker(viewer, query, accepts) };
+    const task = {
+      topics,
+      from,
+      atEnd,
+      limit,
+      firstOffset,
+      pick: this.picker(viewer, query, accepts),
+    };
     const search = new LogSearch(this.log, task, resumed ?? { to, backTo: to, offsets: new Map() });
     const next = await search.run();
     return {
