@@ -87,13 +87,12 @@ async function expectFigures(givenUp: number): Promise<void> {
   await follow('Shop');
 
   await operator.goto('/console/subscriptions');
-  await expectFigure(cell(operator, 'Undelivered'), waiting);
+  await expectFigure(cell(operator, 'Undelivered'), waiting || '–');
   if (givenUp > 0) await expectText(operator, new RegExp(`^${givenUp} dead letters`));
   for (const path of ['', `subscriptions/${id}`]) {
     await operator.goto(`/console/${path}`);
     await expectFigure(stat(operator, 'Undelivered'), waiting);
     await expectFigure(stat(operator, 'Dead letters'), givenUp);
-    if (waiting > 0 && path === '') await expectFigure(cell(operator, 'Undelivered'), waiting);
   }
 }
 
@@ -204,6 +203,8 @@ it("shows the receiver's counts on every page during an outage", async () => {
   await expectText(portal, 'This endpoint has been disabled since');
   await expectFigures(2);
   await expectGoodLooks(portal, 'outage-disabled');
+  await operator.goto('/console/');
+  await expectFigure(cell(operator, 'Undelivered'), missing() - 2);
   await chooseAction(portal, 'Recover failed events');
   await choose(portal, 'Failed since', 'Another time');
   await portal.getByLabel('Date and time').fill('2999-01-01T00:00');

@@ -47,7 +47,7 @@ function columnsOf(names?: Record<string, string>): Column<ListedDelivery>[] {
     },
     { header: 'Status', cell: (delivery) => <DeliveryStatus {...delivery} /> },
     { header: 'Key', wide: true, cell: ({ key }) => <span className="mono">{key ?? '–'}</span> },
-    names && {
+    {
       header: 'Event ID',
       wide: true,
       secondary: true,
@@ -76,7 +76,7 @@ function Filters({ names, children }: { names?: Record<string, string>; children
     />
   );
   const time = (label: string, param: string) => (
-    <label className="cell-row muted small">
+    <label className="cell-row nowrap muted small">
       {label}
       <input
         type="datetime-local"
@@ -96,8 +96,10 @@ function Filters({ names, children }: { names?: Record<string, string>; children
       {select('Status', 'status', STATUSES)}
       {types.length > 0 && select('Type', 'type', Object.fromEntries(types))}
       {names && select('Endpoint', 'endpoint', names)}
-      {time('From', 'since')}
-      {time('Until', 'until')}
+      <div className="row">
+        {time('From', 'since')}
+        {time('Until', 'until')}
+      </div>
       {children}
     </div>
   );

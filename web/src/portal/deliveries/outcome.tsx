@@ -43,5 +43,5 @@ export function NextStep({
   waitsFor,
 }: Pick<ListedDelivery, 'nextAttemptAt' | 'waitsFor'>) {
   if (nextAttemptAt) return <Time relative planned value={nextAttemptAt} />;
-  return <span className="muted">{waitsFor ? WAITS_FOR[waitsFor] : '–'}</span>;
+  return waitsFor ? WAITS_FOR[waitsFor] : <span className="muted">–</span>;
 }

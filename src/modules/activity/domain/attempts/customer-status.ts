@@ -38,9 +38,12 @@ const REASONS: Partial<Record<NonNullable<Outcome['next']>['step'], CustomerStat
   attempt: 'turn',
 };
 
-/** Translates the outcome of an event in a webhook. */
-export const customerStatus = ({ state, next }: Outcome): CustomerStatus => ({
+/**
+ * Translates the outcome of an event in a webhook.
+ * @param dueAt the time of its retry, which also applies behind an open breaker
+ */
+export const customerStatus = ({ state, next }: Outcome, dueAt?: string): CustomerStatus => ({
   status: STATUSES[state] ?? 'unknown',
   waitsFor: (next && REASONS[next.step]) ?? null,
-  nextAttemptAt: next?.at ?? null,
+  nextAttemptAt: (next?.step === 'probe' ? dueAt : next?.at) ?? null,
 });

@@ -206,7 +206,10 @@ export class ListDeliveries {
       const status = statuses[subscription.uid];
       const checked = status && checkedStatus(subscription, stored, match, status);
       const logged = attempts.get(subscription.uid) ?? [];
-      return customerStatus(subscriptionFate({ subscription, match }, checked, logged));
+      return customerStatus(
+        subscriptionFate({ subscription, match }, checked, logged),
+        checked?.until,
+      );
     });
   }
 }

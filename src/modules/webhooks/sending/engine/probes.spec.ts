@@ -120,7 +120,7 @@ it('probes with a new event of one partition before the retries of others', asyn
   expect(other.lane.position.isSettled(0)).toBe(true);
 });
 
-it('probes a changed URL at once, despite a Retry-After or a hanging probe', async () => {
+it('probes a changed URL at once, despite a Retry-After or a late failure of the former one', async () => {
   const simulation = new SubscriberSimulation({ from: 20, to: 20 });
   simulation.fill(50);
   const error = { code: 'failed', message: '', status: 503 };
@@ -134,6 +134,8 @@ it('probes a changed URL at once, despite a Retry-After or a hanging probe', asy
     simulation.moveTo(url);
     return simulation.open.length;
   });
+  // The limit allows one request, so the third URL's probe follows the end of the second's.
+  await simulation.answer(1, 0, { outcome: 'failed', error, slowDown: false });
   simulation.end();
-  expect(open).toEqual([0, 1, 2]);
+  expect([...open, simulation.open.length]).toEqual([0, 1, 1, 1]);
 });
