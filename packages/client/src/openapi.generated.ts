@@ -1147,6 +1147,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/portal/endpoints/{id}/progress": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read an endpoint's progress
+         * @description Counts the events that it has not got, and gives the cause and the next attempt.
+         */
+        get: operations["PortalActionsController_progress"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/portal/endpoints/{id}/secret/reveal": {
         parameters: {
             query?: never;
@@ -1238,7 +1258,7 @@ export interface paths {
         put?: never;
         /**
          * Recover failed deliveries
-         * @description Sends the events again that were given up since a time, and retries all that wait.
+         * @description Sends the events again that were given up since a time, and retries all that wait. It counts both.
          */
         post: operations["PortalActionsController_recover"];
         delete?: never;
@@ -1747,6 +1767,26 @@ export interface paths {
          * @description Searches for all stored copies of an event, newest first. Without `from`, it goes back 24 hours. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
          */
         get: operations["FateController_find"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/deliveries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a customer's events
+         * @description Returns up to 50 events, newest first, with a row for each endpoint that wants them. The statuses `retrying` and `given-up` without a search come by endpoint instead.
+         */
+        get: operations["PortalDeliveriesController_deliveries"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4602,6 +4642,25 @@ export interface components {
             /** @description How many the tenant may have. */
             maxEndpoints: number;
         };
+        PortalProgressView: {
+            waiting: components["schemas"]["UndeliveredView"];
+            /** @description Events that have used up their attempts. */
+            givenUp: number;
+            /**
+             * Format: date-time
+             * @description Null: nothing has failed, or the endpoint is not active.
+             */
+            nextAttemptAt: string | null;
+            /**
+             * Format: date-time
+             * @description The first failure since the last success.
+             */
+            failingSince: string | null;
+            lastFailure: {
+                message: string;
+                responseStatus: number | null;
+            } | null;
+        };
         SecretView: {
             /** @example whsec_… */
             secret: string;
@@ -5007,6 +5066,36 @@ export interface components {
             data: components["schemas"]["AuditEntryView"][];
             nextCursor: string | null;
         };
+        PortalListedDeliveryView: {
+            id: string;
+            /** @description Its id. */
+            endpoint: string;
+            type: string | null;
+            eventId: string | null;
+            messageId: string | null;
+            key: string | null;
+            /** @enum {string} */
+            status: "delivered" | "waiting" | "retrying" | "given-up" | "skipped" | "unknown";
+            /**
+             * @description `recovery`: a test of the failing endpoint must succeed first.
+             * @enum {string|null}
+             */
+            waitsFor: "activation" | "recovery" | "earlier-event" | "turn" | null;
+            /** Format: date-time */
+            nextAttemptAt: string | null;
+            /**
+             * Format: date-time
+             * @description When the event was stored. Null: it is no longer kept.
+             */
+            at: string | null;
+        };
+        PortalDeliveryPageView: {
+            data: components["schemas"]["PortalListedDeliveryView"][];
+            /** @description A search may return a cursor with a short or empty page. */
+            nextCursor: string | null;
+            /** @description Whether some events could not be read, and may be missing. */
+            isPartial: boolean;
+        };
         PortalAttemptView: {
             /**
              * Format: date-time
@@ -5065,6 +5154,16 @@ export interface components {
             type: string | null;
             eventId: string | null;
             messageId: string | null;
+            key: string | null;
+            /** @enum {string} */
+            status: "delivered" | "waiting" | "retrying" | "given-up" | "skipped" | "unknown";
+            /**
+             * @description `recovery`: a test of the failing endpoint must succeed first.
+             * @enum {string|null}
+             */
+            waitsFor: "activation" | "recovery" | "earlier-event" | "turn" | null;
+            /** Format: date-time */
+            nextAttemptAt: string | null;
             /** @description Whether the event is no longer kept. */
             expired: boolean;
             request: components["schemas"]["RebuiltRequestView"] | null;
@@ -10945,6 +11044,52 @@ export interface operations {
             };
         };
     };
+    PortalActionsController_progress: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "waiting": {
+                     *         "events": 12,
+                     *         "isExact": true
+                     *       },
+                     *       "givenUp": 0,
+                     *       "nextAttemptAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": "2026-03-02T09:30:00.000Z",
+                     *       "lastFailure": {
+                     *         "message": "The endpoint did not respond in time.",
+                     *         "responseStatus": null
+                     *       }
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalProgressView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     PortalActionsController_reveal: {
         parameters: {
             query?: never;
@@ -11142,10 +11287,11 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "events": 12
+                     *       "events": 12,
+                     *       "isExact": true
                      *     }
                      */
-                    "application/json": components["schemas"]["PortalSendingView"];
+                    "application/json": components["schemas"]["UndeliveredView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -13771,6 +13917,69 @@ export interface operations {
             };
         };
     };
+    PortalDeliveriesController_deliveries: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only the events of the endpoint with this id. */
+                endpoint?: string;
+                status?: "delivered" | "waiting" | "retrying" | "given-up";
+                /** @description An event's whole id, key or message id. */
+                q?: string;
+                /** @description Only events of this type. */
+                type?: string;
+                /** @description Only events at or after this time. */
+                since?: string;
+                /** @description Only events before this time. */
+                until?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "v1.…",
+                     *           "endpoint": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "type": "order.created",
+                     *           "eventId": "order-1042",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "key": "order-1042",
+                     *           "status": "retrying",
+                     *           "waitsFor": "turn",
+                     *           "nextAttemptAt": "2026-03-02T09:30:00.000Z",
+                     *           "at": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "isPartial": false
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalDeliveryPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     PortalDeliveriesController_list: {
         parameters: {
             query?: {
@@ -13869,6 +14078,10 @@ export interface operations {
                      *       "type": "order.created",
                      *       "eventId": "order-1042",
                      *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "key": "order-1042",
+                     *       "status": "retrying",
+                     *       "waitsFor": "turn",
+                     *       "nextAttemptAt": "2026-03-02T09:30:00.000Z",
                      *       "expired": true,
                      *       "request": null,
                      *       "attempts": [

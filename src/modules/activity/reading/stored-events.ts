@@ -49,7 +49,10 @@ export class StoredEvents {
   }
 
   /** Adds the facts that matching needs to an event that was read. */
-  describe({ position, record, event }: LocatedEvent & { record: LogRecord }, tenant: string | null): StoredEvent {
+  describe(
+    { position, record, event }: LocatedEvent & { record: LogRecord },
+    tenant: string | null,
+  ): StoredEvent {
     const plain = fromRecord(record);
     const { topic } = position;
     const rawEvent = this.decoder.decodes(topic)
