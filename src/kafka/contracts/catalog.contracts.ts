@@ -45,7 +45,7 @@ export const topicStateSchema = s.object({
   requireTenant: s.optional(s.boolean()),
   openToTenants: s.optional(s.boolean()),
   portal: s.optional(s.boolean()),
-  portalBoundary: s.optional(portalBoundarySchema),
+  portalBoundary: s.optional(s.nullable(portalBoundarySchema)),
   customerTransform: s.optional(customerTransform),
   decode: s.optional(s.choice(decodeModes)),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),

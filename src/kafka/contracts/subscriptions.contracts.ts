@@ -104,6 +104,9 @@ export const subscriptionBaseSchema = s.object({
     }),
   ),
   recordHeaders: s.array(s.string(), 'Record headers to deliver with events, in lower case.'),
+  deletedTopics: s.optional(
+    s.array(s.string(), 'Former `topics`, whose dead letters it may still have.'),
+  ),
   followsPortal: s.optional(s.boolean('Whether its `topics` change with those of the portal.')),
   status: s.choice(subscriptionStatuses),
   reason: s.nullable(s.string()),

@@ -90,15 +90,17 @@ export const withVisibleDebugInfo = <Shown extends { readonly debug?: unknown }>
   shown: Shown,
 ): Shown => (tenant === null && grant === undefined ? shown : { ...shown, debug: undefined });
 
-type Reach = Pick<SubscriptionState, 'topic' | 'topics' | 'followsPortal'>;
+type Reach = Pick<SubscriptionState, 'topic' | 'topics' | 'deletedTopics' | 'followsPortal'>;
 
 /**
- * A removed topic counts, because the webhook keeps its dead letters. No limit covers the future
- * topics of the portal, which a key could send to its own URL. `SubscriptionStore.list` has this in SQL.
+ * A removed or deleted topic counts, because the webhook keeps its dead letters. No limit covers
+ * the future topics of the portal, which a key could send to its own URL.
+ * `SubscriptionStore.list` has this in SQL.
  */
 function coversTopics({ subscriptionTopics: limit, portal }: Principal, reach: Reach): boolean {
   if (limit === null) return true;
   if (reach.followsPortal) return portal !== undefined;
+  if (reach.deletedTopics?.some((topic) => !limit.includes(topic))) return false;
   return (reach.topics ?? [reach]).every(({ topic }) => limit.includes(topic));
 }
 

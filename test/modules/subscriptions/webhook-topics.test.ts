@@ -133,11 +133,13 @@ describe('a webhook with topics', () => {
       await app.createTopic({ name: uniqueName('a') }),
       await app.createTopic({ name: uniqueName('b') }),
     ];
-    const { call } = await create({ topics: [first.name, second.name] });
+    const { id, call } = await create({ topics: [first.name, second.name] });
     const unitOfWork = app.app.get<UnitOfWork>(unitOfWorkOf('subscriptions'), { strict: false });
     const changeStatus = app.app.get(ChangeStatus, { strict: false });
     await unitOfWork.run((tx) => changeStatus.breakAll(tx, second.uid));
     expect(await call('GET')).toMatchObject({ status: 'active', topics: [first.name] });
+    expect(await reaches([first.name], id)).toBe(false);
+    expect(await reaches([first.name, second.name], id)).toBe(true);
     await expect(call('PATCH', { topics: [first.name, second.name] })).rejects.toThrow(
       'TOPIC_NOT_FOUND',
     );

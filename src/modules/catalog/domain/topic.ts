@@ -68,7 +68,7 @@ export const topicStateOf = (topic: Topic): TopicState =>
   s.pick(topicStateSchema, {
     ...topic,
     kafkaTopicId: topic.kafkaTopicId ?? '',
-    portalBoundary: topic.portalBoundary ?? undefined,
+    portalBoundary: topic.portalBoundary ?? null,
     retentionSeconds: topic.retentionSeconds ?? undefined,
     retentionBytes: topic.retentionBytes ?? undefined,
     createdAt: topic.createdAt.toISOString(),

@@ -123,7 +123,10 @@ export class SubscriptionTopics {
     if (added.length > 0) requireNoneAdded(principal.tenant, [], definition.recordHeaders ?? []);
     // `FollowPortal` adds a new topic of the portal, with its first events.
     const wanted = followsPortal && keepsMode ? subscribed : await this.lookUp(definition);
-    if (added === 'portal' && !entries.every((each) => hasTopic(wanted, each)))
+    if (
+      added === 'portal' &&
+      (present.deletedTopics || !entries.every((each) => hasTopic(wanted, each)))
+    )
       throw new TopicsInvalid(
         'The webhook has had a topic that the portal must not show. Create another one.',
       );

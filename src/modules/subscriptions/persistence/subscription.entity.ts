@@ -42,6 +42,9 @@ export class SubscriptionEntity {
   @Column('boolean', { name: 'follows_portal', nullable: true, transformer: optional })
   followsPortal?: boolean;
 
+  @Column('text', { name: 'deleted_topics', array: true, nullable: true, transformer: optional })
+  deletedTopics?: readonly string[];
+
   @Column('text')
   kind!: SubscriptionKind;
 

@@ -29,7 +29,7 @@ const TOPIC_NAMES = subscribed('topic', 's.topic');
 
 /** The rule of `seesSubscription` for a caller that is limited to topics. */
 const COVERED = `CASE WHEN s.follows_portal THEN CAST(:isPortal AS boolean)
-  ELSE s.topic = ANY(:topics) AND NOT EXISTS (
+  ELSE array_append(s.deleted_topics, s.topic) <@ CAST(:topics AS text[]) AND NOT EXISTS (
     SELECT FROM jsonb_array_elements(s.topics) entry WHERE entry ->> 'topic' <> ALL(:topics)) END`;
 
 /** The texts that a search reads. */

@@ -136,7 +136,11 @@ export function selectTopics(
 /** A subscription after one of its topics was deleted. It breaks, unless it can go on with others. */
 export function withoutTopic(present: Subscription, topicUid: string, at: Date): Subscription {
   const others = entriesOf(present).filter((each) => each.topicUid !== topicUid);
+  const deleted = entriesOf(present)
+    .filter((each) => !others.includes(each))
+    .map(({ topic }) => topic);
+  const deletedTopics = [...new Set([...(present.deletedTopics ?? []), ...deleted])];
   return others.some((each) => present.followsPortal || isSubscribed(each))
-    ? { ...present, ...withEntries(others) }
+    ? { ...present, ...withEntries(others), deletedTopics }
     : breakOff(present, 'topic-deleted', at);
 }
