@@ -118,6 +118,8 @@ describe("a topic's hidden fields", () => {
     }
     const trial = await customer.must('POST', `${path}/try-filter`, { json: { filter: guess } });
     expect(trial).toMatchObject({ events: [{ matches: false }] });
+    const json = { transform: { body: { all: '{{data}}' } } };
+    expectCut(await customer.must('POST', `${path}/try-filter`, { json }));
     for (const client of [customer, millrace()]) {
       const fate = await client.must(
         'GET',
