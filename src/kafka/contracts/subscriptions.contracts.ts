@@ -1,6 +1,6 @@
-import type { WithHiddenFields } from '#common/events/transform/hidden-fields.js';
 import * as s from '#common/json/schema.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
+import type { CustomerTransform } from './catalog.contracts.js';
 import { defineEvent, defineRequest, defineState, type JsonSchema } from './contract.js';
 import type { FlowSettings } from './flow-settings.js';
 import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
@@ -116,8 +116,7 @@ export const subscriptionBaseSchema = s.object({
 
 /** A subscription's definition, which every process knows. `hiddenFields` exists only in memory. */
 export type SubscriptionState = s.Infer<typeof subscriptionBaseSchema> &
-  KindAndSettings &
-  WithHiddenFields;
+  KindAndSettings & { readonly hiddenFields?: ReadonlyMap<string, CustomerTransform> };
 
 /** A subscription of one kind. */
 export type SubscriptionOf<Kind extends SubscriptionKind> = SubscriptionState & {

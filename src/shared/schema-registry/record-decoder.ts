@@ -5,7 +5,7 @@ import { frameOf, type SchemaId } from '#common/events/registry/frame.js';
 import { isOpaque } from '#common/events/registry/opaque.js';
 import { usesRegistry, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { CustomerViews } from '#shared/auth/customer-views.js';
+import { CustomerViews } from '#common/events/transform/customer-views.js';
 import { decodedEvent, type DecodeError, type RecordSchemas } from './decoded-event.js';
 import { keyOf, type Schema, type SchemaCache } from './schema-cache.js';
 

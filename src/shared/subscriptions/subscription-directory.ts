@@ -10,7 +10,7 @@ import {
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { CustomerViews } from '#shared/auth/customer-views.js';
+import { CustomerViews } from '#common/events/transform/customer-views.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from './subscription.errors.js';

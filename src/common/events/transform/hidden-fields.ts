@@ -8,7 +8,7 @@ import { compileTransform, shapeEvent, type Transform } from './transform.js';
 const FIELD = 'customerTransform';
 
 /** A reader of events, such as a subscription. */
-export interface WithHiddenFields {
+interface WithHiddenFields {
   /** The present `customerTransform` of each topic, by its name. Only a tenant's reader has it. */
   readonly hiddenFields?: ReadonlyMap<string, Transform>;
 }

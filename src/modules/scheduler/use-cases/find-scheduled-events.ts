@@ -13,7 +13,7 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { CustomerViews } from '#shared/auth/customer-views.js';
+import { CustomerViews } from '#common/events/transform/customer-views.js';
 import {
   hasScope,
   requirePublishing,

@@ -15,7 +15,7 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { CustomerViews } from '#shared/auth/customer-views.js';
+import { CustomerViews } from '#common/events/transform/customer-views.js';
 import { seesTenant, seesTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';

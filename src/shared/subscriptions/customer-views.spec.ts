@@ -3,8 +3,8 @@ import { requireCustomerTransform, withoutHidden } from '#common/events/transfor
 import { TransformInvalid } from '#common/events/transform/transform.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
-import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
-import { CustomerViews } from './customer-views.js';
+import { subscriptionState } from './testing/subscription-state.js';
+import { CustomerViews } from '#common/events/transform/customer-views.js';
 
 const data = EventData.json({ id: 1, cost: 2 });
 const event = {

@@ -1,18 +1,26 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { shapeEvent, type Transform } from '#common/events/transform/transform.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
+import type { CloudEvent } from '../cloud-event.js';
+import { shapeEvent, type Transform } from './transform.js';
+
+interface Topic {
+  readonly name: string;
+  readonly customerTransform?: Transform | null;
+}
+
+/** The state table of the catalog's topics. */
+interface Topics {
+  values(): Iterable<Topic>;
+  onChange(listener: (uid: string, topic: Topic | undefined) => void): unknown;
+}
 
 /** Applies each topic's `customerTransform` to every reader that has a tenant (ADR 247). */
 export class CustomerViews {
   /** A deleted topic keeps its entry, because its readers may end later. */
   private readonly byTopic = new Map<string, Transform>();
-  private readonly attached = new WeakMap<SubscriptionState, SubscriptionState>();
+  private readonly attached = new WeakMap<object, object>();
 
   /** It follows the table from now on, so create it once. */
-  constructor(topics: Pick<StateTable<TopicState>, 'values' | 'onChange'>) {
-    const follow = ({ name, customerTransform }: TopicState): void => {
+  constructor(topics: Topics) {
+    const follow = ({ name, customerTransform }: Topic): void => {
       if (customerTransform) this.byTopic.set(name, customerTransform);
       else this.byTopic.delete(name);
     };
@@ -31,7 +39,7 @@ export class CustomerViews {
   }
 
   /** Gives a tenant's subscription its `hiddenFields`. The same state gives the same object. */
-  attachTo<State extends SubscriptionState>(state: State): State {
+  attachTo<State extends { readonly tenant: string | null }>(state: State): State {
     if (state.tenant === null) return state;
     if (!this.attached.has(state))
       this.attached.set(state, { ...state, hiddenFields: this.byTopic });
