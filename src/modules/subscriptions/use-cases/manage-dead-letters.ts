@@ -45,7 +45,12 @@ export class ManageDeadLetters {
     const found = await this.askDelivery.execute(principal, id, 'deadLetter', request);
     // As for a topic's events, only the operator sees the headers that applications add.
     const headers = principal.tenant === null ? found.headers : [];
-    return { ...withVisibleDebugInfo(principal, found), headers };
+    const shown = { ...withVisibleDebugInfo(principal, found), headers };
+    if (principal.tenant === null) return shown;
+    const { topic, deletedTopics } = await this.subscriptions.get(principal, id);
+    if (!deletedTopics?.includes(found.deadLetter.topic ?? topic)) return shown;
+    // Nobody knows any more which fields the deleted topic has hidden.
+    return { ...shown, event: { ...found.event, data: undefined, data_base64: undefined } };
   }
 
   /**

@@ -129,6 +129,9 @@ export class DeliverAgain {
     let found: Promise<SubscriptionState> | undefined;
     return async (record, position) => {
       const subscription = await (found ??= this.directory.require(subscriptionUid));
+      // Such a letter cannot be sent, and the fields that its topic has hidden are unknown.
+      if (subscription.tenant !== null && subscription.deletedTopics?.includes(position.topic))
+        return false;
       const read = await asDelivered(this.decoder, subscription, ReadEvent.at(record, position));
       return passes(withoutHidden(subscription, read.event, position.topic));
     };
