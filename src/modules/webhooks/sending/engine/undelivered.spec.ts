@@ -51,7 +51,7 @@ describe("a webhook's count of undelivered events", () => {
         }
       }),
     );
-    await fc.assert(property, { numRuns: Number(process.env['RUNS'] ?? 60) });
+    await fc.assert(property);
   }, 120_000);
 
   it('says "at least" until it has read everything, and reads nothing twice', () =>
