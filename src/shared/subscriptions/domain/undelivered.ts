@@ -82,7 +82,9 @@ export class UndeliveredCount {
     const start = Math.max(offset, logStart);
     for (const { from, count } of floods) {
       const expired = Math.max(0, logStart - from);
-      this.known.push({ events: Math.max(0, count - expired), isExact: expired === 0 });
+      // A flood's count lacks the events that only a filter which came late has matched.
+      const isExact = expired === 0 && this.state.filters.length === 1;
+      this.known.push({ events: Math.max(0, count - expired), isExact });
     }
     if (settled) {
       const hasRow = new Set(rows);

@@ -258,9 +258,10 @@ export class QueueRun {
     );
     const least = this.model.unfinished.filter((offset) => !isUnsure[offset]).length;
     const most = least + isUnsure.filter(Boolean).length;
+    const mayLack = stored.lane?.floods !== undefined && this.simulation.state.filters.length > 1;
     const { events, isExact } = await this.simulation.undelivered();
     promise(
-      isExact && least <= events && events <= most,
+      events <= most && (isExact ? least <= events : mayLack),
       `it counts ${events}, not ${least} to ${most}`,
     );
   }
