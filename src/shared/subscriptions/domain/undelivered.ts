@@ -82,8 +82,9 @@ export class UndeliveredCount {
     const start = Math.max(offset, logStart);
     for (const { from, count } of floods) {
       const expired = Math.max(0, logStart - from);
-      // A flood's count lacks the events that only a filter which came late has matched.
-      const isExact = expired === 0 && this.state.filters.length === 1;
+      // A flood's count can miss a filter that came late, and a queue's cancellations.
+      const isExact =
+        expired === 0 && this.state.filters.length === 1 && this.state.kind !== 'queue';
       this.known.push({ events: Math.max(0, count - expired), isExact });
     }
     if (settled) {

@@ -249,6 +249,8 @@ export class QueueRun {
     this.noteSuperseded();
     const { messages } = this.model;
     const stored = this.simulation.store.model;
+    // The size of a queue's flood is an estimate.
+    if (stored.lane?.floods !== undefined) return;
     // A dead letter is stored only after its record is loaded.
     const isUnsure = messages.map(
       ({ fate, hasStaleFilter }, offset) =>
@@ -258,10 +260,9 @@ export class QueueRun {
     );
     const least = this.model.unfinished.filter((offset) => !isUnsure[offset]).length;
     const most = least + isUnsure.filter(Boolean).length;
-    const mayLack = stored.lane?.floods !== undefined && this.simulation.state.filters.length > 1;
     const { events, isExact } = await this.simulation.undelivered();
     promise(
-      events <= most && (isExact ? least <= events : mayLack),
+      isExact && least <= events && events <= most,
       `it counts ${events}, not ${least} to ${most}`,
     );
   }
