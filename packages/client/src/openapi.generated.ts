@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 447e0a6ee5c54d39cc3e7849cc276333d730c8d75dfc0e8d13ac82e2d5b8ccb5
+ * Source: 3176d0ec8e300ce1eecc1d2e9b8fdf57d8f79b8ba3c103936e2e37dfc48dbc2e
  */
 export interface paths {
     "/livez": {
@@ -5242,7 +5242,7 @@ export interface components {
                 leaderEpochs: {
                     [key: string]: number;
                 };
-            };
+            } | null;
             /** @description Hides fields of the data from every key, token, subscription and batch job that has a tenant. Null: none, as in a new topic. A tenant's key always reads null. */
             customerTransform?: {
                 /** @description Paths to remove from the data. A name also passes through arrays. */

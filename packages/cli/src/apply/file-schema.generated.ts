@@ -90,6 +90,33 @@ export const fileSchema: object = {
           "portal": {
             "type": "boolean"
           },
+          "customerTransform": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": false,
+            "properties": {
+              "omit": {
+                "type": [
+                  "array",
+                  "null"
+                ],
+                "items": {
+                  "type": "string"
+                }
+              },
+              "keep": {
+                "type": [
+                  "array",
+                  "null"
+                ],
+                "items": {
+                  "type": "string"
+                }
+              }
+            }
+          },
           "decode": {
             "type": "string",
             "enum": [

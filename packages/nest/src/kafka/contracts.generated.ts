@@ -114,6 +114,13 @@ export interface components {
                     readonly requireTenant: boolean;
                     readonly openToTenants: boolean;
                     readonly portal: boolean;
+                    /** @description Hides fields of the data from every key, token, subscription and batch job that has a tenant. Null: none, as in a new topic. A tenant's key always reads null. */
+                    readonly customerTransform: {
+                        /** @description Paths to remove from the data. A name also passes through arrays. */
+                        readonly omit?: readonly string[] | null;
+                        /** @description The only paths that stay in the data. Not with `omit`. */
+                        readonly keep?: readonly string[] | null;
+                    } | null;
                     /** @enum {string} */
                     readonly decode: "none" | "registry" | "registry-values";
                     readonly maxEventBytes: number;
@@ -167,6 +174,13 @@ export interface components {
                         readonly requireTenant: boolean;
                         readonly openToTenants: boolean;
                         readonly portal: boolean;
+                        /** @description Hides fields of the data from every key, token, subscription and batch job that has a tenant. Null: none, as in a new topic. A tenant's key always reads null. */
+                        readonly customerTransform: {
+                            /** @description Paths to remove from the data. A name also passes through arrays. */
+                            readonly omit?: readonly string[] | null;
+                            /** @description The only paths that stay in the data. Not with `omit`. */
+                            readonly keep?: readonly string[] | null;
+                        } | null;
                         /** @enum {string} */
                         readonly decode: "none" | "registry" | "registry-values";
                         readonly maxEventBytes: number;
@@ -205,8 +219,15 @@ export interface components {
                         readonly requireTenant?: boolean;
                         /** @description Let tenants' keys without `topics` use this topic, within their scopes. Off in a new topic. */
                         readonly openToTenants?: boolean;
-                        /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
+                        /** @description Send this topic's events to the endpoints that their tenant has added in the portal, and list its event types there. Off in a new topic. */
                         readonly portal?: boolean;
+                        /** @description Hides fields of the data from every key, token, subscription and batch job that has a tenant. Null: none, as in a new topic. A tenant's key always reads null. */
+                        readonly customerTransform?: {
+                            /** @description Paths to remove from the data. A name also passes through arrays. */
+                            readonly omit?: readonly string[] | null;
+                            /** @description The only paths that stay in the data. Not with `omit`. */
+                            readonly keep?: readonly string[] | null;
+                        } | null;
                         /**
                          * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `registry-values`: the same, but binary keys stay as they are. `none` in a new topic.
                          * @enum {string}
@@ -668,7 +689,10 @@ export interface components {
                     readonly subscription: {
                         /** @description Default at creation: generated. A tenant's key cannot choose it. */
                         readonly id?: string;
-                        readonly topic: string;
+                        /** @description Required without `topics`. */
+                        readonly topic?: string;
+                        /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+                        readonly topics?: readonly string[] | "portal";
                         /** @enum {string} */
                         readonly kind: "stream" | "queue" | "webhook" | "batch";
                         /** @description For people. Several subscriptions can have the same name. */
@@ -921,7 +945,12 @@ export interface components {
                     readonly uid: string;
                     readonly id: string;
                     readonly name: string | null;
+                    /** @description With `topics`: one of them. */
                     readonly topic: string;
+                    /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+                    readonly topics?: readonly string[] | "portal";
+                    /** @description With `topics`: those whose new events it gets. */
+                    readonly currentTopics?: readonly string[];
                     /** @enum {string} */
                     readonly kind: "stream" | "queue" | "webhook" | "batch";
                     readonly filter: {
@@ -1280,7 +1309,12 @@ export interface components {
                         readonly uid: string;
                         readonly id: string;
                         readonly name: string | null;
+                        /** @description With `topics`: one of them. */
                         readonly topic: string;
+                        /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+                        readonly topics?: readonly string[] | "portal";
+                        /** @description With `topics`: those whose new events it gets. */
+                        readonly currentTopics?: readonly string[];
                         /** @enum {string} */
                         readonly kind: "stream" | "queue" | "webhook" | "batch";
                         readonly filter: {
@@ -1591,7 +1625,10 @@ export interface components {
                     readonly subscription: {
                         /** @description Default at creation: generated. A tenant's key cannot choose it. */
                         readonly id?: string;
-                        readonly topic: string;
+                        /** @description Required without `topics`. */
+                        readonly topic?: string;
+                        /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+                        readonly topics?: readonly string[] | "portal";
                         /** @enum {string} */
                         readonly kind: "stream" | "queue" | "webhook" | "batch";
                         /** @description For people. Several subscriptions can have the same name. */
@@ -1861,6 +1898,8 @@ export interface components {
                         readonly id?: string;
                         /** @description Immutable. */
                         readonly topic?: string;
+                        /** @description For a webhook, in place of `topic`: a list of topics, or `portal` for all present and future topics of the portal. */
+                        readonly topics?: readonly string[] | "portal";
                         /**
                          * @description Immutable.
                          * @enum {string}
@@ -2260,6 +2299,13 @@ export interface components {
                     readonly certificateExpiresAt?: string;
                 };
                 readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
+                /** UndeliveredView */
+                readonly undelivered?: {
+                    /** @description Its own events that are neither delivered nor dead letters. */
+                    readonly events: number;
+                    /** @description False: there are at least that many. */
+                    readonly isExact: boolean;
+                };
                 /** @description The cause of `failing`. */
                 readonly error?: {
                     readonly code: string;
@@ -2325,6 +2371,13 @@ export interface components {
                     readonly certificateExpiresAt?: string;
                 };
                 readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
+                /** UndeliveredView */
+                readonly undelivered?: {
+                    /** @description Its own events that are neither delivered nor dead letters. */
+                    readonly events: number;
+                    /** @description False: there are at least that many. */
+                    readonly isExact: boolean;
+                };
                 /** @description The cause of `failing`. */
                 readonly error?: {
                     readonly code: string;
@@ -2374,6 +2427,13 @@ export interface components {
                     readonly certificateExpiresAt?: string;
                 };
                 readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
+                /** UndeliveredView */
+                readonly undelivered?: {
+                    /** @description Its own events that are neither delivered nor dead letters. */
+                    readonly events: number;
+                    /** @description False: there are at least that many. */
+                    readonly isExact: boolean;
+                };
                 /** @description The cause of `failing`. */
                 readonly error?: {
                     readonly code: string;
@@ -2546,6 +2606,13 @@ export interface components {
                     readonly certificateExpiresAt?: string;
                 };
                 readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
+                /** UndeliveredView */
+                readonly undelivered?: {
+                    /** @description Its own events that are neither delivered nor dead letters. */
+                    readonly events: number;
+                    /** @description False: there are at least that many. */
+                    readonly isExact: boolean;
+                };
                 /** @description The cause of `failing`. */
                 readonly error?: {
                     readonly code: string;
