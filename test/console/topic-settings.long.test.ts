@@ -1,5 +1,7 @@
 import type { Page } from 'playwright-core';
 
+import { uniqueName } from '../support/client.js';
+import { eventually } from '../support/eventually.js';
 import { startInstallation } from '../support/installation.js';
 import { produce } from '../support/produce.js';
 import { framed, RegistryStandIn } from '../support/registry-stand-in.js';
@@ -10,10 +12,11 @@ import {
   expectGoodLooks,
   expectHostileAsText,
   expectText,
+  fillTime,
   HOSTILE,
   useConsole,
 } from './support/index.js';
-import { press, rowsOf } from './support/subscription-page.js';
+import { expectRows, press, rowsOf } from './support/subscription-page.js';
 
 let registry: RegistryStandIn;
 const harness = useConsole(async () => {
@@ -23,6 +26,8 @@ const harness = useConsole(async () => {
 afterAll(() => registry.close());
 
 const field = (page: Page, name: string) => page.getByLabel(name, { exact: true });
+const link = (page: Page, name: string) =>
+  page.getByRole('main').getByRole('link', { name, exact: true });
 const dialog = (page: Page, name: string) => page.getByRole('dialog', { name, exact: true });
 
 let topic: string;
@@ -152,5 +157,157 @@ describe('a record with a schema', () => {
     await expectText(page, value.toString('base64'));
     await page.goto(harness.url(`/topics/${topic}/events/0/1`));
     await expectText(page, 'The schema registry does not know its schema.');
+  });
+});
+
+async function fill(page: Page, texts: Record<string, string>): Promise<void> {
+  for (const [name, text] of Object.entries(texts)) await field(page, name).fill(text);
+}
+
+async function confirm(page: Page, action: string): Promise<void> {
+  await press(page, action);
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+// Deduplication, scheduled events, schedules and sources.
+describe('the ways into a topic', () => {
+  it('sets the window, and says that an event was a duplicate', async () => {
+    const page = await harness.open(`/topics/${topic}/settings`);
+    await choose(page, 'Drop duplicates for: unit', 'days');
+    await fill(page, { 'Drop duplicates for': '1' });
+    await press(page, 'Save');
+    await expectText(page, 'drops duplicates for 1 d');
+    await untilMatches(
+      () => harness.millrace.must('POST', `/v1/topics/${topic}/events?id=twice`, { json: {} }),
+      { duplicate: true },
+    );
+    await link(page, 'Publish').click();
+    await fill(page, { Id: 'twice' });
+    await press(page, 'Publish the event');
+    await expectText(page, 'Millrace has dropped this duplicate.');
+  });
+
+  it('moves and cancels scheduled events', async () => {
+    const { millrace } = harness;
+    const scheduled = `/v1/topics/${topic}/scheduled-events`;
+    const json = 'large'.repeat(1000);
+    for (const id of [HOSTILE, 'reminder']) {
+      const query = new URLSearchParams({ id, tenant: 'acme', delaySeconds: '86400' });
+      await millrace.must('POST', `${scheduled}?${query}`, { json });
+    }
+    const key = await millrace.createKey({ scopes: ['manage'], tenant: 'acme' });
+    const own = await harness.open(`/topics/${topic}/scheduled`, { key });
+    await chooseAction(own, 'Move', 'Actions of reminder');
+    const year = new Date().getUTCFullYear() + 2;
+    await fillTime(own, 'Publish at', `${year}-03-01T09:30:00`);
+    await confirm(own, 'Change the time');
+    await expectText(own, `${year}-03-01 09:30:00`);
+
+    await millrace.must('PUT', `/v1/topics/${topic}`, { json: { maxEventBytes: 2048 } });
+    await eventually(
+      () => millrace.call('POST', `/v1/topics/${topic}/events`, { json }),
+      ({ status }) => status === 413,
+    );
+    await millrace.must('PATCH', `${scheduled}/reminder?tenant=acme`, {
+      json: { delaySeconds: 0 },
+    });
+    await eventually(
+      () => millrace.must('GET', `${scheduled}/reminder?tenant=acme`),
+      ({ status }) => status === 'failed',
+    );
+    const page = await harness.open(`/topics/${topic}/scheduled`);
+    const rows = rowsOf(page, 'Scheduled events');
+    await expectText(rows.first(), 'failed');
+    await expectHostileAsText(page);
+    await expectGoodLooks(page, 'scheduled-events');
+    await chooseAction(page, 'Cancel', `Actions of ${HOSTILE}`);
+    await confirm(page, 'Delete the event');
+    await expectRows(page, 'Scheduled events', 1);
+    await expectText(rows, 'reminder');
+  });
+
+  it("shows a schedule's runs in its zone, and overwrites nobody's schedule", async () => {
+    const id = uniqueName('leap-day');
+    const page = await harness.open(`/schedules?topic=${topic}`, { allowErrors: /status of 4/ });
+    const create = async () => {
+      await press(page, 'New schedule');
+      await fill(page, {
+        Id: id,
+        Topic: topic,
+        Tenant: 'acme',
+        'Cron expression': '30 9 29 2 *',
+        'Time zone': 'Asia/Tokyo',
+      });
+      await expectText(page.getByRole('dialog'), /-02-29 09:30:00/);
+    };
+    await create();
+    await expectGoodLooks(page, 'schedule-new');
+    await confirm(page, 'Save the schedule');
+    await expectText(page, /-02-29 09:30:00/);
+    await create();
+    await press(page, 'Save the schedule');
+    await expectText(page, 'exists already');
+    await confirm(page, 'Cancel');
+
+    await chooseAction(page, 'Edit', `Actions of ${id}`);
+    await fill(page, { 'Cron expression': '45 9 29 2 *' });
+    await harness.millrace.must('POST', `/v1/schedules/${id}/pause?tenant=acme`);
+    await press(page, 'Save the schedule');
+    await expectText(page, 'REQUEST.PRECONDITION_FAILED');
+    await confirm(page, 'Cancel');
+    await chooseAction(page, 'Edit', `Actions of ${id}`);
+    await fill(page, { 'Cron expression': '45 9 29 2 *' });
+    await confirm(page, 'Save the schedule');
+    await chooseAction(page, 'Resume', `Actions of ${id}`);
+    await confirm(page, 'Resume the schedule');
+    await expectText(page, /-02-29 09:45:00/);
+    await chooseAction(page, 'Delete', `Actions of ${id}`);
+    await confirm(page, 'Delete the schedule');
+    await expectText(page, 'There are no such schedules.');
+  });
+
+  it("finds a source's wrong secret, and keeps what an edit leaves alone", async () => {
+    const { millrace } = harness;
+    const id = uniqueName('shop');
+    const page = await harness.open('/sources', { allowErrors: /status of 404/ });
+    await press(page, 'New source');
+    await choose(page, 'Provider', 'A token, without a signature');
+    await fill(page, {
+      Id: id,
+      Topic: topic,
+      Secret: 'the-wrong-long-token',
+      'Further settings': '{"typeFrom":"body:kind"}',
+    });
+    await confirm(page, 'Save the source');
+    await expectText(page, `/in/${id}`);
+    await expectText(page, 'It has refused no request.');
+    const send = () =>
+      millrace.call('POST', `/in/${id}`, { key: 'the-right-long-token', json: { kind: 'paid' } });
+    const read = () => millrace.must<{ health: { state: string } }>('GET', `/v1/sources/${id}`);
+    await eventually(
+      () => send().then(read),
+      ({ health }) => health.state === 'failing',
+    );
+    await press(page, 'Refresh');
+    await expectText(page.getByRole('alert'), 'No secret matches');
+    await expectText(rowsOf(page, 'Refusals'), 'is no secret of the source');
+    await expectGoodLooks(page, 'source');
+
+    await press(page, 'Edit');
+    await fill(page, { Secret: 'the-right-long-token' });
+    await confirm(page, 'Save the source');
+    await page.reload();
+    await press(page, 'Edit');
+    expect(await field(page, 'Secret').inputValue()).toBe('');
+    await fill(page, { Name: 'The shop' });
+    await confirm(page, 'Save the source');
+    await eventually(
+      () => send().then(read),
+      ({ health }) => health.state === 'healthy',
+    );
+    expect(await read()).toMatchObject({ name: 'The shop', typeFrom: 'body:kind' });
+    await chooseAction(page, 'Delete');
+    await confirm(page, 'Delete the source');
+    await expectText(page, 'There are no sources yet.');
   });
 });
