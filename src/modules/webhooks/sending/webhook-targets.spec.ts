@@ -1,4 +1,6 @@
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { ReadEvent } from '#shared/delivery/engine/read-event.js';
+import type { OutgoingEvent } from '../domain/payload.js';
 import { WebhookSenders } from './webhook-senders.js';
 import { WebhookTargets } from './webhook-targets.js';
 
@@ -34,4 +36,44 @@ describe("a webhook's batch", () => {
     });
     expect(waits).toEqual([300_000, 300_000, 300_000, 10_000]);
   });
+});
+
+describe("a tenant's webhook with several topics", () => {
+  it.each([null, settings.batch])(
+    "hides the fields of each stored event's own topic (batch: %j)",
+    async (batch) => {
+      const sent: unknown[] = [];
+      const send = async ({
+        event,
+        items = [event],
+      }: {
+        event: OutgoingEvent;
+        items?: OutgoingEvent[];
+      }) => sent.push(...items.map((item) => item.event.data?.value));
+      const targets = new WebhookTargets(
+        { of: () => ({ send }) } as never,
+        { decrypt: (text: string) => text } as never,
+        { now: () => new Date() } as never,
+        new Map() as never,
+        undefined as never,
+      );
+      const secrets = [
+        { encrypted: `whsec_${Buffer.alloc(32).toString('base64')}`, expiresAt: null },
+      ];
+      const target = targets.prepare({
+        kind: 'webhook',
+        tenant: 'acme',
+        topic: 'a',
+        recordHeaders: [],
+        settings: { ...settings, batch, secrets, payload: 'standard' },
+        hiddenFields: new Map(['a', 'b'].map((topic) => [topic, { omit: [topic] }])),
+      } as never);
+      const row = { key: null, value: Buffer.from('{"a":1,"b":2}'), headers: [], timestamp: 0 };
+      for (const topic of ['a', 'b', 'c']) {
+        const event = ReadEvent.at(row, { topic, topicId: topic, partition: 0, offset: 0 });
+        await target.deliver(event, new AbortController().signal);
+      }
+      expect(sent).toEqual([{ b: 2 }, { a: 1 }, { a: 1, b: 2 }]);
+    },
+  );
 });

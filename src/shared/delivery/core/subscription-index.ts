@@ -59,14 +59,19 @@ export class SubscriptionIndex<Item extends Indexed> {
     this.always = undefined;
   }
 
-  /** Returns each candidate once. It reads the event only if a filter requires a value. */
-  candidates(read: { readonly event: CloudEvent }): readonly Item[] {
+  /**
+   * Returns each candidate once. It reads the event only if a filter requires a value.
+   * @param cut gives the event as the filters see it; default: they see all of it
+   */
+  candidates(read: { readonly event: CloudEvent }, cut?: () => CloudEvent): readonly Item[] {
     const always = (this.always ??= [...this.unconditional]);
+    let seen: CloudEvent | undefined;
     let hits: Set<Set<Item>> | undefined;
     for (const { field, buckets } of this.byField.values()) {
       // A payload that could not be decoded may have any value, and each matcher must report it.
       const isUnknown = 'paths' in field && read.event.data?.isUndecodable;
-      for (const value of isUnknown ? buckets.keys() : valuesOfField(field, read.event)) {
+      const event = cut && 'paths' in field ? (seen ??= cut()) : read.event;
+      for (const value of isUnknown ? buckets.keys() : valuesOfField(field, event)) {
         const bucket = buckets.get(value);
         if (bucket !== undefined) (hits ??= new Set()).add(bucket);
       }

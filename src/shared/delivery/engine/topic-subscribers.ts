@@ -1,10 +1,12 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { withoutHidden } from '#common/events/transform/hidden-fields.js';
 import { SubscriptionIndex } from '../core/subscription-index.js';
 import type { Subscriber } from './subscriber.js';
 
 /** An event that is parsed at the first access. */
 interface Read {
   readonly event: CloudEvent;
+  readonly topic: string;
 }
 
 /** The subscribers of one tenant. */
@@ -64,7 +66,13 @@ class TenantIndex {
     const common = this.byTenant.get(null)?.index.candidates(read) ?? [];
     const tenant = this.tenantOf(read);
     const own = tenant === null ? undefined : this.byTenant.get(tenant);
-    return own === undefined ? common : [...common, ...own.index.candidates(read)];
+    if (own === undefined) return common;
+    // Hiding fields can move the elements of an array. All members hide the same fields.
+    const cut = (): CloudEvent => {
+      const [member] = own.members;
+      return withoutHidden(member!.state, read.event, read.topic);
+    };
+    return [...common, ...own.index.candidates(read, cut)];
   }
 }
 
