@@ -114,8 +114,9 @@ describe('a transform', () => {
 
       await untilShaped(`/v1/queues/${queue}/peek`, { messages: SHAPED });
       const worker = new QueueWorker(millrace(), queue);
-      const messages = await worker.lease(2);
-      expectShaped(messages, SHAPED);
+      const messages = await worker.lease(1);
+      expectShaped(messages, [SHAPED[0]]);
+      expect((await worker.receive()).messages).toEqual([]);
       await worker.settle('reject', messages);
       await untilShaped(`/v1/subscriptions/${queue}/dead-letters`, {
         data: [{ offset: 1, moveError: { code: 'TRANSFORM.FAILED' } }],
@@ -124,13 +125,9 @@ describe('a transform', () => {
         data: [SHAPED[0]],
       });
 
-      expectShaped(await receive((await sqs().getQueueUrl({ QueueName })).QueueUrl!, 2), [
-        { Body: CUT },
-        {
-          Body: '',
-          MessageAttributes: { 'ce-millracetransformerror': { StringValue: 'not-json' } },
-        },
-      ]);
+      const { QueueUrl } = await sqs().getQueueUrl({ QueueName });
+      expectShaped(await receive(QueueUrl!), [{ Body: CUT }]);
+      expect((await sqs().receiveMessage({ QueueUrl })).Messages ?? []).toEqual([]);
 
       const { data } = await eventually(
         () =>

@@ -118,7 +118,13 @@ export type Settlement =
       readonly stack?: string | undefined;
     }
   | { readonly verb: 'extend'; readonly leaseMs: number | null; readonly progress?: string }
-  | { readonly verb: 'reject'; readonly reason: string; readonly stack?: string | undefined };
+  | {
+      readonly verb: 'reject';
+      readonly reason: string;
+      readonly stack?: string | undefined;
+      /** The error code, if the owner itself rejects a message that no worker has seen. */
+      readonly ownCode?: string;
+    };
 
 /**
  * Whether a settlement counts. `done`: it does, and that is saved. `dead`: it is a

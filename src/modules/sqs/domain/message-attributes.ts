@@ -21,7 +21,6 @@ export const SHOWN_OF_EVENT = ['id', 'source', 'type', 'subject', 'datacontentty
 const ADDED: ReadonlySet<string> = new Set([
   TRANSFER_ENCODING,
   'ce-tenant',
-  'ce-millracetransformerror',
   ...SHOWN_OF_EVENT.map((name) => `ce-${name}`),
 ]);
 /** For each added attribute. Its further bytes count, so a message stays bounded. */

@@ -6,7 +6,6 @@ import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-
 import { EventData } from '#common/events/event-data.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { isReservedSource } from '#common/events/reserved-sources.js';
-import { TRANSFORM_ERROR } from '#common/events/transform/transform.errors.js';
 import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
 import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
 import { checkingEventOf } from '#shared/publishing/attached-events.js';
@@ -251,7 +250,6 @@ function messageAttributesOf(message: LeasedMessage, id: string): MessageAttribu
   const show = (name: string): void => set(`ce-${name}`, textOf(message, name));
   // Workers rely on the tenant and on Millrace's own sources, so a sender's claim does not count.
   show('tenant');
-  show(TRANSFORM_ERROR);
   const claim = own['ce-source'];
   if (
     claim &&

@@ -31,11 +31,11 @@ export interface Failure {
 }
 
 /** The failure that a worker reports. */
-export const failureOf = ({
-  verb,
-  reason,
-  stack,
-}: Settlement & { verb: 'nack' | 'reject' }): Failure => {
-  if (verb === 'reject') return { error: { code: 'QUEUES.REJECTED', message: reason }, stack };
+export const failureOf = (settlement: Settlement & { verb: 'nack' | 'reject' }): Failure => {
+  const { reason, stack } = settlement;
+  if (settlement.verb === 'reject') {
+    const error = { code: 'QUEUES.REJECTED', message: settlement.reason };
+    return { error: { ...error, code: settlement.ownCode ?? error.code }, stack };
+  }
   return { error: reason ? { ...RETURNED, message: reason } : RETURNED, stack };
 };

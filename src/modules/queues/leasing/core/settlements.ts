@@ -7,11 +7,14 @@ import type { Delivery } from '#shared/delivery/core/delivery.js';
 export function maySettleLate(
   { state, due }: Delivery,
   { by }: EndedLease,
-  { verb }: Settlement,
+  settlement: Settlement,
   now: number,
 ): boolean {
   // In other states, another delivery has its key, or it is on its way to a worker.
   if (state !== 'retrying' && state !== 'ready') return false;
+  const { verb } = settlement;
+  // A lease of no time has ended before the owner can reject its message.
+  if (verb === 'reject') return settlement.ownCode !== undefined;
   // An extension that a nack has overtaken must not replace the pause.
   if (verb === 'extend') return by !== 'nack' || (due ?? 0) <= now;
   // Messages that do not fit into the response are released, and must not count.

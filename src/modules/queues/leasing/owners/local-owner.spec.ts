@@ -1,5 +1,8 @@
+import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { Receipts } from '../../domain/receipt.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
+import { QueueRun } from '../engine/testing/queue-run.js';
 import { LocalOwner } from './local-owner.js';
 
 describe('an owner that loses its queue during a request', () => {
@@ -19,4 +22,35 @@ describe('an owner that loses its queue during a request', () => {
       await expect(request).rejects.toThrow(OwnerUnavailable);
     },
   );
+});
+
+describe('a message that cannot be shaped', () => {
+  it.each([null, 0])('becomes a dead letter instead of a lease of %s ms', async (leaseMs) => {
+    const { simulation } = new QueueRun({ ordered: false, maxOutstanding: 10 });
+    simulation.state = { ...simulation.state, transform: { omit: ['pin'] } };
+    for (const value of ['{"pin":1,"n":0}', 'no JSON', '{"n":2}']) {
+      simulation.publish({ key: undefined, type: 'a', delayMs: 0, bytes: 100 });
+      Object.assign(simulation.records.at(-1)!, { value: Buffer.from(value) });
+    }
+    await simulation.takeOver();
+    try {
+      const ignoring = { inc() {}, unshaped() {} } as never;
+      const receipts = new Receipts(Buffer.alloc(32));
+      const owner = new LocalOwner(
+        simulation.owner.subscriber,
+        () => true,
+        receipts,
+        ignoring,
+        ignoring,
+      );
+      const demand = { maxEvents: 3, maxBytes: 10_000, waitMs: 0, leaseMs, isShortPoll: true };
+      expect(await owner.lease(demand)).toMatchObject([{ data: '{"n":0}' }, { data: '{"n":2}' }]);
+      expect(simulation.store.model.row(TOPIC_ID, 1)).toMatchObject({
+        state: 'dead',
+        error: { code: 'TRANSFORM.FAILED' },
+      });
+    } finally {
+      await simulation.kill();
+    }
+  });
 });

@@ -1,5 +1,7 @@
 import type { Counter } from 'prom-client';
 
+import { TransformFailed } from '#common/events/transform/transform.errors.js';
+import { transformFailureOf } from '#common/events/transform/transform.js';
 import type {
   Cancellation,
   CancelResult,
@@ -50,7 +52,7 @@ export class LocalOwner implements QueueOwner {
 
   async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
-    const runs = this.shapedRuns(await this.subscriber.receive(demand, signal));
+    const runs = await this.shapedRuns(await this.subscriber.receive(demand, signal));
     const messages = leasedMessages(this.subscriber.state, runs, this.receipts, demand.maxBytes);
     // The engine has counted the bytes of records, and their JSON is longer.
     const { surplus, count } = messages;
@@ -63,7 +65,7 @@ export class LocalOwner implements QueueOwner {
   /** Like `receive`, for another module. @throws ResultsNotSaved */
   async lease(demand: Demand): Promise<readonly LeasedMessage[]> {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
-    const runs = this.shapedRuns(await this.subscriber.receive(demand));
+    const runs = await this.shapedRuns(await this.subscriber.receive(demand));
     const messages = runs.flatMap((run) => messagesOfRun(this.queue.uid, run, this.receipts));
     this.counter.inc({ verb: 'receive' }, messages.length);
     this.spans?.received(this.queue, runs, messages.length);
@@ -112,11 +114,28 @@ export class LocalOwner implements QueueOwner {
     return this.unlessLost(await this.subscriber.counts());
   }
 
-  private shapedRuns(runs: readonly LeasedRun[]): readonly LeasedRun[] {
-    return runs.map((run) => ({
-      ...run,
-      events: run.events.map((logged) => this.shaped(logged, this.listener)),
-    }));
+  /** An event that cannot be shaped becomes a dead letter, because a worker's ack would lose it. */
+  private async shapedRuns(runs: readonly LeasedRun[]): Promise<readonly LeasedRun[]> {
+    const rejections: Promise<unknown>[] = [];
+    const shapedRuns = runs.map((run) => {
+      const events: LoggedEvent[] = [];
+      const firstDeliveredAt: number[] = [];
+      run.events.forEach((whole, at) => {
+        const shaped = this.shaped(whole, this.listener);
+        const failure = shaped === whole ? undefined : transformFailureOf(shaped.event);
+        if (failure === undefined) {
+          events.push(shaped);
+          firstDeliveredAt.push(run.firstDeliveredAt[at]!);
+          return;
+        }
+        const { code: ownCode, message: reason } = new TransformFailed(failure);
+        const leased = { lease: run.name, offsets: [whole.offset], marks: [] };
+        rejections.push(this.subscriber.settle([leased], { verb: 'reject', reason, ownCode }));
+      });
+      return { ...run, events, firstDeliveredAt };
+    });
+    await Promise.all(rejections);
+    return shapedRuns.filter(({ events }) => events.length > 0);
   }
 
   private shaped(logged: LoggedEvent, listener?: ShapeListener): LoggedEvent {
