@@ -21,7 +21,8 @@ export type TopicName = Pick<SubscribedTopic, 'topic' | 'topicUid'>;
 export type TopicStart = Omit<SubscribedTopic, 'revisions'>;
 
 /** The fields that say which events a subscription selects. */
-export type Selection = TopicStart & Pick<Subscription, 'topics' | 'filters' | 'followsPortal'>;
+export type Selection = TopicStart &
+  Pick<Subscription, 'topics' | 'deletedTopics' | 'filters' | 'followsPortal'>;
 
 type TopicRevision = Omit<SubscribedTopic['revisions'][number], 'number'>;
 
@@ -97,6 +98,22 @@ const withEntries = (topics: readonly SubscribedTopic[]) => ({
   topics,
 });
 
+/** Drops old changes of the filter. Removals and additions stay, or a closed period would open. */
+const trim = (revisions: SubscribedTopic['revisions'], limit: number) =>
+  revisions.filter(
+    ({ isRemoved }, at) =>
+      at === 0 || at > revisions.length - limit || isRemoved !== revisions[at - 1]!.isRemoved,
+  );
+
+/**
+ * The first revisions of a topic that has the name of a deleted one. A lane may be left from that
+ * one, and a stored lane ignores `start`. It obeys revisions, so these move it to the start.
+ */
+const afterDeletion = ({ start, startEpochs }: TopicStart, number: number) => [
+  { number: number - 1, from: {}, isRemoved: true },
+  { number, from: start, leaderEpochs: startEpochs },
+];
+
 /**
  * Sets the topics and the filter of a webhook, as one new revision in each topic.
  * @param present undefined: the webhook is new
@@ -112,7 +129,8 @@ export function selectTopics(
   const startIn = ({ topicUid }: TopicName) => starts.find((each) => each.topicUid === topicUid)!;
   const partitions = starts.reduce((sum, { start }) => sum + Object.keys(start).length, 0);
   const limit = Math.min(MAX_FILTER_REVISIONS, 1 + Math.ceil(MAX_STORED_OFFSETS / partitions));
-  const kept = (present ? entriesOf(present) : [])
+  const entries = present ? entriesOf(present) : [];
+  const kept = entries
     // A new topic may have taken the name before the deletion of the former one is handled.
     .filter(
       (entry) => hasTopic(wanted, entry) || !wanted.some(({ topic }) => topic === entry.topic),
@@ -124,12 +142,21 @@ export function selectTopics(
         leaderEpochs,
         ...(!hasTopic(wanted, entry) && { isRemoved: true }),
       };
-      return { ...entry, revisions: appendRevision<TopicRevision>(entry.revisions, added, limit) };
+      const revisions = appendRevision<TopicRevision>(entry.revisions, added, Infinity);
+      return { ...entry, revisions: trim(revisions, limit) };
     });
-  const revisions = [{ number: filters.at(-1)!.number, from: {} }];
+  const { number } = filters.at(-1)!;
+  const usedNames = new Set([
+    ...entries.map(({ topic }) => topic),
+    ...(present?.deletedTopics ?? []),
+  ]);
   const added = wanted
     .filter((each) => !hasTopic(kept, each))
-    .map((each) => ({ ...startIn(each), revisions }));
+    .map(startIn)
+    .map((each) => ({
+      ...each,
+      revisions: usedNames.has(each.topic) ? afterDeletion(each, number) : [{ number, from: {} }],
+    }));
   return { ...withEntries([...kept, ...added]), filters };
 }
 
