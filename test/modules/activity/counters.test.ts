@@ -201,7 +201,14 @@ describe('counters', () => {
       (list) => list.total === 1 && list.data[0]!.id === own.id && list.data[0]!.backlog === 0,
     );
     expect((await topicList(tenant, 'sort=published&order=desc&limit=1')).data).toMatchObject([
-      { name: topic.name, published: 2, subscriptions: 1, sizeBytes: null },
+      {
+        name: topic.name,
+        published: 2,
+        subscriptions: 1,
+        sizeBytes: null,
+        portalBoundary: null,
+        customerTransform: null,
+      },
     ]);
   });
 

@@ -80,6 +80,7 @@ export class ListTopicFigures {
         published: flows.get(topic.uid)?.published ?? 0,
         sizeBytes: sizes?.get(topic.name) ?? null,
         subscriptions: subscribers.get(topic.uid)?.length ?? 0,
+        ...(!seesAll && { portalBoundary: null, customerTransform: null }),
       }));
     const page = sortedPage<(typeof rows)[number], TopicListRequest['sort']>(
       rows,
