@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
 import {
@@ -6,8 +8,10 @@ import {
   topicDeleted,
   topicsState,
 } from '#kafka/contracts/catalog.contracts.js';
+import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { requestClientOf } from '#kafka/transport/tokens.js';
+import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
@@ -302,6 +306,23 @@ describe('topics', () => {
       dataDeleted: true,
     });
     await program.stop();
+  });
+
+  it('confirm a change of `portal`, and accept the next, only when all endpoints have it', async () => {
+    const { name } = await make({ portal: true, partitions: 1 });
+    const endpoint = subscriptionState({ topic: name, followsPortal: true });
+    catalog.apply(subscriptionsState, endpoint.uid, endpoint);
+    const timeout = jest.spyOn(AbortSignal, 'timeout').mockReturnValue(AbortSignal.abort());
+    const statuses = [];
+    for (const portal of [false, false, true])
+      statuses.push((await call('PUT', name, { portal })).status);
+    timeout.mockRestore();
+    expect(statuses).toEqual([503, 503, 503]);
+    expect((await call('GET', name)).body).toMatchObject({ portal: false });
+    const repeated = call('PUT', name, { portal: false });
+    catalog.apply(subscriptionsState, endpoint.uid, { ...endpoint, topic: 'another' });
+    expect((await repeated).status).toBe(200);
+    catalog.apply(subscriptionsState, endpoint.uid, null);
   });
 
   it('match their contract', () => {

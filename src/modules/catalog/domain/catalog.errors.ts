@@ -3,10 +3,10 @@ import { errorClass } from '#common/errors/millrace-error.js';
 /** The topic's name is not allowed. */
 export class TopicNameInvalid extends errorClass('CATALOG.TOPIC_NAME_INVALID', 'invalid') {}
 
-/** Another request is creating or deleting the topic. */
+/** A change of the topic is still under way. */
 export class TopicBusy extends errorClass('CATALOG.TOPIC_BUSY', 'unavailable') {
-  constructor(topic: string) {
-    super(`Another request is creating or deleting the topic "${topic}". Try again.`, { topic });
+  constructor(topic: string, activity = 'Another request is creating or deleting') {
+    super(`${activity} the topic "${topic}". Try again.`, { topic });
   }
 }
 

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
+import { sleep } from '#common/async/wait.js';
 import { lacksTenant, type Audience } from '#common/events/tenant-rule.js';
 import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
 import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
@@ -10,14 +11,17 @@ import {
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
-import { TopicUsedWithoutTenant } from '../domain/catalog.errors.js';
+import { TopicBusy, TopicUsedWithoutTenant } from '../domain/catalog.errors.js';
+import type { Topic } from '../domain/topic.js';
 
 /** After an outage, each try waits only a second, which is too short for a busy Kafka. */
 const CATCH_UP_TRIES = 5;
+const FOLLOW_WITHIN_MS = 15_000;
+const POLL_MS = 50;
 
 type User = Audience & { readonly id: string; readonly topic: string };
 
-/** Checks that a topic's subscriptions and sources obey `requireTenant`, before the topic gets it. */
+/** Checks that a topic's subscriptions and sources obey its settings. */
 @Injectable()
 export class CheckTopicUsers {
   constructor(
@@ -26,7 +30,7 @@ export class CheckTopicUsers {
     @InjectStateTable(sourcesState) private readonly sources: StateTable<SourceState>,
   ) {}
 
-  /** @throws TopicUsedWithoutTenant, TransportUnavailable */
+  /** Call it before a topic gets `requireTenant`. @throws TopicUsedWithoutTenant, TransportUnavailable */
   async execute(topic: string): Promise<void> {
     await this.catchUp();
     const offenders = (users: readonly User[]): string[] =>
@@ -41,6 +45,27 @@ export class CheckTopicUsers {
     const [subscriptions, sources] = [offenders(working), offenders([...this.sources.values()])];
     if (subscriptions.length + sources.length > 0)
       throw new TopicUsedWithoutTenant(topic, subscriptions, sources);
+  }
+
+  /**
+   * Waits until each webhook with `"topics": "portal"` has applied the topic's `portal`.
+   * @throws TopicBusy, TransportUnavailable
+   */
+  async waitForEndpoints({ name, portal }: Topic): Promise<void> {
+    await this.catchUp();
+    const isOutdated = (each: SubscriptionState) =>
+      each.followsPortal &&
+      each.status !== 'broken' &&
+      subscribedTopics(each).includes(name) !== portal;
+    const timeout = AbortSignal.timeout(FOLLOW_WITHIN_MS);
+    while ([...this.subscriptions.values()].some(isOutdated)) {
+      if (timeout.aborted)
+        throw new TopicBusy(
+          name,
+          `Customers' endpoints are still ${portal ? 'joining' : 'leaving'}`,
+        );
+      await sleep(POLL_MS, timeout);
+    }
   }
 
   private async catchUp(): Promise<void> {

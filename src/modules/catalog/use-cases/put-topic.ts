@@ -82,7 +82,12 @@ export class PutTopic {
         topic: await this.createTopic.execute(principal, name, input, adopt),
         created: true,
       };
+    // A topic records only its last change of `portal`, so the endpoints must have applied that one.
+    if (input.portal === !active.portal) await this.checkUsers.waitForEndpoints(active);
     const topic = await this.changeTopic.execute(principal, active.uid, input, ifMatch);
+    // After `portal: false`, the caller may publish events that no customer must get.
+    if (input.portal !== undefined && topic.portalBoundary)
+      await this.checkUsers.waitForEndpoints(topic);
     return { topic, created: found?.status === 'creating' };
   }
 }
