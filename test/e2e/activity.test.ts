@@ -359,7 +359,8 @@ describe('the overview of a tenant', () => {
         const value = await scrape(millrace().installation, kind);
         const named = { subscription, topic };
         expect(value('millrace_subscription_health', { ...named, health: 'paused' })).toBe(1);
-        expect(value('millrace_subscription_backlog_events', named)).toBe(2);
+        // Two events follow its position, and one of them is the tenant's.
+        expect(value('millrace_subscription_backlog_events', named)).toBe(1);
         expect(value('millrace_subscription_oldest_age_seconds', named)).toBeGreaterThan(0);
         expect(value('millrace_subscription_expires_in_seconds', named)).toBeGreaterThan(80_000);
         expect(value('millrace_delivered_events_total', { topic })).toBeGreaterThan(0);
