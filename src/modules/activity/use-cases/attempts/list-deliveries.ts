@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import pLimit from 'p-limit';
+import pLimit, { type LimitFunction } from 'p-limit';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { decodePageCursor, encodePageCursor, type Page } from '#common/collections/paging.js';
@@ -27,8 +27,14 @@ import { StoredEvents, type StoredEvent } from '../../reading/stored-events.js';
 import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 import { SearchEvents, type Hit, type SearchQuery } from '../fate/search-events.js';
 
-/** Each event costs a query in the module `webhooks`, whose checkpoints must not wait for those. */
+/**
+ * For all lists of a tenant together. Each event costs a query in the module `webhooks`, whose
+ * checkpoints must not wait for those.
+ */
 const EVENTS_AT_ONCE = 4;
+/** Later events of a list get the status `unknown`, so that timeouts do not add up. */
+const ASK_WITHIN_MS = 10_000;
+const UNKNOWN = customerStatus({ state: 'unavailable', next: null });
 const MAX_EVENTS = 50;
 
 /** Which deliveries to list. */
@@ -65,6 +71,8 @@ interface Candidate {
 /** Lists a customer's events with their status, also those that have had no attempt. */
 @Injectable()
 export class ListDeliveries {
+  private readonly askingTenants = new Map<string, { limit: LimitFunction; lists: number }>();
+
   constructor(
     private readonly subscriptions: VisibleSubscriptions,
     private readonly search: SearchEvents,
@@ -92,10 +100,7 @@ export class ListDeliveries {
     (q ?? type ?? from ?? to) === undefined
       ? this.fromRows(webhooks, query)
       : this.fromLog(principal, webhooks, query));
-    const limit = pLimit(EVENTS_AT_ONCE);
-    const all = (
-      await Promise.all(data.map((each) => limit(() => this.deliveriesOf(each))))
-    ).flat();
+    const all = await this.withStatuses(principal.tenant!, data);
     if (status === undefined) return { data: all, nextCursor, isPartial };
     return {
       data: all.filter((each) => each.status === status),
@@ -180,15 +185,35 @@ export class ListDeliveries {
     };
   }
 
-  private async deliveriesOf({ names, stored, webhooks }: Candidate): Promise<ListedDelivery[]> {
+  private async withStatuses(tenant: string, candidates: readonly Candidate[]) {
+    const asking = this.askingTenants.get(tenant) ?? { limit: pLimit(EVENTS_AT_ONCE), lists: 0 };
+    this.askingTenants.set(tenant, asking);
+    asking.lists += 1;
+    const endsAt = this.clock.monotonicMs() + ASK_WITHIN_MS;
+    const ask = (each: Candidate) => this.deliveriesOf(each, this.clock.monotonicMs() < endsAt);
+    try {
+      return (await Promise.all(candidates.map((each) => asking.limit(ask, each)))).flat();
+    } finally {
+      asking.lists -= 1;
+      if (asking.lists === 0) this.askingTenants.delete(tenant);
+    }
+  }
+
+  private async deliveriesOf(
+    { names, stored, webhooks }: Candidate,
+    hasTime: boolean,
+  ): Promise<ListedDelivery[]> {
     const at = recordTime(stored.record?.timestamp ?? -1) ?? null;
     const statuses: CustomerStatus[] = [];
-    for (let first = 0; first < webhooks.length; first += MAX_STATUSES)
-      statuses.push(...(await this.statuses(stored, webhooks.slice(first, first + MAX_STATUSES))));
+    if (hasTime)
+      for (let first = 0; first < webhooks.length; first += MAX_STATUSES)
+        statuses.push(
+          ...(await this.statuses(stored, webhooks.slice(first, first + MAX_STATUSES))),
+        );
     const event = { ...names, ...stored.position, at };
     return webhooks.map(({ id, topics }, index) => ({
       ...event,
-      ...statuses[index]!,
+      ...(statuses[index] ?? UNKNOWN),
       endpoint: id,
       topic: topics && event.topic,
     }));

@@ -1,0 +1,32 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import type { Principal } from '#shared/auth/principal.js';
+import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
+import { ListDeliveries } from './list-deliveries.js';
+
+it('asks for four statuses of a tenant at once, and stops asking a module that is slow', async () => {
+  const rows = Array.from({ length: 25 }, (_, offset) => ({ partition: 0, offset }));
+  const requests: ((statuses: object) => void)[] = [];
+  let now = 1;
+  const deliveries = new ListDeliveries(
+    { webhooksOf: () => [subscriptionState({})], topicIdOf: () => 'id' } as never,
+    {} as never,
+    { find: async () => undefined } as never,
+    {
+      failedEvents: async () => ({ rows, next: null }),
+      statuses: () => new Promise((resolve) => requests.push(resolve)),
+    } as never,
+    { ofEvent: async () => new Map() } as never,
+    { now: () => new Date(now), monotonicMs: () => now },
+  );
+  const lists = ['acme', 'acme', 'acme', 'globex'].map((tenant) =>
+    deliveries.execute({ tenant } as Principal, { status: 'given-up', limit: 25 }),
+  );
+  await nextTurn();
+  expect(requests).toHaveLength(8);
+
+  now += 10_000;
+  for (const reply of requests) reply({});
+  expect(await Promise.all(lists)).toMatchObject(lists.map(() => ({ isPartial: true })));
+  expect(requests).toHaveLength(8);
+});
