@@ -12,7 +12,7 @@ import {
 } from '../../components/portable';
 import { useDebounced } from '../../hooks/use-debounced';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
-import { fromLocalInput } from '../../lib/format';
+import { fromLocalInput, toLocalInput } from '../../lib/format';
 import { useCatalogue } from '../catalogue/queries';
 import { titleOf, useEndpoints } from '../endpoints/queries';
 import { hrefWith, setParams, useRoute } from '../route';
@@ -22,11 +22,13 @@ import {
   STATUSES,
   useDeliveries,
   useExpectsAttempts,
+  useLastAttempt,
   type Filter,
   type ListedDelivery,
 } from './queries';
 
 const ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+const MINUTE_MS = 60_000;
 
 const keyOf = ({ id }: ListedDelivery) => id;
 
@@ -105,11 +107,27 @@ function Filters({ names, children }: { names?: Record<string, string>; children
   );
 }
 
-function Nothing({ filtered, more }: { filtered: boolean; more: boolean }) {
-  if (filtered || more)
+/** Many events of other customers may lie before a quiet one's last event. The link skips them. */
+function NothingSoFar({ filter }: { filter: Filter }) {
+  const last = useLastAttempt(filter);
+  const until = last && toLocalInput(new Date(Date.parse(last.at) + MINUTE_MS).toISOString());
+  const action = last && (
+    <a className="button" href={hrefWith({ until, to: last.endpoint, delivery: last.deliveryId })}>
+      Go to the last attempt
+    </a>
+  );
+  return (
+    <Empty icon="search" title="Nothing found so far" action={action}>
+      Some events have not been searched yet.
+    </Empty>
+  );
+}
+
+function Nothing({ filtered }: { filtered: boolean }) {
+  if (filtered)
     return (
-      <Empty icon="search" title={more ? 'No match so far' : 'No delivery matches'}>
-        {more ? 'Older deliveries may match.' : 'A key or an ID must match exactly.'}
+      <Empty icon="search" title="No delivery matches">
+        A key or an ID must match exactly.
       </Empty>
     );
   return (
@@ -176,10 +194,11 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
                 rowKey={keyOf}
                 selectedKey={delivery}
                 empty={
-                  <Nothing
-                    filtered={Boolean(status || type || q || since || until)}
-                    more={deliveries.hasNextPage}
-                  />
+                  deliveries.hasNextPage || isPartial ? (
+                    <NothingSoFar filter={filter} />
+                  ) : (
+                    <Nothing filtered={Boolean(status || type || q || since || until)} />
+                  )
                 }
               />
             </div>

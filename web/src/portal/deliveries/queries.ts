@@ -1,6 +1,7 @@
 import type { ResponseOf } from '@millrace/client';
-import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query';
+import { keepPreviousData, useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { REFRESH_MS } from '../endpoints/queries';
+import { firstFindings } from '../model/first-findings';
 import { api } from '../session';
 import { createStore, useStore } from '../store';
 
@@ -32,9 +33,8 @@ export interface Filter {
   readonly until?: string;
 }
 
+const MESSAGE_ID = /^msg_[a-z2-7]{26}$/;
 const PAGE_SIZE = 25;
-/** A request reads a limited part of the log, and may find nothing in it. */
-const REQUESTS_PER_SEARCH = 10;
 /** A list spends at most about a tenth of its time on refreshing. */
 const REST_FACTOR = 10;
 
@@ -45,13 +45,21 @@ async function readPage({ status = '', ...filter }: Filter, from: string, signal
     status: status in STATUSES ? (status as keyof typeof STATUSES) : undefined,
     limit: PAGE_SIZE,
   };
-  for (let cursor = from, requests = 1; ; requests += 1) {
+  const page = await firstFindings((cursor) => {
     signal.throwIfAborted();
-    const page = await api('GET', '/v1/portal/deliveries', { query: { ...query, cursor } });
-    if (page.data.length > 0 || !page.nextCursor || requests === REQUESTS_PER_SEARCH)
-      return { ...page, tookMs: performance.now() - startedAt };
-    cursor = page.nextCursor;
-  }
+    return api('GET', '/v1/portal/deliveries', { query: { ...query, cursor } });
+  }, from);
+  return { ...page, tookMs: performance.now() - startedAt };
+}
+
+/** The last attempt with a filter's id and type. Other customers' events do not slow this search. */
+export function useLastAttempt({ status: _status, q, ...filter }: Filter): Attempt | undefined {
+  const id = q && MESSAGE_ID.test(q) ? { messageId: q } : { eventId: q };
+  const query = { ...filter, ...id, limit: 1 };
+  return useQuery({
+    queryKey: ['attempts', query],
+    queryFn: () => api('GET', '/v1/portal/attempts', { query }),
+  }).data?.data[0];
 }
 
 /** The log may hold an attempt back for 30 s. */
