@@ -194,6 +194,7 @@ describe('the pending records of a subscription', () => {
       attempts: 1,
       due: retry(uid, 1).due,
       pause: retry(uid, 1).pause,
+      heldUntil: null,
       summary: summaryAt(1),
       error: retry(uid, 1).error,
       waitsFor: null,
