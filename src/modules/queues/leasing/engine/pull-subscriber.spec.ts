@@ -183,6 +183,18 @@ describe('a queue', () => {
     },
   );
 
+  it('counts no delivery for a lease that ends while the store is down', async () => {
+    await play({ ordered: true, maxOutstanding: 1 }, async (run) => {
+      await run.publish([PLAIN, PLAIN]);
+      await run.receive(1);
+      await run.settle(0, { verb: 'extend', leaseMs: 5_000 });
+      await run.wait(600, null);
+      await run.wait(1_100, null);
+      await run.searchSlowly([PLAIN, PLAIN], 'failed');
+      expect(await run.receive(1)).toMatchObject([{ offset: 0, deliveryCount: 1 }]);
+    });
+  });
+
   it('reads a backlog only as far as workers need, but further to count it', async () => {
     await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
       const { simulation } = run;

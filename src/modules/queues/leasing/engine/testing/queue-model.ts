@@ -160,8 +160,8 @@ export class QueueModel {
     message.lease = undefined;
   }
 
-  /** Ends the leases that have run out. */
-  expire(now: number): void {
+  /** Ends the leases that have run out. They use up no delivery while the store is down. */
+  expire(now: number, isStoreUp: boolean): void {
     for (const message of this.messages) {
       if (message.lease === undefined || message.lease.endsAt > now) continue;
       if (message.isCancelling) {
@@ -169,6 +169,8 @@ export class QueueModel {
         continue;
       }
       this.noteEnd(message);
+      message.lease = undefined;
+      if (!isStoreUp) continue;
       message.expired += 1;
       this.fail(message, now);
     }

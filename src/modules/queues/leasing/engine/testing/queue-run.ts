@@ -144,7 +144,7 @@ export class QueueRun {
     const { simulation } = this;
     simulation.now += ms;
     simulation.owner.subscriber.pump();
-    this.model.expire(simulation.now);
+    this.model.expire(simulation.now, simulation.owner.subscriber.saves);
     await turn();
     if (ackAge === null || this.model.receipts.length === 0) await simulation.owner.save();
     else {
