@@ -53,7 +53,11 @@ export const rangeOf = (all: readonly Flood[]): Pick<Flood, 'from' | 'until'> =>
 export function floodsBefore(stored: StoredFloods | undefined, end: number) {
   const all = stored?.all
     .filter(({ from }) => from < end)
-    .map((flood) => ({ ...flood, until: Math.min(flood.until, end) }));
+    .map((flood) => {
+      const until = Math.min(flood.until, end);
+      // Each removed offset may have an event, which counts anew when the lane reads it again.
+      return { ...flood, until, count: Math.max(1, flood.count - (flood.until - until)) };
+    });
   return all?.length ? { all, except: stored!.except.filter((each) => each < end) } : undefined;
 }
 

@@ -1,4 +1,3 @@
-import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import type { TopicBounds, TopicReading } from './backlog.js';
 import type { Observation } from './assess-health.js';
@@ -19,14 +18,14 @@ export interface Figures {
 export function figuresOf(
   { subscription, facts, wait, now, bounds }: Observation & { readonly bounds: TopicBounds },
   health: DeliveryHealth | undefined,
-  undelivered: Undelivered,
+  backlog: number,
   parts: readonly TopicReading[] = [{ state: subscription, facts, bounds }],
 ): Figures {
   const { kind, status } = subscription;
   const isLagKnown = parts.every((part) => part.bounds.ends !== undefined) || status === 'broken';
   const oldestAt = wait.oldestAt ?? (wait.isComplete ? now : undefined);
   return {
-    backlog: isLagKnown ? undelivered.events : undefined,
+    backlog: isLagKnown ? backlog : undefined,
     oldestAgeSeconds: oldestAt === undefined ? undefined : (now - oldestAt) / 1_000,
     deadLetters: kind === 'queue' || kind === 'webhook' ? (facts.deadLetters ?? 0) : undefined,
     health,

@@ -6,6 +6,11 @@ import { Tally, type Span } from './tally.js';
 const eventsBefore = (offset: number): number => Math.ceil(Math.min(offset, 60_000) / 7);
 
 describe('a tally', () => {
+  it('counts offsets that nobody has sampled only in its estimate', () => {
+    const { events, estimate } = new Tally(0, 300, true);
+    expect([events, estimate]).toEqual([0, 300]);
+  });
+
   it('never counts too many and ends exact, however its range moves', () => {
     const moves = fc.array(fc.tuple(fc.nat(100_000), fc.nat(50_000), fc.nat(120)));
     fc.assert(

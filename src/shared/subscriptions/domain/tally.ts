@@ -34,8 +34,13 @@ export class Tally {
 
   /** The events that are known so far. */
   get events(): number {
-    if (this.isDense) return this.to - this.from;
+    if (this.isDense && this.missing === 0) return this.to - this.from;
     return this.spans.reduce((sum, [, , events]) => sum + events, 0);
+  }
+
+  /** Like `events`, but it does not wait for the sample, so it may include transaction markers. */
+  get estimate(): number {
+    return this.isDense ? this.to - this.from : this.events;
   }
 
   /** How many offsets must still be read; 0: `events` is complete. */

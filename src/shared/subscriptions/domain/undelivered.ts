@@ -69,6 +69,13 @@ export class UndeliveredCount {
     return sumUndelivered([...this.known, ...inLog]);
   }
 
+  /** The figure for a gauge, which cannot say "at least". See `Tally.estimate`. */
+  get estimate(): number {
+    let { events } = sumUndelivered(this.known);
+    for (const [{ estimate }, rows] of this.withRows) events += Math.max(0, estimate - rows);
+    return events;
+  }
+
   get spans(): SpansByPartition {
     return Object.fromEntries(Array.from(this.tallies, ([at, { spans }]) => [at, spans]));
   }

@@ -108,7 +108,7 @@ describe('the figures of a check', () => {
         now: 9_000,
       },
       undefined,
-      { events: 3, isExact: true },
+      3,
     );
 
   it.each([

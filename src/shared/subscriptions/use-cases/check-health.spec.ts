@@ -50,7 +50,10 @@ function checksOf(all: readonly SubscriptionState[]) {
     { recordUnread: async () => undefined, newGaps: async () => [] } as never,
     {} as never,
     { set: () => undefined, checkCompleted: () => (seen.completed += 1) } as never,
-    { execute: async (page: unknown[]) => page.map(() => ({ events: 0, isExact: true })) } as never,
+    {
+      execute: async (page: unknown[]) =>
+        page.map(() => ({ undelivered: { events: 0, isExact: true }, estimate: 0 })),
+    } as never,
     new TaskRunner(),
   );
   const at = async (second: number) => {

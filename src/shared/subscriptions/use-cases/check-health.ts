@@ -186,16 +186,12 @@ export class CheckHealth {
   }
 
   private async assess(readings: readonly BacklogReading[]): Promise<readonly Assessed[]> {
-    const counts = await this.count.execute(readings, 'health', (each) =>
-      this.isWorthCounting(each),
-    );
     const newGaps = new Map<string, NewGap[]>(readings.map(({ state }) => [state.uid, []]));
     for (const gap of await this.store.newGaps([...newGaps.keys()]))
       newGaps.get(gap.uid)!.push(gap);
     const now = this.clock.now().getTime();
     const { maxPending } = this.adapter;
-    return readings.map((reading, index) => {
-      const undelivered = counts[index]!;
+    const checks = readings.map((reading) => {
       const { uid } = reading.state;
       const wait = this.watchedOf(reading)
         .map(({ topic, watch }) => watch.wait(this.sampler.retentionOf(topic), now))
@@ -210,11 +206,24 @@ export class CheckHealth {
         now,
       };
       const assessed = assessHealth(seen, reading.stored?.assessment, this.limits);
+      return { reading, seen, assessed, found };
+    });
+    // A report names the count, also if the subscription was healthy until now.
+    const reported = new Set(
+      checks.flatMap((each) => (each.assessed ? each.reading.state.uid : [])),
+    );
+    const counts = await this.count.execute(
+      readings,
+      'health',
+      (each) => reported.has(each.state.uid) || this.isWorthCounting(each),
+    );
+    return checks.map(({ reading, seen, assessed, found }, index) => {
+      const { undelivered, estimate } = counts[index]!;
       const change = assessed && changeOf(reading, assessed, found, now, undelivered);
       const figures = figuresOf(
         seen,
         (change ?? reading.stored)?.assessment.health,
-        undelivered,
+        estimate,
         reading.parts,
       );
       return { reading, change, figures };

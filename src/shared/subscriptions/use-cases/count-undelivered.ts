@@ -62,12 +62,18 @@ export class CountUndelivered {
     readings: readonly BacklogReading[],
     payer: Payer,
     mayRead: (reading: BacklogReading) => boolean = () => true,
-  ): Promise<readonly Undelivered[]> {
+  ): Promise<readonly { undelivered: Undelivered; estimate: number }[]> {
     const parts = readings.flatMap((whole) =>
       partsOf(whole).map((part) => ({ ...part, stored: whole.stored })),
     );
     const counts = await this.countInTopics(parts, payer, mayRead);
-    return readings.map((whole) => sumUndelivered(counts.splice(0, partsOf(whole).length)));
+    return readings.map((whole) => {
+      const own = counts.splice(0, partsOf(whole).length);
+      return {
+        undelivered: sumUndelivered(own.map(({ result }) => result)),
+        estimate: own.reduce((sum, { estimate }) => sum + estimate, 0),
+      };
+    });
   }
 
   /** @param readings each is about one topic */
@@ -75,7 +81,7 @@ export class CountUndelivered {
     readings: readonly BacklogReading[],
     payer: Payer,
     mayRead: (reading: BacklogReading) => boolean,
-  ): Promise<Undelivered[]> {
+  ): Promise<UndeliveredCount[]> {
     const lagging = readings.filter((each) => lagIn(each) > 0 && mayRead(each));
     const stored = zip(lagging, await this.tallies.find(lagging.map((each) => this.nameOf(each))));
     const open = readings.filter(
@@ -102,7 +108,7 @@ export class CountUndelivered {
         .filter((each) => payer === 'health' || isHeldUp(each) || lagIn(each) >= SAVED_LAG)
         .map((each) => ({ ...stored.get(each)!, spans: countOf.get(each)!.spans })),
     );
-    return counts.map(({ result }) => result);
+    return counts;
   }
 
   private nameOf({ state, bounds }: BacklogReading): TallyName {

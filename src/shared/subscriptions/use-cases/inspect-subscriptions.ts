@@ -15,7 +15,6 @@ import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { backlogOf } from '../domain/backlog.js';
 import { ownStats } from '../domain/own-stats.js';
-import { sumUndelivered } from '../domain/undelivered.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { KindStore } from '../persistence/kind.store.js';
@@ -66,9 +65,8 @@ export class InspectSubscriptions {
   private async undelivered(subscription: SubscriptionState): Promise<Undelivered> {
     const { tenant } = subscription;
     const readings = await this.read.execute([subscription]);
-    return sumUndelivered(
-      await this.count.execute(readings, tenant === null ? 'operator' : `tenant ${tenant}`),
-    );
+    const payer = tenant === null ? 'operator' : (`tenant ${tenant}` as const);
+    return (await this.count.execute(readings, payer))[0]!.undelivered;
   }
 
   /**
@@ -123,7 +121,14 @@ export class InspectSubscriptions {
     const counts = await this.count.execute(readings, 'lists');
     const backlogs = readings.flatMap(
       ({ state, facts, bounds, stored, parts }, index) =>
-        backlogOf(state, facts, bounds, counts[index]!, stored?.assessment.health, parts) ?? [],
+        backlogOf(
+          state,
+          facts,
+          bounds,
+          counts[index]!.undelivered,
+          stored?.assessment.health,
+          parts,
+        ) ?? [],
     );
     return { backlogs, next: remaining.length > PAGE_SIZE ? page.at(-1)!.uid : null };
   }

@@ -81,6 +81,7 @@ describe("a webhook's count of undelivered events", () => {
         await run.change('paused');
         for (const index of range(0, 150)) run.erased.add(2 * index + 1);
         await run.add(300, { tenant: 'own' });
+        expect(await run.undelivered(0)).toEqual({ events: 0, isExact: false });
         expect(await run.undelivered()).toEqual({ events: 150, isExact: true });
         run.startOffset = 100;
         expect(await run.undelivered()).toEqual({ events: 100, isExact: true });

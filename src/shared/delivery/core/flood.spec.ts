@@ -1,0 +1,10 @@
+import { floodsBefore } from './flood.js';
+
+describe('a flood that is cut', () => {
+  it('no longer counts the events that it has lost', () => {
+    const flood = { scope: 'perKey', name: 'k', from: 0, until: 100, count: 100 } as const;
+    expect(floodsBefore({ all: [flood], except: [] }, 60)?.all).toEqual([
+      { ...flood, until: 60, count: 60 },
+    ]);
+  });
+});
