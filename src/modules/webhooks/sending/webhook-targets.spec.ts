@@ -1,6 +1,6 @@
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import type { OutgoingEvent } from '../domain/payload.js';
+import { storedEvent } from './engine/testing/stored-event.js';
 import { WebhookSenders } from './webhook-senders.js';
 import { WebhookTargets } from './webhook-targets.js';
 
@@ -68,9 +68,8 @@ describe("a tenant's webhook with several topics", () => {
         settings: { ...settings, batch, secrets, payload: 'standard' },
         hiddenFields: new Map(['a', 'b'].map((topic) => [topic, { omit: [topic] }])),
       } as never);
-      const row = { key: null, value: Buffer.from('{"a":1,"b":2}'), headers: [], timestamp: 0 };
       for (const topic of ['a', 'b', 'c']) {
-        const event = ReadEvent.at(row, { topic, topicId: topic, partition: 0, offset: 0 });
+        const event = storedEvent(topic, '{"a":1,"b":2}');
         await target.deliver(event, new AbortController().signal);
       }
       expect(sent).toEqual([{ b: 2 }, { a: 1 }, { a: 1, b: 2 }]);

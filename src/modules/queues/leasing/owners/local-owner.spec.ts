@@ -1,4 +1,3 @@
-import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { Receipts } from '../../domain/receipt.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
@@ -45,7 +44,7 @@ describe('a message that cannot be shaped', () => {
       );
       const demand = { maxEvents: 3, maxBytes: 10_000, waitMs: 0, leaseMs, isShortPoll: true };
       expect(await owner.lease(demand)).toMatchObject([{ data: '{"n":0}' }, { data: '{"n":2}' }]);
-      expect(simulation.store.model.row(TOPIC_ID, 1)).toMatchObject({
+      expect(simulation.store.model.row(simulation.state.kafkaTopicId, 1)).toMatchObject({
         state: 'dead',
         error: { code: 'TRANSFORM.FAILED' },
       });
