@@ -2,7 +2,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { failureMessages } from '#common/events/transform/transform.errors.js';
 import { transformFailureOf, type CompiledTransform } from '#common/events/transform/transform.js';
 
-/** What a transform can do to an event. */
+/** The possible effects of a transform on an event. */
 export const effects = ['failed', 'changed', 'unchanged'] as const;
 
 const SHOWN_BYTES = 64 * 1024;

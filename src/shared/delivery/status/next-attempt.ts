@@ -33,7 +33,7 @@ export function nextAttemptOf(
   return new Date(Math.max(at, heldUntil ?? 0)).toISOString();
 }
 
-/** What decides when a failing endpoint gets its next request. */
+/** The facts that decide when a failing endpoint gets its next request. */
 export interface RetryPlan {
   /** The next probe, or the end of a `Retry-After`, in Unix milliseconds; null: there is neither. */
   readonly heldUntil: number | null;

@@ -12,7 +12,7 @@ export const sumUndelivered = (counts: readonly Undelivered[]): Undelivered => (
   isExact: counts.every(({ isExact }) => isExact),
 });
 
-/** What a lane has stored about the events of its partition. */
+/** The stored progress of a lane in its partition. */
 export interface LaneFacts {
   readonly topicId: string;
   /** The events before it are finished, or have a row, or wait in a flood. */

@@ -20,7 +20,7 @@ const STATUSES: Record<ListedDelivery['status'], [Tone, string, string?]> = {
   unknown: ['neutral', 'Unknown'],
 };
 
-/** What has become of an event. */
+/** The status of an event. */
 export function DeliveryStatus({ status }: Pick<ListedDelivery, 'status'>) {
   const [tone, word, meaning] = STATUSES[status];
   return (

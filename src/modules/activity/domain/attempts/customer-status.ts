@@ -4,10 +4,10 @@ import type { FateState, Outcome } from '../fate/outcome.js';
 export const selectableStatuses = ['delivered', 'waiting', 'retrying', 'given-up'] as const;
 export type SelectableStatus = (typeof selectableStatuses)[number];
 
-/** What must happen before an event is sent. */
+/** The reasons why an event waits. */
 export const waitReasons = ['activation', 'recovery', 'earlier-event', 'turn'] as const;
 
-/** What has become of an event, in a customer's words. */
+/** The status of an event, in a customer's words. */
 export interface CustomerStatus {
   readonly status: SelectableStatus | 'skipped' | 'unknown';
   readonly waitsFor: (typeof waitReasons)[number] | null;

@@ -15,7 +15,7 @@ import { hasText, hasType } from '../../domain/fate/event-text.js';
 import { decodeSearch, encodeSearch } from '../../domain/fate/search-position.js';
 import { LogSearch, type SearchTask } from '../../reading/log-search.js';
 
-/** What to search for. Times are Unix milliseconds. */
+/** The conditions of a search. Times are Unix milliseconds. */
 export interface SearchQuery extends Pick<SearchTask<Hit>, 'firstOffset'> {
   /** A message id, or a part of an event's id, key, subject or payload. */
   readonly text?: string;
@@ -38,7 +38,7 @@ export interface Hit {
   readonly event: CloudEvent;
 }
 
-/** What one request has found, and how far the search has come. */
+/** The hits of one request, and the progress of the search. */
 export interface SearchResult<Found = Hit> extends Page<Found> {
   readonly searched: Readonly<Record<'from' | 'to' | 'backTo', string>> & {
     readonly topics: number;
