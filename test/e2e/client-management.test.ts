@@ -65,6 +65,17 @@ describe("the client's management", () => {
     ]);
   });
 
+  it('gives a new queue its transform, and warns of another one', async () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    const stop = new AbortController();
+    const transform = { omit: ['pin'] };
+    await client.work(id, () => stop.abort(), { topic, transform, signal: stop.signal });
+    await client.subscriptions.ensureQueue(id, { topic, transform: { omit: ['card'] } });
+    expect(warn).toHaveBeenCalledWith(
+      expect.stringContaining('keeps transform.omit ["pin"], not ["card"].'),
+    );
+  });
+
   it('warns of a limit that a queue lacks, also with only the scope consume', async () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
     const queue = { perTenant: { concurrency: 2 }, debounce: { seconds: 5 } };

@@ -8,7 +8,15 @@ import { sleep } from '../signals.js';
 type Schemas = components['schemas'];
 
 /** The names of the options in `QueueDefinition`. */
-export const DEFINITION = ['topic', 'start', 'filter', 'queue', 'tenant', 'allTenants'] as const;
+export const DEFINITION = [
+  'topic',
+  'start',
+  'filter',
+  'transform',
+  'queue',
+  'tenant',
+  'allTenants',
+] as const;
 
 /** A queue that the client creates if it is missing. An existing queue never changes. */
 export interface QueueDefinition extends Pick<
@@ -59,9 +67,10 @@ const differences = (has: Fields, wanted: object, path = ''): string =>
     .join(', and ');
 
 /** An operator may have changed the filter or the settings, so a difference is no error. */
-function warnIfKept(id: string, has: Fields, { filter, queue }: Partial<QueueDefinition>): void {
-  const kept = differences(has, { filter, ...queue });
-  const patch = JSON.stringify({ filter, queue });
+function warnIfKept(id: string, has: Fields, wanted: Partial<QueueDefinition>): void {
+  const { filter, transform, queue } = wanted;
+  const kept = differences(has, { filter, transform, ...queue });
+  const patch = JSON.stringify({ filter, transform, queue });
   if (kept)
     warn(
       `The queue "${id}" keeps ${kept}. Change it with subscriptions.update("${id}", ${patch}).`,

@@ -36,8 +36,11 @@ const MAX_PAUSE_SECONDS = 30;
 
 /** Separates the fields that define a queue from the others. */
 function split<Fields extends Partial<QueueDefinition>>(fields: Fields) {
-  const { topic, start, filter, queue, tenant, allTenants, ...working } = fields;
-  return { definition: topic && { topic, start, filter, queue, tenant, allTenants }, working };
+  const { topic, start, filter, transform, queue, tenant, allTenants, ...working } = fields;
+  return {
+    definition: topic && { topic, start, filter, transform, queue, tenant, allTenants },
+    working,
+  };
 }
 
 const queuesOf = ({ mark: { queues, options } }: Worker): WorkQueue[] =>
