@@ -116,8 +116,6 @@ describe('subscription form', () => {
     await expectText(page, 'Its data would not be delivered.');
     await fill(page, { Transform: '{"omit":["a"],"keep":["b"]}' });
     await expectFault(page, 'Transform', 'not both');
-    await fill(page, { Transform: '{"body":{"text":null}}' });
-    await expectFault(page, 'Transform', 'cannot save null');
     await fill(page, { Filter: '{"exact":{"type":"paid"}}', Transform: '' });
     await press(page, 'Slack message');
     await expectText(page.getByRole('figure', { name: 'After' }), 'paid: 12');

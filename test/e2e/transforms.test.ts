@@ -95,6 +95,17 @@ describe('a transform', () => {
     ]);
   });
 
+  it('names the values that the default test event lacks, but not those of another event', async () => {
+    const body = { text: '{{type}}: {{ data.total }}', to: '{{subject}}' };
+    const chat = await subscribe({}, { transform: { body } });
+    for (const json of [{}, { event: { type: 'paid' } }])
+      await millrace().must('POST', `${chat.path}/test`, { json });
+    expect((await bodiesOf(chat, 2)).map((text): unknown => JSON.parse(text))).toEqual([
+      { text: 'millrace.test: [data.total]', to: '[subject]' },
+      { text: 'paid: ', to: null },
+    ]);
+  });
+
   it('shapes streams, queues and files, and marks an event whose data it withholds', async () => {
     const s3 = await S3StandIn.start();
     const deadLetterTopic = await millrace().createTopic({ partitions: 1 });
@@ -160,6 +171,12 @@ describe('a transform', () => {
     ])
       expect(body).toMatchObject({ code: 'TRANSFORM.INVALID' });
     expect((await patch({ name: 'chat' })).body).toMatchObject({ transform });
+    expect((await patch(omitting)).body).toMatchObject({ transform });
+    const body = { card: { title: null } };
+    expect((await patch({ transform: { body } })).body).toHaveProperty('transform', {
+      omit: ['pin'],
+      body,
+    });
     expect((await patch({ transform: null })).body).toMatchObject({ transform: null });
   });
 });

@@ -20,6 +20,8 @@ const PLACEHOLDER = /\{\{([^{}]*)\}\}/;
 const JSON_STRING = /("(?:[^"\\]|\\.)*":?)/;
 
 interface Placeholder {
+  /** The text between the braces. */
+  readonly name: string;
   /** The name of an attribute, or a path into the data. */
   readonly source: string | DataPath;
   /** Whether it shares its string with something else. */
@@ -47,7 +49,7 @@ function partsOfString(json: string): Part[] {
   const parts = pieces.map((piece, index) =>
     index % 2 === 0
       ? JSON.stringify(piece).slice(1, -1)
-      : { source: sourceOf(piece.trim()), isInText },
+      : { name: piece.trim(), source: sourceOf(piece.trim()), isInText },
   );
   return isInText ? ['"', ...parts, '"'] : parts;
 }
@@ -97,12 +99,15 @@ function writeInText(out: JsonWriter, json: Buffer): void {
   out.text((text.charCodeAt(0) === QUOTE ? text : JSON.stringify(text)).slice(1, -1));
 }
 
+/** Fills a template. @param namesMissing for a test: a missing value becomes text like `[data.id]` */
+export type Render = (event: CloudEvent, namesMissing?: boolean) => Buffer | TransformFailure;
+
 /**
  * Prepares a template. A string that is one placeholder becomes the value, with its type and digits.
  * A missing value counts as null.
  * @throws TransformInvalid
  */
-export function compileTemplate(body: object): (event: CloudEvent) => Buffer | TransformFailure {
+export function compileTemplate(body: object): Render {
   const parts = JSON.stringify(body)
     .split(JSON_STRING)
     .flatMap((json, index) => (index % 2 === 0 ? [json] : partsOfString(json)));
@@ -111,16 +116,18 @@ export function compileTemplate(body: object): (event: CloudEvent) => Buffer | T
     throw invalid(`A template can have at most ${MAX_PLACEHOLDERS} placeholders.`);
   const paths = sources.filter((source) => typeof source !== 'string');
   const steps = new Set(paths.flat());
-  return (event) => {
+  return (event, namesMissing) => {
     const { data } = event;
     if (data && paths.length > 0 && (steps.size > 0 ? !isDocument(data) : data.kind === 'bytes'))
       return 'not-json';
-    const valueOf = valuesOf(event, steps);
+    const find = valuesOf(event, steps);
+    const valueOf = (part: Placeholder): Buffer =>
+      find(part) ?? (namesMissing ? quoted(`[${part.name}]`)! : NULL);
     const out = new JsonWriter();
     for (const part of parts) {
       if (typeof part === 'string') out.text(part);
-      else if (part.isInText) writeInText(out, valueOf(part) ?? NULL);
-      else out.raw(valueOf(part) ?? NULL);
+      else if (part.isInText) writeInText(out, valueOf(part));
+      else out.raw(valueOf(part));
       if (out.length > MAX_BODY_BYTES) return 'too-large';
     }
     return out.take();

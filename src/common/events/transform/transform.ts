@@ -4,7 +4,7 @@ import { plainEvent, type CloudEvent } from '../cloud-event.js';
 import { EventView, storedExtensionsOf } from '../codec/event-view.js';
 import { EventData } from '../event-data.js';
 import { compileCut, isDocument } from './cut-json.js';
-import { compileTemplate } from './template.js';
+import { compileTemplate, type Render } from './template.js';
 import { parsePath } from './transform-path.js';
 import {
   failureMessages,
@@ -25,7 +25,7 @@ export interface CompiledTransform {
   /** Applies `omit` or `keep`. Data that cannot be cut is withheld: see `transformFailureOf`. */
   readonly shape: (event: CloudEvent) => CloudEvent;
   /** Fills `body` with an event that `shape` has returned; undefined: there is no template. */
-  readonly render: ((shaped: CloudEvent) => Buffer | TransformFailure) | undefined;
+  readonly render: Render | undefined;
 }
 
 const MAX_PATHS = 64;
@@ -85,7 +85,7 @@ function compileRender(body: unknown): CompiledTransform['render'] {
   if (body == null) return undefined;
   if (!isJsonObject(body)) throw invalid('transform.body must be a JSON object.', 'transform.body');
   const fill = compileTemplate(body);
-  return (shaped) => transformFailureOf(shaped) ?? fill(shaped);
+  return (shaped, namesMissing) => transformFailureOf(shaped) ?? fill(shaped, namesMissing);
 }
 
 const compiled = new WeakMap<Transform, CompiledTransform>();

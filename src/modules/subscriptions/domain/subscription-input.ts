@@ -26,7 +26,7 @@ export function applyPatch(present: SubscriptionView, patch: SubscriptionPatch):
     start,
     filter: filter === undefined ? present.filter : mergePatch(present.filter, filter),
     transform:
-      transform === undefined ? present.transform : mergePatch(present.transform, transform),
+      transform === undefined ? present.transform : patchTransform(present.transform, transform),
     queue: queue === undefined ? present.queue : queue && patchQueue(present.queue, queue),
     webhook: patchWebhook(present.webhook, webhook),
     batch: patchBatch(present.batch, batch),
@@ -40,6 +40,12 @@ function patchTopics(
 ) {
   if (topics === undefined) return { topic: topic ?? present.topic };
   return { topic: topic === present.topic ? undefined : topic, topics };
+}
+
+/** A template is replaced whole, because its nulls are values. */
+function patchTransform(present: unknown, patch: SubscriptionPatch['transform']): unknown {
+  const merged = mergePatch(present, patch);
+  return patch?.body ? { ...(merged as object), body: patch.body } : merged;
 }
 
 function patchQueue(

@@ -117,6 +117,9 @@ export class WebhookTargets implements DeliveryTargets {
   }
 }
 
+/** The type of the default test event, which has none of the user's fields. */
+export const TEST_EVENT_TYPE = 'millrace.test';
+
 const failureOf = ({ code, message }: MillraceError): Promise<AttemptResult> =>
   Promise.resolve({ outcome: 'failed', error: { code, message }, slowDown: false, durationMs: 0 });
 
@@ -139,6 +142,7 @@ class PreparedWebhook implements DeliveryTarget {
     private readonly clock: Clock,
     private readonly retentionSeconds: () => number | undefined,
     private readonly spans: AttemptSpans | undefined,
+    /** Undefined: it sends tests. */
     private readonly listener: ShapeListener | undefined,
   ) {
     const { uid, settings, recordHeaders } = subscription;
@@ -205,8 +209,10 @@ class PreparedWebhook implements DeliveryTarget {
     const shaped = this.shaped(whole);
     if (shaped === whole && !transform) return whole;
     const { event, messageId, timestamp } = shaped;
+    const isSample = this.listener === undefined && event.type === TEST_EVENT_TYPE;
     const rendered =
-      transformFailureOf(event) ?? (transform && compileTransform(transform).render?.(event));
+      transformFailureOf(event) ??
+      (transform && compileTransform(transform).render?.(event, isSample));
     if (typeof rendered === 'string') return new TransformFailed(rendered);
     return rendered ? { event, messageId, timestamp, rendered } : shaped;
   }

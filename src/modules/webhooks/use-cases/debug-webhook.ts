@@ -17,7 +17,7 @@ import { readOnce } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { asWebhook, WebhookTargets } from '../sending/webhook-targets.js';
+import { asWebhook, TEST_EVENT_TYPE, WebhookTargets } from '../sending/webhook-targets.js';
 
 const READ_WITHIN_MS = 2_000;
 
@@ -92,7 +92,7 @@ const testEvent = (subscription: string, at: Date): CloudEvent => ({
   specversion: '1.0',
   id: `test-${randomUUID()}`,
   source: '/millrace/test',
-  type: 'millrace.test',
+  type: TEST_EVENT_TYPE,
   time: at.toISOString(),
   datacontenttype: 'application/json',
   extensions: {},

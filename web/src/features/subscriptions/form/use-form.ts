@@ -4,7 +4,7 @@ import { api, type Schemas } from '../../../api/client';
 import { queryClient } from '../../../api/query-client';
 import { subscriptionQuery, type Subscription } from '../queries';
 import { useRights } from '../use-rights';
-import { applicable, bodyOf, losesNull, repeatedHeader, textsOf, type Draft } from './model/draft';
+import { applicable, bodyOf, repeatedHeader, textsOf, type Draft } from './model/draft';
 import { faultsOf } from './model/faults';
 import { textOf, type Setting, type Texts } from './model/setting';
 import { useDryRun } from '../../../hooks/use-dry-run';
@@ -79,15 +79,11 @@ export function useForm(
   const error = save.error ?? check.error;
   const objections = faultsOf(error, texts);
   const repeated = repeatedHeader(draft, stored);
-  const isLossy = losesNull(draft, stored);
   const faults: Texts = {
     ...objections,
     // An empty field is no mistake until the user submits the form.
     ...Object.fromEntries(missing.map(({ path }) => [path, submits ? 'Fill in this field.' : ''])),
     ...(repeated && { 'webhook.headers': `The header ${repeated} appears twice.` }),
-    ...(isLossy && {
-      transform: 'A change cannot save null in a template. Leave that member out.',
-    }),
   };
 
   function change(changes: Partial<Draft>) {
@@ -103,7 +99,7 @@ export function useForm(
 
   function submit() {
     const count = () => setSubmits(submits + 1);
-    if (missing.length > 0 || repeated || isLossy) count();
+    if (missing.length > 0 || repeated) count();
     else if (!unchanged && !save.isPending) save.mutate(undefined, { onError: count });
   }
 

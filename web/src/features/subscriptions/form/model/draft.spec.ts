@@ -4,6 +4,7 @@ import type { Texts } from './setting';
 
 const stored = {
   filter: { exact: { type: 'a', source: 'b' } },
+  transform: { omit: ['a'], body: { old: 1 } },
   recordHeaders: [],
   webhook: {
     url: 'https://example.com',
@@ -23,6 +24,8 @@ describe('the request of a draft', () => {
     [{ 'webhook.timeoutSeconds': '5s' }, { webhook: { timeoutSeconds: '5s' } }],
     [{ 'webhook.retry.scheduleSeconds': 'none' }, { webhook: { retry: { scheduleSeconds: [] } } }],
     [{ 'webhook.batch': '', 'webhook.batch.maxEvents': '5' }, { webhook: { batch: null } }],
+    [{ transform: '{"body":{"a":null}}' }, { transform: { omit: null, body: { a: null } } }],
+    [{ transform: '{"omit":["b"]}' }, { transform: { omit: ['b'], body: null } }],
     [{ filter: '' }, { filter: null }],
     [{ filter: '{"exact":' }, { filter: '{"exact":' }],
     [{ filter: '{"exact":{"type":"a"}}' }, { filter: { exact: { type: 'a', source: null } } }],

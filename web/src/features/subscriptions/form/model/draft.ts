@@ -10,7 +10,7 @@ import {
   TOPICS,
   TRANSFORM,
 } from './common-settings';
-import { filterPatch, hasNull, isObject, replacing } from './filter-patch';
+import { filterPatch, isObject, replacing, transformPatch } from './filter-patch';
 import { QUEUE } from './queue-settings';
 import { textOf, valueOf, type Group, type Setting, type Texts } from './setting';
 import { WEBHOOK } from './webhook-settings';
@@ -87,6 +87,11 @@ const headerChanges = ({ storedHeaders, addedHeaders }: Draft): [string, string 
     .map(({ name, value }): [string, string] => [name.trim().toLowerCase(), value]),
 ];
 
+const PATCHES = new Map([
+  [FILTER, filterPatch],
+  [TRANSFORM, transformPatch],
+]);
+
 /** The definition of a new subscription, or the merge patch with the changes of a stored one. */
 export function bodyOf(draft: Draft, stored?: Subscription): Record<string, unknown> {
   const body = stored ? {} : { kind: draft.kind };
@@ -96,7 +101,7 @@ export function bodyOf(draft: Draft, stored?: Subscription): Record<string, unkn
     const wanted = valueOf(setting, texts[setting.path]);
     if (JSON.stringify(wanted) === JSON.stringify(present)) continue;
     const replaces = stored && setting.type === 'json';
-    const patch = setting === FILTER ? filterPatch : replacing;
+    const patch = PATCHES.get(setting) ?? replacing;
     put(body, setting.path, replaces ? patch(present, wanted) : wanted);
   }
   const headers = draft.kind === 'webhook' ? headerChanges(draft) : [];
@@ -114,10 +119,4 @@ export function repeatedHeader(draft: Draft, stored?: Subscription): string | un
     ...draft.addedHeaders.map(({ name }) => name.trim().toLowerCase()),
   ];
   return names.find((name, index) => name && names.indexOf(name) < index);
-}
-
-/** Whether a changed template has a member that is null. A merge patch would drop it unnoticed. */
-export function losesNull({ edits }: Draft, stored?: Subscription): boolean {
-  const transform = valueOf(TRANSFORM, edits['transform']);
-  return stored !== undefined && isObject(transform) && hasNull(transform['body']);
 }

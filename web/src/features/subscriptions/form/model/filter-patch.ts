@@ -6,7 +6,7 @@ export const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof (value as { toJSON?: unknown }).toJSON !== 'function';
 
 /** Whether an object has a null outside of arrays. */
-export const hasNull = (value: unknown): boolean =>
+const hasNull = (value: unknown): boolean =>
   isObject(value) && Object.values(value).some((member) => member === null || hasNull(member));
 
 /** The merge patch that replaces an object, and so removes the members that it lacks. */
@@ -24,3 +24,7 @@ export function replacing(present: unknown, wanted: unknown): unknown {
  */
 export const filterPatch = (present: unknown, wanted: unknown): unknown =>
   replacing(present, hasNull(wanted) ? { all: [wanted] } : wanted);
+
+/** The patch that replaces a transform. Millrace takes a template whole, so it gets no added nulls. */
+export const transformPatch = (present: unknown, wanted: unknown): unknown =>
+  replacing(isObject(present) ? { ...present, body: null } : present, wanted);
