@@ -206,6 +206,13 @@ describe("a topic's hidden fields", () => {
     expectCut(await firstOf(customer, `/v1/topics/${deadLetterTopic}/events?from=earliest`));
   });
 
+  it('show in the health of a subscription whose older filter tests one', () =>
+    untilPasses(async () =>
+      expect(await customer.must('GET', `/v1/subscriptions/${target.stream}`)).toMatchObject({
+        health: { state: 'failing', reason: 'hidden-field' },
+      }),
+    ));
+
   // It is the last case, because some routes change the subscriptions.
   it('are in the response of no route and no command', async () => {
     const { token } = await openPortal(millrace(), tenant);

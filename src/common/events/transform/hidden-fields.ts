@@ -1,6 +1,8 @@
 /** The fields that a topic hides from all customers. See ADR 247. */
 import type { CloudEvent } from '../cloud-event.js';
 import { arrayIndex } from '../filter/data-path.js';
+import type { DataPath, FilterNode } from '../filter/filter-node.js';
+import { parseFilter } from '../filter/parse-filter.js';
 import { parsePath } from './transform-path.js';
 import { TransformInvalid } from './transform.errors.js';
 import { compileTransform, shapeEvent, type Transform } from './transform.js';
@@ -34,4 +36,24 @@ export function requireCustomerTransform(transform: Transform): void {
   for (const path of keep ?? omit ?? [])
     if (parsePath(path, FIELD).some((step) => arrayIndex.test(step)))
       throw invalid(`"${path}" has a number as a step. Leave it out, to reach all elements.`);
+}
+
+const startsWith = (path: DataPath, start: DataPath): boolean =>
+  start.every((step, index) => path[index] === step);
+
+/** Whether a valid filter has a condition on a field that a checked `customerTransform` hides. */
+export function testsHiddenField(filter: unknown, { omit, keep }: Transform): boolean {
+  const listed = (keep ?? omit ?? []).map((text) => parsePath(text, FIELD));
+  const isHidden = (node: FilterNode, parent: DataPath): boolean => {
+    if (node.op === 'attribute') return false;
+    if (node.op !== 'data') return [node.of].flat().some((each) => isHidden(each, parent));
+    // The listed paths pass through arrays without naming an element.
+    const path = [...parent, ...node.path.filter((step) => !arrayIndex.test(step))];
+    if (node.test === 'elemMatch') return node.of.some((each) => isHidden(each, path));
+    const isListed = listed.some((each) => startsWith(path, each));
+    if (!keep) return isListed;
+    // The objects around a kept field still exist.
+    return !isListed && !(node.test === 'exists' && listed.some((each) => startsWith(each, path)));
+  };
+  return isHidden(parseFilter(filter ?? []), []);
 }

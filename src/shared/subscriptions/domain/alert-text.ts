@@ -28,6 +28,7 @@ export function alertText(
     case 'failing':
       if (health.reason === 'undecodable') return 'is failing: records cannot be decoded.';
       if (health.reason === 'transform') return 'is failing: events cannot be shaped.';
+      if (health.reason === 'hidden-field') return 'is failing: its filter tests a hidden field.';
       return `is failing: ${error?.status === undefined ? error?.code : `HTTP ${error.status}`}.`;
     case 'stalled':
       return `is stalled. ${health.message}`;

@@ -114,6 +114,22 @@ describe("a subscription's health", () => {
     expect(webhook.alerts).toEqual(['failing', 'recovered']);
   });
 
+  it('is failing while its newest filter tests a field that one of its topics hides', () => {
+    const hiddenFields = new Map([['removed', { omit: ['margin'] }]]);
+    const topics = ['first', 'second', 'removed'].map((topic) => ({
+      topic,
+      revisions: [{ isRemoved: topic === 'removed' }],
+    }));
+    const filters: object[] = [{ filter: { data: { gt: { margin: 1 } } } }];
+    const webhook = new Checked({ kind: 'webhook', hiddenFields, topics, filters });
+    webhook.moveTo(10);
+    expect(webhook.at(1)).toBe('healthy');
+    hiddenFields.set('second', { omit: ['margin'] });
+    expect(webhook.at(2, 9_000)).toBe('failing hidden-field');
+    filters.push({ filter: null });
+    expect([webhook.at(9_001), webhook.alerts]).toEqual(['healthy', ['failing', 'recovered']]);
+  });
+
   it('is failing after its filter has skipped an undecodable record, and still reports its endpoint', () => {
     const webhook = new Checked({ kind: 'webhook' });
     const skipped = { positions: { 0: ['log', 10] }, skippedAt: new Date(iso(1)) } as const;

@@ -1,12 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { X509Certificate } from 'node:crypto';
 
+import { testsHiddenField } from '#common/events/transform/hidden-fields.js';
 import type {
   DeliveryHealth,
   GapNews,
   HealthAlert,
   HealthReason,
 } from '#kafka/contracts/health.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from './backlog.js';
 import { healthySince } from './health.js';
@@ -138,6 +140,9 @@ const SKIPS =
 const UNSHAPED =
   'A transform could not shape some events. They are dead letters, or were delivered without data and with the attribute millracetransformerror.';
 
+const HIDDEN_FIELD =
+  'Its filter tests a field that is hidden from customers, so it may select the wrong events, or none. Change the filter.';
+
 /** The reasons that follow from a position that does not move. */
 export const standstills: ReadonlySet<unknown> = new Set<HealthReason>([
   'no-reader',
@@ -229,6 +234,13 @@ function replacement(
   return verdict('behind', 'topic-replaced', subscription.topics ? ONE_DELETED : REPLACED);
 }
 
+/** It reads only the settings. A verdict that depended on events would reveal hidden values. */
+const filtersOnHidden = (subscription: SubscriptionState): boolean =>
+  subscribedTopics(subscription).some((topic) => {
+    const hidden = subscription.hiddenFields?.get(topic);
+    return hidden !== undefined && testsHiddenField(subscription.filters.at(-1)?.filter, hidden);
+  });
+
 /** The first cause wins. A kind's own stall needs a person, even if the endpoint comes back. */
 function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): Verdict {
   const { stall, registryWaitSince, skippedAt, unshapedAt } = seen.facts;
@@ -243,6 +255,7 @@ function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): V
   if (skippedAt && isRecent(skippedAt)) return verdict('failing', 'undecodable', SKIPS, skippedAt);
   if (unshapedAt && isRecent(unshapedAt))
     return verdict('failing', 'transform', UNSHAPED, unshapedAt);
+  if (filtersOnHidden(seen.subscription)) return verdict('failing', 'hidden-field', HIDDEN_FIELD);
   return (
     delay(seen, limits) ??
     replacement(seen, last) ?? { state: 'healthy', reason: null, message: null }
