@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { sleep } from '#common/async/wait.js';
+import { WakeUp } from '#common/async/wake-up.js';
 import { lacksTenant, type Audience } from '#common/events/tenant-rule.js';
 import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
 import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
@@ -17,7 +17,6 @@ import type { Topic } from '../domain/topic.js';
 /** After an outage, each try waits only a second, which is too short for a busy Kafka. */
 const CATCH_UP_TRIES = 5;
 const FOLLOW_WITHIN_MS = 15_000;
-const POLL_MS = 50;
 
 type User = Audience & { readonly id: string; readonly topic: string };
 
@@ -57,15 +56,20 @@ export class CheckTopicUsers {
       each.followsPortal &&
       each.status !== 'broken' &&
       subscribedTopics(each).includes(name) !== portal;
+    const outdated = new Set(
+      [...this.subscriptions.values()].filter(isOutdated).map(({ uid }) => uid),
+    );
+    const done = new WakeUp();
+    const stopListening = this.subscriptions.onChange((uid, state) => {
+      if (state && isOutdated(state)) outdated.add(uid);
+      else outdated.delete(uid);
+      if (outdated.size === 0) done.wake();
+    });
     const timeout = AbortSignal.timeout(FOLLOW_WITHIN_MS);
-    while ([...this.subscriptions.values()].some(isOutdated)) {
-      if (timeout.aborted)
-        throw new TopicBusy(
-          name,
-          `Customers' endpoints are still ${portal ? 'joining' : 'leaving'}`,
-        );
-      await sleep(POLL_MS, timeout);
-    }
+    while (outdated.size > 0 && !timeout.aborted) await done.wait(undefined, timeout);
+    stopListening();
+    if (outdated.size > 0)
+      throw new TopicBusy(name, `Customers' endpoints are still ${portal ? 'joining' : 'leaving'}`);
   }
 
   private async catchUp(): Promise<void> {
