@@ -127,10 +127,11 @@ export class Audience {
   /**
    * Runs a disturbance that may cause duplicates, under load. All earlier deliveries are saved
    * before it starts. After it, receivers read everything that was still on its way.
+   * @param other a webhook with further topics, whose deliveries must be saved too
    */
-  async during(disturb: () => Promise<void>): Promise<Disturbance> {
+  async during(disturb: () => Promise<void>, other?: Webhook): Promise<Disturbance> {
     const writtenUntil = performance.now();
-    await this.members[0]!.webhook.writesDown();
+    await Promise.all([this.members[0]!.webhook.writesDown(), other?.writesDown()]);
     const from = performance.now();
     await disturb();
     await takeNotice();

@@ -18,6 +18,7 @@ export interface WebhookSettings {
 /** The used part of the response to GET …/stats. */
 export interface WebhookStats {
   readonly partitions: readonly {
+    readonly topic?: string;
     readonly partition: number;
     readonly floorOffset: number;
     readonly endOffset: number;
@@ -40,8 +41,9 @@ export const isDrained = ({ partitions, pending }: WebhookStats): boolean =>
  * and repeats the events above it. Rows below it are saved with any floor that moves.
  */
 const isWrittenSince = (now: WebhookStats, earlier: WebhookStats): boolean => {
-  const ends = new Map(earlier.partitions.map((each) => [each.partition, each.endOffset]));
-  const passed = now.partitions.map((each) => each.floorOffset - (ends.get(each.partition) ?? 0));
+  const nameOf = (each: WebhookStats['partitions'][number]) => `${each.topic}/${each.partition}`;
+  const ends = new Map(earlier.partitions.map((each) => [nameOf(each), each.endOffset]));
+  const passed = now.partitions.map((each) => each.floorOffset - (ends.get(nameOf(each)) ?? 0));
   return passed.every((offsets) => offsets >= 0) && passed.some((offsets) => offsets > 0);
 };
 
@@ -49,6 +51,10 @@ interface DeadLetterPage {
   readonly data: readonly { readonly messageId: string }[];
   readonly nextCursor: string | null;
 }
+
+type Selection =
+  | { readonly topic: string }
+  | { readonly topics: readonly string[]; readonly transform: object };
 
 const PAUSES = [1, 1, 1, 1, 1, 1];
 
@@ -63,12 +69,12 @@ export class Webhook {
   static async create(
     target: Target,
     id: string,
-    endpoint: { readonly topic: string; readonly url: string; readonly settings: WebhookSettings },
+    endpoint: Selection & { readonly url: string; readonly settings: WebhookSettings },
   ): Promise<Webhook> {
-    const { topic, url, settings } = endpoint;
+    const { url, settings, ...selection } = endpoint;
     const { scheduleSeconds = PAUSES, ...more } = settings;
     const webhook = { ...more, url, retry: { scheduleSeconds } };
-    const definition = { id, topic, kind: 'webhook', start: 'earliest', webhook };
+    const definition = { id, ...selection, kind: 'webhook', start: 'earliest', webhook };
     const create = () =>
       call(target, 'POST', '/v1/subscriptions', definition).then(
         () => true,
