@@ -109,6 +109,9 @@ const resendRequest = s.closed({
       maxItems: 1_000,
     },
   ),
+  subscribedOnly: s.optional(
+    s.boolean('Refuses events of periods in which the webhook did not have their topic.'),
+  ),
 });
 export type ResendRequest = s.Infer<typeof resendRequest>;
 

@@ -7,7 +7,7 @@ export const MAX_TOPICS = 32;
 /** An event's fate shows this text as what the filter expected. */
 const REMOVED = { exact: { type: 'none, because the topic was removed' } };
 /** The filter of a removed topic. It contradicts itself. */
-const NO_EVENT = { all: [REMOVED, { not: REMOVED }] };
+export const NO_EVENT = { all: [REMOVED, { not: REMOVED }] };
 
 type WithTopics = Pick<SubscriptionState, 'topic' | 'topics' | 'filters'>;
 

@@ -115,6 +115,13 @@ export const seesSubscription = (
   seesTenant(principal, subscription.tenant);
 
 /**
+ * Whether a caller may send only events of the periods in which a webhook with `topics` had their
+ * topic. A key that reaches the webhook sees all of its topics or none.
+ */
+export const isHeldToPeriods = (principal: Principal, { topic, topics }: Reach): boolean =>
+  Boolean(topics) && (principal.portal !== undefined || !seesTopic(principal, topic));
+
+/**
  * The tenant of an entity that a key creates: the key's own, if it has one.
  * @param named the tenant in the request, if any
  * @throws TenantForbidden if a tenant's key names another tenant

@@ -1,9 +1,14 @@
+import { jest } from '@jest/globals';
+
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import { DeliveryKinds } from '#modules/subscriptions/kinds/delivery-kinds.js';
+import { SubscriptionTopics } from '#modules/subscriptions/kinds/subscription-topics.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { ChangeStatus } from '#modules/subscriptions/use-cases/change-status.js';
+import { OperationNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { uniqueName } from '../../support/client.js';
 import { untilMatches } from '../../support/until-passes.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
@@ -126,6 +131,48 @@ describe('a webhook with topics', () => {
       await untilMatches(stored, { topics: [{ topicUid: bills.uid }, entry] });
       expect((await store.countByTopic(late.uid)) > 0).toBe(portal);
     }
+  });
+
+  it('holds a key without its topics to the periods in which it had them', async () => {
+    const { id, path, call } = await create({ topics: 'portal', tenant: 'acme' });
+    const late = await app.createTopic();
+    const { name: topic, kafkaTopicId } = late;
+    const portalBoundary = { kafkaTopicId, offsets: { 0: 5 }, leaderEpochs: {} };
+    app.apply(topicsState, late.uid, { ...late, portal: true, portalBoundary });
+    await untilMatches(() => call('GET'), { currentTopics: expect.arrayContaining([topic]) });
+    const limited = app.as({ subscriptions: [id] });
+    await expect(limited.must('PATCH', path, { json: { topics: [topic] } })).rejects.toThrow(
+      'TOPIC_FORBIDDEN',
+    );
+    const seek = { json: { topic, to: 'earliest' } };
+    await expect(limited.must('POST', `${path}/seek`, seek)).rejects.toThrow('before the webhook');
+
+    const kinds = app.app.get(DeliveryKinds, { strict: false });
+    const ask = jest.spyOn(kinds, 'ask').mockRejectedValue(new OperationNotFound('none'));
+    await app.client.call('POST', `${path}/seek`, seek);
+    await limited.call('POST', `${path}/seek`, { json: { topic: BILLS, to: 'earliest' } });
+    const json = { events: [{ topic, partition: 0, offset: 0 }] };
+    for (const client of [limited, app.client])
+      await client.call('POST', `${path}/resend`, { json });
+    const requests = ask.mock.calls.map(([, , request]) => request);
+    ask.mockRestore();
+    expect(requests).toMatchObject([{ topic }, { topic: BILLS }, { subscribedOnly: true }, json]);
+    expect(requests[3]).not.toHaveProperty('subscribedOnly');
+  });
+
+  it('keeps its last topic from deletion until the portal has another', async () => {
+    const offered = app.app.get(SubscriptionTopics, { strict: false }).ofPortal();
+    for (const { topic: name, topicUid: uid } of offered)
+      app.apply(topicsState, uid, { ...bills, name, uid, portal: false });
+    const only = await app.createTopic({ portal: true });
+    const { call } = await create({ topics: 'portal', tenant: 'acme' });
+    app.apply(topicsState, only.uid, { ...only, portal: false });
+    await untilMatches(() => call('GET'), { currentTopics: [] });
+    const users = async () => ({ count: await store.countByTopic(only.uid) });
+    await untilMatches(users, { count: 1 });
+    app.apply(topicsState, bills.uid, bills);
+    await untilMatches(users, { count: 0 });
+    expect(await call('GET')).toMatchObject({ status: 'active', currentTopics: [BILLS] });
   });
 
   it('breaks only when its last topic is deleted', async () => {

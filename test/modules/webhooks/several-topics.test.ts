@@ -1,4 +1,5 @@
 import { newUid } from '#common/entities/ids.js';
+import { EventNotFound } from '#common/events/topic.errors.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscribedTopic, SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
 import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
@@ -217,6 +218,19 @@ describe('a webhook with several topics', () => {
       ],
     });
     expect(await receiver.takes(2)).toEqual(['b2', 'b4']);
+
+    const resend = (offset: number, subscribedOnly: boolean) => {
+      const events = [{ topic: two.topic, partition: 0, offset }];
+      return app.get(DeliverAgain).resend({ ...operation(), events, subscribedOnly });
+    };
+    for (const offset of [0, 2]) await expect(resend(offset, true)).rejects.toThrow(EventNotFound);
+    await eventually(
+      () => statusIn(two, 3),
+      (status) => status === 'delivered',
+    );
+    for (const offset of [1, 3]) await ended(await resend(offset, true));
+    await ended(await resend(2, false));
+    expect(receiver.taken.slice(2)).toEqual(['b2', 'b4', 'b3']);
   });
 
   it('goes on when a topic is deleted, with a gap and dead letters for that one', async () => {

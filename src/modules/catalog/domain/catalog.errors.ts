@@ -78,8 +78,11 @@ export class TopicHasSubscriptions extends errorClass(
   'CATALOG.TOPIC_HAS_SUBSCRIPTIONS',
   'conflict',
 ) {
-  constructor(topic: string, count: number) {
-    super(`"${topic}" has ${count} subscriptions. Delete them first.`, { topic, count });
+  constructor(topic: string, count: number, wasInPortal: boolean) {
+    const hint = wasInPortal
+      ? " To keep customers' endpoints, set `portal: false` on this topic and `portal: true` on another."
+      : '';
+    super(`"${topic}" has ${count} subscriptions. Delete them first.${hint}`, { topic, count });
   }
 }
 

@@ -54,9 +54,14 @@ export class DeleteTopic {
     else await this.forget(principal, topic, options);
   }
 
-  private async requireNoSubscriptions({ uid, name }: Topic): Promise<void> {
+  private async requireNoSubscriptions({
+    uid,
+    name,
+    portal,
+    portalBoundary,
+  }: Topic): Promise<void> {
     const { count } = await this.requests.request(countSubscriptions, { topicUid: uid });
-    if (count > 0) throw new TopicHasSubscriptions(name, count);
+    if (count > 0) throw new TopicHasSubscriptions(name, count, portal || Boolean(portalBoundary));
   }
 
   private async deleteWithData(

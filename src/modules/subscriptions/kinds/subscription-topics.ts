@@ -118,7 +118,8 @@ export class SubscriptionTopics {
         ? []
         : asked
       : asked.filter((name) => !subscribed.some(({ topic }) => topic === name));
-    requireRightToTopics(principal, added);
+    // A fixed list would keep a topic after the portal has closed it.
+    requireRightToTopics(principal, present.followsPortal && !followsPortal ? asked : added);
     // The operator has chosen the headers for the present topics only.
     if (added.length > 0) requireNoneAdded(principal.tenant, [], definition.recordHeaders ?? []);
     // `FollowPortal` adds a new topic of the portal, with its first events.

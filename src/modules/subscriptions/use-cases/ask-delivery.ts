@@ -5,7 +5,12 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { OperationState, TestDelivery } from '#kafka/contracts/delivery-shapes.js';
 import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
 import { testTimeoutMs } from '#kafka/contracts/webhooks.contracts.js';
-import { hasScope, requireScope, seesSubscription } from '#shared/auth/permissions.js';
+import {
+  hasScope,
+  isHeldToPeriods,
+  requireScope,
+  seesSubscription,
+} from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { kindOfOperation, newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { OperationNotFound } from '#shared/subscriptions/subscription.errors.js';
@@ -62,7 +67,9 @@ export class AskDelivery {
     const { uid, kind } = subscription;
     const operationId = newOperationId(kind);
     const audit = operationEntry(principal, ACTIONS[name], subscription, operationId);
-    const request = { ...more, subscriptionUid: uid, operationId, audit };
+    const limit = name === 'resend' &&
+      isHeldToPeriods(principal, subscription) && { subscribedOnly: true };
+    const request = { ...more, ...limit, subscriptionUid: uid, operationId, audit };
     return this.kinds.ask(kind, name, request as unknown as RequestOf<Name>);
   }
 

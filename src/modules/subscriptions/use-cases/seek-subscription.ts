@@ -1,8 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
+import { PositionInvalid } from '#common/events/topic.errors.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { SeekReply, SoughtPartition } from '#kafka/contracts/delivery-shapes.js';
 import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
+import { isHeldToPeriods } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
@@ -40,6 +42,15 @@ export interface SeekChoice {
 
 type Move = Pick<SeekRequest, 'operationId' | 'topic' | 'topicId' | 'offsets' | 'leaderEpochs'>;
 
+/** Later periods without the topic need no check: their filter matches nothing. */
+function requireFromStart({ kafkaTopicId, start }: Subscription, { topicId, offsets }: Move): void {
+  const isEarlier = Object.entries(offsets).some(([partition, to]) => to < (start[partition] ?? 0));
+  if (isEarlier && topicId === kafkaTopicId)
+    throw new PositionInvalid(
+      'This key cannot seek to events from before the webhook got the topic. Choose a later time.',
+    );
+}
+
 /** Moves a subscription to another position of its topic, at once or after a dry run. */
 @Injectable()
 export class SeekSubscription {
@@ -66,10 +77,9 @@ export class SeekSubscription {
       requireAlone(choice);
       return this.confirm(principal, subscription, confirmation);
     }
-    const move = await this.moveTo(
-      requireTopic(subscription, choice.topic),
-      parseStart(choice.to, 'to'),
-    );
+    const view = requireTopic(subscription, choice.topic);
+    const move = await this.moveTo(view, parseStart(choice.to, 'to'));
+    if (isHeldToPeriods(principal, view)) requireFromStart(view, move);
     return choice.dryRun === true
       ? this.preview(subscription, move)
       : this.seek(principal, subscription, move);

@@ -26,6 +26,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { requireTopic } from '#shared/subscriptions/domain/require-topic.js';
+import { wasSubscribedAt } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { storedOrderKey } from '../core/order-key.js';
@@ -94,9 +95,9 @@ export class DeliverAgain {
    *   TopicRequired, RegistryUnavailable, DatabaseUnavailable
    */
   async resend(request: ResendRequest): Promise<OperationState> {
-    const { subscriptionUid, events } = request;
+    const { subscriptionUid } = request;
     const subscription = await this.directory.require(subscriptionUid);
-    const records = await this.read(subscription, events);
+    const records = await this.read(subscription, request);
     const operation = requestedOperation('resend', request, this.unitOfWork);
     const state = await this.redrives.resend(operation, records);
     return this.delivery.carryOut(subscriptionUid, state);
@@ -140,11 +141,14 @@ export class DeliverAgain {
   /** Rejects the whole list if one event is missing. */
   private async read(
     subscription: SubscriptionState,
-    events: ResendRequest['events'],
+    { events, subscribedOnly }: ResendRequest,
   ): Promise<readonly ChosenRecord[]> {
     const names = events.map(({ topic }) => requireTopic(subscription, topic).topic);
     const logs = new Map<string, TopicLog | undefined>();
     for (const name of new Set(names)) logs.set(name, await this.logOf(name));
+    const isAllowed = (record: LogRecord): boolean =>
+      !subscribedOnly ||
+      wasSubscribedAt(requireTopic(subscription, record.topic), logs.get(record.topic)!.id, record);
     const found: ChosenRecord[] = [];
     let bytes = 0;
     for (let first = 0; first < events.length; first += READ_AT_ONCE) {
@@ -155,7 +159,7 @@ export class DeliverAgain {
       for (const [inPart, record] of records.entries()) {
         const index = first + inPart;
         const { partition, offset } = part[inPart]!;
-        const read = record && ReadEvent.of(record);
+        const read = record && isAllowed(record) ? ReadEvent.of(record) : undefined;
         if (read === undefined || !isVisible(subscription, read)) {
           throw new EventNotFound({ partition, offset, index });
         }

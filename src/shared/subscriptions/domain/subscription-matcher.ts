@@ -7,6 +7,7 @@ import {
 } from '#common/events/filter/compile-filter.js';
 import { withoutHidden } from '#common/events/transform/hidden-fields.js';
 import type { Position } from '#kafka/client/position.js';
+import { NO_EVENT } from '#kafka/contracts/subscription-topics.js';
 import type {
   FilterRevision,
   SubscriptionState,
@@ -101,6 +102,22 @@ export const revisionAt = (
     ({ from, leaderEpochs }) =>
       offset >= (from[partition] ?? 0) || leaderEpoch > (leaderEpochs?.[partition] ?? Infinity),
   ) ?? revisions[0];
+
+/** Whether a record came after a subscription's start, and not while its topic was removed. */
+export function wasSubscribedAt(
+  view: SubscriptionState,
+  topicId: string,
+  record: Omit<EventToMatch, 'event'>,
+): boolean {
+  const { partition, offset, leaderEpoch = -1 } = record;
+  const hasStarted =
+    topicId !== view.kafkaTopicId ||
+    offset >= (view.start[partition] ?? 0) ||
+    leaderEpoch > (view.startEpochs?.[partition] ?? Infinity);
+  return (
+    hasStarted && new SubscriptionMatcher(view).revisionFor(topicId, record)?.filter !== NO_EVENT
+  );
+}
 
 /** Number of a subscription's newest filter. */
 export const newestRevision = ({ filters }: SubscriptionState): number =>
