@@ -125,30 +125,31 @@ export class ListDeliveries {
     { q, ...query }: DeliveryQuery,
   ): Promise<Result<Candidate>> {
     const byTopic = groupBy(webhooks.flatMap(topicViews), ({ topic }) => topic);
-    const wanting = (stored: StoredEvent) =>
-      byTopic
-        .get(stored.position.topic)!
-        .filter((each) => matchResultOf(each, stored) === 'matched');
     const isNamed = ({ event, position }: Hit) =>
       q === undefined ||
       q === event.id ||
       q === event.partitionkey ||
       (isMessageId(q) && q === messageId(position.topic, event));
+    const candidateOf = (hit: Hit): Candidate | undefined => {
+      const { topic } = hit.position;
+      const stored = this.events.describe(hit, tenant);
+      const wanting = byTopic
+        .get(topic)!
+        .filter((each) => matchResultOf(each, stored) === 'matched');
+      if (wanting.length === 0) return undefined;
+      const { id: eventId, type, partitionkey: key = null } = hit.event;
+      const names = { eventId, type, key, messageId: messageId(topic, hit.event) };
+      return { names, stored, webhooks: wanting };
+    };
     const firstOffset: SearchQuery['firstOffset'] = (at) =>
       Math.min(...byTopic.get(at.topic)!.map((each) => startOffsetOf(each, at)));
     const { data, nextCursor, searched } = await this.search.execute(
       { tenant },
       [...byTopic.keys()],
       { ...query, firstOffset },
-      (hit) => isNamed(hit) && wanting(this.events.describe(hit, tenant)).length > 0,
+      (hit) => (isNamed(hit) ? candidateOf(hit) : undefined),
     );
-    const candidates = data.map((hit) => {
-      const { id: eventId, type, partitionkey: key = null } = hit.event;
-      const names = { eventId, type, key, messageId: messageId(hit.position.topic, hit.event) };
-      const stored = this.events.describe(hit, tenant);
-      return { names, stored, webhooks: wanting(stored) };
-    });
-    return { data: candidates, nextCursor, isPartial: searched.skippedTopics.length > 0 };
+    return { data, nextCursor, isPartial: searched.skippedTopics.length > 0 };
   }
 
   /** Failed events may be rare in the log, or gone from it. Their rows name them all. */

@@ -37,8 +37,9 @@ export class ListEvents {
       query.topic === undefined
         ? await this.topics.names(principal)
         : [(await this.topics.require(principal, query.topic)).name];
-    const page = await this.search.execute(principal, topics, query, ({ event }) => passes(event));
-    return { ...page, data: page.data.map((hit) => listed(hit, query.text)) };
+    return this.search.execute(principal, topics, query, (hit) =>
+      passes(hit.event) ? listed(hit, query.text) : undefined,
+    );
   }
 }
 

@@ -39,7 +39,7 @@ export interface Hit {
 }
 
 /** The hits of one request, and the progress of the search. */
-export interface SearchResult<Found = Hit> extends Page<Found> {
+export interface SearchResult<Found> extends Page<Found> {
   readonly searched: Readonly<Record<'from' | 'to' | 'backTo', string>> & {
     readonly topics: number;
     readonly skippedTopics: readonly string[];
@@ -59,15 +59,15 @@ export class SearchEvents {
 
   /**
    * @param topics the caller has checked that the viewer may read them
-   * @param accepts a further condition
+   * @param select turns a hit into a result; undefined: the search passes over it
    * @throws RequestInvalid, CursorInvalid
    */
-  async execute(
+  async execute<Found>(
     viewer: RecordView,
     topics: readonly string[],
     query: SearchQuery,
-    accepts: (hit: Hit) => boolean = () => true,
-  ): Promise<SearchResult> {
+    select: (hit: Hit) => Found | undefined,
+  ): Promise<SearchResult<Found>> {
     const { limit, cursor, firstOffset, rangeMs = Infinity } = query;
     const name = JSON.stringify([query.text, query.tenant, query.type, query.from, query.to]);
     const resumed = cursor === undefined ? undefined : decodeSearch(name, cursor);
@@ -82,7 +82,7 @@ export class SearchEvents {
       atEnd,
       limit,
       firstOffset,
-      pick: this.picker(viewer, query, accepts),
+      pick: this.picker(viewer, query, select),
     };
     const search = new LogSearch(this.log, task, resumed ?? { to, backTo: to, offsets: new Map() });
     const next = await search.run();
@@ -99,11 +99,11 @@ export class SearchEvents {
     };
   }
 
-  private picker(
+  private picker<Found>(
     viewer: RecordView,
     { text, tenant, type }: SearchQuery,
-    accepts: (hit: Hit) => boolean,
-  ): SearchTask<Hit>['pick'] {
+    select: (hit: Hit) => Found | undefined,
+  ): SearchTask<Found>['pick'] {
     const isId = text !== undefined && isMessageId(text);
     return async (record, topicId, ahead) => {
       const { topic, partition, offset } = record;
@@ -114,8 +114,7 @@ export class SearchEvents {
       const event = await readOnce(this.decoder, record, viewer, ahead);
       if (event === undefined || (type && !hasType(event, type))) return undefined;
       if (text && !isId && !hasText(event, text)) return undefined;
-      const hit = { record, event, position: { topic, topicId, partition, offset } };
-      return accepts(hit) ? hit : undefined;
+      return select({ record, event, position: { topic, topicId, partition, offset } });
     };
   }
 }
