@@ -344,6 +344,49 @@ describe('the portal, in a frame of another site', () => {
 });
 
 describe('the portal, on its own', () => {
+  /** Opens the portal of a new customer whose only event was given up. */
+  async function openWithDeadLetter(): Promise<Frame> {
+    const { millrace } = harness;
+    const tenant = uniqueName('customer');
+    const { url } = await receiverThatAnswers(500);
+    const webhook = { url, retry: { scheduleSeconds: [] } };
+    await millrace.createWebhook(TOPIC, webhook, { tenant, name: 'Quiet' });
+    await publishAll(millrace, TOPIC, [{ type: 'parcel.sent', tenant, data: { parcel: 1 } }]);
+    const portal = (await harness.visit(await linkFor(tenant), { allowErrors: BUSY })).mainFrame();
+    await follow(portal, 'Quiet');
+    await expectText(portal, '1 event was given up');
+    return portal;
+  }
+
+  it('shows no old count while the progress cannot be read', async () => {
+    const portal = await openWithDeadLetter();
+    await portal.page().route('**/progress', (route) => route.fulfill({ status: 503, json: {} }));
+    await expectText(portal, 'The number of outstanding events is not available');
+    expect(await portal.getByText(/1 (event was )?given up/).count()).toBe(0);
+    await portal.page().unrouteAll();
+    await expectText(portal, '1 event was given up');
+  });
+
+  it("shows a quiet customer's events, and goes to the last attempt", async () => {
+    const portal = await openWithDeadLetter();
+    await expectText(portal, 'Of the last 1 attempt');
+    // A search from the end of the log meets only events of other customers.
+    await portal.page().route(
+      ({ pathname, searchParams }) =>
+        pathname === '/v1/portal/deliveries' && !searchParams.get('until'),
+      (route) => route.fulfill({ json: { data: [], nextCursor: 'more', isPartial: false } }),
+    );
+    await follow(portal, 'Deliveries');
+    await expectText(portal, 'These are the events up to the last attempt.');
+    await expectRows(portal, 'Given up', 1);
+    await inspect(portal, 'quiet');
+
+    await follow(portal, 'Go to the last attempt');
+    await expectText(portal.getByRole('figure', { name: 'Payload' }), 'parcel');
+    await portal.getByText('have not been searched yet').waitFor({ state: 'detached' });
+    await expectRows(portal, 'Given up', 1);
+  });
+
   it('can be read-only, stays readable in any colour, and refuses a used link', async () => {
     const tenant = uniqueName('customer');
     const { url } = await receiverThatAnswers(200);

@@ -3,6 +3,7 @@ import {
   Button,
   Empty,
   Loaded,
+  Notice,
   Panel,
   SearchInput,
   SelectField,
@@ -23,6 +24,7 @@ import {
   useDeliveries,
   useExpectsAttempts,
   useLastAttempt,
+  type Attempt,
   type Filter,
   type ListedDelivery,
 } from './queries';
@@ -107,20 +109,44 @@ function Filters({ names, children }: { names?: Record<string, string>; children
   );
 }
 
-/** Many events of other customers may lie before a quiet one's last event. The link skips them. */
-function NothingSoFar({ filter }: { filter: Filter }) {
-  const last = useLastAttempt(filter);
-  const until = last && toLocalInput(new Date(Date.parse(last.at) + MINUTE_MS).toISOString());
-  const action = last && (
-    <a className="button" href={hrefWith({ until, to: last.endpoint, delivery: last.deliveryId })}>
-      Go to the last attempt
-    </a>
-  );
+function NothingSoFar({ action }: { action?: ReactNode }) {
   return (
     <Empty icon="search" title="Nothing found so far" action={action}>
       Some events have not been searched yet.
     </Empty>
   );
+}
+
+interface UnfinishedProps {
+  filter: Filter;
+  table: (rows: readonly ListedDelivery[]) => ReactNode;
+}
+
+function UpToAttempt({ filter, table, last }: UnfinishedProps & { last: Attempt }) {
+  const after = (ms: number) => new Date(Date.parse(last.at) + ms).toISOString();
+  const rows = useDeliveries({ ...filter, until: after(1) }).data?.pages[0]?.data;
+  // The filter's field has no seconds.
+  const until = toLocalInput(after(MINUTE_MS));
+  const action = (
+    <a className="button" href={hrefWith({ until, to: last.endpoint, delivery: last.deliveryId })}>
+      Go to the last attempt
+    </a>
+  );
+  if (!rows?.length) return <NothingSoFar action={action} />;
+  return (
+    <>
+      <Notice action={action}>
+        These are the events up to the last attempt. Some later events have not been searched yet.
+      </Notice>
+      {table(rows)}
+    </>
+  );
+}
+
+/** Many events of other customers may follow a quiet one's last event. A second search skips them. */
+function Unfinished(props: UnfinishedProps) {
+  const last = useLastAttempt(props.filter);
+  return last ? <UpToAttempt {...props} last={last} /> : <NothingSoFar />;
 }
 
 function Nothing({ filtered }: { filtered: boolean }) {
@@ -169,6 +195,16 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
   // The rows stay in place while the customer works with one, unless they wait for new ones.
   const follows = useExpectsAttempts() || !(delivery || focused);
   if (changed && follows) update();
+  const table = (shown: readonly ListedDelivery[]) => (
+    <Table
+      label="Deliveries"
+      columns={columnsOf(names)}
+      rows={shown}
+      rowKey={keyOf}
+      selectedKey={delivery}
+      empty={<Nothing filtered={Boolean(status || type || q || since || until)} />}
+    />
+  );
   return (
     <div className="stack">
       <Panel title={endpoint && 'Deliveries'}>
@@ -187,20 +223,11 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
               onFocus={() => setFocused(true)}
               onBlur={() => setFocused(false)}
             >
-              <Table
-                label="Deliveries"
-                columns={columnsOf(names)}
-                rows={rows}
-                rowKey={keyOf}
-                selectedKey={delivery}
-                empty={
-                  deliveries.hasNextPage || isPartial ? (
-                    <NothingSoFar filter={filter} />
-                  ) : (
-                    <Nothing filtered={Boolean(status || type || q || since || until)} />
-                  )
-                }
-              />
+              {rows.length === 0 && (deliveries.hasNextPage || isPartial) ? (
+                <Unfinished key={JSON.stringify(filter)} filter={filter} table={table} />
+              ) : (
+                table(rows)
+              )}
             </div>
           )}
         </Loaded>

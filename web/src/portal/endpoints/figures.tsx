@@ -49,7 +49,7 @@ export function LastAttempt({ id }: { id: string }) {
 /** The number of events that wait for an endpoint. It keeps the endpoint's progress fresh. */
 export function Waiting({ id, refreshMs }: { id: string; refreshMs: number }) {
   const { data, error } = useProgress(id, refreshMs);
-  if (error || !data) return <span className="muted">{error ? 'Not available' : '–'}</span>;
+  if (!data) return <span className="muted">{error ? 'Not available' : '–'}</span>;
   return `${data.waiting.isExact ? '' : 'at least '}${formatCount(data.waiting.events)}`;
 }
 

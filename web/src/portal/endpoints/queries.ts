@@ -34,13 +34,15 @@ export const useEndpoints = ({ refresh = false } = {}): UseQueryResult<Endpoints
 /** The events that an endpoint has not got, and why. */
 export type Progress = ResponseOf<'GET', '/v1/portal/endpoints/{id}/progress'>;
 
-/** An endpoint's progress. One caller on each page sets `refreshMs`. */
-export const useProgress = (id: string, refreshMs?: number): UseQueryResult<Progress> =>
-  useQuery({
+/** An endpoint's progress; none while it cannot be read. One caller on each page sets `refreshMs`. */
+export function useProgress(id: string, refreshMs?: number) {
+  const { data, error, refetch } = useQuery({
     queryKey: ['progress', id],
     queryFn: () => api('GET', '/v1/portal/endpoints/{id}/progress', { params: { id } }),
     refetchInterval: refreshMs,
   });
+  return { data: error ? undefined : data, error, refetch };
+}
 
 /** Returns a function that shows the result of a write at once. Null: the endpoint is deleted. */
 export function useShowChange(): (id: string, endpoint: Endpoint | null) => Promise<void> {

@@ -8,6 +8,7 @@ import { useProgress, useShowChange, type Endpoint, type Progress } from './quer
 import { countOfEvents, isStopped } from './status';
 
 const EVER = new Date(0).toISOString();
+const UNKNOWN = 'The number of outstanding events is not available right now.';
 
 /** Undefined: the endpoint is not in trouble. */
 function headlineOf(endpoint: Endpoint, progress?: Progress): string | undefined {
@@ -75,7 +76,7 @@ const TONES = { active: 'warn', failing: 'warn', paused: 'info', disabled: 'bad'
 /** Says why events have not arrived, and how many. Its button sends them, and it reports the end. */
 export function Trouble({ endpoint }: { endpoint: Endpoint }) {
   const { readOnly } = useSession();
-  const { data: progress, refetch } = useProgress(endpoint.id);
+  const { data: progress, error, refetch } = useProgress(endpoint.id);
   const repair = useRepair(endpoint, refetch);
   const headline = headlineOf(endpoint, progress);
   // The end is remembered, because new events soon wait again.
@@ -85,6 +86,7 @@ export function Trouble({ endpoint }: { endpoint: Endpoint }) {
     setEnd({ of: repair.submittedAt, isShown: true });
   if (headline && end.isShown) setEnd({ ...end, isShown: false });
 
+  if (error && !headline) return <Notice tone="warn">{UNKNOWN}</Notice>;
   if (end.isShown && repair.data)
     return (
       <Notice tone="good" title="This endpoint has caught up.">
@@ -106,6 +108,7 @@ export function Trouble({ endpoint }: { endpoint: Endpoint }) {
       >
         {headline && causeOf(endpoint, progress)}
         {progress && <Counts {...progress} />}
+        {error && <p>{UNKNOWN}</p>}
       </Notice>
       <Failure error={repair.error} />
     </>
