@@ -32,10 +32,13 @@ export class GetWebhookStats {
     const health = await this.endpoints.find(subscription.uid);
     const mayRetry =
       subscription.status === 'active' && (pending.retrying > 0 || health.failingSince !== null);
+    const policy = this.policies.policyOf(subscription);
+    const retriesEarly =
+      policy.ordered && progress.partitions.some(({ behind }) => behind?.reason === 'breaker');
     const nextAttemptAt = mayRetry
       ? nextRequestOf(
-          this.policies.policyOf(subscription),
-          await this.waiting.retryPlan(subscription.uid),
+          policy,
+          { ...(await this.waiting.retryPlan(subscription.uid)), retriesEarly },
           progress.partitions.some(({ lag }) => lag > 0),
           this.clock.now().getTime(),
         )

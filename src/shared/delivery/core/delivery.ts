@@ -108,6 +108,11 @@ export class Delivery implements Keyed {
   attempts = 0;
   /** Time of the next attempt, or the end of its lease, in Unix milliseconds; null: none. */
   due: number | null = null;
+  /**
+   * When it may be tried before `due`, in Unix milliseconds; `used`: not again in this pause. It is
+   * not stored. See `LaneOutcomes.retryEarly`.
+   */
+  earlyAt: number | 'used' | null = null;
   /** The pause since the last failed attempt, if known. */
   pause: RetryPause | null = null;
   /** Why the last attempt failed. */
@@ -221,6 +226,11 @@ export class Delivery implements Keyed {
 
   private get hasFailed(): boolean {
     return this.attempts > 0 || (this.pause !== null && this.batch !== undefined);
+  }
+
+  /** Whether an attempt at this time is an early retry, whose failure uses up no attempt. */
+  isEarly(now: number): boolean {
+    return typeof this.earlyAt === 'number' && now < (this.due ?? 0);
   }
 
   /** Changes the state of the requested retry, if there is one. */

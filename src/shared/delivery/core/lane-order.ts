@@ -198,7 +198,7 @@ export class LaneOrder {
     if (this.limits.reserve(delivery)) this.ready.putFirst(delivery);
   }
 
-  /** Waits until `due`, unless a user requested a retry. Other deliveries of the key wait too. */
+  /** Waits until `due`, unless its retry is requested or early. Other deliveries of the key wait too. */
   wait(delivery: Delivery, due: number): void {
     this.limits.release(delivery);
     delivery.due = due;
@@ -206,7 +206,8 @@ export class LaneOrder {
     if (this.endOutOfTurn(delivery)) return this.block(delivery);
     delivery.state = 'retrying';
     if (delivery.burst !== null) this.bursts.waiting.delete(delivery);
-    this.dues.set(delivery, delivery.skipsSchedule ? AT_ONCE : due);
+    const at = typeof delivery.earlyAt === 'number' ? Math.min(delivery.earlyAt, due) : due;
+    this.dues.set(delivery, delivery.skipsSchedule ? AT_ONCE : at);
   }
 
   /**

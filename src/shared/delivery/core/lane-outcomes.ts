@@ -41,7 +41,11 @@ export class LaneOutcomes {
   /** Takes back a delivery whose attempt does not count. One with a row waits until `due`. */
   putBack(delivery: Delivery, due: number): void {
     if (delivery.state !== 'in-flight') return;
-    const waitsUntil = delivery.isRequestedAttempt ? (delivery.due ?? due) : due;
+    const isEarly = delivery.isEarly(due);
+    // It goes behind the other early retries. A cancelled attempt keeps its time, and so its turn.
+    if (isEarly) delivery.earlyAt = due;
+    else if (due !== delivery.due) delivery.earlyAt = null;
+    const waitsUntil = delivery.isRequestedAttempt || isEarly ? (delivery.due ?? due) : due;
     if (delivery.requestedRetry?.state === 'running') delivery.setRetryState('requested');
     if (this.rows.has(delivery)) this.order.wait(delivery, waitsUntil);
     else this.order.putFirst(delivery);
@@ -59,6 +63,7 @@ export class LaneOutcomes {
   schedule(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
     delivery.error = error;
     delivery.pause = pause;
+    delivery.earlyAt = null;
     this.order.bursts.delete(delivery);
     const followers = this.order.followers(delivery);
     if (delivery.requestedRetry?.state === 'running')
@@ -109,7 +114,21 @@ export class LaneOutcomes {
     if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due ?? 0);
   }
 
-  /** Records a failed requested retry. Only the receiver's Retry-After changes the schedule. */
+  /**
+   * Lets waiting retries go before their time, but not before their Retry-After. Each keeps its
+   * schedule, and returns to it with `retryFailed`.
+   */
+  retryEarly(now: number): void {
+    for (const delivery of this.contents.deliveries) {
+      const { state, attempts, earlyAt, due, pause } = delivery;
+      if (state !== 'retrying' || attempts === 0 || earlyAt !== null) continue;
+      if (due === null || due <= now) continue;
+      delivery.earlyAt = Math.max(now, pause?.notBefore ?? 0);
+      this.order.wait(delivery, due);
+    }
+  }
+
+  /** Records a failed requested or early retry. Only a Retry-After changes the schedule. */
   retryFailed(delivery: Delivery, notBefore: number | null, error: AttemptFault): void {
     if (delivery.state === 'finished') return;
     const { due, pause } = delivery;
@@ -117,7 +136,9 @@ export class LaneOutcomes {
     if (pause !== null && notBefore !== null) {
       delivery.pause = { ...pause, notBefore: Math.max(notBefore, pause.notBefore ?? 0) };
     }
-    this.endRequestedRetries([delivery, ...this.order.followers(delivery)]);
+    const wasEarly = typeof delivery.earlyAt === 'number' && !delivery.isRequestedAttempt;
+    delivery.earlyAt = wasEarly ? 'used' : null;
+    if (!wasEarly) this.endRequestedRetries([delivery, ...this.order.followers(delivery)]);
     this.order.wait(delivery, Math.max(due ?? 0, notBefore ?? 0));
     this.rows.keep(delivery);
   }

@@ -81,6 +81,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Starts catching up. Call it once all rows are restored. */
   start(): void {
+    this.subscriber.restored?.(this);
     this.lane.reading.restored(this.owner.liveOffset);
     this.subscriptionChanged();
   }

@@ -120,6 +120,9 @@ export abstract class Subscriber {
     from: number,
   ): { close(): void };
 
+  /** A new lane has all its stored rows, and has not sent anything yet. */
+  restored?(owned: SubscriberLane): void;
+
   get state(): SubscriptionState {
     return this.current;
   }

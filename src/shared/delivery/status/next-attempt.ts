@@ -39,23 +39,27 @@ export interface RetryPlan {
   readonly heldUntil: number | null;
   /** They include the one that is due first. */
   readonly records: readonly ScheduledRecord[];
+  /** Whether probes take retries before their time; default: no. */
+  readonly retriesEarly?: boolean;
 }
 
 /**
  * The time of a webhook's next retry or probe, RFC 3339; null: none is planned. A probe needs an
- * event that is due.
+ * event that is due, or an early retry.
  * @param hasUntried whether events without a pending record wait
  * @param now Unix milliseconds; the result is never earlier
  */
 export function nextRequestOf(
   policy: SchedulingPolicy,
-  { heldUntil, records }: RetryPlan,
+  { heldUntil, records, retriesEarly }: RetryPlan,
   hasUntried: boolean,
   now: number,
 ): string | null {
   const planned = records.map((record) => nextAttemptOf(policy, record));
   const times = planned.flatMap((time) => (time === null ? [] : Date.parse(time)));
   if (heldUntil !== null && (hasUntried || planned.includes(null))) times.push(heldUntil);
+  if (heldUntil !== null && retriesEarly)
+    times.push(...records.map(({ pause }) => pause?.notBefore ?? heldUntil));
   if (times.length === 0) return null;
   return new Date(Math.max(Math.min(...times), heldUntil ?? 0, now)).toISOString();
 }

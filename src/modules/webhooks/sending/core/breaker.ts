@@ -28,6 +28,7 @@ export class Breaker {
   private pauseMs: number;
   private current: BreakerState = 'closed';
   private probeAt = 0;
+  private hasSucceeded = false;
 
   constructor(private readonly options: BreakerOptions = defaultBreakerOptions) {
     this.pauseMs = options.firstPauseMs;
@@ -62,7 +63,13 @@ export class Breaker {
     if (this.current === 'probing') this.current = 'open';
   }
 
+  /** Opens because a former owner's breaker was open, unless this one has seen a success. */
+  restoreOpen(): void {
+    if (this.current === 'closed' && !this.hasSucceeded) this.current = 'open';
+  }
+
   succeeded(): void {
+    this.hasSucceeded = true;
     this.failures = 0;
     this.pauseMs = this.options.firstPauseMs;
     this.current = 'closed';

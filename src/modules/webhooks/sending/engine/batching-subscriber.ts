@@ -264,7 +264,7 @@ export class BatchingSubscriber extends PushSubscriber {
       return super.waitAgain(owned, first, failed, counts);
     }
     if (request.members.some(({ isRequestedAttempt }) => isRequestedAttempt)) {
-      for (const member of request.members) this.requestedRetryFailed(owned, member, failed);
+      for (const member of request.members) this.extraRetryFailed(owned, member, failed);
     } else if (counts) request.failed(failed, this.requestEnd);
     else request.putBack(this.requestEnd.now);
   }

@@ -41,7 +41,6 @@ describe.each([false, true])('a webhook without batches (ordered: %s)', (ordered
       await publishBad(12);
       if (restart) {
         await simulation.crash();
-        await simulation.pass(MINUTE, 3);
         expect(simulation.owner.subscriber.breakerClosed).toBe(false);
       }
       await publish(5);
@@ -138,4 +137,62 @@ it('probes a changed URL at once, despite a Retry-After or a late failure of the
   await simulation.answer(1, 0, { outcome: 'failed', error, slowDown: false });
   simulation.end();
   expect([...open, simulation.open.length]).toEqual([0, 1, 1, 1]);
+});
+
+describe('an ordered webhook whose keys all wait for a retry', () => {
+  let simulation: BatchSimulation;
+  const attempts = (): number => simulation.rows.reduce((sum, row) => sum + row[2], 0);
+  const requestsIn = async (minutes: number): Promise<number> => {
+    const sent = simulation.requests.length;
+    await simulation.pass(MINUTE, minutes);
+    return simulation.requests.length - sent;
+  };
+  async function openBreaker(keys: number, retryAfterMs = 0): Promise<void> {
+    simulation = new BatchSimulation();
+    simulation.batch = undefined;
+    const schedule = { pausesMs: [5_000, 30 * MINUTE], jitter: 0 };
+    simulation.policy = { ...simulation.policy, ordered: true, schedule };
+    simulation.reply = () => 503;
+    await simulation.takeOver();
+    for (const offset of range(0, 120)) await simulation.add(1, { key: `k${offset % keys}` });
+    simulation.retryAfterMs = retryAfterMs;
+    await simulation.pass(5_000);
+    expect([simulation.owner.subscriber.breakerClosed, attempts()]).toEqual([false, 20]);
+  }
+  afterEach(() => simulation.kill());
+
+  it.each([
+    [10, false],
+    [10, true],
+    [12, false],
+    [12, true],
+  ])('probes, and sends all after a success (%i keys, crash: %s)', async (keys, crashes) => {
+    await openBreaker(keys);
+    if (crashes) await simulation.crash();
+    expect([await requestsIn(3), attempts()]).toEqual([3, 20]);
+    simulation.reply = () => 200;
+    await simulation.pass(MINUTE);
+    expect(simulation.accepted).toEqual(range(0, 120));
+    for (const key of range(0, keys)) {
+      const ofKey = simulation.requests.flat().filter((offset) => offset % keys === key);
+      expect(ofKey).toEqual(ofKey.toSorted((one, other) => one - other));
+    }
+  });
+
+  it('keeps the schedule and the last attempt of events that fail early', async () => {
+    await openBreaker(10);
+    await simulation.pass(MINUTE, 3);
+    simulation.reply = ([offset]) => (offset! < 10 ? 503 : 200);
+    await simulation.add(1, { key: 'other' });
+    expect([await requestsIn(26), attempts()]).toEqual([11, 20]);
+    await simulation.pass(MINUTE);
+    // These failures open the breaker again, so the rest of each key follows the next probe.
+    await simulation.pass(1_000);
+    expect(simulation.rows).toEqual(range(0, 10).map((offset) => [offset, 'dead', 3]));
+  });
+
+  it('obeys their Retry-After', async () => {
+    await openBreaker(10, 10 * MINUTE);
+    expect([await requestsIn(9), await requestsIn(1)]).toEqual([0, 1]);
+  });
 });

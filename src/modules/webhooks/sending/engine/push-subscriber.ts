@@ -1,42 +1,15 @@
-import type { AcceptQueue } from '#common/http/accept-queue.js';
-import { ownedBy, type Holder, type Quota } from '#common/quota/quota.js';
+import { ownedBy, type Holder } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
-import {
-  RECHECK_MS,
-  Subscriber,
-  type SubscriberLane,
-  type SubscriberServices,
-} from '#shared/delivery/engine/subscriber.js';
+import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
-import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { Breaker, ProbeSearch } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
-import type {
-  AttemptOutcome,
-  DeliveryListener,
-  DeliveryTarget,
-  DeliveryTargets,
-  FailedOutcome,
-  PushPolicy,
-} from './ports.js';
+import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
+import type { PushServices } from './push-services.js';
 import { countRequest, entriesOfRequest } from './request-entries.js';
-import type { ShareQueues } from './share-queues.js';
-
-/** The webhook subscribers of a process share these services. */
-export interface PushServices extends SubscriberServices {
-  readonly targets: DeliveryTargets;
-  readonly listener: DeliveryListener;
-  readonly countsOf: (topic: string) => DeliveryCounts;
-  /** Running attempts of all subscribers. */
-  readonly attempts: Quota;
-  /** Counts only the attempts above each subscriber's initial concurrency limit. */
-  readonly extraAttempts: Quota;
-  readonly shareQueues: ShareQueues;
-  readonly accepts: Pick<AcceptQueue, 'pause'>;
-}
 
 interface Taken {
   readonly owned: SubscriberLane;
@@ -133,6 +106,19 @@ export class PushSubscriber extends Subscriber {
     this.breaker.probeNow();
     this.probeSearch.passTurn();
     this.proceed();
+  }
+
+  /** A breaker that closed with each restart would use up attempts during an outage. */
+  override restored(owned: SubscriberLane): void {
+    if (owned.lane.position.reason === 'breaker') this.breaker.restoreOpen();
+    if (this.breaker.state !== 'closed') this.retryEarly([owned]);
+  }
+
+  /** Each retry of an ordered webhook blocks a key, so there may be no other event to probe with. */
+  private retryEarly(lanes: Iterable<SubscriberLane>): void {
+    if (!this.policy.ordered) return;
+    const now = this.services.clock.now().getTime();
+    for (const { lane } of lanes) lane.outcomes.retryEarly(now);
   }
 
   /** Aborts running attempts. */
@@ -387,6 +373,7 @@ export class PushSubscriber extends Subscriber {
     this.limit.restrict(0);
     for (const each of this.lanes) each.goBehind('breaker');
     if (endsRequestedRetries) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
+    if (!isLate) this.retryEarly(this.lanes);
   }
 
   /** Whether the receiver answered a single event with a status that the event may have caused. */
@@ -405,7 +392,7 @@ export class PushSubscriber extends Subscriber {
     if (owned.lane.reading.overflows) owned.lane.rows.setAside(delivery);
   }
 
-  /** @param counts whether the failure uses up an attempt; that of a requested retry never does */
+  /** @param counts whether the failure uses up an attempt; a requested or early retry never does */
   protected waitAgain(
     owned: SubscriberLane,
     delivery: Delivery,
@@ -414,8 +401,9 @@ export class PushSubscriber extends Subscriber {
   ): void {
     const now = this.services.clock.now().getTime();
     const { error, retryAfterMs = 0 } = failed;
-    if (delivery.isRequestedAttempt) return this.requestedRetryFailed(owned, delivery, failed);
+    if (delivery.isRequestedAttempt) return this.extraRetryFailed(owned, delivery, failed);
     if (!counts) return owned.lane.outcomes.putBack(delivery, now);
+    if (delivery.isEarly(now)) return this.extraRetryFailed(owned, delivery, failed);
     const extra = { random: Math.random(), retryAfterMs };
     const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
     if (pause !== undefined) return owned.lane.outcomes.retry(delivery, pause, error);
@@ -423,7 +411,7 @@ export class PushSubscriber extends Subscriber {
     this.services.countsOf(owned.state.topic).deadLetters += 1;
   }
 
-  protected requestedRetryFailed(
+  protected extraRetryFailed(
     owned: SubscriberLane,
     delivery: Delivery,
     failed: FailedOutcome,

@@ -14,7 +14,8 @@ import { SimulatedRegistry } from '#shared/delivery/engine/testing/simulated-reg
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { LimitRange } from '../../core/concurrency-limit.js';
 import type { AttemptOutcome, PushPolicy } from '../ports.js';
-import { PushSubscriber, type PushServices } from '../push-subscriber.js';
+import type { PushServices } from '../push-services.js';
+import { PushSubscriber } from '../push-subscriber.js';
 import { ShareQueues } from '../share-queues.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };

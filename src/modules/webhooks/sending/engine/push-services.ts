@@ -1,0 +1,19 @@
+import type { AcceptQueue } from '#common/http/accept-queue.js';
+import type { Quota } from '#common/quota/quota.js';
+import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { DeliveryListener, DeliveryTargets } from './ports.js';
+import type { ShareQueues } from './share-queues.js';
+
+/** The webhook subscribers of a process share these services. */
+export interface PushServices extends SubscriberServices {
+  readonly targets: DeliveryTargets;
+  readonly listener: DeliveryListener;
+  readonly countsOf: (topic: string) => DeliveryCounts;
+  /** Running attempts of all subscribers. */
+  readonly attempts: Quota;
+  /** Counts only the attempts above each subscriber's initial concurrency limit. */
+  readonly extraAttempts: Quota;
+  readonly shareQueues: ShareQueues;
+  readonly accepts: Pick<AcceptQueue, 'pause'>;
+}
