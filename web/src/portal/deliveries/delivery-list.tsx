@@ -134,12 +134,12 @@ function UpToAttempt({ filter, table, last }: UnfinishedProps & { last: Attempt 
   );
   if (!rows?.length) return <NothingSoFar action={action} />;
   return (
-    <>
+    <div className="stack">
       <Notice action={action}>
         These are the events up to the last attempt. Some later events have not been searched yet.
       </Notice>
       {table(rows)}
-    </>
+    </div>
   );
 }
 
