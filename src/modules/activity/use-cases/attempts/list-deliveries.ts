@@ -71,7 +71,7 @@ interface Candidate {
 /** Lists a customer's events with their status, also those that have had no attempt. */
 @Injectable()
 export class ListDeliveries {
-  private readonly askingTenants = new Map<string, { limit: LimitFunction; lists: number }>();
+  private readonly askingTenants = new Map<string, LimitFunction>();
 
   constructor(
     private readonly subscriptions: VisibleSubscriptions,
@@ -187,16 +187,14 @@ export class ListDeliveries {
   }
 
   private async withStatuses(tenant: string, candidates: readonly Candidate[]) {
-    const asking = this.askingTenants.get(tenant) ?? { limit: pLimit(EVENTS_AT_ONCE), lists: 0 };
-    this.askingTenants.set(tenant, asking);
-    asking.lists += 1;
+    const limit = this.askingTenants.get(tenant) ?? pLimit(EVENTS_AT_ONCE);
+    this.askingTenants.set(tenant, limit);
     const endsAt = this.clock.monotonicMs() + ASK_WITHIN_MS;
     const ask = (each: Candidate) => this.deliveriesOf(each, this.clock.monotonicMs() < endsAt);
     try {
-      return (await Promise.all(candidates.map((each) => asking.limit(ask, each)))).flat();
+      return (await Promise.all(candidates.map((each) => limit(ask, each)))).flat();
     } finally {
-      asking.lists -= 1;
-      if (asking.lists === 0) this.askingTenants.delete(tenant);
+      if (this.askingTenants.get(tenant)?.activeCount === 0) this.askingTenants.delete(tenant);
     }
   }
 
