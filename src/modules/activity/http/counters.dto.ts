@@ -30,6 +30,7 @@ const concern = s.object({
   name: s.nullable(s.string()),
   kind: s.choice(subscriptionKinds),
   topic: s.string(),
+  currentTopics: s.optional(s.array(s.string(), 'Only for a webhook with `topics`.')),
   tenant: s.nullable(s.string()),
   health: healthSchema,
   failed: flow.failed,

@@ -1,4 +1,5 @@
 import type { Health, HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 
 const kindNames = {
@@ -16,8 +17,11 @@ const losses = {
 };
 
 /** The subject of a sentence about a subscription. These names cannot contain a chat's markup. */
-export const titleOf = ({ kind, id, topic }: Pick<SubscriptionState, 'kind' | 'id' | 'topic'>) =>
-  `${kindNames[kind]} ${id} (topic ${topic})`;
+export function titleOf(subscription: SubscriptionState): string {
+  const topics = subscribedTopics(subscription);
+  const reads = topics.length === 1 ? `topic ${topics[0]}` : `${topics.length} topics`;
+  return `${kindNames[subscription.kind]} ${subscription.id} (${reads})`;
+}
 
 /** The rest of the sentence, for the log and for notifications. It quotes no receiver. */
 export function alertText(

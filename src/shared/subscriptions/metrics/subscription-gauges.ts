@@ -9,6 +9,7 @@ import {
 } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { healthStates, type Health, type HealthState } from '#kafka/contracts/health.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Figures } from '../domain/figures.js';
 import { healthOf } from '../domain/health.js';
@@ -156,7 +157,8 @@ function samplesOf(gauge: NamingGauge, all: readonly Checked[], now: number): re
     return value !== undefined && badnessOf ? badnessOf(value, checked) : value;
   });
   return worst.map((checked) => {
-    const { id: subscription, kind, topic, tenant } = checked.state;
+    const { id: subscription, kind, tenant } = checked.state;
+    const topic = subscribedTopics(checked.state).toSorted().join(',');
     const labels = { subscription, kind, topic, ...(tenant && { tenant }), ...labelsOf?.(checked) };
     return { metric, labels, value: read(checked, now)! };
   });

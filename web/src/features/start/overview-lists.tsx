@@ -15,14 +15,16 @@ const subscription = (
   to: '/subscriptions/$id' | '/subscriptions/$id/gaps' | '/subscriptions/$id/dead-letters',
 ): Column<Concern> => ({
   header: 'Subscription',
-  cell: ({ id, name, topic, tenant }) => (
+  cell: ({ id, name, topic, currentTopics = [topic], tenant }) => (
     <Name
       title={
         <Link to={to} params={{ id }}>
           {name ?? id}
         </Link>
       }
-      detail={tenant ?? topic}
+      detail={
+        tenant ?? (currentTopics.length === 1 ? currentTopics[0] : `${currentTopics.length} topics`)
+      }
     />
   ),
 });

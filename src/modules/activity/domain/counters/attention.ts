@@ -1,6 +1,7 @@
 import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
 import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import { healthStates, type Health, type HealthState } from '#kafka/contracts/health.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { ALL_DELIVERED, sumUndelivered } from '#shared/subscriptions/domain/undelivered.js';
@@ -17,6 +18,7 @@ export interface Concern
     Pick<SubscriptionState, 'id' | 'kind' | 'topic' | 'tenant'>,
     Omit<Backlog, 'uid' | 'health' | 'lag'> {
   readonly lag?: number;
+  readonly currentTopics?: readonly string[];
   readonly name: string | null;
   readonly health: Health;
   /** Failed attempts in the overview's time. */
@@ -78,6 +80,7 @@ export function attentionOf(
       name,
       kind,
       topic,
+      currentTopics: subscription.topics && subscribedTopics(subscription),
       tenant,
       health,
       failed,

@@ -6,6 +6,7 @@ import type { ExpiringKey } from '#kafka/contracts/access.contracts.js';
 import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import type { HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
 import type { ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
+import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import type {
   SubscriptionLifecycle,
   SubscriptionState,
@@ -125,11 +126,16 @@ export function notificationOf(
   incident: SubscriptionIncident,
   subscription: SubscriptionState,
 ): CloudEvent {
-  const { id, kind, topic, tenant } = subscription;
+  const { id, kind, tenant } = subscription;
+  const topics = subscribedTopics(subscription);
+  const reads = {
+    topic: topics.length === 1 ? topics[0] : null,
+    ...(subscription.topics && { topics }),
+  };
   const { subscriptionUid, type } = incident;
   const [predicate, details] = describe(incident, subscription);
   const text = `${titleOf(subscription)} ${predicate}`;
-  const data = { text, subscription: id, subscriptionUid, kind, topic, tenant, ...details };
+  const data = { text, subscription: id, subscriptionUid, kind, ...reads, tenant, ...details };
   return eventOf(incident, `millrace.subscription.${type}`, id, data);
 }
 

@@ -77,8 +77,13 @@ const TOPIC: Column<Row> = {
     currentTopics.length !== 1 ? (
       <span title={currentTopics.join(', ')}>{currentTopics.length} topics</span>
     ) : (
-      <Link className="list-owner truncate" to="/topics/$topic" params={{ topic }} title={topic}>
-        {topic}
+      <Link
+        className="list-owner truncate"
+        to="/topics/$topic"
+        params={{ topic: currentTopics[0]! }}
+        title={currentTopics[0]}
+      >
+        {currentTopics[0]}
       </Link>
     ),
 };
