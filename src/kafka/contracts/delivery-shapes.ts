@@ -199,7 +199,7 @@ export type PendingCounts = s.Infer<typeof pendingCountsSchema>;
 /** How many events a subscription has yet to deliver. Its tenant may see that. */
 export const undeliveredSchema = s.named('UndeliveredView', {
   events: s.integer('Its own events that are neither delivered nor dead letters.'),
-  isExact: s.boolean('False: there are at least that many.'),
+  isExact: s.boolean('False: a lower bound, or an estimate of a large or compacted backlog.'),
 });
 export type Undelivered = s.Infer<typeof undeliveredSchema>;
 

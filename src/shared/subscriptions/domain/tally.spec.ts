@@ -11,6 +11,11 @@ describe('a tally', () => {
     expect([events, estimate]).toEqual([0, 300]);
   });
 
+  it('only samples a long range in which each offset has an event, and is not exact then', () => {
+    const { events, missing, isExact } = new Tally(0, 20_000, true, [[0, 200, 200]]);
+    expect([events, missing, isExact]).toEqual([20_000, 0, false]);
+  });
+
   it('never counts too many and ends exact, however its range moves', () => {
     const moves = fc.array(fc.tuple(fc.nat(100_000), fc.nat(50_000), fc.nat(120)));
     fc.assert(

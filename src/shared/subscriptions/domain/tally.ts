@@ -4,7 +4,8 @@ export type Span = readonly [from: number, to: number, events: number];
 /** A position that moves into a span makes it useless, so a long range keeps about this many. */
 const SPANS = 32;
 const SHORT_SPAN = 1_000;
-/** If this many offsets each have an event, the log is taken to have no markers or removed records. */
+/** A longer range is only sampled, if each of its first offsets has an event. */
+const LONG_RANGE = 10_000;
 const SAMPLED_OFFSETS = 200;
 
 const isFull = ([from, to, events]: Span): boolean => events === to - from;
@@ -45,8 +46,14 @@ export class Tally {
 
   /** How many offsets must still be read; 0: `events` is complete. */
   get missing(): number {
-    const needed = Math.min(this.to - this.from, this.isDense ? SAMPLED_OFFSETS : Infinity);
-    return Math.max(0, needed - this.spans.reduce((sum, [from, to]) => sum + to - from, 0));
+    const length = this.to - this.from;
+    const needed = this.isDense && length > LONG_RANGE ? SAMPLED_OFFSETS : length;
+    return Math.max(0, needed - this.read);
+  }
+
+  /** Whether each offset was read. A sample can miss transaction markers and removed records. */
+  get isExact(): boolean {
+    return this.read === this.to - this.from;
   }
 
   /** The first offsets to read at or after `start`; undefined: there are none. */
@@ -69,6 +76,10 @@ export class Tally {
       else spans.push(span);
     }
     this.spans = spans;
+  }
+
+  private get read(): number {
+    return this.spans.reduce((sum, [from, to]) => sum + to - from, 0);
   }
 
   private get isDense(): boolean {

@@ -60,11 +60,11 @@ export class UndeliveredCount {
       this.addPartition(partition, end, pending?.lanes[partition], spans?.[partition]);
   }
 
-  /** It is exact once all tallies are complete. */
+  /** It is exact if all its parts are. */
   get result(): Undelivered {
-    const inLog = Array.from(this.withRows, ([{ events, missing }, rows]) => ({
+    const inLog = Array.from(this.withRows, ([{ events, isExact }, rows]) => ({
       events: Math.max(0, events - rows),
-      isExact: missing === 0,
+      isExact,
     }));
     return sumUndelivered([...this.known, ...inLog]);
   }
@@ -80,6 +80,11 @@ export class UndeliveredCount {
     return Object.fromEntries(Array.from(this.tallies, ([at, { spans }]) => [at, spans]));
   }
 
+  /** Marks the result as not exact, because the log may have lost events that were counted. */
+  doubt(): void {
+    this.known.push({ events: 0, isExact: false });
+  }
+
   private addPartition(partition: number, end: number, lane?: LaneFacts, spans?: readonly Span[]) {
     const stored = lane ?? positionOf(this.state, this.facts, partition);
     // A recreated topic is read from its start.
@@ -89,10 +94,8 @@ export class UndeliveredCount {
     const start = Math.max(offset, logStart);
     for (const { from, count } of floods) {
       const expired = Math.max(0, logStart - from);
-      // A flood's count can miss a filter that came late, and a queue's cancellations.
-      const isExact =
-        expired === 0 && this.state.filters.length === 1 && this.state.kind !== 'queue';
-      this.known.push({ events: Math.max(0, count - expired), isExact });
+      // A flood's count misses events that leave it unread, as by expiry, a resend or a cancellation.
+      this.known.push({ events: Math.max(0, count - expired), isExact: false });
     }
     if (settled) {
       const hasRow = new Set(rows);

@@ -51,7 +51,10 @@ function inTurns<Kind extends Place>(
 @Injectable()
 export class EventSampler {
   private readonly logger = new Logger('Health');
-  private readonly retentions = new Map<string, Retention & { readonly readAt: number }>();
+  private readonly retentions = new Map<
+    string,
+    Retention & { readonly compacts: boolean; readonly readAt: number }
+  >();
   private hasFailed = false;
 
   constructor(
@@ -62,6 +65,13 @@ export class EventSampler {
   /** The retention of a topic in which `sample` has found waiting events. */
   retentionOf(topic: string): Retention | undefined {
     return this.retentions.get(topic);
+  }
+
+  /** Those topics that Kafka compacts, or whose settings it has never returned. `sample` logs that. */
+  async maybeCompacted(topics: ReadonlySet<string>): Promise<ReadonlySet<string>> {
+    const [limit, now] = [pLimit(READS_AT_ONCE), this.clock.now().getTime()];
+    await Promise.allSettled([...topics].map((each) => limit(() => this.readRetention(each, now))));
+    return new Set([...topics].filter((each) => this.retentions.get(each)?.compacts ?? true));
   }
 
   /**
@@ -131,6 +141,7 @@ export class EventSampler {
     this.retentions.set(topic, {
       ms: deletes ? limitOf(configs['retention.ms']) : Infinity,
       bytes: deletes ? limitOf(configs['retention.bytes']) : Infinity,
+      compacts: configs['cleanup.policy']?.includes('compact') ?? false,
       readAt: now,
     });
   }

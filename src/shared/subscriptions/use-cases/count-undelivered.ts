@@ -10,6 +10,7 @@ import { LogCounter, type CountBudget } from '../counting/log-counter.js';
 import { lagOf } from '../domain/backlog.js';
 import { newestRevision } from '../domain/subscription-matcher.js';
 import { sumUndelivered, UndeliveredCount } from '../domain/undelivered.js';
+import { EventSampler } from '../health/event-sampler.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { TallyStore, type TallyName } from '../persistence/tally.store.js';
 import { partsOf, type BacklogReading } from './read-backlogs.js';
@@ -50,6 +51,7 @@ export class CountUndelivered {
     private readonly decoder: RecordDecoder,
     private readonly store: KindStore,
     private readonly tallies: TallyStore,
+    private readonly sampler: EventSampler,
   ) {}
 
   /**
@@ -99,6 +101,7 @@ export class CountUndelivered {
         ),
     );
     const countOf = zip(readings, counts);
+    await this.doubtCompacted(counts);
     const counter = new LogCounter(this.log, this.decoder, this.budgetOf(payer));
     await counter.complete(lagging.map((each) => countOf.get(each)!));
     if (counter.failures.length > 0) this.warn(counter.failures[0]);
@@ -109,6 +112,17 @@ export class CountUndelivered {
         .map((each) => ({ ...stored.get(each)!, spans: countOf.get(each)!.spans })),
     );
     return counts;
+  }
+
+  /** Compaction may have removed the events that an earlier count has found. */
+  private async doubtCompacted(counts: readonly UndeliveredCount[]): Promise<void> {
+    const reusing = counts.filter(({ tallies }) =>
+      [...tallies.values()].some(({ events }) => events > 0),
+    );
+    const topics = await this.sampler.maybeCompacted(
+      new Set(reusing.map(({ state }) => state.topic)),
+    );
+    for (const count of reusing) if (topics.has(count.state.topic)) count.doubt();
   }
 
   private nameOf({ state, bounds }: BacklogReading): TallyName {

@@ -47,7 +47,10 @@ describe("a webhook's count of undelivered events", () => {
           if (step === 'own') published += 3 * n;
           const dead = run.rows.filter(([, state]) => state === 'dead');
           const events = published - new Set(run.accepted).size - dead.length;
-          expect(await run.undelivered()).toEqual({ events, isExact: true });
+          const isExact = Object.values(run.store.pendingFacts.lanes).every(
+            ({ floods }) => floods.length === 0,
+          );
+          expect(await run.undelivered()).toEqual({ events, isExact });
         }
       }),
     );
@@ -88,10 +91,11 @@ describe("a webhook's count of undelivered events", () => {
       }),
   );
 
-  it('needs only a sample if the webhook takes every event', () =>
+  it('finds a late transaction marker', () =>
     play(null, async (run) => {
       await run.change('paused');
+      run.erased.add(500);
       await run.add(600);
-      expect(await run.undelivered(250)).toEqual({ events: 600, isExact: true });
+      expect(await run.undelivered()).toEqual({ events: 599, isExact: true });
     }));
 });

@@ -42,7 +42,7 @@ const AFTER_LOSS = finding(
 const MAY_WAIT = finding(
   'info',
   'More events may wait.',
-  'Millrace has not counted to the end of the topic, so the figures here are lower bounds.',
+  'Millrace has not counted each waiting event, so the figures here are not exact.',
 );
 
 function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
