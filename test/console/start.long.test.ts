@@ -34,7 +34,7 @@ const HOUR = Array.from({ length: 60 }, (_, minute) => {
     deadLettered: 0,
     p50Seconds: 0.02,
     p99Seconds: isDown ? 0.9 : 0.15,
-    lag: minute < 5 ? null : Number(isDown) * Math.abs(minute - 20) * 1_000,
+    backlog: minute < 5 ? null : Number(isDown) * Math.abs(minute - 20) * 1_000,
   };
 });
 
@@ -111,7 +111,7 @@ describe('the overview', () => {
       await expectText(panel(page, 'Lost events'), 'Events: expired');
       expect(await page.getByText(foreign).count()).toBe(0);
       await page.getByRole('figure', { name: 'Events per minute' }).locator('canvas').waitFor();
-      expect(await page.getByRole('figure', { name: 'Lag' }).count()).toBe(0);
+      expect(await page.getByRole('figure', { name: 'Backlog' }).count()).toBe(1);
       const topOf = async (name: string) => (await panel(page, name).boundingBox())!.y;
       expect(await topOf('Dead letters')).toBeLessThan(await topOf('Activity'));
       await expectGoodLooks(page, 'start');

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: a581d4f596d225f11bf40345b8a75980f1a275d47ec494a1c988030ce1cf4d03
+ * Source: 6f397260eb37e3c4422ebfbd5abb70e3904e7d955105d342cf7a396447de6c3a
  */
 export interface paths {
     "/livez": {
@@ -1703,7 +1703,7 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Get rates, latency and lag per minute
+         * Get rates, latency and backlog per minute
          * @description Returns up to 12 hours of everything that the key may see, of one topic, or of one subscription. An unknown name has no events.
          */
         get: operations["CountersController_series"];
@@ -4591,7 +4591,7 @@ export interface components {
         UndeliveredView: {
             /** @description Its own events that are neither delivered nor dead letters. */
             events: number;
-            /** @description False: there are at least that many. */
+            /** @description False: a lower bound, or an estimate of a large or compacted backlog. */
             isExact: boolean;
         };
         LastFailureView: {
@@ -13291,6 +13291,8 @@ export interface operations {
                                 /** @enum {string} */
                                 kind: "stream" | "queue" | "webhook" | "batch";
                                 topic: string;
+                                /** @description Only for a webhook with `topics`. */
+                                currentTopics?: string[];
                                 tenant: string | null;
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
@@ -13314,6 +13316,8 @@ export interface operations {
                                 /** @enum {string} */
                                 kind: "stream" | "queue" | "webhook" | "batch";
                                 topic: string;
+                                /** @description Only for a webhook with `topics`. */
+                                currentTopics?: string[];
                                 tenant: string | null;
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
@@ -13337,6 +13341,8 @@ export interface operations {
                                 /** @enum {string} */
                                 kind: "stream" | "queue" | "webhook" | "batch";
                                 topic: string;
+                                /** @description Only for a webhook with `topics`. */
+                                currentTopics?: string[];
                                 tenant: string | null;
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
@@ -13398,7 +13404,7 @@ export interface operations {
                      *           "deadLettered": 0,
                      *           "p50Seconds": 0.012,
                      *           "p99Seconds": 0.18,
-                     *           "lag": 20
+                     *           "backlog": 20
                      *         }
                      *       ]
                      *     }
@@ -13423,8 +13429,8 @@ export interface operations {
                             p50Seconds: number | null;
                             /** @description 99 % of the attempts took at most this long. */
                             p99Seconds: number | null;
-                            /** @description The lag at the start of the minute; null: unknown, or the key is a tenant's. */
-                            lag: number | null;
+                            /** @description Undelivered events at the start of the minute, as far as they were counted; null: unknown. */
+                            backlog: number | null;
                         }[];
                     };
                 };

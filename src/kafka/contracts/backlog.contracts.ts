@@ -12,8 +12,8 @@ export interface Backlog {
   readonly undelivered: Undelivered;
   /** Events of the topic (matching or not) from its floors or cursors to the end. */
   readonly lag: number;
-  /** Of a webhook with `topics`: the lag in each, in their order. */
-  readonly lags?: readonly number[];
+  /** The undelivered events in each of its topics, in their order, as its gauge counts them. */
+  readonly byTopic: readonly number[];
   /** Scheduled retries and parked events. */
   readonly waiting: number;
   readonly deadLetters: number;

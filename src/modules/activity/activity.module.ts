@@ -33,6 +33,7 @@ import { AddTenantActivity1798243430001 } from './persistence/migrations/1798243
 import { NameAttemptedEvents1798243460000 } from './persistence/migrations/1798243460000-name-attempted-events.js';
 import { AddLastDeliveries1798243510000 } from './persistence/migrations/1798243510000-add-last-deliveries.js';
 import { ExpectReports1798243780001 } from './persistence/migrations/1798243780001-expect-reports.js';
+import { SampleOwnBacklogs1798243990001 } from './persistence/migrations/1798243990001-sample-own-backlogs.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
@@ -84,6 +85,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         NameAttemptedEvents1798243460000,
         AddLastDeliveries1798243510000,
         ExpectReports1798243780001,
+        SampleOwnBacklogs1798243990001,
       ],
     }),
     SchemaRegistryModule,

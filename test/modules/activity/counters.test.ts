@@ -16,6 +16,9 @@ import type { SubscriptionList } from '#modules/activity/use-cases/counters/list
 import type { TopicList } from '#modules/activity/use-cases/counters/list-topic-figures.js';
 import { SampleEachMinute } from '#modules/activity/use-cases/counters/sample-each-minute.js';
 import { SampleTopics } from '#modules/activity/use-cases/counters/sample-topics.js';
+import { CheckHealth } from '#shared/subscriptions/use-cases/check-health.js';
+import { CountUndelivered } from '#shared/subscriptions/use-cases/count-undelivered.js';
+import { ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';
 import type { MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
@@ -81,11 +84,11 @@ describe('counters', () => {
   }
   async function sampleMinute(): Promise<void> {
     await database.query(`DELETE FROM lag_samples`);
-    await database.query(`UPDATE counters SET lag = 0 WHERE lag > 0`);
+    await database.query(`UPDATE counters SET backlog = 0 WHERE backlog > 0`);
     await Promise.all([1, 2].map(() => app.app.get(SampleEachMinute).execute()));
   }
-  const lagOf = async (query: string) =>
-    (await series(app.client, query)).findLast(({ lag }) => lag !== null)?.lag;
+  const backlogOf = async (query: string) =>
+    (await series(app.client, query)).findLast(({ backlog }) => backlog !== null)?.backlog;
 
   it("count a foreign producer's events once, from the adoption", async () => {
     const topic = await app.createTopic({ managed: false, partitions: 3 });
@@ -140,7 +143,7 @@ describe('counters', () => {
     await sampleMinute();
     const points = await series(app.client, `subscription=${state.id}&rangeSeconds=43200`);
     expect(points.filter(({ delivered }) => delivered > 0)).toMatchObject([
-      { delivered: 11, p50Seconds: null, lag: null },
+      { delivered: 11, p50Seconds: null, backlog: null },
       { delivered: 100, p50Seconds: 0.001, p99Seconds: 0.0198 },
     ]);
     expect(
@@ -212,6 +215,40 @@ describe('counters', () => {
     ]);
   });
 
+  it("keep others' events out of a subscription's health and plot", async () => {
+    const topic = await app.createTopic({ partitions: 1 });
+    await produce(topic, 5);
+    const [all, tenants] = [null, 'grey'].map((tenant) =>
+      subscribe(app, topic, { tenant, status: 'paused' }),
+    );
+    const losses = async () => {
+      await app.app.get(CheckHealth).execute();
+      const { data } = await subscriptionList(app.client, `topic=${topic.name}&sort=backlog`);
+      return data.map(({ health }) => health?.losesAt);
+    };
+    expect(await eventually(losses, (times) => times.some(Boolean))).toEqual([
+      null,
+      expect.any(String),
+    ]);
+    await sampleMinute();
+    expect(await backlogOf(`subscription=${all!.id}`)).toBe(5);
+    expect(await backlogOf(`subscription=${tenants!.id}`)).toBe(0);
+  });
+
+  it('do not call an earlier count of a compacted topic exact', async () => {
+    const [plain, compacted] = [await app.createTopic(), await app.createTopic()];
+    for (const topic of [plain, compacted]) await produce(topic, 3);
+    await app.log.admin.setTopicConfigs(compacted.name, { 'cleanup.policy': 'compact' });
+    const states = [plain, compacted].map((topic) => subscribe(app, topic, { status: 'paused' }));
+    const readings = await app.app.get(ReadBacklogs).execute(states);
+    const count = async () =>
+      (await app.app.get(CountUndelivered).execute(readings, 'operator')).map(
+        ({ undelivered }) => undelivered,
+      );
+    await eventually(count, (found) => found.every(({ events }) => events === 3));
+    expect((await count()).map(({ isExact }) => isExact)).toEqual([true, false]);
+  });
+
   it('have the lag of thousands of streams, and name a module that is away', async () => {
     const topic = await app.createTopic({ partitions: 2 });
     await produce(topic, 3);
@@ -227,11 +264,11 @@ describe('counters', () => {
           : request(contract, payload),
       );
     expect(
-      await eventually(() => sampleMinute().then(() => lagOf(`topic=${topic.name}`)), Boolean),
+      await eventually(() => sampleMinute().then(() => backlogOf(`topic=${topic.name}`)), Boolean),
     ).toBe(6_003);
-    expect(await lagOf(`subscription=${queue.id}`)).toBeUndefined();
+    expect(await backlogOf(`subscription=${queue.id}`)).toBeUndefined();
     const ofTenant = await series(as({ tenant: 'nobody' }), `topic=${topic.name}`);
-    expect(ofTenant.filter(({ lag }) => lag !== null)).toEqual([]);
+    expect(ofTenant.filter(({ backlog }) => backlog)).toEqual([]);
     const limited = as({ topics: [topic.name, queue.topic] });
     const { unhealthy, health, unavailable } = await eventually(
       () => overview(limited),

@@ -166,7 +166,7 @@ describe('a webhook with several topics', () => {
     await app.publish(two.topic, labels('b', 6));
     await eventually(backlog, (found) => Boolean(found?.health?.losesAt));
     await app.publish(one.topic, labels('a', 5));
-    expect(await backlog()).toMatchObject({ lag: 11, lags: [5, 6] });
+    expect(await backlog()).toMatchObject({ lag: 11, byTopic: [5, 6] });
     expect(await inspect().stats(page())).toMatchObject({
       partitions: [
         { topic: one.topic, partition: 0, lag: 5 },

@@ -326,7 +326,7 @@ export interface components {
                     readonly undelivered: {
                         /** @description Its own events that are neither delivered nor dead letters. */
                         readonly events: number;
-                        /** @description False: there are at least that many. */
+                        /** @description False: a lower bound, or an estimate of a large or compacted backlog. */
                         readonly isExact: boolean;
                     };
                     /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
@@ -2303,7 +2303,7 @@ export interface components {
                 readonly undelivered?: {
                     /** @description Its own events that are neither delivered nor dead letters. */
                     readonly events: number;
-                    /** @description False: there are at least that many. */
+                    /** @description False: a lower bound, or an estimate of a large or compacted backlog. */
                     readonly isExact: boolean;
                 };
                 /** @description The cause of `failing`. */
@@ -2375,7 +2375,7 @@ export interface components {
                 readonly undelivered?: {
                     /** @description Its own events that are neither delivered nor dead letters. */
                     readonly events: number;
-                    /** @description False: there are at least that many. */
+                    /** @description False: a lower bound, or an estimate of a large or compacted backlog. */
                     readonly isExact: boolean;
                 };
                 /** @description The cause of `failing`. */
@@ -2431,7 +2431,7 @@ export interface components {
                 readonly undelivered?: {
                     /** @description Its own events that are neither delivered nor dead letters. */
                     readonly events: number;
-                    /** @description False: there are at least that many. */
+                    /** @description False: a lower bound, or an estimate of a large or compacted backlog. */
                     readonly isExact: boolean;
                 };
                 /** @description The cause of `failing`. */
@@ -2610,7 +2610,7 @@ export interface components {
                 readonly undelivered?: {
                     /** @description Its own events that are neither delivered nor dead letters. */
                     readonly events: number;
-                    /** @description False: there are at least that many. */
+                    /** @description False: a lower bound, or an estimate of a large or compacted backlog. */
                     readonly isExact: boolean;
                 };
                 /** @description The cause of `failing`. */

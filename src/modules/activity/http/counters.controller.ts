@@ -71,10 +71,10 @@ export class CountersController {
   @Get('series')
   @RequireScope('manage', 'read')
   @Explain({
-    summary: 'Get rates, latency and lag per minute',
+    summary: 'Get rates, latency and backlog per minute',
     description:
       'Returns up to 12 hours of everything that the key may see, of one topic, or of one subscription. An unknown name has no events.',
-    response: { data: [{ at, ...flow, p50Seconds: 0.012, p99Seconds: 0.18, lag: 20 }] },
+    response: { data: [{ at, ...flow, p50Seconds: 0.012, p99Seconds: 0.18, backlog: 20 }] },
   })
   @ApiOkResponse({ schema: seriesSchema })
   async series(

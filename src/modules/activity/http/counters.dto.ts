@@ -88,8 +88,10 @@ const point: s.Schema<Point> = s.object({
   ...flow,
   p50Seconds: s.nullable(s.number('The median duration of attempts; null: there were none.')),
   p99Seconds: s.nullable(s.number('99 % of the attempts took at most this long.')),
-  lag: s.nullable(
-    s.integer("The lag at the start of the minute; null: unknown, or the key is a tenant's."),
+  backlog: s.nullable(
+    s.integer(
+      'Undelivered events at the start of the minute, as far as they were counted; null: unknown.',
+    ),
   ),
 });
 

@@ -11,22 +11,22 @@ export async function addCounts(
   if (rows.length === 0) return;
   await manager.query(
     `INSERT INTO counters AS c
-     SELECT subject, tenant, minute, published, delivered, failed, dead_lettered, lag,
+     SELECT subject, tenant, minute, published, delivered, failed, dead_lettered, backlog,
        durations::bigint[]
      FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::bigint[], $6::bigint[],
          $7::bigint[], $8::bigint[], $9::text[])
-       AS w (subject, tenant, minute, published, delivered, failed, dead_lettered, lag, durations)
+       AS w (subject, tenant, minute, published, delivered, failed, dead_lettered, backlog, durations)
      ORDER BY 1, 2, 3
      ON CONFLICT (subject, tenant, minute) DO UPDATE
      SET published = c.published + excluded.published, delivered = c.delivered + excluded.delivered,
-       failed = c.failed + excluded.failed, lag = c.lag + excluded.lag,
+       failed = c.failed + excluded.failed, backlog = c.backlog + excluded.backlog,
        dead_lettered = c.dead_lettered + excluded.dead_lettered,
        durations = ARRAY(SELECT coalesce(a, 0) + coalesce(b, 0)
                          FROM unnest(c.durations, excluded.durations) AS buckets (a, b))`,
     [
       rows.map(({ subject }) => subject),
       rows.map(({ tenant }) => tenantKey(tenant)),
-      ...columnsOf(rows, 'minute', 'published', 'delivered', 'failed', 'deadLettered', 'lag'),
+      ...columnsOf(rows, 'minute', 'published', 'delivered', 'failed', 'deadLettered', 'backlog'),
       rows.map(({ durations }) => `{${durations.join(',')}}`),
     ],
   );

@@ -57,7 +57,7 @@ export class CounterStore {
     fromMinute: number,
   ): Promise<ReadonlyMap<number, Counts>> {
     const rows = await this.dataSource.query<(Counts & { minute: number })[]>(
-      `SELECT minute, ${FLOW}, sum(lag)::float8 AS lag, ARRAY[${BUCKETS.join(', ')}] AS durations
+      `SELECT minute, ${FLOW}, sum(backlog)::float8 AS backlog, ARRAY[${BUCKETS.join(', ')}] AS durations
        FROM ${SELECTED} GROUP BY minute`,
       [subjects, tenantKey(tenant), fromMinute],
     );

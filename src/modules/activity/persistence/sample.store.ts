@@ -17,7 +17,7 @@ export interface TopicSample {
   readonly topics: readonly TopicEnds[];
 }
 
-/** Samples of topics and of lag. If several processes take the same sample, the first one counts. */
+/** Samples of topics and of backlog. If several processes take the same sample, the first one counts. */
 @Injectable()
 export class SampleStore {
   constructor(@InjectDataSource('activity') private readonly dataSource: DataSource) {}
@@ -59,8 +59,10 @@ export class SampleStore {
     });
   }
 
-  /** The minutes that have a sample of lag, each with the kinds that it lacks. */
-  async lagMinutes(fromMinute: number): Promise<ReadonlyMap<number, readonly SubscriptionKind[]>> {
+  /** The minutes that have a sample of backlog, each with the kinds that it lacks. */
+  async backlogMinutes(
+    fromMinute: number,
+  ): Promise<ReadonlyMap<number, readonly SubscriptionKind[]>> {
     const rows = await this.dataSource.query<{ minute: number; unavailable: SubscriptionKind[] }[]>(
       `SELECT minute, unavailable FROM lag_samples WHERE minute >= $1`,
       [fromMinute],
@@ -68,18 +70,18 @@ export class SampleStore {
     return new Map(rows.map(({ minute, unavailable }) => [minute, unavailable]));
   }
 
-  /** Stores the lag of a minute. */
-  async saveLag(
+  /** Stores the backlog of a minute. */
+  async saveBacklog(
     minute: number,
     unavailable: readonly SubscriptionKind[],
-    lag: Increments,
+    backlog: Increments,
   ): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
       const won = await manager.query<unknown[]>(
         `INSERT INTO lag_samples VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING minute`,
         [minute, unavailable],
       );
-      if (won.length > 0) await addCounts(manager, lag);
+      if (won.length > 0) await addCounts(manager, backlog);
     });
   }
 }

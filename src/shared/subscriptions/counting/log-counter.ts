@@ -122,7 +122,9 @@ export class LogCounter {
     const to = Math.min(range.to, end);
     const within = own.filter(({ record: { offset } }) => range.from <= offset && offset < to);
     const matching = task.count.hasFilter ? await this.matching(task, within) : within;
-    task.tally.add([range.from, to, matching.length]);
+    const first = matching[0]?.record.offset ?? to;
+    if (range.from < first) task.tally.add([range.from, first, 0]);
+    if (first < to) task.tally.add([first, to, matching.length]);
     this.advanced.add(task.count);
   }
 

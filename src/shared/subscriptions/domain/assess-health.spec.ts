@@ -18,6 +18,7 @@ class Checked {
   assessment: Assessment | undefined;
   /** Null: the offsets that wait are markers of transactions. */
   eventsAt: number | null = START;
+  firstOwn = 0;
   watch = new WaitWatch(false);
   readonly alerts: string[] = [];
 
@@ -61,7 +62,7 @@ class Checked {
 
   check(second: number, lost?: number, reason: 'expired' | 'deleted' = 'expired'): void {
     const [now, facts] = [START + second * 1_000, { uid: 'a', ...this.facts }];
-    this.watch.observe(this.state, facts, this.log, now);
+    this.watch.observe(this.state, facts, this.log, now, new Map([[0, this.firstOwn]]));
     for (const standing of this.watch.waiting)
       standing.sample = { at: this.eventsAt, bytes: 100, ...standing.range, takenAt: now };
     const wait = this.watch.wait(this.retention, now);
@@ -105,6 +106,16 @@ describe("a subscription's health", () => {
       webhook.at(ISSUED + 3 * DAY);
       expect(webhook.alerts).toEqual(['certificate-expiring']);
     });
+  });
+
+  it('lets the events of others wait, and counts a standstill from its first own event', () => {
+    const queue = new Checked();
+    queue.firstOwn = 10;
+    expect(queue.at(0, 2, 1_000)).toBe('healthy');
+    expect(queue.watch.needsCount(queue.state, { uid: 'a' })).toBe(true);
+    [queue.log.ends, queue.eventsAt] = [offsets(11), START + 1_002_000];
+    expect(queue.at(1_002, 1_004)).toBe('healthy');
+    expect([queue.at(1_301), queue.at(1_302)]).toEqual(['behind slow', 'stalled no-progress']);
   });
 
   it('is failing for 15 minutes after an event that could not be shaped', () => {

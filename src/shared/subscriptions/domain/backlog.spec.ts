@@ -15,7 +15,7 @@ function backlog(facts: Partial<BacklogFacts>, more: object = {}, starts = at(0,
     state as unknown as SubscriptionState,
     { uid: 'a', ...facts },
     { starts, ends: at(10, 100) },
-    { events: 0, isExact: true },
+    { undelivered: { events: 0, isExact: true }, byTopic: [0] },
   );
 }
 

@@ -1,7 +1,7 @@
 import type { TopicOffsets } from '#kafka/client/event-log.js';
 import type { Position } from '#kafka/client/position.js';
 import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
-import type { AttemptFault, Undelivered } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import type { Stall } from '#kafka/contracts/stall.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -120,15 +120,14 @@ export function backlogOf(
   state: SubscriptionState,
   facts: BacklogFacts,
   bounds: TopicBounds,
-  undelivered: Undelivered,
+  { undelivered, byTopic }: Pick<Backlog, 'undelivered' | 'byTopic'>,
   health: DeliveryHealth | null = null,
-  parts?: readonly TopicReading[],
+  parts: readonly TopicReading[] = [{ state, facts, bounds }],
 ): Backlog | undefined {
-  const lags = parts?.map((part) => lagOf(part.state, part.facts, part.bounds));
-  const lag = lags?.reduce((sum, each) => sum + each) ?? lagOf(state, facts, bounds);
+  const lag = parts.reduce((sum, part) => sum + lagOf(part.state, part.facts, part.bounds), 0);
   const waiting = facts.waiting ?? 0;
   const deadLetters = facts.deadLetters ?? 0;
   const isEmpty = lag + waiting + deadLetters + undelivered.events === 0 && undelivered.isExact;
   if (isEmpty && health === null) return undefined;
-  return { uid: facts.uid, undelivered, lag, ...(lags && { lags }), waiting, deadLetters, health };
+  return { uid: facts.uid, undelivered, byTopic, lag, waiting, deadLetters, health };
 }

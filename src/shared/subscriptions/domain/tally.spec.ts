@@ -16,6 +16,14 @@ describe('a tally', () => {
     expect([events, missing, isExact]).toEqual([20_000, 0, false]);
   });
 
+  it('knows where its first event is, and passes no unread offset', () => {
+    const tally = new Tally(0, 30, false, [[10, 20, 0]]);
+    expect(tally.firstOwn).toBe(0);
+    tally.add([20, 30, 1]);
+    tally.add([0, 10, 0]);
+    expect(tally.firstOwn).toBe(20);
+  });
+
   it('never counts too many and ends exact, however its range moves', () => {
     const moves = fc.array(fc.tuple(fc.nat(100_000), fc.nat(50_000), fc.nat(120)));
     fc.assert(

@@ -1,4 +1,4 @@
-/** The offsets from `from` on and before `to` have this many events of a subscription. */
+/** The offsets from `from` on and before `to` have this many events of a subscription, the first at `from`. */
 export type Span = readonly [from: number, to: number, events: number];
 
 /** A position that moves into a span makes it useless, so a long range keeps about this many. */
@@ -56,6 +56,14 @@ export class Tally {
     return this.read === this.to - this.from;
   }
 
+  /** The first offset that has an event, or was not read; `to`: there is none. */
+  get firstOwn(): number {
+    return this.spans.reduce(
+      (at, [from, to, events]) => (from === at && events === 0 ? to : at),
+      this.from,
+    );
+  }
+
   /** The first offsets to read at or after `start`; undefined: there are none. */
   nextRange(start = 0): { readonly from: number; readonly to: number } | undefined {
     let from = Math.max(start, this.from);
@@ -71,7 +79,7 @@ export class Tally {
     const spans: Span[] = [];
     for (const span of [...this.spans, counted].sort((a, b) => a[0] - b[0])) {
       const last = spans.at(-1);
-      if (last?.[1] === span[0] && (span[1] - last[0] <= longest || last[2] + span[2] === 0))
+      if (last?.[1] === span[0] && (last[2] === 0 ? span[2] === 0 : span[1] - last[0] <= longest))
         spans[spans.length - 1] = [last[0], span[1], last[2] + span[2]];
       else spans.push(span);
     }

@@ -43,6 +43,8 @@ export class UndeliveredCount {
   private readonly known: Undelivered[];
   /** How many events of each tally have rows. */
   private readonly withRows = new Map<Tally, number>();
+  /** By partition: the lowest offset that its lane names as open, as a row or as a flood. */
+  private readonly firstInLane = new Map<number, number>();
 
   constructor(
     readonly state: SubscriptionState,
@@ -76,6 +78,16 @@ export class UndeliveredCount {
     return events;
   }
 
+  /** By partition: no event of the subscription waits between its position and this offset. */
+  get firstOwn(): ReadonlyMap<number, number> {
+    return new Map(
+      Array.from(this.firstInLane, ([partition, offset]) => [
+        partition,
+        Math.min(offset, this.tallies.get(partition)?.firstOwn ?? offset),
+      ]),
+    );
+  }
+
   get spans(): SpansByPartition {
     return Object.fromEntries(Array.from(this.tallies, ([at, { spans }]) => [at, spans]));
   }
@@ -102,6 +114,11 @@ export class UndeliveredCount {
       const open = settled.except.filter((each) => each >= start && !hasRow.has(each));
       this.known.push({ events: open.length, isExact: true });
     }
+    const named = [...rows, ...(settled?.except ?? []), ...floods.map(({ from }) => from)];
+    this.firstInLane.set(
+      partition,
+      named.reduce((a, b) => Math.min(a, b), end),
+    );
     const from = Math.max(start, settled?.until ?? 0);
     if (from >= end) return;
     const tally = new Tally(from, end, this.state.tenant === null && !this.hasFilter, spans);

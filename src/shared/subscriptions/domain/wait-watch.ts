@@ -93,12 +93,29 @@ export class WaitWatch {
     return [...this.standings.filter(({ waits }) => waits), ...this.delayed, ...this.parked];
   }
 
-  /** @param partitions how many the topic has */
+  /**
+   * Whether the next `observe` needs a count, because the subscription has not reached the ends of
+   * the last one. Streams and files lag on purpose, so they need it only to go on skipping.
+   */
+  needsCount(state: SubscriptionState, facts: BacklogFacts): boolean {
+    const isPrompt = state.kind === 'queue' || state.kind === 'webhook';
+    return this.standings.some(({ partition, range, startOffset }) => {
+      const { topicId, offset } = positionOf(state, facts, partition);
+      const from = Math.max(topicId === range.topicId ? offset : 0, startOffset);
+      return from < (isPrompt ? range.to : range.from);
+    });
+  }
+
+  /**
+   * @param partitions how many the topic has
+   * @param firstOwn see `UndeliveredCount`; without it, each event counts as the subscription's own
+   */
   observe(
     state: SubscriptionState,
     facts: BacklogFacts,
     { starts, ends, partitions }: TopicBounds & { readonly partitions: number },
     now: number,
+    firstOwn?: ReadonlyMap<number, number>,
   ): void {
     const isOffline = ends === undefined || ends.offsets.size < partitions;
     this.offlineSince = isOffline ? (this.offlineSince ?? now) : null;
@@ -115,7 +132,11 @@ export class WaitWatch {
       const before = known.get(partition);
       const position = positionOf(state, facts, partition);
       const startOffset = starts.offsets.get(partition) ?? 0;
-      const from = Math.max(position.topicId === topicId ? position.offset : 0, startOffset);
+      const from = Math.max(
+        position.topicId === topicId ? position.offset : 0,
+        startOffset,
+        firstOwn?.get(partition) ?? 0,
+      );
       const isSame = before !== undefined && isSamePosition(before.position, position);
       const waits = from < to && before && from < before.range.to;
       const hasWaited = isSame && before.range.from < before.range.to;

@@ -52,7 +52,7 @@ function checksOf(all: readonly SubscriptionState[]) {
     { set: () => undefined, checkCompleted: () => (seen.completed += 1) } as never,
     {
       execute: async (page: unknown[]) =>
-        page.map(() => ({ undelivered: { events: 0, isExact: true }, estimate: 0 })),
+        page.map(() => ({ undelivered: { events: 0, isExact: true }, topics: [{ estimate: 0 }] })),
     } as never,
     new TaskRunner(),
   );

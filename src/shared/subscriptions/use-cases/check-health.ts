@@ -20,7 +20,7 @@ import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { SubscriptionGauges } from '../metrics/subscription-gauges.js';
 import { HealthStore, type NewGap, type StoredHealth } from '../persistence/health.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
-import { CountUndelivered, isHeldUp } from './count-undelivered.js';
+import { CountUndelivered, isHeldUp, type OwnCount } from './count-undelivered.js';
 import { PAGE_SIZE, partsOf, ReadBacklogs, type BacklogReading } from './read-backlogs.js';
 
 /** Nest injection token of the domain event that reports the health of a kind's subscriptions. */
@@ -128,8 +128,11 @@ export class CheckHealth {
   ): Promise<void> {
     const readings = await this.read.execute(page);
     if (stopped?.aborted) return;
-    await this.observe(readings);
-    const assessed = await this.assess(readings);
+    const counts = await this.count.execute(readings, 'health', (each) =>
+      this.isWorthCounting(each),
+    );
+    await this.observe(readings, counts);
+    const assessed = await this.assess(readings, counts);
     await this.report(assessed.flatMap(({ change }) => change ?? []));
     for (const { reading, figures } of assessed) {
       const { state, facts, bounds } = reading;
@@ -156,17 +159,26 @@ export class CheckHealth {
     });
   }
 
-  private async observe(readings: readonly BacklogReading[]): Promise<void> {
+  private async observe(
+    readings: readonly BacklogReading[],
+    counts: readonly OwnCount[],
+  ): Promise<void> {
     const now = this.clock.now().getTime();
     for (const reading of readings)
       if (!hasPosition(reading)) this.watches.delete(reading.state.uid);
-    const watched = readings.filter(hasPosition).flatMap((reading) => this.watchedOf(reading));
-    for (const { state, facts, bounds, topic, watch } of watched)
+    const watched = readings.flatMap((reading, index) =>
+      (hasPosition(reading) ? this.watchedOf(reading) : []).map((part, at) => ({
+        ...part,
+        count: counts[index]!.topics[at]!,
+      })),
+    );
+    for (const { state, facts, bounds, topic, watch, count } of watched)
       watch.observe(
         state,
         facts,
         { ...bounds, partitions: this.log.partitionCount(topic) ?? 0 },
         now,
+        count.firstOwn,
       );
     const waiting = watched.flatMap(({ topic, watch }) =>
       watch.waiting.map((standing) => ({ topic, standing })),
@@ -185,13 +197,16 @@ export class CheckHealth {
     );
   }
 
-  private async assess(readings: readonly BacklogReading[]): Promise<readonly Assessed[]> {
+  private async assess(
+    readings: readonly BacklogReading[],
+    counts: readonly OwnCount[],
+  ): Promise<readonly Assessed[]> {
     const newGaps = new Map<string, NewGap[]>(readings.map(({ state }) => [state.uid, []]));
     for (const gap of await this.store.newGaps([...newGaps.keys()]))
       newGaps.get(gap.uid)!.push(gap);
     const now = this.clock.now().getTime();
     const { maxPending } = this.adapter;
-    const checks = readings.map((reading) => {
+    const checks = readings.map((reading, index) => {
       const { uid } = reading.state;
       const wait = this.watchedOf(reading)
         .map(({ topic, watch }) => watch.wait(this.sampler.retentionOf(topic), now))
@@ -206,37 +221,32 @@ export class CheckHealth {
         now,
       };
       const assessed = assessHealth(seen, reading.stored?.assessment, this.limits);
-      return { reading, seen, assessed, found };
+      return { reading, seen, assessed, found, count: counts[index]! };
     });
     // A report names the count, also if the subscription was healthy until now.
-    const reported = new Set(
-      checks.flatMap((each) => (each.assessed ? each.reading.state.uid : [])),
-    );
-    const counts = await this.count.execute(
-      readings,
+    const open = checks.filter(({ assessed, count }) => assessed && !count.undelivered.isExact);
+    const completed = await this.count.execute(
+      open.map(({ reading }) => reading),
       'health',
-      (each) => reported.has(each.state.uid) || this.isWorthCounting(each),
     );
-    return checks.map(({ reading, seen, assessed, found }, index) => {
-      const { undelivered, estimate } = counts[index]!;
+    for (const [index, check] of open.entries()) check.count = completed[index]!;
+    return checks.map(({ reading, seen, assessed, found, count: { undelivered, topics } }) => {
       const change = assessed && changeOf(reading, assessed, found, now, undelivered);
       const figures = figuresOf(
         seen,
         (change ?? reading.stored)?.assessment.health,
-        estimate,
+        topics.reduce((sum, { estimate }) => sum + estimate, 0),
         reading.parts,
       );
       return { reading, change, figures };
     });
   }
 
-  /** Nothing is read twice for a subscription that keeps up. Streams and files lag on purpose. */
+  /** Nothing is read twice for a subscription that keeps up. */
   private isWorthCounting(reading: BacklogReading): boolean {
-    if (isHeldUp(reading)) return true;
-    const { kind } = reading.state;
     return (
-      (kind === 'queue' || kind === 'webhook') &&
-      this.watchedOf(reading).some(({ watch }) => watch.standings.some(({ waits }) => waits))
+      isHeldUp(reading) ||
+      this.watchedOf(reading).some(({ state, facts, watch }) => watch.needsCount(state, facts))
     );
   }
 

@@ -27,6 +27,13 @@ const WARN_EVERY_MS = 60_000;
 /** Whose budget pays for reading the log. No tenant can use up that of the others. */
 export type Payer = 'health' | 'lists' | 'operator' | `tenant ${string}`;
 
+/** The undelivered events of one subscription. */
+export interface OwnCount {
+  readonly undelivered: Undelivered;
+  /** In the order of `partsOf`. */
+  readonly topics: readonly Pick<UndeliveredCount, 'estimate' | 'firstOwn'>[];
+}
+
 /** Whether a subscription's events are likely to wait for a while. */
 export const isHeldUp = ({ state, facts, stored }: BacklogReading): boolean =>
   state.status !== 'active' ||
@@ -64,7 +71,7 @@ export class CountUndelivered {
     readings: readonly BacklogReading[],
     payer: Payer,
     mayRead: (reading: BacklogReading) => boolean = () => true,
-  ): Promise<readonly { undelivered: Undelivered; estimate: number }[]> {
+  ): Promise<readonly OwnCount[]> {
     const parts = readings.flatMap((whole) =>
       partsOf(whole).map((part) => ({ ...part, stored: whole.stored })),
     );
@@ -73,7 +80,7 @@ export class CountUndelivered {
       const own = counts.splice(0, partsOf(whole).length);
       return {
         undelivered: sumUndelivered(own.map(({ result }) => result)),
-        estimate: own.reduce((sum, { estimate }) => sum + estimate, 0),
+        topics: own,
       };
     });
   }

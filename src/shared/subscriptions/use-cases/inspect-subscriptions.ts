@@ -119,17 +119,11 @@ export class InspectSubscriptions {
     const page = remaining.slice(0, PAGE_SIZE);
     const readings = await this.read.execute(page);
     const counts = await this.count.execute(readings, 'lists');
-    const backlogs = readings.flatMap(
-      ({ state, facts, bounds, stored, parts }, index) =>
-        backlogOf(
-          state,
-          facts,
-          bounds,
-          counts[index]!.undelivered,
-          stored?.assessment.health,
-          parts,
-        ) ?? [],
-    );
+    const backlogs = readings.flatMap(({ state, facts, bounds, stored, parts }, index) => {
+      const { undelivered, topics } = counts[index]!;
+      const own = { undelivered, byTopic: topics.map(({ estimate }) => estimate) };
+      return backlogOf(state, facts, bounds, own, stored?.assessment.health, parts) ?? [];
+    });
     return { backlogs, next: remaining.length > PAGE_SIZE ? page.at(-1)!.uid : null };
   }
 

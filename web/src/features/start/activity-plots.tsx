@@ -64,18 +64,16 @@ interface ActivityProps {
 }
 
 /**
- * The panel "Activity": rates, latency and lag of a subscription, a topic, or everything.
+ * The panel "Activity": rates, latency and backlog of a subscription, a topic, or everything.
  * It uses the search parameters `range` and `plots`, and is absent for a key without the scope `manage`.
  */
 export function ActivityPlots({ topic, subscription, rangeAbove }: ActivityProps) {
-  const { can, tenant } = useSession();
+  const { can } = useSession();
   const enabled = can('manage');
   const [view, setView] = useParam('plots');
   const series = useSeries({ topic, subscription });
   if (!enabled) return null;
-  const charts = (subscription ? subscriptionCharts : topicCharts).filter(
-    ({ lines }) => tenant === null || lines.every(({ field }) => field !== 'lag'),
-  );
+  const charts = subscription ? subscriptionCharts : topicCharts;
   const asTable = view === 'table';
   const View = asTable ? Minutes : Plots;
   const actions = (

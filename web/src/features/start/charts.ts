@@ -51,18 +51,18 @@ const latency: Chart = {
   empty: 'No attempts in this time.',
 };
 
-const lag: Chart = {
-  title: 'Lag',
-  lines: [{ field: 'lag', label: 'Offsets, matching or not', tone: 'warn' }],
+const backlog: Chart = {
+  title: 'Backlog',
+  lines: [{ field: 'backlog', label: 'Undelivered events', tone: 'warn' }],
   ...ofEvents,
-  empty: 'No lag before this minute.',
+  empty: 'No backlog before this minute.',
 };
 
 /** The plots of all topics, or of one. */
-export const topicCharts = [rates, latency, lag];
+export const topicCharts = [rates, latency, backlog];
 
 /** Events are published to topics, so a subscription has no line for them. */
-export const subscriptionCharts = [{ ...rates, lines: rates.lines.slice(1) }, latency, lag];
+export const subscriptionCharts = [{ ...rates, lines: rates.lines.slice(1) }, latency, backlog];
 
 /** A value in its chart's unit. */
 export const show = ({ format }: Chart, value: number | null = null): string =>

@@ -1,7 +1,7 @@
 import { ActivityPlots } from '../start/activity-plots';
 import { useTopicName } from './queries';
 
-/** The topic's rates, latency and lag over time. */
+/** The topic's rates, latency and backlog over time. */
 export function ActivityView() {
   return <ActivityPlots topic={useTopicName()} />;
 }

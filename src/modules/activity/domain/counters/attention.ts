@@ -16,7 +16,7 @@ const GAPS_LISTED_MS = 7 * 86_400_000;
 export interface Concern
   extends
     Pick<SubscriptionState, 'id' | 'kind' | 'topic' | 'tenant'>,
-    Omit<Backlog, 'uid' | 'health' | 'lag'> {
+    Omit<Backlog, 'uid' | 'health' | 'lag' | 'byTopic'> {
   readonly lag?: number;
   readonly currentTopics?: readonly string[];
   readonly name: string | null;

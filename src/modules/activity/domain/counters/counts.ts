@@ -14,7 +14,7 @@ export interface Flow {
 
 /** The figures of a minute. All of them can be added up over subjects. */
 export interface Counts extends Flow {
-  lag: number;
+  backlog: number;
   /** Attempts per bucket of DURATION_BOUNDS_MS. */
   durations: readonly number[];
 }
@@ -90,11 +90,11 @@ export class Increments {
       tenant,
       subject,
       minute,
-      lag: 0,
+      backlog: 0,
       durations: [],
       ...NO_FLOW,
     };
-    row.lag += counts.lag ?? 0;
+    row.backlog += counts.backlog ?? 0;
     row.durations = addBuckets(row.durations, counts.durations ?? []);
     this.byKey.set(key, Object.assign(row, addFlows(row, counts)));
   }

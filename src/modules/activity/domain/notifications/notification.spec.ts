@@ -13,7 +13,7 @@ describe('a notification about a webhook with `topics`', () => {
       deadLetterIncident({ subscriptionUid: 'a', at: new Date(0).toISOString(), count: 1 }),
       { id: 'shop', kind: 'webhook', topic: 'orders', topics, tenant: null } as never,
     );
-    expect(JSON.parse(Buffer.from(data!).toString())).toMatchObject({
+    expect(data?.value).toMatchObject({
       text: `Webhook shop (${reads}) has 1 new dead letter.`,
       ...names,
     });

@@ -1,7 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { addFlows, NO_FLOW, quantileSeconds, type Flow } from '../../domain/counters/counts.js';
 import { minuteOf, startOf } from '../../domain/counters/minutes.js';
@@ -15,8 +14,8 @@ export interface Point extends Flow {
   readonly at: string;
   readonly p50Seconds: number | null;
   readonly p99Seconds: number | null;
-  /** Null: the minute has no sample, or one without a kind that matters here. Always for a tenant. */
-  readonly lag: number | null;
+  /** Null: the minute has no sample, or one without a kind that matters here. */
+  readonly backlog: number | null;
 }
 
 /** Returns a point for each minute, up to the running one. */
@@ -43,8 +42,8 @@ export class GetSeries {
     if (principal.tenant === null && topics.length > 0) await this.sampleTopics.reading.recent();
     const length = Math.ceil(rangeSeconds / 60);
     const from = minuteOf(this.clock.now().getTime()) - length + 1;
-    // First, so that the counters have the lag of each of these minutes.
-    const sampled = seesTopicFigures(principal) ? await this.samples.lagMinutes(from) : undefined;
+    // First, so that the counters have the backlog of each of these minutes.
+    const sampled = await this.samples.backlogMinutes(from);
     const inbound = await this.counters.byMinute(total, from);
     const outbound = perSubscription
       ? await this.counters.byMinute(perSubscription, from)
@@ -52,13 +51,13 @@ export class GetSeries {
     const kinds = new Set(subscriptions.map(({ kind }) => kind));
     return Array.from({ length }, (_, index) => {
       const minute = from + index;
-      const { durations = [], lag = 0, ...flow } = outbound.get(minute) ?? {};
+      const { durations = [], backlog = 0, ...flow } = outbound.get(minute) ?? {};
       return {
         at: startOf(minute),
         ...addFlows(NO_FLOW, { ...flow, published: inbound.get(minute)?.published }),
         p50Seconds: quantileSeconds(durations, 0.5),
         p99Seconds: quantileSeconds(durations, 0.99),
-        lag: sampled?.get(minute)?.every((missing) => !kinds.has(missing)) ? lag : null,
+        backlog: sampled.get(minute)?.every((missing) => !kinds.has(missing)) ? backlog : null,
       };
     });
   }

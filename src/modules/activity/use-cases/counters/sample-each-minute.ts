@@ -22,7 +22,7 @@ import { SurveyBacklogs } from './survey-backlogs.js';
 /** A timer may fire early, and must not land in the minute before. */
 const MARGIN_MS = 50;
 
-/** At the start of each minute, samples topics and lag, and deletes old counters. */
+/** At the start of each minute, samples topics and backlog, and deletes old counters. */
 @Injectable()
 export class SampleEachMinute {
   private readonly task = this.tasks.add({
@@ -54,22 +54,22 @@ export class SampleEachMinute {
     await this.tables.complete();
     const minute = minuteOf(this.clock.now().getTime());
     await this.sampleTopics.reading.fresh();
-    if ((await this.samples.lagMinutes(minute)).has(minute) || stopped?.aborted) return;
-    await this.sampleLag(minute);
+    if ((await this.samples.backlogMinutes(minute)).has(minute) || stopped?.aborted) return;
+    await this.sampleBacklog(minute);
     await this.counters.prune(minute - KEPT_MINUTES);
     const existing = [...this.table.values()].map(({ uid }) => uid);
     await this.lastDeliveries.prune(existing, (minute - KEPT_MINUTES) * MINUTE_MS);
   }
 
-  private async sampleLag(minute: number): Promise<void> {
+  private async sampleBacklog(minute: number): Promise<void> {
     const subscriptions = [...this.table.values()];
     const { backlogs, unavailable } = await this.survey.execute(subscriptions, 'fresh');
     const increments = new Increments();
     for (const subscription of subscriptions) {
-      const { lag = 0, lags = [lag] } = backlogs.get(subscription.uid) ?? {};
+      const { byTopic = [] } = backlogs.get(subscription.uid) ?? {};
       for (const [index, view] of topicViews(subscription).entries())
-        if (lags[index]) increments.toSubscription(view, minute, { lag: lags[index] });
+        if (byTopic[index]) increments.toSubscription(view, minute, { backlog: byTopic[index] });
     }
-    await this.samples.saveLag(minute, unavailable, increments);
+    await this.samples.saveBacklog(minute, unavailable, increments);
   }
 }
