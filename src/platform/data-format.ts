@@ -7,11 +7,11 @@ import { describeDatabase, type Session } from '#common/database/session.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 
 /** The content of the file `format` in a data directory with embedded servers. */
-export const DIRECTORY_FORMAT = '1';
+export const DIRECTORY_FORMAT = '2';
 /** Its content while `millrace restore` fills the directory. */
 export const RESTORING = 'restoring';
 /** No migration has a lower timestamp. */
-export const FIRST_MIGRATION = 1_798_228_800_000;
+export const FIRST_MIGRATION = 1_798_588_800_000;
 
 const refusal = (where: string, remedy: string): StartRefused =>
   new StartRefused(

@@ -4,6 +4,8 @@ import { readSources, type Source } from './support/sources.js';
 
 const MIGRATION = /^(.*)\/persistence\/migrations\/(\d{13})-([a-z-]+)\.ts$/;
 const OWNER = /^src\/(?:modules|shared(?:\/auth)?|kafka)\/([a-z-]+)$/;
+/** Postgres 15 cannot set a column's storage in CREATE TABLE. */
+const CHANGE = /ALTER TABLE(?!.* SET STORAGE )/;
 
 const pascalCase = (name: string): string =>
   name.replaceAll(/(?:^|-)(.)/g, (_, letter: string) => letter.toUpperCase());
@@ -26,8 +28,7 @@ function faultsOf(sources: readonly Source[]): readonly string[] {
       const name = pascalCase(what) + timestamp;
       if (!text.includes(`class ${name} `) || !text.includes(`name = '${name}'`))
         return `${path}: name`;
-      if (isFirst && (what !== `create-${owner}` || text.includes('ALTER TABLE')))
-        return `${path}: first`;
+      if (isFirst && (what !== `create-${owner}` || CHANGE.test(text))) return `${path}: first`;
       return [];
     });
 }

@@ -27,7 +27,7 @@ describe('data in another format', () => {
 
   it('is refused in a data directory that names another format', () =>
     withDataDir(async (dataDir) => {
-      await writeFile(join(dataDir, 'format'), '2\n');
+      await writeFile(join(dataDir, 'format'), '1\n');
       expect(await startOn(dataDir)).toEqual(refused);
     }));
 
@@ -37,7 +37,7 @@ describe('data in another format', () => {
       try {
         await database.query(`CREATE SCHEMA webhooks`);
         await database.query(
-          `CREATE TABLE webhooks.migrations AS SELECT 1780000000001 AS timestamp`,
+          `CREATE TABLE webhooks.migrations AS SELECT 1798228800002 AS timestamp`,
         );
         expect(
           await startOn(dataDir, { DATABASE_URL: database.url, MILLRACE_MODULES: 'catalog' }),

@@ -7,7 +7,7 @@ import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { keyStateOf } from './domain/api-key-record.js';
@@ -20,12 +20,7 @@ import { TenantsController } from './http/tenants.controller.js';
 import { KeysHandlers } from './kafka/keys.handlers.js';
 import { KeyEntity } from './persistence/key.entity.js';
 import { KeyStore } from './persistence/key.store.js';
-import { CreateAccess1798228800010 } from './persistence/migrations/1798228800010-create-access.js';
-import { AddKeyExpiry1798243320000 } from './persistence/migrations/1798243320000-add-key-expiry.js';
-import { AddTenants1798243430000 } from './persistence/migrations/1798243430000-add-tenants.js';
-import { AddTenantDeletions1798243440001 } from './persistence/migrations/1798243440001-add-tenant-deletions.js';
-import { AddPortalLinks1798243500000 } from './persistence/migrations/1798243500000-add-portal-links.js';
-import { AddSecretAccessKeys1798243550010 } from './persistence/migrations/1798243550010-add-secret-access-keys.js';
+import { CreateAccess1798588800010 } from './persistence/migrations/1798588800010-create-access.js';
 import { PortalLinkStore } from './persistence/portal-link.store.js';
 import { TenantDeletionStore } from './persistence/tenant-deletion.store.js';
 import { TenantEntity } from './persistence/tenant.entity.js';
@@ -49,15 +44,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     DatabaseModule.forModule({
       module: 'access',
       entities: [KeyEntity, TenantEntity],
-      migrations: [
-        CreateTransport1798228800001,
-        CreateAccess1798228800010,
-        AddKeyExpiry1798243320000,
-        AddTenants1798243430000,
-        AddTenantDeletions1798243440001,
-        AddPortalLinks1798243500000,
-        AddSecretAccessKeys1798243550010,
-      ],
+      migrations: [CreateTransport1798588800001, CreateAccess1798588800010],
     }),
     TransportModule.forModule({ module: 'access', sendsRequests: true }),
   ],

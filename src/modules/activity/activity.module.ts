@@ -2,11 +2,11 @@ import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
 import { clearActivity } from '#kafka/contracts/tenant-deletion.contracts.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
-import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
 import { AttemptsController } from './http/attempts.controller.js';
@@ -26,14 +26,7 @@ import { AuditStore } from './persistence/audit.store.js';
 import { CounterStore } from './persistence/counter.store.js';
 import { IncidentStore } from './persistence/incident.store.js';
 import { LastDeliveryStore } from './persistence/last-delivery.store.js';
-import { CreateActivity1798228800016 } from './persistence/migrations/1798228800016-create-activity.js';
-import { NameIncidentSubjects1798243320001 } from './persistence/migrations/1798243320001-name-incident-subjects.js';
-import { AddAuditLog1798243320002 } from './persistence/migrations/1798243320002-add-audit-log.js';
-import { AddTenantActivity1798243430001 } from './persistence/migrations/1798243430001-add-tenant-activity.js';
-import { NameAttemptedEvents1798243460000 } from './persistence/migrations/1798243460000-name-attempted-events.js';
-import { AddLastDeliveries1798243510000 } from './persistence/migrations/1798243510000-add-last-deliveries.js';
-import { ExpectReports1798243780001 } from './persistence/migrations/1798243780001-expect-reports.js';
-import { SampleOwnBacklogs1798243990001 } from './persistence/migrations/1798243990001-sample-own-backlogs.js';
+import { CreateActivity1798588800016 } from './persistence/migrations/1798588800016-create-activity.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
@@ -76,16 +69,9 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
       module: 'activity',
       entities: [],
       migrations: [
-        CreateTransport1798228800001,
-        CreateActivity1798228800016,
-        NameIncidentSubjects1798243320001,
-        AddAuditLog1798243320002,
-        AddTenantActivity1798243430001,
-        CreateTenantFence1798243440000,
-        NameAttemptedEvents1798243460000,
-        AddLastDeliveries1798243510000,
-        ExpectReports1798243780001,
-        SampleOwnBacklogs1798243990001,
+        CreateTransport1798588800001,
+        CreateActivity1798588800016,
+        CreateTenantFence1798588800004,
       ],
     }),
     SchemaRegistryModule,

@@ -3,7 +3,7 @@ import { batchRequests } from '#kafka/contracts/batches.contracts.js';
 import { batchHealthReported } from '#kafka/contracts/health.contracts.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
-import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { batchTables } from './persistence/batch-tables.js';
 import { BatchAdapter } from './pipeline/batch-adapter.js';
 
@@ -11,8 +11,7 @@ import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { JobsModule } from './jobs.module.js';
 import { BatchesHandlers } from './kafka/batches.handlers.js';
 import { FileStore } from './persistence/file.store.js';
-import { CreateBatches1798228800015 } from './persistence/migrations/1798228800015-create-batches.js';
-import { BindJobsToTopics1798243750002 } from './persistence/migrations/1798243750002-bind-jobs-to-topics.js';
+import { CreateBatches1798588800015 } from './persistence/migrations/1798588800015-create-batches.js';
 import { FileMetrics, PostgresProgressStore } from './persistence/progress.store.js';
 import { RequestStore } from './persistence/request.store.js';
 import { PipelineModule } from './pipeline/pipeline.module.js';
@@ -30,11 +29,7 @@ import { MarkFolders } from './use-cases/mark-folders.js';
       healthReported: batchHealthReported,
       adapter: BatchAdapter,
       tables: batchTables,
-      migrations: [
-        CreateBatches1798228800015,
-        CreateTenantFence1798243440000,
-        BindJobsToTopics1798243750002,
-      ],
+      migrations: [CreateBatches1798588800015, CreateTenantFence1798588800004],
       imports: [PipelineModule, JobsModule, SchemaRegistryModule],
       controllers: [BatchesHandlers],
       providers: [

@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
 import { schemasState, topicsState } from '#kafka/contracts/catalog.contracts.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
@@ -18,16 +18,7 @@ import { PortalCatalogueController } from './http/portal.controller.js';
 import { SchemasController } from './http/schemas.controller.js';
 import { TopicsController } from './http/topics.controller.js';
 import { TopicsHandlers } from './kafka/topics.handlers.js';
-import { CreateCatalog1798228800011 } from './persistence/migrations/1798228800011-create-catalog.js';
-import { PublishRetention1798243230001 } from './persistence/migrations/1798243230001-publish-retention.js';
-import { AddDeduplication1798243390000 } from './persistence/migrations/1798243390000-add-deduplication.js';
-import { AddRequireTenant1798243450000 } from './persistence/migrations/1798243450000-add-require-tenant.js';
-import { DocumentEventTypes1798243490000 } from './persistence/migrations/1798243490000-document-event-types.js';
-import { AddPortal1798243500001 } from './persistence/migrations/1798243500001-add-portal.js';
-import { AddDecode1798243530000 } from './persistence/migrations/1798243530000-add-decode.js';
-import { AddOpenToTenants1798243710000 } from './persistence/migrations/1798243710000-add-open-to-tenants.js';
-import { AddPortalBoundary1798244150000 } from './persistence/migrations/1798244150000-add-portal-boundary.js';
-import { AddCustomerTransform1798244170000 } from './persistence/migrations/1798244170000-add-customer-transform.js';
+import { CreateCatalog1798588800011 } from './persistence/migrations/1798588800011-create-catalog.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -54,19 +45,7 @@ import { SendExample } from './use-cases/send-example.js';
       module: 'catalog',
       hostsProbe: true,
       entities: [TopicEntity, SchemaSubjectEntity, SchemaVersionEntity],
-      migrations: [
-        CreateTransport1798228800001,
-        CreateCatalog1798228800011,
-        PublishRetention1798243230001,
-        AddDeduplication1798243390000,
-        AddRequireTenant1798243450000,
-        DocumentEventTypes1798243490000,
-        AddPortal1798243500001,
-        AddDecode1798243530000,
-        AddOpenToTenants1798243710000,
-        AddPortalBoundary1798244150000,
-        AddCustomerTransform1798244170000,
-      ],
+      migrations: [CreateTransport1798588800001, CreateCatalog1798588800011],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
   ],

@@ -2,19 +2,17 @@ import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
 import { clearSchemaFaults } from '#kafka/contracts/tenant-deletion.contracts.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { EventRoutes } from '#shared/publishing/event-routes.js';
-import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { PublishHttpRoute } from './http/publish.controller.js';
 import { SchemaFaultsController } from './http/schema-faults.controller.js';
 import { PublishHandlers } from './kafka/publish.handlers.js';
 import { StoreHandlers } from './kafka/store.handlers.js';
 import { PostgresReservationStore } from './persistence/reservation.store.js';
-import { CreateIngest1798228800012 } from './persistence/migrations/1798228800012-create-ingest.js';
-import { AddClaims1798243380000 } from './persistence/migrations/1798243380000-add-claims.js';
-import { NameReservations1798243620002 } from './persistence/migrations/1798243620002-name-reservations.js';
+import { CreateIngest1798588800012 } from './persistence/migrations/1798588800012-create-ingest.js';
 import { SchemaFaultStore } from './persistence/schema-fault.store.js';
 import { CompiledSchemas } from '#shared/publishing/compiled-schemas.js';
 import { TopicLogs } from './publishing/deduplication/topic-logs.js';
@@ -37,11 +35,9 @@ import { StoreOnce } from './use-cases/store-once.js';
       module: 'ingest',
       entities: [],
       migrations: [
-        CreateTransport1798228800001,
-        CreateIngest1798228800012,
-        AddClaims1798243380000,
-        CreateTenantFence1798243440000,
-        NameReservations1798243620002,
+        CreateTransport1798588800001,
+        CreateIngest1798588800012,
+        CreateTenantFence1798588800004,
       ],
     }),
     TransportModule.forModule({ module: 'ingest' }),

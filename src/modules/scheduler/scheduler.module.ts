@@ -2,10 +2,10 @@ import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
 import { clearScheduler } from '#kafka/contracts/tenant-deletion.contracts.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
-import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { EventRoutes } from '#shared/publishing/event-routes.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { SchedulerMetrics } from './dispatching/scheduler-metrics.js';
@@ -15,12 +15,7 @@ import { SchedulesController } from './http/schedules.controller.js';
 import { SchedulerHandlers } from './kafka/scheduler.handlers.js';
 import { DueEventStore } from './persistence/due-event.store.js';
 import { KnownTopics } from './persistence/known-topics.js';
-import { CreateScheduler1798243400000 } from './persistence/migrations/1798243400000-create-scheduler.js';
-import { IndexTenants1798243440003 } from './persistence/migrations/1798243440003-index-tenants.js';
-import { NameDueLists1798243620001 } from './persistence/migrations/1798243620001-name-due-lists.js';
-import { BindToTopics1798243750000 } from './persistence/migrations/1798243750000-bind-to-topics.js';
-import { AddEventId1798244040000 } from './persistence/migrations/1798244040000-add-event-id.js';
-import { NotePlanningTime1798243750001 } from './persistence/migrations/1798243750001-note-planning-time.js';
+import { CreateScheduler1798588800017 } from './persistence/migrations/1798588800017-create-scheduler.js';
 import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
 import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
@@ -46,14 +41,9 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
       module: 'scheduler',
       entities: [],
       migrations: [
-        CreateTransport1798228800001,
-        CreateScheduler1798243400000,
-        CreateTenantFence1798243440000,
-        IndexTenants1798243440003,
-        NameDueLists1798243620001,
-        BindToTopics1798243750000,
-        NotePlanningTime1798243750001,
-        AddEventId1798244040000,
+        CreateTransport1798588800001,
+        CreateScheduler1798588800017,
+        CreateTenantFence1798588800004,
       ],
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),

@@ -7,18 +7,18 @@ import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import { clearSources } from '#kafka/contracts/tenant-deletion.contracts.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
-import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { sourceStateOf } from './domain/source.js';
 import { InboundHttpRoute } from './http/inbound.controller.js';
 import { SourcesController } from './http/sources.controller.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
 import { ActivityStore } from './persistence/activity.store.js';
-import { CreateSources1798243420000 } from './persistence/migrations/1798243420000-create-sources.js';
+import { CreateSources1798588800018 } from './persistence/migrations/1798588800018-create-sources.js';
 import { SourceEntity } from './persistence/source.entity.js';
 import { SourceStore } from './persistence/source.store.js';
 import { OpenSources } from './receiving/open-sources.js';
@@ -36,9 +36,9 @@ import { ReencryptSources } from './use-cases/reencrypt-sources.js';
       module: 'sources',
       entities: [SourceEntity],
       migrations: [
-        CreateTransport1798228800001,
-        CreateSources1798243420000,
-        CreateTenantFence1798243440000,
+        CreateTransport1798588800001,
+        CreateSources1798588800018,
+        CreateTenantFence1798588800004,
       ],
     }),
     TransportModule.forModule({ module: 'sources', sendsRequests: true }),

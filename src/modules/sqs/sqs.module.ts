@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
 import { sqsQueuesState } from '#kafka/contracts/sqs.contracts.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
@@ -17,7 +17,7 @@ import { SqsHttpRoute } from './http/sqs.controller.js';
 import { DeletionHandlers } from './kafka/deletion.handlers.js';
 import { MetadataEntity, metadataOf } from './persistence/metadata.entity.js';
 import { MetadataStore } from './persistence/metadata.store.js';
-import { CreateSqs1798243600000 } from './persistence/migrations/1798243600000-create-sqs.js';
+import { CreateSqs1798588800019 } from './persistence/migrations/1798588800019-create-sqs.js';
 import { MoveTaskStore } from './persistence/move-task.store.js';
 import { ChangeQueue } from './use-cases/change-queue.js';
 import { CreateQueue } from './use-cases/create-queue.js';
@@ -34,7 +34,7 @@ import { SettleMessages } from './use-cases/settle-messages.js';
     DatabaseModule.forModule({
       module: 'sqs',
       entities: [MetadataEntity],
-      migrations: [CreateTransport1798228800001, CreateSqs1798243600000],
+      migrations: [CreateTransport1798588800001, CreateSqs1798588800019],
     }),
     TransportModule.forModule({ module: 'sqs', sendsRequests: true }),
     WritingModule,

@@ -15,9 +15,7 @@ import { StreamsHandlers } from './kafka/streams.handlers.js';
 import { GapStore } from './persistence/gap.store.js';
 import { InstanceStore } from './persistence/instance.store.js';
 import { LeaseStore } from './persistence/lease.store.js';
-import { CreateStreams1798228800014 } from './persistence/migrations/1798228800014-create-streams.js';
-import { AddPositionEpochs1798243210001 } from './persistence/migrations/1798243210001-add-position-epochs.js';
-import { AddWatchedStreams1798243220003 } from './persistence/migrations/1798243220003-add-watched-streams.js';
+import { CreateStreams1798588800014 } from './persistence/migrations/1798588800014-create-streams.js';
 import { PositionStore } from './persistence/position.store.js';
 import { streamTables } from './persistence/stream-tables.js';
 import { WatchedStore } from './persistence/watched.store.js';
@@ -51,11 +49,7 @@ import { PollEvents } from './use-cases/poll-events.js';
     healthReported: streamHealthReported,
     adapter: StreamAdapter,
     tables: streamTables,
-    migrations: [
-      CreateStreams1798228800014,
-      AddWatchedStreams1798243220003,
-      AddPositionEpochs1798243210001,
-    ],
+    migrations: [CreateStreams1798588800014],
     imports: [SchemaRegistryModule],
     controllers: [
       StreamsController,

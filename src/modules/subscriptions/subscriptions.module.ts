@@ -7,12 +7,12 @@ import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { clearSubscriptions } from '#kafka/contracts/tenant-deletion.contracts.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
-import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { subscriptionStateOf, type Subscription } from './domain/subscription.js';
@@ -36,16 +36,7 @@ import { WebhookDefinitions } from './kinds/webhook-definitions.js';
 import { WebhookEncryption } from './kinds/webhook-encryption.js';
 import { ClearedSubscriptions } from './persistence/cleared-subscriptions.js';
 import { DeletedTopics } from './persistence/deleted-topics.js';
-import { CreateSubscriptions1798228800013 } from './persistence/migrations/1798228800013-create-subscriptions.js';
-import { AddStartEpochs1798243210000 } from './persistence/migrations/1798243210000-add-start-epochs.js';
-import { StoreReportedHealth1798243220002 } from './persistence/migrations/1798243220002-store-reported-health.js';
-import { AddSubscriptionName1798243260000 } from './persistence/migrations/1798243260000-add-subscription-name.js';
-import { AddClearedSubscriptions1798243440002 } from './persistence/migrations/1798243440002-add-cleared-subscriptions.js';
-import { AddAllTenants1798243450001 } from './persistence/migrations/1798243450001-add-all-tenants.js';
-import { AddRaw1798243530001 } from './persistence/migrations/1798243530001-add-raw.js';
-import { StoreOptionsAsJson1798243610001 } from './persistence/migrations/1798243610001-store-options-as-json.js';
-import { AddFlowControl1798244030000 } from './persistence/migrations/1798244030000-add-flow-control.js';
-import { AddTopics1798244150001 } from './persistence/migrations/1798244150001-add-topics.js';
+import { CreateSubscriptions1798588800013 } from './persistence/migrations/1798588800013-create-subscriptions.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
@@ -99,18 +90,9 @@ const fromSettings: Provider[] = [
       module: 'subscriptions',
       entities: [SubscriptionEntity],
       migrations: [
-        CreateTransport1798228800001,
-        CreateSubscriptions1798228800013,
-        AddStartEpochs1798243210000,
-        StoreReportedHealth1798243220002,
-        AddSubscriptionName1798243260000,
-        CreateTenantFence1798243440000,
-        AddClearedSubscriptions1798243440002,
-        AddAllTenants1798243450001,
-        AddRaw1798243530001,
-        StoreOptionsAsJson1798243610001,
-        AddFlowControl1798244030000,
-        AddTopics1798244150001,
+        CreateTransport1798588800001,
+        CreateSubscriptions1798588800013,
+        CreateTenantFence1798588800004,
       ],
     }),
     TransportModule.forModule({ module: 'subscriptions', sendsRequests: true }),

@@ -20,7 +20,7 @@ const KEPT = {
   'files/lake/_millrace/marker': '',
   // Too long for a plain header of tar, and not ASCII.
   [`files/${'größe '.repeat(25)}/${'x'.repeat(200)}`]: 'file',
-  format: '1\n',
+  format: '2\n',
   'kafka/broker.json': '{}',
   [LOG]: randomBytes(400_000).toString('base64'),
   'postgres/PG_VERSION': '18\n',

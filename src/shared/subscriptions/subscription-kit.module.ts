@@ -14,7 +14,7 @@ import type { HealthReport } from '#kafka/contracts/health.contracts.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { healthLimits } from './domain/assess-health.js';
@@ -30,16 +30,7 @@ import { DecodingStore } from './persistence/decoding.store.js';
 import { GapList } from './persistence/gaps.js';
 import { HealthStore } from './persistence/health.store.js';
 import { KindStore, storeOf } from './persistence/kind.store.js';
-import { CreateSubscriptions1798228800003 } from './persistence/migrations/1798228800003-create-subscriptions.js';
-import { AddHealth1798243220000 } from './persistence/migrations/1798243220000-add-health.js';
-import { AddDecoding1798243540000 } from './persistence/migrations/1798243540000-add-decoding.js';
-import { AddOffsetHistory1798243820000 } from './persistence/migrations/1798243820000-add-offset-history.js';
-import { AddMixedOffsets1798244080000 } from './persistence/migrations/1798244080000-add-mixed-offsets.js';
-import { CountSkipped1798243780000 } from './persistence/migrations/1798243780000-count-skipped.js';
-import { NameAssessments1798243620003 } from './persistence/migrations/1798243620003-name-assessments.js';
-import { AddTallies1798244100000 } from './persistence/migrations/1798244100000-add-tallies.js';
-import { NameTopicsOfNewGaps1798244140001 } from './persistence/migrations/1798244140001-name-topics-of-new-gaps.js';
-import { AddUnshaped1798244160000 } from './persistence/migrations/1798244160000-add-unshaped.js';
+import { CreateSubscriptions1798588800003 } from './persistence/migrations/1798588800003-create-subscriptions.js';
 import { OperationStore } from './persistence/operations.js';
 import { TallyStore } from './persistence/tally.store.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
@@ -88,17 +79,8 @@ export class SubscriptionKitModule {
   static metadataOf(options: KindOptions): ModuleMetadata {
     const { module, kind, requests, adapter, tables, sendsRequests, imports = [] } = options;
     const migrations = [
-      CreateTransport1798228800001,
-      CreateSubscriptions1798228800003,
-      AddHealth1798243220000,
-      AddDecoding1798243540000,
-      NameAssessments1798243620003,
-      CountSkipped1798243780000,
-      AddOffsetHistory1798243820000,
-      AddMixedOffsets1798244080000,
-      AddTallies1798244100000,
-      NameTopicsOfNewGaps1798244140001,
-      AddUnshaped1798244160000,
+      CreateTransport1798588800001,
+      CreateSubscriptions1798588800003,
       ...options.migrations,
     ];
     return {

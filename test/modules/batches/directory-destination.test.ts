@@ -6,7 +6,7 @@ import { DataSource } from 'typeorm';
 
 import { newUid } from '#common/entities/ids.js';
 import { forgetMarkers, MarkerStore } from '#modules/batches/persistence/marker.store.js';
-import { CreateBatches1798228800015 } from '#modules/batches/persistence/migrations/1798228800015-create-batches.js';
+import { CreateBatches1798588800015 } from '#modules/batches/persistence/migrations/1798588800015-create-batches.js';
 import {
   DirectoryFolder,
   type Markers,
@@ -26,7 +26,7 @@ describe('a directory as destination', () => {
 
   beforeAll(async () => {
     database = await freshDatabase();
-    const migrations = [CreateBatches1798228800015];
+    const migrations = [CreateBatches1798588800015];
     dataSource = new DataSource({
       type: 'postgres',
       url: database.url,

@@ -6,8 +6,6 @@ import { optionFields } from '#kafka/contracts/subscription-options.js';
 import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
-import { StoreOptionsAsJson1798243610001 } from '#modules/subscriptions/persistence/migrations/1798243610001-store-options-as-json.js';
-import { AddFlowControl1798244030000 } from '#modules/subscriptions/persistence/migrations/1798244030000-add-flow-control.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { uniqueName } from '../../support/client.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
@@ -97,19 +95,6 @@ describe('a filter that another request replaces just before the lock', () => {
   });
 });
 
-describe('the migration of the options', () => {
-  it('keeps their values, and completes the settings', async () => {
-    const before = await call('PUT', uniqueName('migrated'), { ...queue, raw: true });
-    await app.dataSource.transaction(async (manager) => {
-      const migration = new StoreOptionsAsJson1798243610001();
-      await migration.down(manager.queryRunner!);
-      await manager.query(`UPDATE subscriptions SET settings = settings - 'deadLetterTopic'`);
-      await migration.up(manager.queryRunner!);
-    });
-    expect(await call('GET', before.id)).toEqual(before);
-  });
-});
-
 describe.each([
   ['queue', {}],
   ['webhook', { url: 'https://93.184.216.34/hook' }],
@@ -150,15 +135,5 @@ describe.each([
     const json = definition(settings);
     const { status, body } = await app.client.call('PUT', '/v1/subscriptions/refused', { json });
     expect([status, JSON.stringify(body)]).toEqual([400, expect.stringContaining(reason)]);
-  });
-
-  it('are null after the migration of an older row', async () => {
-    const before = await call('PUT', uniqueName('migrated'), definition({}));
-    await app.dataSource.transaction(async ({ queryRunner }) => {
-      const migration = new AddFlowControl1798244030000();
-      await migration.down(queryRunner!);
-      await migration.up(queryRunner!);
-    });
-    expect(await call('GET', before.id)).toEqual(before);
   });
 });

@@ -19,7 +19,7 @@ import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.cont
 import * as contracts from '#kafka/contracts/webhooks.contracts.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import type { MessageContext } from '#kafka/transport/server/message-context.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
@@ -78,7 +78,7 @@ export class PlayedWebhooks {
         DatabaseModule.forModule({
           module: 'webhooks',
           entities: [],
-          migrations: [CreateTransport1798228800001],
+          migrations: [CreateTransport1798588800001],
         }),
         TransportModule.forModule({ module: 'webhooks' }),
       ],

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { CreateSubscriptions1798228800003 } from '#shared/subscriptions/persistence/migrations/1798228800003-create-subscriptions.js';
+import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
 
 import { Logger } from '@nestjs/common';
 import { DataSource } from 'typeorm';
@@ -19,15 +19,6 @@ import type {
 } from '#shared/delivery/core/checkpoint.js';
 import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
 import type { ChosenRecord } from '#shared/delivery/persistence/redrive.store.js';
-import { AddHealth1798243220000 } from '#shared/subscriptions/persistence/migrations/1798243220000-add-health.js';
-import { AddDecoding1798243540000 } from '#shared/subscriptions/persistence/migrations/1798243540000-add-decoding.js';
-import { AddOffsetHistory1798243820000 } from '#shared/subscriptions/persistence/migrations/1798243820000-add-offset-history.js';
-import { AddMixedOffsets1798244080000 } from '#shared/subscriptions/persistence/migrations/1798244080000-add-mixed-offsets.js';
-import { CountSkipped1798243780000 } from '#shared/subscriptions/persistence/migrations/1798243780000-count-skipped.js';
-import { NameAssessments1798243620003 } from '#shared/subscriptions/persistence/migrations/1798243620003-name-assessments.js';
-import { AddTallies1798244100000 } from '#shared/subscriptions/persistence/migrations/1798244100000-add-tallies.js';
-import { NameTopicsOfNewGaps1798244140001 } from '#shared/subscriptions/persistence/migrations/1798244140001-name-topics-of-new-gaps.js';
-import { AddUnshaped1798244160000 } from '#shared/subscriptions/persistence/migrations/1798244160000-add-unshaped.js';
 import { freshDatabase } from '../../../support/fresh-database.js';
 
 /** Kafka's id of the topic's present incarnation. */
@@ -46,19 +37,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
   const schema = {
     module: 'deliveries',
     entities: [],
-    migrations: [
-      ...deliveryMigrations,
-      CreateSubscriptions1798228800003,
-      AddHealth1798243220000,
-      AddDecoding1798243540000,
-      NameAssessments1798243620003,
-      CountSkipped1798243780000,
-      AddOffsetHistory1798243820000,
-      AddMixedOffsets1798244080000,
-      AddTallies1798244100000,
-      NameTopicsOfNewGaps1798244140001,
-      AddUnshaped1798244160000,
-    ],
+    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003],
   };
   await migrateSchema(database.url, schema);
   const dataSource = await new DataSource(

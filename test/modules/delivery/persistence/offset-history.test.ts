@@ -12,8 +12,6 @@ import {
   type LaneStatusRow,
 } from '#shared/delivery/status/lane-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
-import { AddOffsetHistory1798243820000 } from '#shared/subscriptions/persistence/migrations/1798243820000-add-offset-history.js';
-import { AddMixedOffsets1798244080000 } from '#shared/subscriptions/persistence/migrations/1798244080000-add-mixed-offsets.js';
 import { KEPT_RANGES } from '#shared/subscriptions/persistence/offset-history.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import {
@@ -163,19 +161,5 @@ describe('the outcome of a passed event', () => {
     await reach(9_000, { writes });
     await removeDead();
     expect(await states(1, 2, 3, 4)).toBe('passed passed delivered dead-letter-removed');
-  });
-
-  it('is unknown if an earlier version has finished the event', async () => {
-    const { uid, reach, seek, states } = await subscribe();
-    await reach(3, { writes: [retry(uid, 2)] });
-    const migration = new AddOffsetHistory1798243820000();
-    await schema.dataSource.transaction(async ({ queryRunner }) => {
-      await migration.down(queryRunner!);
-      await migration.up(queryRunner!);
-      await new AddMixedOffsets1798244080000().up(queryRunner!);
-    });
-    await reach(4, { ends: [end(uid, 2, true)] });
-    await seek(4, 5);
-    expect(await states(1, 2, 3, 4)).toBe('passed delivered delivered skipped');
   });
 });

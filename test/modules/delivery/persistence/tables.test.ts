@@ -1,16 +1,10 @@
 import { Logger } from '@nestjs/common';
 import { DataSource } from 'typeorm';
-import { CreateSubscriptions1798228800003 } from '#shared/subscriptions/persistence/migrations/1798228800003-create-subscriptions.js';
+import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
 
 import { migrationOptions } from '#common/database/data-source-options.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
-import { orderKeyOf } from '#shared/delivery/core/order-key.js';
 import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
-import { CreateDelivery1798228800002 } from '#shared/delivery/persistence/migrations/1798228800002-create-delivery.js';
-import { OrderByTenant1798243240000 } from '#shared/delivery/persistence/migrations/1798243240000-order-by-tenant.js';
-import { AddHealth1798243220000 } from '#shared/subscriptions/persistence/migrations/1798243220000-add-health.js';
-import { AddDecoding1798243540000 } from '#shared/subscriptions/persistence/migrations/1798243540000-add-decoding.js';
-import { NameAssessments1798243620003 } from '#shared/subscriptions/persistence/migrations/1798243620003-name-assessments.js';
 import { createScratchDatabase, type ScratchDatabase } from '../../database/scratch-database.js';
 
 describe("delivery's tables", () => {
@@ -27,13 +21,7 @@ describe("delivery's tables", () => {
   const schemaOf = (module: string) => ({
     module,
     entities: [],
-    migrations: [
-      ...deliveryMigrations,
-      CreateSubscriptions1798228800003,
-      AddHealth1798243220000,
-      AddDecoding1798243540000,
-      NameAssessments1798243620003,
-    ],
+    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003],
   });
 
   const tablesOf = async (schema: string) => {
@@ -56,6 +44,7 @@ describe("delivery's tables", () => {
     'migrations',
     'new_dead_letters',
     'new_gaps',
+    'offset_history',
     'operations',
     'partition_floors',
     'pending_records',
@@ -65,31 +54,10 @@ describe("delivery's tables", () => {
     'results',
     'seeks',
     'stalls',
+    'tallies',
     'tenant_fences',
     'undecodable',
   ];
-
-  it('get the tenant into the order keys of former rows', async () => {
-    const migrations = [CreateDelivery1798228800002];
-    await migrateSchema(database.url, { ...schemaOf('one'), migrations });
-    const headers = JSON.stringify([
-      ['a\0name', ''],
-      ['ce_tenant', Buffer.from('ä').toString('base64')],
-    ]);
-    await database.query(
-      `INSERT INTO one.pending_records (subscription_uid, topic, topic_id, partition, "offset",
-         state, order_key, attempts, record_headers)
-       SELECT gen_random_uuid(), 't', 'i', 0, at, state, '42', 0, headers::json
-       FROM (VALUES (0, 'dead', '${headers}'), (1, 'dead', '[]'), (2, 'parked', NULL))
-         AS given (at, state, headers)`,
-    );
-    const all = [...migrations, OrderByTenant1798243240000];
-    await migrateSchema(database.url, { ...schemaOf('one'), migrations: all });
-    const rows = await database.query('SELECT * FROM one.pending_records ORDER BY "offset"');
-    expect(rows.map((row) => (row['order_key'] as Buffer).toString('latin1'))).toEqual(
-      ['ä', undefined, ''].map((tenant) => orderKeyOf(Buffer.from('42'), tenant)),
-    );
-  });
 
   it('are in the schema of each module that delivers, and can be removed from one', async () => {
     await migrateSchema(database.url, schemaOf('one'));

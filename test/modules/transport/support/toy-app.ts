@@ -16,7 +16,7 @@ import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
 import type { ModuleTransport } from '#kafka/transport/module-transport.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
 import {
@@ -51,7 +51,7 @@ const toyModule = (name: ModuleName): DynamicModule => {
       DatabaseModule.forModule({
         module: name,
         entities: [],
-        migrations: [CreateTransport1798228800001, CreateToyTables1780000000002],
+        migrations: [CreateTransport1798588800001, CreateToyTables1780000000002],
       }),
       TransportModule.forModule({ module: name, sendsRequests: name === beta }),
     ],
