@@ -179,9 +179,9 @@ export async function startPlatform(
         ? new StartRefused(`${error.message} ${lacking}`)
         : error;
     });
-    const { poolSizes, restores } = await unlessAborted(bound, stopping);
+    const { poolSizes, restores, moved } = await unlessAborted(bound, stopping);
     await completeRestore(dataDir, url, log);
-    const kafka = { ...settings.kafka, restores };
+    const kafka = { ...settings.kafka, restores, moved };
     return {
       settings: { ...settings, kafka },
       overrides: {

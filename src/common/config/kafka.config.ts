@@ -15,6 +15,19 @@ export interface KafkaRestore {
   readonly shift: number;
 }
 
+/** A partition that `millrace migrate` has copied from another Kafka, with its offsets (ADR 250). */
+export interface MovedPartition {
+  /** The topic's id in this Kafka. */
+  readonly topicId: string;
+  /** The id that the client goes on showing. */
+  readonly formerId: string;
+  readonly partition: number;
+  /** The former Kafka's leader epochs, oldest first, up to that of the move. Not empty. */
+  readonly formerEpochs: readonly { readonly leaderEpoch: number; readonly endOffset: number }[];
+  /** This Kafka's own leader epoch when the copy was complete. */
+  readonly copiedIn: number;
+}
+
 /** How to reach Kafka. */
 export interface KafkaSettings extends SignInSettings {
   readonly brokers: readonly string[];
@@ -26,6 +39,8 @@ export interface KafkaSettings extends SignInSettings {
   readonly declaredRestore?: string;
   /** Oldest first. The platform reads them from Kafka. */
   readonly restores?: readonly KafkaRestore[];
+  /** The platform reads them from Kafka. */
+  readonly moved?: readonly MovedPartition[];
 }
 
 /** The embedded broker's second listener, for clients in other containers. They must log in. */
@@ -134,10 +149,11 @@ export function requestedKafka(env: Environment): RequestedKafka {
 export const kafkaConfig = registerAs(
   'kafka',
   (env: Environment = process.env, overrides: Partial<KafkaSettings> = {}): KafkaSettings => {
-    const { brokers, ssl, tlsFiles, sasl, prefix, restores } = {
+    const { brokers, ssl, tlsFiles, sasl, prefix, restores, moved } = {
       ...requestedKafka(env),
       ...overrides,
     };
-    return { brokers: required('KAFKA_BROKERS', brokers), ssl, tlsFiles, sasl, prefix, restores };
+    const addresses = required('KAFKA_BROKERS', brokers);
+    return { brokers: addresses, ssl, tlsFiles, sasl, prefix, restores, moved };
   },
 );

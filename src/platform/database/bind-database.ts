@@ -1,5 +1,5 @@
 import { escapeIdentifier } from 'pg';
-import type { KafkaRestore } from '#common/config/kafka.config.js';
+import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
 import type { Settings } from '#common/config/settings.js';
 import { ForeignSchema, NO_PRIVILEGE } from '#common/database/migrate-schema.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
@@ -33,6 +33,7 @@ export interface Binding {
   /** The size of each module's pool. */
   readonly poolSizes: Readonly<Record<string, number>>;
   readonly restores: readonly KafkaRestore[];
+  readonly moved: readonly MovedPartition[];
 }
 
 /** Object ids repeat on other servers. A host may withhold the server's own id. */
@@ -161,7 +162,7 @@ export async function bindDatabase(
     if (keys !== undefined) new OwnKeys(settings.keys).requireCurrent((await topic.read()).keys);
     if (abandoning.length > 0)
       log.warn(`The former rows of ${abandoning.join(', ')} are abandoned.`);
-    return { poolSizes, restores };
+    return { poolSizes, restores, moved: known.moved };
   } finally {
     await topic.close();
   }

@@ -52,7 +52,7 @@ export class InstallationTopic {
     private readonly stopping: AbortSignal,
     onChange?: () => void,
   ) {
-    this.kafka = new KafkaEventLog({ ...options, readsUncommitted: true, restores: [] });
+    this.kafka = new KafkaEventLog({ ...options, readsUncommitted: true, restores: [], moved: [] });
     this.names = new TopicNames(options.prefix);
     const topic = this.names.installation();
     this.records = new InstallationLog(this.kafka, new InternalTopics(this.kafka.admin), topic, {

@@ -29,10 +29,12 @@ export class KafkaCheck {
     const { kafka } = this.settings;
     // A process without a schema has no mark that shows the age of the copy. Another one declares.
     const name = schemasAmong(this.settings).length > 0 ? kafka.declaredRestore : undefined;
-    const own = this.stored.filter((mark) => mark.topicId === topicId);
+    let known = await records.read();
+    // A move has copied the marks. Once `mark` has stored the new id, the former Kafka is refused.
+    const formerId = known.moved.find((each) => each.topicId === topicId)?.formerId;
+    const own = this.stored.filter((mark) => [topicId, formerId].includes(mark.topicId));
     const lostIn = (facts: InstallationFacts) =>
       own.filter((mark) => canRepeat && isLost(mark, facts));
-    let known = await records.read();
     if (lostIn(known).length > 0) known = await records.readFromLeader();
     const isDeclared = canRepeat && name !== undefined && !known.restoreNames.includes(name);
     // Without any mark, nothing shows the age of the copy. Only the operator may rewind that far.

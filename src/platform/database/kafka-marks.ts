@@ -67,6 +67,6 @@ export function requireAbandoned(
   const code = createHash('sha256').update(topicId).digest('hex').slice(0, 12);
   if (abandoned === code || abandoned === 'always') return;
   throw new KafkaRefused(
-    `The database of ${modules.join(', ')} last ran with another Kafka or prefix than ${brokers.join(',')} (prefix "${prefix}"). Events that wait there would never be delivered. Check KAFKA_BROKERS, MILLRACE_KAFKA_PREFIX and MILLRACE_DATA_DIR. If you have restored Kafka, declare that with MILLRACE_KAFKA_RESTORED. If you are moving, or that Kafka is lost, MILLRACE_ABANDON_KAFKA=${code} gives up its events.`,
+    `The database of ${modules.join(', ')} last ran with another Kafka or prefix than ${brokers.join(',')} (prefix "${prefix}"). Events that wait there would never be delivered. Check KAFKA_BROKERS, MILLRACE_KAFKA_PREFIX and MILLRACE_DATA_DIR. If you have restored Kafka, declare that with MILLRACE_KAFKA_RESTORED. To leave the embedded broker with its events, use "millrace migrate". If that Kafka is lost, MILLRACE_ABANDON_KAFKA=${code} gives up its events.`,
   );
 }

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 
 import type { Cluster } from '../cluster/cluster.js';
-import { EpochShifts } from '../cluster/epoch-shifts.js';
+import { LogHistory } from '../cluster/log-history.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
 import { LogUnavailable } from '../log.errors.js';
 import { epochEnd } from './kafka-admin.js';
@@ -22,8 +22,10 @@ function askBeyondLeader(followersError: number) {
     }),
   });
   const partitions = [{ partition: 0, leader: 1, leaderEpoch: 5, isr: [1, 2] }];
-  const directory = { refresh: async () => ({ partitions }) } as unknown as TopicDirectory;
-  const cluster = { connection, epochs: () => new EpochShifts([], '', 0) } as unknown as Cluster;
+  const directory = {
+    refresh: async () => ({ id: 'id', partitions }),
+  } as unknown as TopicDirectory;
+  const cluster = { connection, history: new LogHistory() } as unknown as Cluster;
   return epochEnd(cluster, directory, { topic: 't', partition: 0 }, 6);
 }
 

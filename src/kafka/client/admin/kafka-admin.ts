@@ -72,7 +72,7 @@ export const epochEnd = async (
   const located = description?.partitions.find((one) => one.partition === partition);
   if (description === undefined || located === undefined)
     throw new LogTopicGone(`${topic}/${partition} does not exist.`);
-  const epochs = cluster.epochs(description.id, partition);
+  const epochs = cluster.history.epochs(description.id, partition);
   const send = async (broker: number, epoch: number, current = NONE) => {
     const [asked, currentLeaderEpoch] = [epochs.toKafka(epoch), epochs.toKafka(current)];
     const topics = [{ topic, partitions: [{ partition, leaderEpoch: asked, currentLeaderEpoch }] }];
@@ -91,7 +91,7 @@ export const epochEnd = async (
       );
     }
     if (found.endOffset === NONE) return undefined;
-    return { leaderEpoch: epochs.fromKafka(found.leaderEpoch), endOffset: found.endOffset };
+    return epochs.endFromKafka(asked, found);
   };
   const ended = await ask(leaderEpoch);
   if (ended !== undefined || located.leaderEpoch <= 0 || leaderEpoch <= located.leaderEpoch)

@@ -3,7 +3,6 @@ import { apiVersionsV3, metadataV12, type API } from '@platformatic/kafka';
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
-import type { KafkaRestore } from '#common/config/kafka.config.js';
 import type { TopicDescription } from '../event-log.js';
 import { LogForbidden, LogRequestInvalid, LogUnavailable } from '../log.errors.js';
 import {
@@ -17,7 +16,7 @@ import {
   type ClusterOptions,
   type Credentials,
 } from '../network/connection-options.js';
-import { EpochShifts } from './epoch-shifts.js';
+import { LogHistory } from './log-history.js';
 
 const DEFAULT_PORT = 9092;
 
@@ -46,15 +45,15 @@ const describable: ReadonlySet<number> = new Set([ErrorCode.NONE, ErrorCode.LEAD
 const describe = (
   topic: metadataV12.MetadataResponseTopic,
   name: string,
-  cluster: Cluster,
+  history: LogHistory,
 ): TopicDescription => ({
   name,
-  id: topic.topicId,
+  id: history.idFromKafka(topic.topicId),
   partitions: topic.partitions
     .map((partition) => ({
       partition: partition.partitionIndex,
       leader: partition.leaderId,
-      leaderEpoch: cluster
+      leaderEpoch: history
         .epochs(topic.topicId, partition.partitionIndex)
         .fromKafka(partition.leaderEpoch),
       replicas: partition.replicaNodes,
@@ -69,7 +68,7 @@ const describe = (
  */
 const topicsOfMetadata = (
   answer: metadataV12.MetadataResponse,
-  cluster: Cluster,
+  history: LogHistory,
 ): ReadonlyMap<string, TopicDescription> => {
   const topics = new Map<string, TopicDescription>();
   for (const topic of answer.topics) {
@@ -80,7 +79,7 @@ const topicsOfMetadata = (
       throw new LogUnavailable(`Kafka cannot describe topic ${name}: ${errorName(errorCode)}.`);
     }
     // A topic without partitions is still being created.
-    if (topic.partitions.length > 0) topics.set(name, describe(topic, name, cluster));
+    if (topic.partitions.length > 0) topics.set(name, describe(topic, name, history));
   }
   return topics;
 };
@@ -117,20 +116,15 @@ export class Cluster {
   private activeChanges = 0;
   private closed = false;
   readonly isolation: Isolation;
-  readonly restores: readonly KafkaRestore[];
+  readonly history: LogHistory;
 
   constructor(options: ClusterOptions) {
     this.isolation =
       options.readsUncommitted === true ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED;
-    this.restores = options.restores ?? [];
+    this.history = new LogHistory(options.restores, options.moved);
     this.credentials = credentialsOf(options);
     this.seeds = options.brokers.map(parseAddress);
     this.reachedAt = options.reachedAt ?? ((advertised) => advertised);
-  }
-
-  /** Translates a partition's leader epochs for requests and from responses. */
-  epochs(topicId: string, partition: number): EpochShifts {
-    return new EpochShifts(this.restores, topicId, partition);
   }
 
   /** @throws LogUnavailable if the broker is unknown */
@@ -204,7 +198,7 @@ export class Cluster {
     const wanted = names === null ? null : [...names];
     const answer = await this.ask(metadataV12.api, [wanted, false, false], timeoutMs);
     for (const { nodeId, host, port } of answer.brokers) this.learn(nodeId, { host, port });
-    return topicsOfMetadata(answer, this);
+    return topicsOfMetadata(answer, this.history);
   }
 
   /** The highest version of Fetch that the broker supports. Asks each broker once. */

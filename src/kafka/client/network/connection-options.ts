@@ -1,7 +1,7 @@
 import type { ConnectionOptions } from 'node:tls';
 
 import type { SignInSettings } from '#common/config/kafka-sign-in.js';
-import type { KafkaRestore } from '#common/config/kafka.config.js';
+import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
 import { Sasl } from './sasl.js';
 import { TlsFiles } from './tls-files.js';
 
@@ -16,6 +16,8 @@ export interface ClusterOptions extends SignInSettings {
   readonly brokers: readonly string[];
   /** See `EpochShifts`. Default: none. */
   readonly restores?: readonly KafkaRestore[];
+  /** See `LogHistory`. Default: none. */
+  readonly moved?: readonly MovedPartition[];
   /** Also reads records of open and aborted transactions. */
   readonly readsUncommitted?: boolean;
   /** Replaces the address that a broker advertises; for tunnels and tests. */

@@ -154,31 +154,41 @@ export class Fetcher {
     const connection = typeof by === 'string' ? this.cluster.connection(broker, by) : by;
     return connection.send(
       [fetchApi, byId ? FETCH_BY_ID : FETCH_BY_NAME],
-      fetchRequest(this.withKafkaEpochs(request), this.cluster.isolation),
+      fetchRequest(this.toKafka(request), this.cluster.isolation),
       Math.min(request.maxWaitMs + RESPONSE_TIMEOUT_MS, LONGEST_TIMEOUT_MS),
     );
   }
 
-  private withKafkaEpochs(request: FetchRequest): FetchRequest {
-    if (this.cluster.restores.length === 0) return request;
-    const parts = request.parts.map((part) => ({
+  private toKafka(request: FetchRequest): FetchRequest {
+    const { history } = this.cluster;
+    if (history.isEmpty) return request;
+    const translate = (part: FetchPart): FetchPart => ({
       ...part,
-      leaderEpoch: this.cluster.epochs(part.topicId, part.partition).toKafka(part.leaderEpoch),
-    }));
-    return { ...request, parts };
+      topicId: history.idToKafka(part.topicId),
+      leaderEpoch: history.epochs(part.topicId, part.partition).toKafka(part.leaderEpoch),
+    });
+    const { parts, session } = request;
+    return {
+      ...request,
+      parts: parts.map(translate),
+      session: session && { ...session, forgotten: session.forgotten.map(translate) },
+    };
   }
 
   private resultsOf(
     answer: Decoded<typeof fetchApi.response>,
     byId: boolean,
   ): readonly FetchResult[] {
-    const results = fetchResults(answer, this.cluster.isolation);
-    if (this.cluster.restores.length === 0) return results;
+    const { history, isolation } = this.cluster;
+    const results = fetchResults(answer, isolation);
+    if (history.isEmpty) return results;
     for (const { topic, partition, records } of results) {
       const topicId = byId ? topic : this.directory.peek(topic)?.id;
-      if (topicId !== undefined) this.cluster.epochs(topicId, partition).shiftBatches(records);
+      if (topicId !== undefined) history.epochs(topicId, partition).shiftBatches(records);
     }
-    return results;
+    return byId
+      ? results.map((one) => ({ ...one, topic: history.idFromKafka(one.topic) }))
+      : results;
   }
 
   private leaderIn(topic: TopicDescription | undefined, address: PartitionAddress): Leader {

@@ -1,5 +1,5 @@
 import { sleep } from '#common/async/wait.js';
-import type { ClusterEpochs, KafkaRestore } from '#common/config/kafka.config.js';
+import type { ClusterEpochs, KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
 import { newUid } from '#common/entities/ids.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
@@ -16,6 +16,7 @@ const ROLL_CALL = 'roll-call';
 const PROCESS = 'process.';
 const MARK = 'mark.';
 const RESTORE = 'restore.';
+const MOVED = 'moved.';
 const PROBE = 'probe';
 
 /** A process has this long to answer a roll call. Kafka waits as long for a member of a group. */
@@ -37,6 +38,13 @@ const restoreSchema = s.object({
   shift: s.integer(),
   follows: s.integer('The shift of the restore before it, or 0.'),
   name: s.optional(s.string()),
+});
+const movedSchema = s.object({
+  topicId: s.string(),
+  formerId: s.string(),
+  partition: s.integer(),
+  formerEpochs: s.array(s.object({ leaderEpoch: s.integer(), endOffset: s.integer() })),
+  copiedIn: s.integer(),
 });
 const homeSchema = s.object({ place: s.string(), database: s.string(), left: texts });
 const processSchema = s.object({ host: s.string(), pid: s.integer(), modules: texts, keys: texts });
@@ -72,6 +80,8 @@ export interface InstallationFacts {
   readonly restores: readonly KafkaRestore[];
   /** The names under which the operator has declared restores. */
   readonly restoreNames: readonly string[];
+  /** The partitions that came from another Kafka. */
+  readonly moved: readonly MovedPartition[];
 }
 
 /** Facts to replace; null removes one. */
@@ -84,6 +94,7 @@ export interface InstallationChange {
   readonly marks?: ReadonlyMap<string, ClusterEpochs>;
   /** One to add. */
   readonly restore?: RestoreRecord;
+  readonly moved?: readonly MovedPartition[];
 }
 
 type Entry = readonly [name: string, content: unknown];
@@ -101,6 +112,8 @@ function entriesOf(change: InstallationChange): readonly Entry[] {
   if (soleKey !== undefined) entries.push([SOLE_KEY, soleKey]);
   if (tokenSalt !== undefined) entries.push([TOKEN_SALT, tokenSalt]);
   if (restore !== undefined) entries.push([RESTORE + newUid(), restore]);
+  for (const each of change.moved ?? [])
+    entries.push([`${MOVED}${each.formerId}.${each.partition}`, each]);
   return [...entries, ...prefixed(PROCESS, processes), ...prefixed(MARK, marks)];
 }
 
@@ -111,6 +124,7 @@ function schemaOf(name: string): s.Schema {
   if (name === ROLL_CALL || name === PROBE) return signalSchema;
   if (name.startsWith(MARK)) return epochsSchema;
   if (name.startsWith(RESTORE)) return restoreSchema;
+  if (name.startsWith(MOVED)) return movedSchema;
   return name.startsWith(PROCESS) ? processSchema : homeSchema;
 }
 
@@ -250,19 +264,21 @@ export class InstallationLog {
     return { keys, soleKey, tokenSalt, homes, processes, ...this.history() };
   }
 
-  private history(): Pick<InstallationFacts, 'marks' | 'restores' | 'restoreNames'> {
+  private history(): Pick<InstallationFacts, 'marks' | 'restores' | 'restoreNames' | 'moved'> {
     const marks = new Map<string, { offset: number; epochs: ClusterEpochs }>();
     const restores: KafkaRestore[] = [];
     const restoreNames: string[] = [];
+    const moved: MovedPartition[] = [];
     // Each restore has a key of its own, so they come in the order of their offsets.
     for (const [key, { offset, content }] of this.records) {
       if (key.startsWith(MARK))
         marks.set(key.slice(MARK.length), { offset, epochs: content as ClusterEpochs });
+      if (key.startsWith(MOVED)) moved.push(content as MovedPartition);
       if (!key.startsWith(RESTORE)) continue;
       const { follows, name, ...restore } = content as RestoreRecord;
       if (follows >= (restores.at(-1)?.shift ?? 0)) restores.push(restore);
       if (name !== undefined) restoreNames.push(name);
     }
-    return { marks, restores, restoreNames };
+    return { marks, restores, restoreNames, moved };
   }
 }
