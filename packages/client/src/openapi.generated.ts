@@ -2615,7 +2615,7 @@ export interface components {
         TenantLimitsBody: {
             /** @description The most webhook subscriptions that the tenant can have. null: no limit. */
             endpoints?: number | null;
-            /** @description How many of the tenant's events each process of `ingest` accepts. null: no limit. */
+            /** @description How many of the tenant's events all processes together accept. null: no limit. */
             eventsPerSecond?: number | null;
         };
         TenantBody: {
@@ -3819,7 +3819,7 @@ export interface components {
             limits: {
                 /** @description The most webhook subscriptions that the tenant can have. null: no limit. */
                 endpoints: number | null;
-                /** @description How many of the tenant's events each process of `ingest` accepts. null: no limit. */
+                /** @description How many of the tenant's events all processes together accept. null: no limit. */
                 eventsPerSecond: number | null;
             };
             /** Format: date-time */
@@ -3880,7 +3880,7 @@ export interface components {
             limits: {
                 /** @description The most webhook subscriptions that the tenant can have. null: no limit. */
                 endpoints: number | null;
-                /** @description How many of the tenant's events each process of `ingest` accepts. null: no limit. */
+                /** @description How many of the tenant's events all processes together accept. null: no limit. */
                 eventsPerSecond: number | null;
             };
             /** Format: date-time */

@@ -176,3 +176,19 @@ export const takeRate = defineRequest({
   timeoutMs: 12_000,
   concurrency: 128,
 });
+
+/** How the processes of `ingest` share each tenant's `eventsPerSecond`. Nobody replies. */
+export const noteRateUses = defineRequest({
+  name: 'ingest.rate.note.v1',
+  owner: 'ingest',
+  access: 'internal',
+  description: 'Notes how many events of limited tenants a process has admitted.',
+  schema: s.closed({
+    processId: s.string(),
+    uses: s.array(s.object({ tenant: s.string(), events: s.integer({ minimum: 1 }) })),
+  }),
+  replySchema: s.object({}),
+  broadcast: true,
+  // A process that was cut off must not charge all the missed time at once.
+  timeoutMs: 3_000,
+});

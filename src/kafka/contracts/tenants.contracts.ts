@@ -14,7 +14,7 @@ export const tenantLimitsSchema = s.object({
   ),
   eventsPerSecond: s.nullable(
     s.integer({ minimum: 1, maximum: 1_000_000 }),
-    "How many of the tenant's events each process of `ingest` accepts. null: no limit.",
+    "How many of the tenant's events all processes together accept. null: no limit.",
   ),
 });
 export type TenantLimits = s.Infer<typeof tenantLimitsSchema>;

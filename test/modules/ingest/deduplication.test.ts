@@ -407,6 +407,27 @@ describe('a batch with partial=true', () => {
 });
 
 describe('without Postgres', () => {
+  it("one process charges a tenant's rate with the events of another", async () => {
+    const { name } = await createTopic(0);
+    const [uid, limits] = [newUid(), { endpoints: null, eventsPerSecond: 1 }];
+    for (const each of [app, other])
+      each.apply(tenantsState, uid, { uid, id: uid, status: 'active', limits });
+    const send = (via: IngestApp, length: number) => {
+      const events = Array.from({ length }, () => ({ ...eventOf('a'), tenant: uid }));
+      return via.publish(name, JSON.stringify(events), { type: BATCH });
+    };
+    await proxy.goAway('refuses');
+    try {
+      expect(await send(app, 1_000)).toMatchObject({ status: 202 });
+      await eventually(
+        () => send(other, 1),
+        ({ headers }) => Number(headers.get('retry-after')) > 500,
+      );
+    } finally {
+      await proxy.comeBack('refuses');
+    }
+  });
+
   it('only deduplicated events get 503, and none of them is stored', async () => {
     const [plain, once] = [await createTopic(0), await createTopic(3_600)];
     const unavailable = { status: 503, body: { code: 'DATABASE.UNAVAILABLE' } };

@@ -56,7 +56,7 @@ export function addTenants(program: Command, session: () => Session): void {
     .option('--name <name>', 'for people')
     .option('--metadata <json>', 'your own notes, as texts by name; replaces them all', jsonObject)
     .option('--endpoints <n>', 'the most webhook subscriptions, or none for no limit', limit(0))
-    .option('--events-per-second <n>', 'in each process, or none for no limit', limit(1))
+    .option('--events-per-second <n>', 'over all topics, or none for no limit', limit(1))
     .action((id, options) => set(session(), id, options));
   tenants
     .command('show <id>')

@@ -10,6 +10,7 @@ import { TopicListener } from '../follow/topic-listener.js';
 import { transportIdOf } from '../tokens.js';
 import type { TransportCore } from '../transport-core.js';
 import { sharesTopic } from '../wire/topic-names.js';
+import { headerNames } from '../wire/headers.js';
 import { toConsumedRecord, type ConsumedRecord, type Handling } from './consumed-record.js';
 import type { EventProcessor, EventRoute } from './event-processor.js';
 import { GroupConsumer } from './group-consumer.js';
@@ -70,16 +71,21 @@ export class ModuleServer extends Server<never, never> {
       throw new Error(`${module}: the handler of ${String(pattern)} has no contract`);
     }
     const topic = core.names.of(contract);
-    if (this.broadcasts.has(topic) || this.consumed.some(({ name }) => name === contract.name)) {
+    if (
+      this.broadcasts.has(contract.name) ||
+      this.consumed.some(({ name }) => name === contract.name)
+    ) {
       throw new Error(`${module} has two handlers of ${contract.name}. Remove one.`);
     }
     super.addHandler(pattern, handler, isEventHandler, extras);
     core.metrics.addHandler(module, contract.name, contract.kind);
     if (contract.kind === 'request' && contract.broadcast) {
       const listener = new TopicListener(core, topic, 'broadcasts', (record) => {
+        const header = record.headers.find(({ name }) => name === headerNames.contract);
+        if (header?.value.toString() !== contract.name) return;
         void this.parts.requests.process({ contract, handler }, toConsumedRecord(record));
       });
-      this.broadcasts.set(topic, listener);
+      this.broadcasts.set(contract.name, listener);
     } else if (contract.kind === 'request' && sharesTopic(contract)) {
       this.shared.add({ contract, handler });
     } else this.routes.set(topic, { contract, handler });

@@ -15,9 +15,10 @@ export const sharesTopic = (contract: Contract): boolean =>
 export class TopicNames {
   constructor(private readonly prefix: string) {}
 
-  /** Topic of a contract. State topics contain `state.`. */
+  /** Topic of a contract. State topics contain `state.`. All broadcasts share one topic. */
   of(contract: Contract): string {
     if (sharesTopic(contract)) return this.requests(contract.owner);
+    if (contract.kind === 'request' && contract.broadcast) return `${this.prefix}broadcasts`;
     return `${this.prefix}${contract.kind === 'state' ? 'state.' : ''}${contract.name}`;
   }
 
@@ -77,7 +78,7 @@ export class TopicNames {
     const closed = [publishEvents, scheduleEvents];
     const modules = moduleNames.filter((module) => closed.every(({ owner }) => owner !== module));
     return [
-      ...[...modules, 'state', 'attempts'].map((name) => this.prefix + name),
+      ...[...modules, 'state', 'attempts', 'broadcasts'].map((name) => this.prefix + name),
       this.installation(),
       this.callerReplies,
       ...closed.flatMap((command) => [

@@ -2,7 +2,7 @@ import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
-import { storeEvents, takeRate } from '#kafka/contracts/ingest.contracts.js';
+import { noteRateUses, storeEvents, takeRate } from '#kafka/contracts/ingest.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
@@ -10,7 +10,7 @@ import { payloadsIn } from '#shared/publishing/attached-events.js';
 import { LimitTenantRates } from '../use-cases/limit-tenant-rates.js';
 import { StoreEntries } from '../use-cases/store-entries.js';
 
-/** The requests with which other modules publish. */
+/** The requests with which other modules publish, and processes share the tenants' rates. */
 @Controller()
 export class StoreHandlers {
   constructor(
@@ -48,5 +48,13 @@ export class StoreHandlers {
       return { admitted, error: refusal && toErrorOnWire(refusal) };
     });
     return { grants };
+  }
+
+  @HandlesRequest(noteRateUses)
+  async note(
+    @Payload() note: RequestOf<typeof noteRateUses>,
+  ): Promise<ReplyOf<typeof noteRateUses>> {
+    this.rates.chargeUsesOf(note);
+    return {};
   }
 }
