@@ -278,7 +278,7 @@ export interface PartitionGroupListener {
  */
 export interface PartitionGroup {
   /** Replaces the topics whose partitions the group assigns. A change starts a rebalance. */
-  subscribe(topics: readonly string[]): void;
+  subscribe(topics: readonly string[], together?: TopicLists): void;
   /**
    * When this member sent the last request that confirmed its membership, as `performance.now()`.
    * Heartbeats continue during a rebalance. Undefined if it is not a member.
@@ -298,14 +298,17 @@ export interface PartitionGroup {
   leave(): Promise<void>;
 }
 
+/** Lists of topic names. */
+export type TopicLists = readonly (readonly string[])[];
+
 /** How to join a group. */
 export interface JoinGroupOptions {
   readonly groupId: string;
   readonly listener: PartitionGroupListener;
   /** Default: none. Without topics this process does not join. */
   readonly topics?: readonly string[];
-  /** Whether one member gets all partitions of a topic. All members must agree. Default: false. */
-  readonly wholeTopics?: boolean;
+  /** One member gets all partitions of the topics in each list, if any member asks for it. */
+  readonly together?: TopicLists;
   /** Kafka removes a member that sends no heartbeat for this time. Default: 10 s. */
   readonly sessionTimeoutMs?: number;
   /** How long a rebalance waits for its members. Default: 60 s. */

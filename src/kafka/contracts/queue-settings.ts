@@ -3,6 +3,9 @@ import * as s from '#common/json/schema.js';
 import { TOPIC_NAME } from './catalog.contracts.js';
 import { flowFields } from './flow-settings.js';
 
+/** The default of `maxOutstanding`. */
+export const DEFAULT_OUTSTANDING = 20_000;
+
 /** `key`: only one message of each key is out at a time, in the order of the topic. */
 export const queueOrderings = ['none', 'key'] as const;
 export type QueueOrdering = (typeof queueOrderings)[number];
@@ -70,7 +73,7 @@ export const queueFields = {
       description:
         'Messages that are leased or returned. Beyond it, workers get only those that become due.',
     }),
-    20_000,
+    DEFAULT_OUTSTANDING,
   ),
   maxPerSecond: s.defaulted(
     s.nullable(

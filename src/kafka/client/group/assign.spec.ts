@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { assign, assignWholeTopics, type AssignedMember, type PartitionCounts } from './assign.js';
+import { assign, type AssignedMember, type PartitionCounts } from './assign.js';
 import { keyOf, partitionSet, without } from './partition-set.js';
 
 const TOPICS = ['a', 'b', 'c', 'd'];
@@ -95,7 +95,7 @@ describe('assigning partitions', () => {
     );
   });
 
-  it('is stable after a few rounds with any subscriptions, and no single move improves the balance', () => {
+  it('is stable after a few rounds with any subscriptions, and spreads each topic evenly', () => {
     fc.assert(
       fc.property(group, ({ existing, members }) => {
         const after = settled(members, existing, 4);
@@ -103,25 +103,29 @@ describe('assigning partitions', () => {
         const expected = allPartitions(existing).filter(({ topic }) => wanted.has(topic));
         expect(heldBy(after)).toEqual(expected.map(keyOf).sort());
         expect(holdingsOf(afterRound(after, existing))).toEqual(holdingsOf(after));
-        for (const donor of after) {
-          for (const receiver of after) {
-            if (donor.owned.length - receiver.owned.length < 2) continue;
-            expect(donor.owned.some(({ topic }) => receiver.topics.includes(topic))).toBe(false);
-          }
+        for (const topic of wanted) {
+          const sizes = after
+            .filter(({ topics }) => topics.includes(topic))
+            .map(({ owned }) => owned.filter((one) => one.topic === topic).length);
+          expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThanOrEqual(1);
         }
       }),
     );
   });
 
-  it('moves no more partitions than the balance needs', () => {
+  it('moves no more partitions of a topic than its balance needs', () => {
     fc.assert(
       fc.property(group, ({ existing, members }) => {
-        const same = members.map((member) => ({ ...member, topics: TOPICS }));
+        const same = members.map(({ memberId, owned }) => ({
+          memberId,
+          topics: ['a'],
+          owned: owned.filter(({ topic }) => topic === 'a'),
+        }));
         const given = assign(same, existing);
         const taken = same.flatMap(({ memberId, owned }) =>
           without(partitionSet(owned), partitionSet(given.get(memberId))),
         );
-        const total = allPartitions(existing).length;
+        const total = existing.get('a')!;
         const larger = total % same.length;
         const leastTaken = same
           .map(({ owned }) => owned.length)
@@ -176,12 +180,28 @@ describe('assigning partitions', () => {
 });
 
 describe('assigning whole topics', () => {
+  it('gathers overlapping lists at one member while any member asks for it', () => {
+    const existing = new Map(TOPICS.map((topic) => [topic, 2]));
+    let members: readonly AssignedMember[] = [...'xy'].map((memberId) => ({
+      memberId,
+      topics: TOPICS,
+      owned: [],
+    }));
+    const topicsWith = (...together: string[][]) => {
+      members = settled([members[0]!, { ...members[1]!, together }], existing, 2);
+      return holdingsOf(members).map((keys) => keys.map(([topic]) => topic).join(''));
+    };
+    expect(topicsWith()).toEqual(['abcd', 'abcd']);
+    expect(topicsWith(['_gone', 'a', 'c'], ['b', 'c']).sort()).toEqual(['aabbccd', 'd']);
+    expect(topicsWith()).toEqual(['abcd', 'abcd']);
+  });
+
   it('never splits a topic, takes no partition from its owner, and soon assigns all', () => {
     fc.assert(
       fc.property(group, ({ existing, members: first }) => {
-        let members = first;
+        let members = first.map((each) => ({ ...each, together: TOPICS.map((one) => [one]) }));
         for (let round = 0; round < 5; round += 1) {
-          const given = assignWholeTopics(members, existing);
+          const given = assign(members, existing);
           for (const [id, partitions] of given) {
             const others = members
               .filter(({ memberId }) => memberId !== id)

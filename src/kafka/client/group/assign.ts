@@ -38,26 +38,51 @@ const holdersOf = (
   return holders;
 };
 
-const leastLoaded = (shares: readonly Share[], topic: string): Share | undefined =>
-  shares.reduce<Share | undefined>((best, next) => {
-    if (best === undefined) return next;
-    const difference = next.size - best.size || next.count(topic) - best.count(topic);
-    return difference < 0 ? next : best;
-  }, undefined);
+const byLoad = (shares: readonly Share[], topic: string): readonly Share[] =>
+  shares.toSorted((one, other) => one.count(topic) - other.count(topic) || one.size - other.size);
 
-/** Moves one partition to a share that has at least two fewer, if possible. */
+/** Moves a partition of a topic to a share that has at least two fewer of it, if there is one. */
+const spreadOne = (shares: readonly Share[], topic: string): boolean => {
+  const sorted = byLoad(shares, topic);
+  const [receiver, donor] = [sorted[0]!, sorted.at(-1)!];
+  if (donor.count(topic) - receiver.count(topic) < 2) return false;
+  donor.passTo(receiver, topic);
+  return true;
+};
+
+/**
+ * Passes partitions that nobody owns yet from share to share, until one of at most `size` gains.
+ * @param others the shares that were not tried yet
+ */
+const passFresh = (donor: Share, others: Set<Share>, size: number): boolean => {
+  others.delete(donor);
+  for (const next of others) {
+    const topic = donor.surplusFor(next, 'fresh');
+    if (topic === undefined || (next.size > size && !passFresh(next, others, size))) continue;
+    donor.passTo(next, topic);
+    return true;
+  }
+  return false;
+};
+
+/** Moves one partition to a share that has at least two fewer, without a hand-over if possible. */
 const moveOne = (shares: readonly Share[]): boolean => {
-  const bySize = [...shares].sort((one, other) => one.size - other.size);
-  for (const donor of bySize.toReversed()) {
+  const bySize = shares.toSorted((one, other) => one.size - other.size);
+  const donors = bySize.filter(({ size }) => size - bySize[0]!.size >= 2).toReversed();
+  if (donors.some((donor) => passFresh(donor, new Set(bySize), donor.size - 2))) return true;
+  for (const donor of donors) {
     for (const receiver of bySize) {
       if (donor.size - receiver.size < 2) break;
-      if (donor.passTo(receiver)) return true;
+      const topic = donor.surplusFor(receiver, 'held');
+      if (topic === undefined) continue;
+      donor.passTo(receiver, topic);
+      return true;
     }
   }
   return false;
 };
 
-/** Balances the shares, and moves no more partitions than necessary. */
+/** Balances each topic, and then the totals. Other partitions stay with their owners. */
 const balancedShares = (
   members: readonly AssignedMember[],
   partitions: readonly TopicPartition[],
@@ -81,22 +106,14 @@ const balancedShares = (
   const choices = ({ topic }: TopicPartition): number => eligible.get(topic)?.length ?? 0;
   // Partitions with few candidates go first, and the others restore the balance.
   for (const partition of free.sort((one, other) => choices(one) - choices(other))) {
-    leastLoaded(eligible.get(partition.topic) ?? [], partition.topic)?.add(partition, false);
+    byLoad(eligible.get(partition.topic) ?? [], partition.topic)[0]?.add(partition, false);
   }
+  for (const [topic, able] of eligible) while (spreadOne(able, topic));
   while (moveOne(shares));
   return shares;
 };
 
-/**
- * Assigns all partitions of the subscribed topics. If all members subscribe to the same topics,
- * their numbers of partitions differ by at most one. Only as many partitions move as the balance
- * needs.
- *
- * Cooperative (KIP-429): a partition that must move is assigned to nobody in this round. Its owner
- * notices that it is missing, gives it up and rejoins, and the next round assigns it.
- * @returns partitions by member id
- */
-export const assign = (
+const assignSingly = (
   members: readonly AssignedMember[],
   counts: PartitionCounts,
 ): ReadonlyMap<string, readonly TopicPartition[]> => {
@@ -111,20 +128,46 @@ export const assign = (
   );
 };
 
-/** Like `assign`, but one member gets all partitions of a topic. It balances the number of topics. */
-export const assignWholeTopics: typeof assign = (members, counts) => {
-  // Partition 0 stands for its topic.
-  const assigned = assign(
-    members.map((member) => ({
-      ...member,
-      owned: member.owned.map(({ topic }) => ({ topic, partition: 0 })),
+/** Merges overlapping lists. @returns for each listed topic, all that share its owner, sorted */
+const bundlesOf = (lists: readonly (readonly string[])[]): Map<string, readonly string[]> => {
+  const bundles = new Map<string, readonly string[]>();
+  for (const list of lists) {
+    const merged = [...new Set(list.flatMap((topic) => bundles.get(topic) ?? topic))].sort();
+    for (const topic of merged) bundles.set(topic, merged);
+  }
+  return bundles;
+};
+
+/**
+ * Assigns all partitions of the subscribed topics. Topics that any member wants `together` go to
+ * one member, and count as one partition. The subscribers of any other topic get equal numbers of
+ * its partitions, give or take one. With equal subscriptions, that also holds for the totals.
+ *
+ * Cooperative (KIP-429): a partition that must move is assigned to nobody in this round. Its owner
+ * notices that it is missing, gives it up and rejoins, and the next round assigns it.
+ * @returns partitions by member id
+ */
+export const assign: typeof assignSingly = (members, counts) => {
+  const bundles = bundlesOf(members.flatMap(({ together = [] }) => together));
+  // Partition 0 of its first topic stands for a bundle.
+  const nameOf = (topic: string): string => bundles.get(topic)?.[0] ?? topic;
+  const assigned = assignSingly(
+    members.map(({ memberId, topics, owned }) => ({
+      memberId,
+      topics: topics.map(nameOf),
+      owned: owned.map((one) =>
+        bundles.has(one.topic) ? { topic: nameOf(one.topic), partition: 0 } : one,
+      ),
     })),
-    new Map([...counts].map(([topic, count]) => [topic, Math.min(count, 1)])),
+    new Map([...counts].map(([topic, count]) => [nameOf(topic), bundles.has(topic) ? 1 : count])),
   );
   return new Map(
-    [...assigned].map(([memberId, firsts]) => [
-      memberId,
-      firsts.flatMap(({ topic }) => partitionsOf(topic, counts)),
-    ]),
+    members.map(({ memberId, topics }) => {
+      const unpack = (one: TopicPartition) =>
+        bundles
+          .get(one.topic)
+          ?.flatMap((topic) => (topics.includes(topic) ? partitionsOf(topic, counts) : [])) ?? one;
+      return [memberId, assigned.get(memberId)!.flatMap(unpack)];
+    }),
   );
 };

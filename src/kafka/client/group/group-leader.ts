@@ -1,7 +1,7 @@
 import { sleep, untilNextTick } from '#common/async/wait.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { LogError } from '../log.errors.js';
-import { assign, assignWholeTopics, type PartitionCounts } from './assign.js';
+import { assign, type PartitionCounts } from './assign.js';
 import type { MemberAssignment, MemberMetadata } from './coordinator-client.js';
 import { decodeSubscription, encodeAssignment } from './member-metadata.js';
 
@@ -18,7 +18,6 @@ export class GroupLeader {
     private readonly cluster: Pick<Cluster, 'topics'>,
     private readonly onOutdated: () => void,
     private readonly checkEveryMs: number,
-    private readonly wholeTopics = false,
   ) {}
 
   /** Returns the assignments of all members. @throws LogUnavailable */
@@ -30,8 +29,7 @@ export class GroupLeader {
     const topics = [...new Set(subscribed.flatMap((member) => member.topics))];
     const counts = await this.count(topics);
     this.assigned = { topics, counts };
-    const assignor = this.wholeTopics ? assignWholeTopics : assign;
-    return [...assignor(subscribed, counts)].map(([memberId, partitions]) => ({
+    return [...assign(subscribed, counts)].map(([memberId, partitions]) => ({
       memberId,
       assignment: encodeAssignment(partitions),
     }));

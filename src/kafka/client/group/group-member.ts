@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import { sleep, unlessAborted } from '#common/async/wait.js';
 import { WakeUp } from '#common/async/wake-up.js';
 import type { Cluster } from '../cluster/cluster.js';
@@ -6,6 +8,7 @@ import type {
   JoinGroupOptions,
   OffsetToCommit,
   PartitionGroup,
+  TopicLists,
   TopicPartition,
 } from '../event-log.js';
 import { LogError, LogMembershipLost, LogUnavailable } from '../log.errors.js';
@@ -40,6 +43,7 @@ export class GroupMember implements PartitionGroup {
   readonly sessionTimeoutMs: number;
   error?: LogError;
   private topics: readonly string[];
+  private together: TopicLists;
   private readonly state: MemberState;
   private readonly heartbeats: Heartbeats;
   private readonly handOver: HandOver;
@@ -53,7 +57,7 @@ export class GroupMember implements PartitionGroup {
   private isJoining = false;
 
   constructor(
-    { groupId, listener, topics = [], wholeTopics }: JoinGroupOptions,
+    { groupId, listener, topics = [], together = [] }: JoinGroupOptions,
     times: GroupTimes,
     private readonly requests: GroupRequests,
     cluster: Pick<Cluster, 'topics'>,
@@ -61,7 +65,8 @@ export class GroupMember implements PartitionGroup {
     const { sessionTimeoutMs, rebalanceTimeoutMs, heartbeatEveryMs, checkEveryMs } = times;
     this.sessionTimeoutMs = sessionTimeoutMs;
     this.topics = distinct(topics);
-    this.leader = new GroupLeader(cluster, () => this.rejoin.wake(), checkEveryMs, wholeTopics);
+    this.together = together;
+    this.leader = new GroupLeader(cluster, () => this.rejoin.wake(), checkEveryMs);
     this.state = new MemberState(sessionTimeoutMs, () =>
       this.lose(
         new LogUnavailable(`Kafka did not respond within the session timeout of group ${groupId}.`),
@@ -83,12 +88,11 @@ export class GroupMember implements PartitionGroup {
     return this.state.lastHeartbeatAt;
   }
 
-  subscribe(topics: readonly string[]): void {
+  subscribe(topics: readonly string[], together: TopicLists = []): void {
     const next = distinct(topics);
-    if (next.length === this.topics.length && next.every((name, i) => name === this.topics[i])) {
-      return;
-    }
+    if (isDeepStrictEqual([next, together], [this.topics, this.together])) return;
     this.topics = next;
+    this.together = together;
     this.rejoin.wake();
   }
 
@@ -140,7 +144,8 @@ export class GroupMember implements PartitionGroup {
     for (;;) {
       this.leaving.signal.throwIfAborted();
       const { memberId: formerId, owned } = this.state;
-      const metadata = encodeSubscription({ topics: this.topics, owned: [...owned.values()] });
+      const { topics, together } = this;
+      const metadata = encodeSubscription({ topics, together, owned: [...owned.values()] });
       const sentAt = performance.now();
       const joined = await this.unlessLeaving(this.requests.join(formerId, metadata));
       const { status, memberId, generation, members } = joined;

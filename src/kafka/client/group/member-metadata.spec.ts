@@ -20,7 +20,7 @@ describe('the metadata of a group’s members', () => {
   it('is the same after encoding and decoding', () => {
     fc.assert(
       fc.property(fc.array(topicName), partitions, (topics, owned) => {
-        const subscription = { topics, owned };
+        const subscription = { topics, owned, together: [['a', ...topics], ['b']] };
         expect(decodeSubscription(encodeSubscription(subscription))).toEqual(subscription);
         expect(decodeAssignment(encodeAssignment(owned))).toEqual(owned);
       }),

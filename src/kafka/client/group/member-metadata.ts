@@ -6,7 +6,7 @@ import {
   consumerAssignment,
   consumerSubscription,
 } from '@millrace/kafka-protocol/messages/consumer-protocol.js';
-import type { TopicPartition } from '../event-log.js';
+import type { TopicLists, TopicPartition } from '../event-log.js';
 import { LogUnavailable } from '../log.errors.js';
 
 /** The name of our assignor. Kafka rejects members with another one. */
@@ -15,6 +15,8 @@ export const ASSIGNOR = 'millrace-cooperative';
 /** The information for the group's leader when a member joins. */
 export interface MemberSubscription {
   readonly topics: readonly string[];
+  /** See `JoinGroupOptions`. The user data has a line for each list. */
+  readonly together?: TopicLists | undefined;
   /** The partitions that the member has not given up. */
   readonly owned: readonly TopicPartition[];
 }
@@ -34,8 +36,14 @@ const partitionsOf = (topics: Topics): TopicPartition[] =>
   topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
 
 /** Encodes a ConsumerProtocolSubscription, version 1. */
-export const encodeSubscription = ({ topics, owned }: MemberSubscription): Buffer => {
-  const value = { version: ENCODING.version, topics, ownedPartitions: topicsOf(owned) };
+export const encodeSubscription = ({
+  topics,
+  together = [],
+  owned,
+}: MemberSubscription): Buffer => {
+  const lines = together.map((list) => list.join(' ')).join('\n');
+  const userData = lines === '' ? null : Buffer.from(lines);
+  const value = { version: ENCODING.version, topics, userData, ownedPartitions: topicsOf(owned) };
   return Buffer.concat(encode(consumerSubscription, value, ENCODING));
 };
 
@@ -45,7 +53,9 @@ export const decodeSubscription = (bytes: Buffer | null): MemberSubscription => 
     const given = bytes ?? Buffer.alloc(0);
     const version = Math.min(given.readInt16BE(), ENCODING.version);
     const read = decode(consumerSubscription, given, { ...ENCODING, version });
-    return { topics: read.topics, owned: partitionsOf(read.ownedPartitions) };
+    const lines = read.userData?.toString().split('\n');
+    const together = lines?.map((line) => line.split(' '));
+    return { topics: read.topics, together, owned: partitionsOf(read.ownedPartitions) };
   } catch {
     return { topics: [], owned: [] };
   }

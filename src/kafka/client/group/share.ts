@@ -36,28 +36,21 @@ export class Share {
   }
 
   /**
-   * Moves one partition to another member that subscribes to its topic. Prefers partitions that the
-   * member does not own yet, and topics with the largest difference between the two shares.
-   * @returns false if there is no such partition
+   * A topic of which another member can take a partition, so that the topic stays evenly spread.
+   * @param kind whether to look among the partitions that this member owns already, or the others
    */
-  passTo(other: Share): boolean {
-    const candidates = [...this.topics].filter(
-      ([topic, share]) => other.mayHave(topic) && countOf(share) > 0,
-    );
-    const free = candidates.filter(([, { fresh }]) => fresh.length > 0);
-    const surplus = ([topic, share]: [string, TopicShare]): number =>
-      countOf(share) - other.count(topic);
-    const [first, ...rest] = free.length > 0 ? free : candidates;
-    if (first === undefined) return false;
-    const [topic, share] = rest.reduce(
-      (best, next) => (surplus(next) > surplus(best) ? next : best),
-      first,
-    );
-    const partition = share.fresh.pop() ?? share.held.pop();
-    if (partition === undefined) return false;
+  surplusFor(other: Share, kind: keyof TopicShare): string | undefined {
+    for (const [topic, share] of this.topics)
+      if (share[kind].length > 0 && other.mayHave(topic) && countOf(share) > other.count(topic))
+        return topic;
+    return undefined;
+  }
+
+  /** Moves one of its partitions of a topic. Prefers one that the member does not own yet. */
+  passTo(other: Share, topic: string): void {
+    const { fresh, held } = this.topics.get(topic)!;
     this.size -= 1;
-    other.add({ topic, partition }, false);
-    return true;
+    other.add({ topic, partition: (fresh.pop() ?? held.pop())! }, false);
   }
 
   partitions(): readonly TopicPartition[] {

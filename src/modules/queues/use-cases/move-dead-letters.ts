@@ -42,7 +42,7 @@ interface Move extends Route {
   readonly task: PeriodicTask;
 }
 
-/** Runs a mover for each queue with a `deadLetterTopic`. It works while this process owns the queue. */
+/** Runs a mover for each queue with a `deadLetterTopic`. It serves this process's partitions. */
 @Injectable()
 export class MoveDeadLetters implements OnApplicationBootstrap {
   private readonly logger = new Logger(MoveDeadLetters.name);
@@ -111,6 +111,7 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
     const windowSeconds = MAX_DEDUPLICATION_SECONDS;
     return {
       store: this.store,
+      partitions: () => this.delivery.find(uid)?.assigned ?? [],
       save: async () => (await this.delivery.find(uid)?.save()) ?? false,
       eventOf: async (read, { attempts }) =>
         movedEvent(await this.movable(uid, route, read), id, attempts),

@@ -23,6 +23,7 @@ import {
 import { defaultLaneLimits, type LaneLimits } from '../core/lane-options.js';
 import type { WindowLimits } from '../core/read-window.js';
 import { acquirePartitions, type AcquireServices } from './acquire-partitions.js';
+import { Assignment, topicsTogether } from './assignment.js';
 import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
 import { partitionCounts } from './partition-counts.js';
@@ -93,8 +94,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly subscribers = new Map<string, Subscriber>();
   private readonly topics = new Map<string, TopicSubscribers>();
   private readonly owners = new Map<string, PartitionOwner>();
-  /** Partitions assigned to this process, whether it owns them or still has to acquire them. */
-  private readonly assigned = new Set<string>();
+  private readonly assigned = new Assignment();
   private readonly checkpointer: Checkpointer;
   private readonly services: SubscriberServices;
   private group: PartitionGroup | undefined;
@@ -127,6 +127,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       records: new RecordLoader(store, eventLog),
       log,
       partitionCount: partitionCounts(eventLog, options.clock, log),
+      assignedOf: (topic) => this.assigned.of(topic),
       maxPending: this.limits.maxPending,
       saves: () => this.checkpointer.healthy && this.storeResponds,
       save: () => this.checkpointer.save(),
@@ -163,22 +164,18 @@ export class DeliveryEngine implements PartitionGroupListener {
     return this.subscribers.values();
   }
 
-  /** Whether the group has assigned a partition to this process. Its acquisition may be under way. */
-  isAssigned(partition: PartitionName): boolean {
-    return this.assigned.has(nameOf(partition)) && this.isMember();
+  /** Whether a partition of the topic is assigned to this process. It may not be acquired yet. */
+  isAssigned(topic: string): boolean {
+    return this.assigned.of(topic).length > 0 && this.isMember();
   }
 
   /** Starts the engine, which joins the group in the background. */
   start(): void {
-    const { subscriptions, eventLog, groupId, wholeTopics } = this.options;
+    const { subscriptions, eventLog, groupId } = this.options;
     this.stopListening = subscriptions.onChange((uid, state) => this.onChange(uid, state));
     for (const state of subscriptions.values()) this.onChange(state.uid, state);
-    this.group = eventLog.joinGroup({
-      groupId,
-      wholeTopics,
-      listener: this,
-      topics: this.topicNames(),
-    });
+    const [topics, together] = this.wanted();
+    this.group = eventLog.joinGroup({ groupId, listener: this, topics, together });
     for (const task of this.tasks) task.start();
   }
 
@@ -213,13 +210,13 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   onAssigned(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.assigned.add(nameOf(partition));
+    for (const partition of partitions) this.assigned.add(partition);
     void this.acquire(partitions);
   }
 
   async onRevoked(partitions: readonly TopicPartition[]): Promise<void> {
     const owners = partitions.flatMap((each) => this.owners.get(nameOf(each)) ?? []);
-    for (const partition of partitions) this.assigned.delete(nameOf(partition));
+    for (const partition of partitions) this.assigned.delete(partition);
     for (const owner of owners) owner.stopTaking();
     const deadline = this.options.clock.monotonicMs() + this.limits.handOverMs;
     while (owners.some(({ inFlight }) => inFlight > 0)) {
@@ -235,14 +232,16 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   onLost(partitions: readonly TopicPartition[]): void {
     for (const partition of partitions) {
-      this.assigned.delete(nameOf(partition));
+      this.assigned.delete(partition);
       const owner = this.owners.get(nameOf(partition));
       if (owner !== undefined) this.disown(owner);
     }
   }
 
-  private topicNames(): readonly string[] {
-    return [...this.topics].flatMap(([name, { size }]) => (size > 0 ? [name] : [])).sort();
+  private wanted(): Parameters<PartitionGroup['subscribe']> {
+    const topics = [...this.topics].flatMap(([name, { size }]) => (size > 0 ? [name] : [])).sort();
+    if (this.options.wholeTopics) return [topics, topics.map((topic) => [topic])];
+    return [topics, topicsTogether(this.subscribers.values())];
   }
 
   private onChange(uid: string, state: SubscriptionState | undefined): void {
@@ -254,7 +253,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       known.update(state);
       this.joinTopics(known);
     }
-    this.group?.subscribe(this.topicNames());
+    this.group?.subscribe(...this.wanted());
   }
 
   private addSubscriber(state: SubscriptionState): void {
@@ -300,9 +299,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     };
     let left = partitions;
     for (let failures = 0; ; failures += 1) {
-      left = left.filter(
-        (each) => this.assigned.has(nameOf(each)) && !this.owners.has(nameOf(each)),
-      );
+      left = left.filter((each) => this.assigned.has(each) && !this.owners.has(nameOf(each)));
       if (left.length === 0 || this.stopped) return;
       try {
         await acquirePartitions(services, left, (ownership) => this.own(ownership));
@@ -327,7 +324,7 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   private own(ownership: Ownership): void {
     const name = nameOf(ownership.name);
-    if (!this.assigned.has(name) || this.owners.has(name)) return;
+    if (!this.assigned.has(ownership.name) || this.owners.has(name)) return;
     const { eventLog, clock, log } = this.options;
     const owner = new PartitionOwner(ownership, {
       eventLog,

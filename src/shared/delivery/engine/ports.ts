@@ -1,15 +1,15 @@
 /** A delivery kind provides these interfaces to the engine. */
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { RecordHeader } from '#kafka/client/event-log.js';
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import type { ConcurrencySettings } from '#shared/subscriptions/domain/one-owner.js';
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { PendingRecord } from '../core/checkpoint.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 
 /** When a subscription's events are delivered. */
-export interface DeliveryPolicy extends FlowSettings {
+export interface DeliveryPolicy extends ConcurrencySettings {
   /** Whether events of one key are delivered one after the other. */
   readonly ordered: boolean;
   /** Attempts that start per second, over all processes; null: no limit. */
@@ -79,7 +79,11 @@ export interface DelayedRows {
     limit: number,
     skipped?: SkippedGroups,
   ): Promise<DueRows>;
-  count(subscriptionUid: string, now: number): Promise<DelayedCounts>;
+  count(
+    subscriptionUid: string,
+    now: number,
+    partitions: readonly number[],
+  ): Promise<DelayedCounts>;
 }
 
 /** The tenants and the order keys whose rows a search leaves out. */

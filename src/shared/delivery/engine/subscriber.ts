@@ -1,6 +1,7 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
 import { GroupLimits } from '../core/group-limits.js';
@@ -26,6 +27,8 @@ export interface SubscriberServices extends DecodingServices {
   readonly recorder?: AttemptRecorder | undefined;
   /** How many partitions a topic has; undefined: not known at present. */
   readonly partitionCount: (topic: string) => number | undefined;
+  /** See `Assignment.of`. */
+  readonly assignedOf: (topic: string) => readonly number[];
   readonly maxPending: number;
   /** The delivery kind adds its counters for metrics. */
   readonly countsOf?: (topic: string) => { superseded: number };
@@ -142,6 +145,11 @@ export abstract class Subscriber {
   /** Whether it has `perTenant`, `perKey` or `debounce`. */
   get hasFlowControl(): boolean {
     return this.groups.isOn || this.policy.debounce != null;
+  }
+
+  /** Whether its limits hold only if one process owns all partitions of its topics. */
+  get needsOneOwner(): boolean {
+    return oneOwnerSetting(this.policy, this.topics.size) !== undefined;
   }
 
   /** Whether the tenants of its events take turns. */

@@ -76,6 +76,7 @@ export class DeadLetterStore {
     subscriptionUid: string,
     limit: { readonly letters: number; readonly bytes: number },
     after: DeadLetterPosition,
+    partitions: readonly number[],
   ): Promise<readonly StoredDeadLetter[]> {
     const rows = await this.dataSource.query<DeadLetterRow[]>(
       `SELECT ${DEAD_COLUMNS}, e.topic_id, ${RECORD_COLUMNS} FROM (
@@ -84,10 +85,10 @@ export class DeadLetterStore {
              + octet_length(record_headers::text) AS bytes
            FROM pending_records
            WHERE subscription_uid = $1 AND state = 'dead' AND record_headers IS NOT NULL
-             AND (dead_at, id) > ($2::timestamptz, $3::bigint)
+             AND (dead_at, id) > ($2::timestamptz, $3::bigint) AND partition = ANY ($6::int[])
            ORDER BY dead_at, id LIMIT $4) AS page) AS e
        WHERE e.bytes_before < $5 ORDER BY e.dead_at, e.id`,
-      [subscriptionUid, after.deadAt, after.id, limit.letters, limit.bytes],
+      [subscriptionUid, after.deadAt, after.id, limit.letters, limit.bytes, partitions],
     );
     return rows.flatMap((row) => letterOf(row) ?? []);
   }

@@ -123,13 +123,18 @@ export class DelayedStore implements DelayedRows {
     return { records, nextDue: next?.due ?? null };
   }
 
-  async count(subscriptionUid: string, now: number): Promise<DelayedCounts> {
+  async count(
+    subscriptionUid: string,
+    now: number,
+    partitions: readonly number[],
+  ): Promise<DelayedCounts> {
     const [counts] = await this.dataSource.query<[DelayedCounts]>(
       `SELECT count(*) FILTER (WHERE due <= $2 AND NOT blocked)::int AS due,
          count(*) FILTER (WHERE due <= $2 AND blocked)::int AS blocked,
          count(*) FILTER (WHERE due > $2)::int AS "notDue"
-       FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed'`,
-      [subscriptionUid, new Date(now)],
+       FROM pending_records
+       WHERE subscription_uid = $1 AND state = 'delayed' AND partition = ANY ($3::int[])`,
+      [subscriptionUid, new Date(now), partitions],
     );
     return counts;
   }

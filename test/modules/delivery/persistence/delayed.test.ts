@@ -48,7 +48,7 @@ async function laneWith(count: number, floor = count) {
     retry(uid, offset, { ...untried, due: DUE - offset }),
   );
   await store.write([checkpoint(partition, ownerEpoch, { floor, lanes: [lane(uid)], writes })]);
-  const left = async (): Promise<number> => (await delayed.count(uid, DUE)).due;
+  const left = async (): Promise<number> => (await delayed.count(uid, DUE, [0])).due;
   return { uid, partition, ownerEpoch, left };
 }
 
@@ -93,7 +93,7 @@ describe('delayed rows', () => {
     });
     expect(await delayed.dueUntil(uid, [0], DUE - 9, 2)).toEqual({ records: [], nextDue: DUE - 4 });
     expect(await delayed.dueUntil(uid, [1], DUE, 2)).toEqual({ records: [], nextDue: null });
-    expect(await delayed.count(uid, DUE - 2)).toEqual({ due: 3, notDue: 2, blocked: 0 });
+    expect(await delayed.count(uid, DUE - 2, [0])).toEqual({ due: 3, notDue: 2, blocked: 0 });
   });
 
   it('of one key are found one at a time, by offset, once the key is freed', async () => {
@@ -117,7 +117,7 @@ describe('delayed rows', () => {
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     expect(await foundAfter({ writes: [rowAt(1)] })).toEqual([1]);
-    expect(await delayed.count(uid, DUE)).toEqual({ due: 1, notDue: 0, blocked: 3 });
+    expect(await delayed.count(uid, DUE, [0])).toEqual({ due: 1, notDue: 0, blocked: 3 });
     const position = { ...partition, topicId: TOPIC_ID, offset: 3 };
     expect(await delayed.find(uid, position)).toMatchObject({ offset: 3, keySlot: 7 });
     expect(await foundAfter({ writes: [retry(uid, 1, { orderKey })] })).toEqual([]);

@@ -152,11 +152,13 @@ export class DelayedMessages implements DelayKeeper {
     });
   }
 
-  /** Counts the rows. @throws an error of the store */
+  /** Counts the rows of the partitions in this process. @throws an error of the store */
   async count(): Promise<DelayedCounts> {
     if (this.earliest === Infinity && !this.isRecalling && !this.hasKeys && !this.skipped)
       return { due: 0, notDue: 0, blocked: 0 };
-    return this.services.delayedRows.count(this.queue.uid, this.now);
+    return this.services.delayedRows.count(this.queue.uid, this.now, [
+      ...this.queue.partitions.keys(),
+    ]);
   }
 
   private get hasKeys(): boolean {

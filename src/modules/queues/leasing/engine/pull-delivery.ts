@@ -37,7 +37,7 @@ export const pullLimits: DeliveryLimits = {
   },
 };
 
-/** Leases the events of subscriptions to workers, for the topics that this process owns. */
+/** Leases the events of subscriptions to workers, for the partitions that this process owns. */
 @Injectable()
 export class PullDelivery implements DeliveryMode {
   readonly wholeTopics = true;
@@ -81,12 +81,11 @@ export class PullDelivery implements DeliveryMode {
     this.engine = engine;
   }
 
-  /** The subscriber of a subscription; undefined: this process does not own its topic. */
+  /** The subscriber of a subscription; undefined: this process has none of its partitions. */
   find(subscriptionUid: string): PullSubscriber | undefined {
     const subscriber = this.engine?.subscriber(subscriptionUid);
     if (!(subscriber instanceof PullSubscriber)) return undefined;
-    const { topic } = subscriber.state;
-    return this.engine?.isAssigned({ topic, partition: 0 }) ? subscriber : undefined;
+    return this.engine?.isAssigned(subscriber.state.topic) ? subscriber : undefined;
   }
 
   /** See `DeliveryEngine.rowsRemoved`. */

@@ -83,7 +83,7 @@ const BURST_MS = 900;
 /** A queue is stalled if it holds messages back for this long, and hands out none meanwhile. */
 const STALLED_AFTER_MS = 3_000;
 
-/** A subscription whose events workers ask for. This process owns all its partitions, or none. */
+/** A subscription whose events workers ask for, in the partitions that this process owns. */
 export class PullSubscriber extends Subscriber {
   /** A stored event without a lease is due at once for the next owner. */
   readonly attemptTimeoutMs = 0;
@@ -145,9 +145,14 @@ export class PullSubscriber extends Subscriber {
     return this.services.saves();
   }
 
-  /** Whether it has the lanes of all partitions. Otherwise some are still being acquired or moved. */
+  /** The partitions that the group has assigned to this process, ascending. */
+  get assigned(): readonly number[] {
+    return this.services.assignedOf(this.state.topic);
+  }
+
+  /** Whether it has the lanes of all assigned partitions. Otherwise some are being acquired. */
   get isComplete(): boolean {
-    return this.partitions.size >= (this.services.partitionCount(this.state.topic) ?? 1);
+    return this.assigned.every((partition) => this.partitions.has(partition));
   }
 
   override firstDue(event: DeliverableEvent): number | AttemptFault | null {
@@ -429,9 +434,9 @@ export class PullSubscriber extends Subscriber {
     return [...this.partitions.values()].some((leases) => leases.catchesUp);
   }
 
-  /** Whether a lane is missing whose leases count against the limits of tenants or keys. */
+  /** Whether a lane is missing whose leases count against a limit. */
   private get lacksLeases(): boolean {
-    return this.groups.isOn && this.share < 1;
+    return this.needsOneOwner ? this.share < 1 : this.groups.isOn && !this.isComplete;
   }
 
   private mayGive(mono: number): boolean {

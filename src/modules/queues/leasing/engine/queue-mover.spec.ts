@@ -28,6 +28,7 @@ class Run {
       },
       setMoveErrors: async () => undefined,
     },
+    partitions: () => [0],
     save: async () => this.saves,
     eventOf: async ({ event }) => event,
     publish: async ({ id }, key) => {

@@ -20,6 +20,8 @@ const LONGEST_PAUSE_MS = 60_000;
 /** The mover uses these to publish one queue's dead letters to its dead-letter topic. */
 export interface MoverPorts {
   readonly store: Pick<DeadLetterStore, 'listWithRecords' | 'removeMoved' | 'setMoveErrors'>;
+  /** The queue's partitions in this process. Other owners move the letters of the others. */
+  partitions(): readonly number[];
   /** Stores the queue's state. @returns false if that failed, or this process is not its owner */
   save(): Promise<boolean>;
   /** The event to publish. It rejects if the letter must stay. */
@@ -43,6 +45,7 @@ const holdsKey = (error: unknown): boolean => !isFinal(error) || problemOf(error
  */
 export class QueueMover {
   private hasNews = true;
+  private partitions: readonly number[] = [];
   /** The letters up to here have failed. */
   private after = FIRST_DEAD;
   /** The errors of failed letters that the later ones of their keys wait for. */
@@ -68,9 +71,11 @@ export class QueueMover {
    * @throws an error of the store; the next run goes on
    */
   async run(stopped: AbortSignal): Promise<void> {
-    const isRetry = this.ports.monotonicMs() >= this.retryAt;
+    // A new partition may have letters before those that have failed.
+    const isRetry = this.ports.monotonicMs() >= this.retryAt || this.isReassigned;
     if (!isRetry && !this.hasNews) return;
     if (isRetry) {
+      this.partitions = this.ports.partitions();
       this.after = FIRST_DEAD;
       this.held.clear();
       this.hasFailed = false;
@@ -90,13 +95,18 @@ export class QueueMover {
     }
   }
 
+  private get isReassigned(): boolean {
+    return !isDeepStrictEqual(this.partitions, this.ports.partitions());
+  }
+
   /** @returns whether it has reached the last letter */
   private async movePages(stopped: AbortSignal, isRetry: boolean): Promise<boolean> {
     for (;;) {
-      const letters = await this.ports.store.listWithRecords(this.uid, PAGE, this.after);
+      const { uid, after, partitions } = this;
+      const letters = await this.ports.store.listWithRecords(uid, PAGE, after, partitions);
       if (letters.length === 0) return true;
       // A checkpoint whose response was lost is written again, and would bring a removed row back.
-      if (!(await this.ports.save()) || stopped.aborted) return false;
+      if (!(await this.ports.save()) || stopped.aborted || this.isReassigned) return false;
       const moved = await this.record(letters, await this.publish(letters));
       if (isRetry && moved > 0) this.pauseMs = FIRST_PAUSE_MS;
       const { id, deadAt } = letters.at(-1)!.summary;

@@ -84,6 +84,7 @@ export class SubscriberSimulation {
       records: { load: (_, delivery) => this.load(delivery) } as RecordLoader,
       log: { log: ignore, warn: ignore },
       partitionCount: () => this.partitions,
+      assignedOf: () => [0],
       maxPending: 100,
       saves: () => true,
       save: () => Promise.resolve(true),

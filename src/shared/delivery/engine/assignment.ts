@@ -1,0 +1,37 @@
+import type { TopicLists, TopicPartition } from '#kafka/client/event-log.js';
+import type { Subscriber } from './subscriber.js';
+
+const NONE: readonly number[] = [];
+
+/** The partitions assigned to this process, whether it owns them or still has to acquire them. */
+export class Assignment {
+  private readonly topics = new Map<string, readonly number[]>();
+
+  /** Those of one topic, ascending. Each change makes a new array. */
+  of(topic: string): readonly number[] {
+    return this.topics.get(topic) ?? NONE;
+  }
+
+  has({ topic, partition }: TopicPartition): boolean {
+    return this.of(topic).includes(partition);
+  }
+
+  add({ topic, partition }: TopicPartition): void {
+    const all = [...new Set(this.of(topic)).add(partition)].sort((one, other) => one - other);
+    this.topics.set(topic, all);
+  }
+
+  delete({ topic, partition }: TopicPartition): void {
+    const left = this.of(topic).filter((each) => each !== partition);
+    if (left.length > 0) this.topics.set(topic, left);
+    else this.topics.delete(topic);
+  }
+}
+
+/** The topics that must have the same owner. Sorted and distinct, because a change rebalances. */
+export function topicsTogether(subscribers: Iterable<Subscriber>): TopicLists {
+  const lists = new Set<string>();
+  for (const { needsOneOwner, topics } of subscribers)
+    if (needsOneOwner) lists.add([...topics.keys()].sort().join(' '));
+  return [...lists].sort().map((list) => list.split(' '));
+}
