@@ -120,12 +120,12 @@ export const suites = {
   // `unit` runs again, because only this suite tries all cases of a property.
   all: ['unit', 'broker', 'split-rest', 'crash', 'long'],
   // The second run of `npm run test:all`. A file of these keeps about a third of a core busy.
-  waiting: ['modules', 'conformance'],
+  waiting: ['modules', 'log-move', 'conformance'],
   slow: ['slow', 'packaging', 'planted-bugs', 'together', 'split', 'start-up', 'broker-edges'],
   console: ['console'],
   // The passes of `npm run test:kafka`.
   guardedKafka: ['e2e'],
-  plainKafka: ['conformance', 'broker-edges'],
+  plainKafka: ['conformance', 'log-move', 'broker-edges'],
   kafkaLayouts: ['e2e-features', 'split'],
   kafkaClients: ['clients', 'sign-in'],
   embeddedClients: ['clients', 'generators', 'sqs-clients', 'three-nodes'],
@@ -168,7 +168,11 @@ export default {
       without(...BROKER_EDGES, '*.long'),
     ),
     project('broker-edges', [`packages/broker/test/conformance/{${BROKER_EDGES}}.test.ts`]),
-    project('modules', ['test/modules/**/*.test.ts'], { ...withServers, ...without(...START_UP) }),
+    project('modules', ['test/modules/**/*.test.ts'], {
+      ...withServers,
+      ...without('log-move', ...START_UP),
+    }),
+    project('log-move', ['test/modules/platform/log-move.test.ts'], withServers),
     project('start-up', [`test/{${START_UP}}.test.ts`], withServers),
     project('together', e2e(...IN_BOTH_LAYOUTS), withServers),
     project('split', e2e(...BETWEEN_MODULES), withProcessPerModule),

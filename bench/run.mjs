@@ -22,6 +22,7 @@ const benchmarks = {
   fate: './fate/run.mjs',
   wait: './fate/wait.mjs',
   scheduler: './scheduler/run.mjs',
+  migrate: './migrate/run.mjs',
   testing: './testing/run.mjs',
   metrics: './metrics/run.mjs',
   broker: './broker/run.mjs',

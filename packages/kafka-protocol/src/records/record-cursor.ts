@@ -17,6 +17,7 @@ export class RecordCursor {
   private count = 0;
   private timestampDelta = 0;
   private offsetDelta = -1;
+  private contentStart = 0;
   private keyEnd = 0;
   private valueLength = -1;
   private valueEnd = 0;
@@ -67,6 +68,11 @@ export class RecordCursor {
     return this.hasValue ? bytes.subarray(valueEnd - valueLength, valueEnd) : null;
   }
 
+  /** The encoded key, value and headers: the bytes that are the same in any batch. */
+  get content(): Buffer {
+    return this.bytes.subarray(this.contentStart, this.end);
+  }
+
   /** The encoded headers with their number, unchecked. */
   get headerBytes(): Buffer {
     return this.bytes.subarray(this.valueEnd, this.end);
@@ -96,6 +102,7 @@ export class RecordCursor {
       throw new CorruptRecords('offsets within a batch do not rise');
     }
     this.offsetDelta = offsetDelta;
+    this.contentStart = reader.position;
     this.keyLength = reader.skipNullableBytes();
     this.keyEnd = reader.position;
     this.valueLength = reader.skipNullableBytes();

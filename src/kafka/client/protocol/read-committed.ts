@@ -1,4 +1,8 @@
-import { isControl, isTransactional } from '@millrace/kafka-protocol/records/batch-header.js';
+import {
+  BATCH_HEADER_BYTES,
+  isControl,
+  isTransactional,
+} from '@millrace/kafka-protocol/records/batch-header.js';
 import type { BatchView } from '@millrace/kafka-protocol/records/batches.js';
 import { decodeRecords } from './decode-records.js';
 import type { FetchResult } from './fetch.js';
@@ -13,6 +17,17 @@ const isAbortMarker = (batch: BatchView): boolean => {
   const marker = decodeRecords(batch, nowhere).records[0];
   return marker?.key?.readInt16BE(2) === ABORT_MARKER;
 };
+
+/**
+ * The content of a record with which `millrace migrate` fills an unused offset (ADR 248): a key of
+ * 15 bytes, no value and no header.
+ */
+export const FILLER = Buffer.from('\x1emillrace.filler\x01\x00', 'latin1');
+/** After the first record's length, attributes, time and offset. */
+const FILLER_AT = BATCH_HEADER_BYTES + 4;
+
+const hasFillers = ({ bytes }: BatchView): boolean =>
+  FILLER.equals(bytes.subarray(FILLER_AT, FILLER_AT + FILLER.length));
 
 /** Selects the batches of one response that are visible under READ_COMMITTED. */
 export class CommittedBatches {
@@ -38,6 +53,7 @@ export class CommittedBatches {
       if (this.aborting.has(producerId) && isAbortMarker(batch)) this.aborting.delete(producerId);
       return false;
     }
-    return !isTransactional(header) || !this.aborting.has(producerId);
+    // Fillers are always aborted, but under READ_UNCOMMITTED the response does not say so.
+    return !isTransactional(header) || !(this.aborting.has(producerId) || hasFillers(batch));
   }
 }
