@@ -102,6 +102,7 @@ const SLOW = [
   'crash/abuse',
   'crash/shop',
   'crash/backup',
+  'crash/move-command',
 ].map((name) => `${name}.long`);
 const GROUPS = new URL('test/e2e/groups/', import.meta.url);
 /** The e2e files that a group imports, and runs on one installation. */

@@ -1,4 +1,4 @@
-/** The server's part of `millrace backup` and `millrace restore`. The package `millrace` contains this file. */
+/** The server's part of `millrace backup`, `restore` and `migrate`. The package `millrace` contains this file. */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { checkNodeVersion } from './node-version.mjs';

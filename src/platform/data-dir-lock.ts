@@ -104,7 +104,7 @@ export async function lockDataDir(dataDir: string): Promise<DataDirLock> {
     await close();
     await rm(draft, { force: true });
     throw new StartRefused(
-      `Another Millrace is running on the data directory ${dataDir}, or a backup of it. Let that end first, or give this one its own MILLRACE_DATA_DIR.`,
+      `Another Millrace is running on the data directory ${dataDir}, or a backup or move of it. Let that end first, or give this one its own MILLRACE_DATA_DIR.`,
     );
   }
   await rm(draft, { force: true });

@@ -38,6 +38,8 @@ export interface BrokerOptions {
   readonly dataDir: string;
   /** The broker does not wait for the disk. */
   readonly isDisposable?: boolean;
+  /** The broker neither expires nor compacts records. */
+  readonly keepsAll?: boolean;
   /** 0 selects a free port, which the broker keeps after a restart. */
   readonly port: number;
   readonly external?: ExternalListener;
@@ -112,6 +114,7 @@ function spawnBroker(
   if (external) args.push(...listenerArguments(external, !isFirst));
   if (reserve) args.push(`--reserve-bytes=${reserve.bytes}`);
   for (const prefix of reserve?.topicPrefixes ?? []) args.push(`--reserve-topic-prefix=${prefix}`);
+  if (options.keepsAll) args.push('--no-cleanup');
   if (isFirst) args.push('--ended-client', CLIENT_ID);
   return fork(
     options.program ?? builtProgram,

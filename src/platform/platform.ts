@@ -11,6 +11,7 @@ import { dataDirFailure, makeDataDir } from './data-dir.js';
 import { requireDirectoryFormat } from './data-format.js';
 import { EncryptionKeyRefused } from './database/own-keys.js';
 import { startEmbeddedBroker, type EmbeddedBroker } from './embedded-broker.js';
+import { refuseMovedData } from './migrate/move-files.js';
 import { startEmbeddedPostgres, type EmbeddedPostgres } from './postgres/embedded-postgres.js';
 import type { PlatformLog } from './supervised-process.js';
 
@@ -26,7 +27,7 @@ export interface Platform {
 }
 
 /** The resources to release. */
-interface Started {
+export interface Started {
   lock?: DataDirLock;
   postgres?: EmbeddedPostgres;
   broker?: EmbeddedBroker;
@@ -41,7 +42,7 @@ interface ServerStart {
 }
 
 /** Stops everything, even if one part fails. */
-async function stopAll(started: Started): Promise<void> {
+export async function stopAll(started: Started): Promise<void> {
   const outcomes = await Promise.allSettled([started.broker?.stop(), started.postgres?.stop()]);
   await started.lock?.release();
   const failed = outcomes.find((outcome) => outcome.status === 'rejected');
@@ -95,6 +96,7 @@ async function startServers(requested: RequestedSettings, started: Started, star
     await requireDirectoryFormat(dataDir);
     started.lock = await lockDataDir(dataDir);
   }
+  await refuseMovedData(dataDir, requested);
   const [database, brokers] = await Promise.allSettled([
     databaseOf(requested, started, start),
     brokersOf(requested, started, start),

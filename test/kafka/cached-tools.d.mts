@@ -30,7 +30,7 @@ export function nodeProgram(major: 20 | 24): Promise<string>;
 export function hasMicromamba(): Promise<boolean>;
 
 /** The folder of the programs of Postgres 18. */
-export function postgres18(): Promise<string>;
+export function postgres15(): Promise<string>;
 
 /** The path of pnpm. */
 export function pnpmProgram(): Promise<string>;

@@ -49,7 +49,7 @@ const PROVIDER_SDKS = [
   'discord-interactions@4.4.0',
   '@line/bot-sdk@11.0.0',
 ];
-const POSTGRES = 'postgresql=18.6';
+const POSTGRES = 'postgresql=15.18';
 const NODE = { 20: '20.20.2', 24: '24.24.0' };
 const caches = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
 
@@ -150,8 +150,8 @@ export async function nodeProgram(major) {
 /** The path of pnpm. */
 export const pnpmProgram = async () => join(await nativePackage('@pnpm/exe.', '12.30.1'), 'pnpm');
 
-/** The folder of the programs of Postgres 18. An older `pg_dump` refuses the embedded Postgres. */
-export async function postgres18() {
+/** The folder of the programs of Postgres 15, the oldest target of `millrace migrate`. */
+export async function postgres15() {
   const made = await once(POSTGRES.replace('=', '-'), async (folder) => {
     const prefix = `--prefix=${join(folder, 'env')}`;
     await run('micromamba', [

@@ -12,7 +12,7 @@ import { MAX_PARTITIONS } from './topics/topic-partitions.js';
 export const USAGE =
   'usage: millrace-broker --data-dir D [--port N] [--host H] [--advertised-host H] ' +
   '[--fsync never|interval|always] [--partitions N] [--no-auto-create] [--ended-client ID] ' +
-  '[--snapshots] ' +
+  '[--snapshots] [--no-cleanup] ' +
   '[--reserve-bytes N [--reserve-topic-prefix P]...] ' +
   '[--tls-cert FILE --tls-key FILE [--tls-client-ca FILE]] [--sasl-users FILE] ' +
   '[--external H:N --external-users FILE [--external-advertised H:N] [--external-retry]]\n' +
@@ -26,6 +26,7 @@ const OPTIONS = {
   fsync: { type: 'string', default: 'always' },
   partitions: { type: 'string', default: '1' },
   'no-auto-create': { type: 'boolean', default: false },
+  'no-cleanup': { type: 'boolean', default: false },
   'ended-client': { type: 'string' },
   snapshots: { type: 'boolean', default: false },
   'reserve-bytes': { type: 'string', default: '0' },
@@ -88,6 +89,8 @@ export function parseCommandLine(args: readonly string[]): CommandLine | 'help' 
     fsync: values.fsync as FsyncMode,
     defaultPartitions: wholeNumber('--partitions', values.partitions, 1, MAX_PARTITIONS),
     autoCreateTopics: !values['no-auto-create'],
+    // The longest delay of a timer: 24 days.
+    ...(values['no-cleanup'] && { cleanIntervalMs: 2 ** 31 - 1 }),
     endedClient: values['ended-client'],
     snapshots: values.snapshots,
     reserveBytes: wholeNumber(

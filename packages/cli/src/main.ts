@@ -1,6 +1,6 @@
 import { ExitCode } from './failure.js';
 import { run } from './run.js';
-import { findServer, type BackupCommands } from './server.js';
+import { findServer, type DataCommands } from './server.js';
 
 const SIGNALS = ['SIGINT', 'SIGTERM'];
 /** A Ctrl-C under npm causes two signals: one from the terminal, one from npm. */
@@ -21,8 +21,8 @@ async function serve(variables: Readonly<Record<string, string>>): Promise<void>
   await import(findServer('serve'));
 }
 
-const backups = async (): Promise<BackupCommands> =>
-  ((await import(findServer('backup'))) as { commands: BackupCommands }).commands;
+const backups = async (): Promise<DataCommands> =>
+  ((await import(findServer('backup'))) as { commands: DataCommands }).commands;
 
 const { stdin, stdout, stderr, env } = process;
 const code = await run(process.argv.slice(2), {

@@ -285,6 +285,7 @@ describe('millrace', () => {
     ['serve --data-dir=', 'must not be empty'],
     ['serve --url http://localhost:1', 'serve does not take --url'],
     ['backup file --url http://localhost:1', 'backup does not take --url'],
+    ['migrate --dry-run', 'Give --kafka, --database or both'],
     ['publish t {', 'not JSON'],
     ['publish t --id 1', 'names one event'],
     ['publish t --idempotency-key 1', '--idempotency-key names one event'],

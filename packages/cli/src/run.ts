@@ -14,6 +14,7 @@ import { addExport } from './commands/export.js';
 import { addJobs } from './commands/jobs.js';
 import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
+import { addMigrate } from './commands/migrate.js';
 import { addPublish } from './commands/publish.js';
 import { addScheduledEvents } from './commands/scheduled-events.js';
 import { addSchedules } from './commands/schedules.js';
@@ -88,6 +89,7 @@ export async function run(args: readonly string[], host: Host): Promise<number> 
   addDev(program, host);
   addServe(program, host);
   addBackup(program, host);
+  addMigrate(program, host);
   let session: Session | undefined;
   for (const add of commands)
     add(program, () => (session ??= new Session(host, program.opts<GlobalOptions>())));

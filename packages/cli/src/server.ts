@@ -24,7 +24,7 @@ export interface BackupOutcome {
   readonly warnings: readonly string[];
 }
 
-/** The export `commands` of the server's program `backup`. */
+/** The commands for archives. */
 export type BackupCommands = Record<
   'backUp' | 'restore' | 'check',
   (request: {
@@ -36,6 +36,25 @@ export type BackupCommands = Record<
     readonly onProgress: (progress: BackupProgress) => void;
   }) => Promise<BackupOutcome>
 >;
+
+/** The options of `millrace migrate`. */
+export interface MigrateOptions {
+  readonly kafka?: string;
+  readonly database?: string;
+  readonly dataDir?: string;
+  readonly dryRun?: boolean;
+}
+
+/** The export `commands` of the server's program `backup`. */
+export interface DataCommands extends BackupCommands {
+  migrate(
+    request: MigrateOptions & {
+      readonly signal: AbortSignal;
+      readonly log: Record<'log' | 'warn' | 'error', (line: string) => void>;
+      readonly onProgress: (progress: BackupProgress) => void;
+    },
+  ): Promise<{ readonly dataDir: string; readonly targets: Partial<Record<string, string>> }>;
+}
 
 /**
  * The URL of a program of the server. The package `millrace` finds its own. So does

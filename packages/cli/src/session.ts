@@ -4,7 +4,7 @@ import type { Readable, Writable } from 'node:stream';
 import { Failure } from './failure.js';
 import { Patience } from './patience.js';
 import { targetOf } from './secrets.js';
-import type { BackupCommands } from './server.js';
+import type { DataCommands } from './server.js';
 import { table } from './text.js';
 
 /** The surroundings of a command. */
@@ -19,8 +19,8 @@ export interface Host {
   readonly signal: AbortSignal;
   /** Starts the server in this process, with these variables added to the environment. */
   readonly serve: (variables: Readonly<Record<string, string>>) => Promise<void>;
-  /** Loads the server's code for backups. */
-  readonly backups: () => Promise<BackupCommands>;
+  /** Loads the server's code for backups and moves. */
+  readonly backups: () => Promise<DataCommands>;
 }
 
 /** The options of every command. */

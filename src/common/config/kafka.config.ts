@@ -79,6 +79,8 @@ function brokerAddress(value: string): string {
 const LISTEN = 'MILLRACE_KAFKA_LISTEN';
 const ADVERTISE = 'MILLRACE_KAFKA_ADVERTISE';
 const USERS_FILE = 'MILLRACE_KAFKA_USERS_FILE';
+/** Removes the second listener from an environment. */
+export const WITHOUT_LISTENER = { [LISTEN]: '', [ADVERTISE]: '', [USERS_FILE]: '' };
 const ALL_ADDRESSES = /^(?:0\.0\.0\.0|[0:]+)$/;
 
 function hostAndPort(name: string, value: string): { host: string; port: number } {

@@ -18,7 +18,8 @@ interface KeptSecret {
   readonly created: boolean;
 }
 
-async function readIfThere(path: string): Promise<string | undefined> {
+/** The trimmed text of a file; undefined: it does not exist. */
+export async function readIfThere(path: string): Promise<string | undefined> {
   try {
     return (await readFile(path, 'utf8')).trim();
   } catch (error) {

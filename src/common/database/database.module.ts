@@ -57,6 +57,9 @@ const repository = (entity: EntityClass, module: string): Provider => ({
  */
 @Module({})
 export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
+  /** The schemas of the loaded modules, by name. `millrace migrate` runs their migrations. */
+  static readonly schemas = new Map<string, ModuleSchema>();
+
   constructor(
     @Inject(OWN_DATA_SOURCE) private readonly dataSource: DataSource,
     @Inject(OWN_NAME) private readonly name: string,
@@ -65,6 +68,7 @@ export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
   ) {}
 
   static forModule(schema: ModuleSchema): DynamicModule {
+    DatabaseModule.schemas.set(schema.module, schema);
     const token = getDataSourceToken(schema.module);
     const shared: Provider[] = [
       {

@@ -8,6 +8,7 @@ import type { StorageSettings } from '#common/config/storage.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { lockDataDir } from '../data-dir-lock.js';
 import { DIRECTORY_FORMAT } from '../data-format.js';
+import { hasMoved } from '../migrate/move-files.js';
 import { RESTORED } from './after-restore.js';
 import { ArchiveFile, ArchiveStream } from './archive-file.js';
 import { writeArchive, type EntrySink } from './archive.js';
@@ -95,6 +96,9 @@ async function requireInstallation(dataDir: string): Promise<void> {
     throw new BackupFailed(
       `${dataDir} does not have both an embedded Postgres and an embedded broker: check --data-dir, or back up your own servers with their tools.`,
     );
+  // A timer would go on saving outdated data, and report success.
+  if (hasMoved(dataDir, 'kafka') || hasMoved(dataDir, 'postgres'))
+    throw new BackupFailed(`${dataDir} has moved: back up your own servers with their tools.`);
   const format = await readFile(join(dataDir, 'format'), 'utf8').catch(unlessMissing);
   if (format?.trim() !== DIRECTORY_FORMAT)
     throw new BackupFailed(`${dataDir} has a format that this Millrace cannot read.`);

@@ -1,4 +1,4 @@
-/** What `millrace backup` and `millrace restore` call. They read the settings as a start does. */
+/** What `millrace backup`, `restore` and `migrate` call. They read the settings as a start does. */
 import 'reflect-metadata';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -8,6 +8,7 @@ import { loadEnvFile } from '#common/config/env-file.js';
 import { storageConfig, type StorageSettings } from '#common/config/storage.config.js';
 import { errorCode } from '#common/errors/error-code.js';
 import { messageOf } from '#common/errors/message-of.js';
+import type { MigrateRequest } from '../migrate/migrate.js';
 import { RESTORE_WARNING } from './after-restore.js';
 import { backUp, type Backup, type Watch } from './back-up.js';
 import { BackupFailed } from './backup.errors.js';
@@ -34,7 +35,7 @@ export interface Outcome extends Backup, Partial<Inventory> {
   readonly warnings: readonly string[];
 }
 
-async function storageOf({ dataDir }: Request): Promise<StorageSettings> {
+async function storageOf({ dataDir }: Pick<Request, 'dataDir'>): Promise<StorageSettings> {
   await loadEnvFile();
   return storageConfig(process.env, dataDir === undefined ? {} : { dataDir: resolve(dataDir) });
 }
@@ -96,5 +97,12 @@ export const commands = {
 
   async check(request: Request): Promise<Outcome> {
     return { ...(await check(sourceOf(request), request)), warnings: [] };
+  },
+
+  async migrate(request: MigrateRequest & Pick<Request, 'dataDir'>) {
+    const { dataDir } = await storageOf(request);
+    // A backup needs neither the Kafka client nor the modules.
+    const { migrate } = await import('../migrate/migrate.js');
+    return { dataDir, targets: await migrate(dataDir, request, process.env) };
   },
 };

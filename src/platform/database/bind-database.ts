@@ -11,6 +11,7 @@ import type {
   SharedKeys,
 } from '#kafka/transport/installation/installation-log.js';
 import { isRestored, RESTORE_WARNING } from '../backup/after-restore.js';
+import { moveInto, requireOpen } from '../migrate/gates.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey } from './encryption-key.js';
 import { InstallationTopic } from './installation-topic.js';
@@ -49,7 +50,10 @@ async function serverIdOf(session: Session): Promise<string> {
 }
 
 /** The existing schemas of the process's modules. */
-async function schemasIn(session: Session, settings: Settings): Promise<readonly Schema[]> {
+export async function schemasIn(
+  session: Session,
+  settings: Pick<Settings, 'modules'>,
+): Promise<readonly Schema[]> {
   return session.query(
     `SELECT nspname AS module, concat_ws('/', $2::text, d.oid, n.oid) AS place, datname AS database,
        EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND relname = 'migrations')
@@ -74,10 +78,12 @@ async function isMigrated(session: Session, schema: Schema | undefined): Promise
 async function check(topic: InstallationTopic, settings: Settings, log: PlatformLog) {
   const { url: databaseUrl, abandoned } = settings.database;
   const modules = schemasAmong(settings);
+  requireOpen(settings.kafka.brokers.join(','), await topic.patiently(() => topic.gate.closedBy()));
   // Kafka first: a replica that starts now writes to the database before it writes there.
   const known = await topic.read();
   const publishers = await topic.publishersAmong(modules.filter((each) => !known.homes.has(each)));
   const { facts, needed } = await whenAvailable(databaseUrl, log, async (session) => {
+    requireOpen(describeDatabase(databaseUrl), await moveInto(session));
     const stored = await checkEncryptionKey(session, {
       ...settings,
       retired: known.keys?.retired ?? [],
@@ -114,7 +120,11 @@ async function checkProcesses(
   if (refusal !== undefined) throw refusal;
 }
 
-function changedHomes(known: InstallationFacts, schemas: readonly Schema[]): Map<string, Home> {
+/** The homes that Kafka must learn, so that the modules live in these schemas. */
+export function changedHomes(
+  known: InstallationFacts,
+  schemas: readonly Schema[],
+): Map<string, Home> {
   return new Map(
     schemas.flatMap(({ module, place, database }) => {
       const home = nextHome(known.homes.get(module), place, database);

@@ -16,6 +16,7 @@ import {
 } from '#kafka/transport/installation/installation-log.js';
 import { InternalTopicMisshapen } from '#kafka/transport/transport.errors.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
+import { kafkaGate, type Gate } from '../migrate/gates.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { KafkaRefused } from './kafka-marks.js';
 
@@ -42,6 +43,8 @@ export interface Leaders {
 export class InstallationTopic {
   /** The same topic without that patience. */
   readonly records: InstallationLog;
+  /** Closed while `millrace migrate` fills this Kafka. Has no patience. */
+  readonly gate: Gate;
   private readonly kafka: KafkaEventLog;
   private readonly names: TopicNames;
 
@@ -54,11 +57,16 @@ export class InstallationTopic {
   ) {
     this.kafka = new KafkaEventLog({ ...options, readsUncommitted: true, restores: [], moved: [] });
     this.names = new TopicNames(options.prefix);
+    this.gate = kafkaGate(this.kafka.admin, options.prefix);
     const topic = this.names.installation();
     this.records = new InstallationLog(this.kafka, new InternalTopics(this.kafka.admin), topic, {
       onChange,
       onUnreadable: (end) => log.warn(`${topic} is unreadable before offset ${end}.`),
     });
+  }
+
+  exists(): Promise<boolean> {
+    return this.patiently(() => this.kafka.admin.hasTopic(this.names.installation()));
   }
 
   /** Creates the topic if it is missing. Logs and skips records that it cannot read. */

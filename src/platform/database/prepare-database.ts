@@ -78,7 +78,8 @@ export function checkDatabase(databaseUrl: string, log: PlatformLog): Promise<vo
 
 type AllowedConnections = Pick<ConnectionLimits, 'allowed' | 'allowedToUser'>;
 
-async function allowedConnections(session: Session): Promise<AllowedConnections> {
+/** The limits of the server, the database and the user. */
+export async function allowedConnections(session: Session): Promise<AllowedConnections> {
   const [row] = await session.query<[AllowedConnections]>(
     `SELECT least(
        current_setting('max_connections')::int

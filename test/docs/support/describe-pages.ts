@@ -5,7 +5,7 @@ import {
   fileReaders,
   hasMicromamba,
   hasPython,
-  postgres18,
+  postgres15,
   sqsPython,
 } from '../../kafka/cached-tools.mjs';
 import { emptyInstallation } from '../../support/empty-installation.js';
@@ -23,7 +23,7 @@ const isMicromambaHere = await hasMicromamba();
 
 function canRun({ notes: { needs } }: Block): boolean {
   if (needs === 'python' || needs === 'boto3') return isPythonHere;
-  if (needs === 'postgres-18') return isMicromambaHere;
+  if (needs === 'postgres-15') return isMicromambaHere;
   return needs === undefined || spawnSync('sh', ['-c', `command -v ${needs}`]).status === 0;
 }
 
@@ -34,7 +34,7 @@ async function variablesFor(
   const uses = (program: string) => blocks.some(({ notes }) => notes['needs'] === program);
   const python = uses('python') ? [join(await fileReaders(), 'bin')] : [];
   if (uses('boto3')) python.push(join(await sqsPython(), 'bin'));
-  const postgres = uses('postgres-18') ? [await postgres18()] : [];
+  const postgres = uses('postgres-15') ? [await postgres15()] : [];
   return {
     PATH: [...python, ...postgres, process.env['PATH']].join(delimiter),
     EMPTY_INSTALLATION: await emptyInstallation(),

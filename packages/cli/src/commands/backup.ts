@@ -7,7 +7,8 @@ import { examples, printable, size } from '../text.js';
 import { notEmpty, refuseOptionsOfClients } from './serve.js';
 
 const PROGRESS_MS = 2_000;
-const DATA_DIR = '--data-dir <directory>';
+/** The option that names a data directory. */
+export const DATA_DIR = '--data-dir <directory>';
 
 interface Options {
   readonly dataDir?: string;
@@ -15,7 +16,7 @@ interface Options {
 }
 
 /** Reports each new step, and a long one at intervals. */
-function reporterOf({ stderr }: Host): (progress: BackupProgress) => void {
+export function reporterOf({ stderr }: Host): (progress: BackupProgress) => void {
   let last = { step: '', at: 0 };
   return ({ step, doneBytes, totalBytes }) => {
     const at = performance.now();

@@ -1,0 +1,78 @@
+import { copySchema } from '#platform/migrate/postgres/copy-schema.js';
+import { CopySession } from '#platform/migrate/postgres/copy-session.js';
+import { withSession } from '#common/database/session.js';
+import {
+  freshDatabase,
+  newDatabaseName,
+  privateDatabase,
+  type TestDatabase,
+} from '../../support/fresh-database.js';
+
+const MIGRATION = `CREATE SCHEMA shop; SET search_path = shop;
+  CREATE TABLE orders (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, "order" text, body bytea,
+    at timestamptz, price float8, epoch int DEFAULT 1, twice int GENERATED ALWAYS AS (epoch * 2) STORED);
+  CREATE TABLE lines (id bigint REFERENCES orders ON DELETE CASCADE);
+  CREATE TABLE log (period int) PARTITION BY LIST (period);
+  CREATE TABLE log_1 PARTITION OF log FOR VALUES IN (1);
+  INSERT INTO log VALUES (1)`;
+
+/** The rows exceed the sockets' buffers. The newest id is gone, so only the sequence knows it. */
+const LIFE = String.raw`
+  INSERT INTO orders ("order", body, at, price) SELECT E'\\.\n\t"é😀',
+    decode(repeat('00ff', 50000), 'hex'), now(), 1 / 3::float8 FROM generate_series(1, 100);
+  DELETE FROM orders WHERE id = 100; INSERT INTO lines VALUES (1), (NULL);
+  DROP TABLE log_1; CREATE TABLE log_7 PARTITION OF log FOR VALUES IN (7); INSERT INTO log VALUES (7);
+  ALTER TABLE orders ALTER epoch SET DEFAULT 40; COMMENT ON SCHEMA shop IS 'key'`;
+
+let from: TestDatabase;
+let to: TestDatabase;
+
+const ask = ({ url }: TestDatabase, sql: string) =>
+  withSession(url, (session) => session.query<unknown[]>(sql));
+
+beforeEach(async () => {
+  [from, to] = [await freshDatabase(), await privateDatabase(newDatabaseName())];
+  await ask(from, `${MIGRATION}; ${LIFE}`);
+  await ask(to, MIGRATION);
+});
+afterEach(() => Promise.all([from.drop(), to.drop()]));
+
+async function copy(): Promise<number> {
+  const [source, target] = [new CopySession(from.url), new CopySession(to.url)];
+  try {
+    await Promise.all([source.connect(), target.connect()]);
+    return await copySchema('shop', source, target, () => {});
+  } finally {
+    await Promise.all([source.close(), target.close()]);
+  }
+}
+
+describe('the copy of a schema, by a user without special rights', () => {
+  it('has all that changed at run time, also when repeated on a server with other defaults', async () => {
+    for (const setting of [`TimeZone = 'Asia/Tokyo'`, 'extra_float_digits = 0'])
+      await ask(to, `ALTER DATABASE ${to.name} SET ${setting}`);
+
+    expect([await copy(), await copy()]).toEqual([102, 102]);
+
+    for (const sql of [
+      'SELECT id, "order", md5(body), at, price = 1 / 3::float8, twice FROM shop.orders ORDER BY id',
+      'INSERT INTO shop.orders DEFAULT VALUES RETURNING id, twice',
+      `SELECT tableoid::regclass, period, to_regclass('shop.log_1') FROM shop.log`,
+      `SELECT obj_description('shop'::regnamespace, 'pg_namespace')`,
+      'DELETE FROM shop.orders',
+      'SELECT * FROM shop.lines',
+    ])
+      expect(await ask(to, sql)).toEqual(await ask(from, sql));
+  });
+
+  it.each([
+    ['changes a value', 'ALTER price TYPE float4', 'table shop.orders differs'],
+    ['rejects a row', 'ADD CHECK (id <> 2)', 'violates check constraint'],
+  ])('fails and leaves nothing if the target %s', async (_, change, message) => {
+    await ask(to, `ALTER TABLE shop.orders ${change}`);
+
+    await expect(copy()).rejects.toThrow(message);
+
+    expect(await ask(to, 'SELECT FROM shop.lines')).toEqual([]);
+  });
+});
