@@ -29,7 +29,7 @@ async function start(
   const spawned = new Promise<void>((resolve) => {
     running.platform = startPlatform(requested, logger, stopping, resolve);
   });
-  const [platform, { startApp, stopApp, urlOf, hasNoTopics }] = await Promise.all([
+  const [platform, { startApp, releaseClients, stopApp, urlOf, hasNoTopics }] = await Promise.all([
     running.platform!,
     spawned.then(() => import('#platform/application.js')),
   ]);
@@ -44,7 +44,11 @@ async function start(
     ...platform.overrides,
     keys: { ...platform.overrides.keys, tokenSalt: () => registration.tokenSalt },
   });
-  running.application = () => stopApp(app);
+  running.application = async () => {
+    // With the embedded broker, clients have no other instance to go to.
+    if (requested.kafka.brokers !== undefined) await releaseClients(app);
+    await stopApp(app);
+  };
   const { KafkaWatch } = await import('#platform/database/kafka-watch.js');
   running.kafkaWatch = new KafkaWatch(platform.settings, logger, stopping, drainAndFail);
   running.kafkaWatch.task.start();

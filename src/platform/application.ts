@@ -4,6 +4,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyInstance } from 'fastify';
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { httpConfig } from '#common/config/http.config.js';
@@ -98,6 +99,19 @@ export function urlOf(app: NestFastifyApplication): string {
 /** Whether the catalog is empty, as in a new installation. */
 export const hasNoTopics = (app: NestFastifyApplication): boolean =>
   [...app.get<StateTable<TopicState>>(stateTableOf(topicsState)).uids()].length === 0;
+
+const RELEASE_CLIENTS_MS = 250;
+
+/**
+ * Serves a moment longer, and ends each connection with its next response. Busy clients so move to
+ * another instance. Closing their idle connections would reset the requests that are on the way.
+ */
+export async function releaseClients(app: NestFastifyApplication): Promise<void> {
+  fastifyOf(app).server.prependListener('request', (_, response) =>
+    response.setHeader('connection', 'close'),
+  );
+  await pause(RELEASE_CLIENTS_MS);
+}
 
 /**
  * Drains and stops the application. It stops the periodic tasks and accepts no new connections.

@@ -2,6 +2,7 @@ import { jest } from '@jest/globals';
 
 import { Connection } from './connection.js';
 import { readLines } from './lines.js';
+import { Millrace } from './millrace.js';
 
 const headers = { 'content-type': 'application/x-ndjson' };
 const call = { path: '/' };
@@ -37,5 +38,21 @@ describe.each([
     expect(counted).toHaveBeenCalledTimes(2);
     stop.abort();
     expect(await outcomeAfter(0, next)).toEqual({ done: true });
+  });
+});
+
+describe('a call that must not act twice', () => {
+  it.each([
+    ['REQUEST.SHUTTING_DOWN', undefined, { id: 'a' }],
+    ['REQUEST.SHUTTING_DOWN', false, { status: 503 }],
+    ['LOG.UNAVAILABLE', undefined, { status: 503 }],
+  ])('ends before the Retry-After of %s (retry: %s) with %j', async (code, retry, outcome) => {
+    const responses = [
+      Response.json({ code, detail: '' }, { status: 503, headers: { 'retry-after': '1' } }),
+      Response.json({ id: 'a' }),
+    ];
+    const client = new Millrace({ fetch: async () => responses.shift()!, onRetry: () => {} });
+    const creating = client.subscriptions.create({ topic: 'orders', kind: 'stream' }, { retry });
+    expect(await outcomeAfter(500, creating)).toMatchObject(outcome);
   });
 });

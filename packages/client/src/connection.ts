@@ -1,5 +1,12 @@
 import { findDevServer } from './dev-server.js';
-import { connectionFailed, errorOf, MillraceError, unexpectedResponse, warn } from './errors.js';
+import {
+  connectionFailed,
+  errorOf,
+  isShuttingDown,
+  MillraceError,
+  unexpectedResponse,
+  warn,
+} from './errors.js';
 import { onAbort, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';
 
@@ -150,14 +157,16 @@ export class Connection {
 
   /**
    * Makes attempts until one succeeds.
+   * @param mayRepeat selects among the transient errors; default: all
    * @throws MillraceError that is not transient, or the signal's reason
    */
-  async retrying<Result>(call: Call): Promise<Result> {
+  async retrying<Result>(call: Call, mayRepeat?: (error: unknown) => boolean): Promise<Result> {
     for (let attempt = 1; ; attempt += 1) {
       try {
         return await this.attempt<Result>(call);
       } catch (error) {
         call.signal?.throwIfAborted();
+        if (mayRepeat?.(error) === false) throw error;
         await this.backOff(error, attempt, call.signal);
       }
     }
@@ -170,7 +179,7 @@ export class Connection {
   async backOff(error: unknown, attempt: number, signal?: AbortSignal): Promise<void> {
     if (!(error instanceof MillraceError && error.transient)) throw error;
     const backoff = (Math.min(MAX_BACKOFF_MS, 50 * 2 ** attempt) * (1 + Math.random())) / 2;
-    const asked = Math.min(error.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS);
+    const asked = isShuttingDown(error) ? 0 : Math.min(error.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS);
     const delayMs = Math.round(Math.max(asked, backoff));
     this.#onRetry({ error, attempt, delayMs });
     await sleep(delayMs, signal);

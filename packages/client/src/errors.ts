@@ -37,6 +37,10 @@ export class MillraceError extends Error {
   }
 }
 
+/** Whether an instance has refused a request because it stops. Another one can take it at once. */
+export const isShuttingDown = (error: unknown): boolean =>
+  error instanceof MillraceError && error.code === 'REQUEST.SHUTTING_DOWN';
+
 /** The message of anything that was thrown. */
 export const messageOf = (error: unknown): string =>
   (error as Error | undefined)?.message ?? String(error);

@@ -39,7 +39,7 @@ export function managementOf(connection: Connection) {
     subscriptions: {
       /** Creates or replaces a subscription. A setting that you leave out gets its default. */
       put: withBody('PUT', SUBSCRIPTION),
-      /** Creates a subscription, by default with a generated id. It does not retry. */
+      /** Creates a subscription, by default with a generated id. It never acts twice. */
       create: withBody('POST', '/v1/subscriptions'),
       /** Creates a queue and its topic if they are missing, as `work` does. */
       ensureQueue: (id: string, options: QueueDefinition & Pick<CommonOptions, 'signal'>) =>
@@ -54,14 +54,14 @@ export function managementOf(connection: Connection) {
       resume: route('POST', `${SUBSCRIPTION}/resume`, NO_QUERY),
       /** Returns its backlog and other figures, which depend on its kind. */
       stats: route('GET', `${SUBSCRIPTION}/stats`),
-      /** Starts an operation that replays or skips events. It does not retry. */
+      /** Starts an operation that replays or skips events. It never acts twice. */
       seek: withBody('POST', `${SUBSCRIPTION}/seek`, NO_QUERY),
       /** Returns the progress of an operation, by the id that `seek` has returned. */
       operation: route('GET', '/v1/operations/{id}'),
       /** Returns a webhook's newest signing secret: `whsec_…`. */
       secret: async (id: string, options?: CommonOptions) =>
         (await route('GET', `${SUBSCRIPTION}/secret`)(id, options)).secrets[0]!.secret,
-      /** Creates a token with which a browser can `watch` a stream. It does not retry. */
+      /** Creates a token with which a browser can `watch` a stream. It never acts twice. */
       readToken: withBody('POST', '/v1/streams/{id}/tokens', NO_QUERY),
     },
     schedules: {
@@ -82,7 +82,7 @@ export function managementOf(connection: Connection) {
       cancel: route('DELETE', SCHEDULED_EVENT),
     },
     keys: {
-      /** Only this result contains the key itself. It does not retry. */
+      /** Only this result contains the key itself. It never acts twice. */
       create: withBody('POST', '/v1/keys', NO_QUERY),
       revoke: route('DELETE', '/v1/keys/{id}', NO_QUERY),
     },

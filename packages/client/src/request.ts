@@ -1,4 +1,5 @@
 import type { Call, Connection } from './connection.js';
+import { isShuttingDown } from './errors.js';
 import type { paths } from './openapi.generated.js';
 
 /** The HTTP methods of the API. */
@@ -52,5 +53,6 @@ export async function request<M extends Method, P extends PathOf<M>>(
   const { body, query, retry = method !== 'POST' && method !== 'PATCH' } = options;
   const { timeoutMs = (30 + waitSecondsOf(body) + waitSecondsOf(query)) * 1000 } = options;
   const call = { ...options, method, path, timeoutMs, body: JSON.stringify(body) } as Call;
-  return retry ? connection.retrying(call) : connection.attempt(call);
+  if (options.retry === false) return connection.attempt(call);
+  return connection.retrying(call, retry ? undefined : isShuttingDown);
 }

@@ -63,7 +63,7 @@ export function routesOf(connection: Connection) {
         signal,
         headers,
         timeoutMs,
-        retry = !hasBody || method !== 'POST',
+        retry = hasBody && method === 'POST' ? undefined : true,
         ...query
       } = options;
       const all: object = { params, body, query, signal, headers, timeoutMs, retry };

@@ -264,7 +264,7 @@ export interface PartitionGroupListener {
   /** The group assigned these partitions in addition to the present ones. */
   onAssigned(partitions: readonly TopicPartition[]): void;
   /**
-   * The member must give up these partitions. Finish the work on them: the group waits for the
+   * The member must give up these partitions. Finish the work on them: their next owner waits for the
    * promise, up to the rebalance timeout. Until then this member owns them and may commit.
    */
   onRevoked(partitions: readonly TopicPartition[]): Promise<void>;
@@ -309,7 +309,7 @@ export interface JoinGroupOptions {
   readonly topics?: readonly string[];
   /** One member gets all partitions of the topics in each list, if any member asks for it. */
   readonly together?: TopicLists;
-  /** Kafka removes a member that sends no heartbeat for this time. Default: 10 s. */
+  /** Kafka removes a member that sends no heartbeat for this time. Default: 6 s. */
   readonly sessionTimeoutMs?: number;
   /** How long a rebalance waits for its members. Default: 60 s. */
   readonly rebalanceTimeoutMs?: number;

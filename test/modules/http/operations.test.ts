@@ -1,4 +1,5 @@
 import { HealthRegistry } from '#common/health/health-registry.js';
+import { releaseClients } from '#platform/application.js';
 import { startEdgeApp, type EdgeApp } from './support/edge-app.js';
 import { firstAnswer, RawConnection } from './support/raw-connection.js';
 
@@ -57,6 +58,13 @@ describe('the routes of operators', () => {
       asyncapi: '3.0.0',
       channels: { 'access.key.revoke.v1': { address: 'edge.access.key.revoke.v1' } },
     });
+  });
+
+  it('answer a last request on an open connection before the process drains', async () => {
+    const connection = await RawConnection.open(edge.port);
+    await releaseClients(edge.app);
+    connection.send('GET /v1/things HTTP/1.1\r\nhost: a\r\n\r\n');
+    expect(await connection.untilClosed()).toMatch(/^HTTP\/1.1 200 .*connection: close/s);
   });
 
   it('reject new requests on open connections while the process drains', async () => {

@@ -91,7 +91,7 @@ describe('sharing partitions out in a group', () => {
     ledger.join(log, 'a', options, () => handOver);
     await ledger.settles({ a: 4 });
     const b = ledger.join(log, 'b', { ...SESSION, topics: [await newTopic(2), ...options.topics] });
-    // B has what nobody held, and A is handing back: a third one makes B wait in its next join.
+    // B has what nobody held, and A is handing back: a third one starts another round.
     await ledger.settles({ b: 2 });
     ledger.join(log, 'c', options);
     const before = performance.now() + 1_000;

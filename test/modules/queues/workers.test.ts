@@ -10,6 +10,8 @@ import {
 } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
+import { MessageContext } from '#kafka/transport/server/message-context.js';
+import { QueuesHandlers } from '#modules/queues/kafka/queues.handlers.js';
 import { SweepResults } from '#modules/queues/use-cases/sweep-results.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { ADMIN } from '#shared/auth/principal.js';
@@ -512,6 +514,22 @@ describe('a queue', () => {
     expect((await owner.ask(queue, 'receive', { waitSeconds: 20 }, brief.key)).status).toBe(401);
     owner.apply(subscriptionsState, queue.uid, null);
     expect((await deleted)?.status).toBe(404);
+  });
+
+  it('leases nothing to a poll over Kafka once the partition of its command moves', async () => {
+    const queue = await create();
+    const move = new AbortController();
+    const context = new MessageContext({
+      contract: '',
+      headers: {},
+      attempt: 1,
+      moving: move.signal,
+    });
+    const command = { id: queue.id, waitSeconds: 20 };
+    const polling = owner.app.get(QueuesHandlers).receive(ADMIN, command, context);
+    move.abort();
+    await owner.publish(queue, 'a');
+    expect(JSON.parse((await polling).json.toString())).toMatchObject({ messages: [] });
   });
 
   it('serves a worker that has nothing but a Kafka client', async () => {

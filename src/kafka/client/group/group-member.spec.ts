@@ -21,6 +21,7 @@ describe('a member of a group', () => {
   let listener: FakeListener;
   let member: GroupMember;
   let sessionTimeoutMs: number;
+  let heartbeatEveryMs: number;
 
   const join = async (...assigned: number[]): Promise<void> => {
     group.assigns = partitions(...assigned);
@@ -28,7 +29,7 @@ describe('a member of a group', () => {
     const times = {
       sessionTimeoutMs,
       rebalanceTimeoutMs: 2_000,
-      heartbeatEveryMs: 20,
+      heartbeatEveryMs,
       checkEveryMs: 60_000,
     };
     member = new GroupMember(options, times, group, { topics: async () => new Map() });
@@ -39,6 +40,7 @@ describe('a member of a group', () => {
     group = new FakeGroup();
     listener = new FakeListener();
     sessionTimeoutMs = 30_000;
+    heartbeatEveryMs = 20;
   });
 
   afterEach(async () => {
@@ -67,6 +69,21 @@ describe('a member of a group', () => {
     listener.gate.open();
     await until(() => group.joins.length === 3);
     await expect(member.commit(at(0))).rejects.toThrow(LogMembershipLost);
+  });
+
+  it('joins the rounds of others during a slow hand-over, as the owner of its partitions', async () => {
+    await join(0);
+    listener.gate.shut();
+    group.assigns = [];
+    group.next.heartbeat.push('rejoin');
+    await until(() => listener.calls.includes('revoking 0'));
+    group.assigns = partitions(0, 1);
+    group.next.heartbeat.push('rejoin');
+    await until(() => group.joins.length === 3);
+    expect(group.joins[2]?.owned).toEqual(partitions(0));
+    listener.gate.open();
+    await until(() => listener.calls.length === 4);
+    expect(listener.calls).toEqual(['assigned 0', 'revoking 0', 'revoked 0', 'assigned 0,1']);
   });
 
   it('sends heartbeats while its join waits for the others', async () => {
@@ -148,7 +165,7 @@ describe('a member of a group', () => {
     group.next.heartbeat.push('rejoin');
     await until(() => listener.calls.includes('revoking 0'));
     group.next.heartbeat.push('unknown');
-    await until(() => member.lastHeartbeatAt === undefined);
+    await until(() => group.hangUps === 1);
     listener.gate.open();
     await until(() => listener.calls.length === 5);
     expect(listener.calls).toEqual([
@@ -170,7 +187,37 @@ describe('a member of a group', () => {
     expect(listener.calls).toEqual(['assigned 0', 'revoking 0']);
   });
 
-  it('leaves at once, also while its join waits for the others', async () => {
+  it('sends frequent heartbeats as soon as it is no longer alone', async () => {
+    heartbeatEveryMs = 2 ** 30;
+    group.isAlone = true;
+    const alone = group;
+    await join(0);
+    const lone = member;
+    [group, listener] = [new FakeGroup(), new FakeListener()];
+    group.isAlone = true;
+    await join(0);
+    group.isAlone = false;
+    member.subscribe(['events', 'more']);
+    await until(() => group.heartbeats > 4);
+    await lone.leave();
+    expect(alone.heartbeats).toBe(1);
+  });
+
+  it('finishes a rebalance before it leaves, so that its last commit counts', async () => {
+    await join(0);
+    listener.onRevoked = () => member.commit(at(0));
+    group.assigns = partitions(0, 1);
+    group.joinGate.shut();
+    group.next.heartbeat.push('rejoin');
+    await until(() => group.joins.length === 2);
+    const leaving = member.leave();
+    group.joinGate.open();
+    await leaving;
+    expect(group.commits).toMatchObject([{ generation: 2 }]);
+    expect(listener.calls).toEqual(['assigned 0']);
+  });
+
+  it('leaves although its join still waits for the others', async () => {
     await join(0);
     group.joinGate.shut();
     group.next.heartbeat.push('rejoin');

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { sleep, unlessAborted } from '#common/async/wait.js';
+import { sleep, unlessAborted, within } from '#common/async/wait.js';
 import { WakeUp } from '#common/async/wake-up.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { pauseBeforeAttempt, retrying } from '../cluster/retrying.js';
@@ -31,6 +31,8 @@ export type GroupRequests = Pick<
 /** Part of the rebalance timeout. A longer hand-over would cost the membership. */
 const HAND_OVER_SHARE = 0.9;
 const COMMIT_WITHIN_MS = 8_000;
+/** How long a leaving member waits for each step of a rebalance that has begun. */
+const LAST_STEP_MS = 1_000;
 
 const distinct = (topics: readonly string[]): readonly string[] => [...new Set(topics)].sort();
 
@@ -62,7 +64,7 @@ export class GroupMember implements PartitionGroup {
     private readonly requests: GroupRequests,
     cluster: Pick<Cluster, 'topics'>,
   ) {
-    const { sessionTimeoutMs, rebalanceTimeoutMs, heartbeatEveryMs, checkEveryMs } = times;
+    const { sessionTimeoutMs, rebalanceTimeoutMs, checkEveryMs } = times;
     this.sessionTimeoutMs = sessionTimeoutMs;
     this.topics = distinct(topics);
     this.together = together;
@@ -77,7 +79,7 @@ export class GroupMember implements PartitionGroup {
     this.heartbeats = new Heartbeats(
       this.state,
       requests,
-      heartbeatEveryMs,
+      times,
       (status) => this.onHeartbeat(status),
       this.ended.signal,
     );
@@ -136,7 +138,8 @@ export class GroupMember implements PartitionGroup {
     const assigned = await this.join();
     this.isJoining = false;
     this.error = undefined;
-    if (await this.handOver.apply(partitionSet(assigned))) this.rejoin.wake();
+    this.leaving.signal.throwIfAborted();
+    await this.handOver.apply(partitionSet(assigned), () => this.rejoin.wake());
   }
 
   /** Joins and syncs until both succeed in one generation. @returns the assigned partitions */
@@ -153,7 +156,7 @@ export class GroupMember implements PartitionGroup {
       if (!this.isMember(status)) continue;
       const active = { memberId, generation };
       this.state.enter(active, sentAt);
-      this.heartbeats.start();
+      this.heartbeats.start(members?.length === 1);
       const assigned = await this.sync(active, members);
       if (assigned !== undefined) return assigned;
     }
@@ -235,7 +238,14 @@ export class GroupMember implements PartitionGroup {
     throw this.loseMembership(status);
   }
 
+  /** An owner tries to finish its round, because Kafka refuses its last commits in the middle. */
   private async unlessLeaving<T>(work: Promise<T>): Promise<T> {
-    return unlessAborted(work, this.leaving.signal);
+    const { signal } = this.leaving;
+    try {
+      return await unlessAborted(work, signal);
+    } catch (error) {
+      if (!signal.aborted || this.state.owned.size === 0) throw error;
+      return within(LAST_STEP_MS, work, () => signal.reason);
+    }
   }
 }

@@ -4,17 +4,18 @@ import type { JoinGroupOptions } from '../event-log.js';
 export interface GroupTimes {
   readonly sessionTimeoutMs: number;
   readonly rebalanceTimeoutMs: number;
-  /** Also the timeout of a heartbeat. */
+  /** The longest pause between two heartbeats. */
   readonly heartbeatEveryMs: number;
   /** How often the leader checks for new topics and partitions. */
   readonly checkEveryMs: number;
 }
 
-const DEFAULT_SESSION_TIMEOUT_MS = 10_000;
+/** The shortest that Kafka allows by default, so partitions of a killed process are free soon. */
+const DEFAULT_SESSION_TIMEOUT_MS = 6_000;
 const DEFAULT_REBALANCE_TIMEOUT_MS = 60_000;
 const CHECK_EVERY_MS = 5_000;
-/** Kafka's recommendation: the session survives two lost heartbeats. */
-const HEARTBEATS_PER_SESSION = 3;
+/** A process may stall for the session less one pause. */
+const HEARTBEATS_PER_SESSION = 6;
 
 /** Adds the defaults. */
 export const groupTimes = (options: JoinGroupOptions): GroupTimes => {

@@ -42,26 +42,32 @@ export class ListenerCalls {
 export class HandOver {
   /** Still owned, but the listener was told to give them up. */
   private revoking: PartitionSet = partitionSet();
+  private revocation: Promise<void> | undefined;
 
   constructor(
     private readonly state: MemberState,
     private readonly calls: ListenerCalls,
   ) {}
 
-  /** Takes new partitions, then gives up missing ones. @returns whether it gave up any */
-  async apply(assigned: PartitionSet): Promise<boolean> {
+  /**
+   * Takes new partitions, and begins to give up missing ones. Until they are free it ignores further
+   * assignments, but the member joins each round, so the others' partitions need not wait.
+   * @param onFreed must start another round
+   */
+  async apply(assigned: PartitionSet, onFreed: () => void): Promise<void> {
+    if (this.revoking.size > 0) return;
     const { owned } = this.state;
     const missing = without(owned, assigned);
     const gained = without(assigned, owned);
     for (const partition of gained) owned.set(keyOf(partition), partition);
     if (gained.length > 0) await this.calls.assigned(gained);
     // The membership may have ended during the call.
-    if (missing.length === 0 || this.state.owned !== owned) return false;
-    await this.revoke(missing);
-    return true;
+    if (missing.length === 0 || this.state.owned !== owned) return;
+    this.revocation = this.revoke(missing).then(onFreed);
   }
 
   async revokeAll(): Promise<void> {
+    await this.revocation;
     const { owned } = this.state;
     if (owned.size > 0) await this.revoke([...owned.values()]);
   }

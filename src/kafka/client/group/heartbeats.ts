@@ -1,29 +1,36 @@
-import { sleep, untilNextTick } from '#common/async/wait.js';
+import { untilNextTick } from '#common/async/wait.js';
+import { WakeUp } from '#common/async/wake-up.js';
 import { pauseBeforeAttempt } from '../cluster/retrying.js';
 import { LogError } from '../log.errors.js';
 import type { CoordinatorClient } from './coordinator-client.js';
+import type { GroupTimes } from './group-times.js';
 import type { MemberState } from './member-state.js';
 import type { MemberStatus } from './member-status.js';
 
-/** A second rebalance often follows the first. More frequent heartbeats detect it sooner. */
-const FREQUENT_FOR_MS = 5_000;
-const FREQUENT_INTERVAL_MS = 300;
+/**
+ * Only a heartbeat's response announces a rebalance, and freed partitions rest until every member
+ * has seen one. A lone member has all partitions, so none waits for its heartbeat (ADR 254).
+ */
+const AMONG_OTHERS_EVERY_MS = 250;
 
 /** Sends heartbeats during a membership, and reports the member's status. */
 export class Heartbeats {
   private running = false;
+  private isAlone = true;
+  private readonly due = new WakeUp();
 
   constructor(
     private readonly state: MemberState,
     private readonly coordinator: Pick<CoordinatorClient, 'heartbeat'>,
-    private readonly intervalMs: number,
+    private readonly times: GroupTimes,
     private readonly onStatus: (status: MemberStatus) => void,
     private readonly ended: AbortSignal,
   ) {}
 
-  /** Sends the first heartbeat at once, and continues until the membership ends. */
-  start(): void {
-    if (this.running) return;
+  /** Call it in each generation. Sends a heartbeat at once, and more until the membership ends. */
+  start(isAlone: boolean): void {
+    this.isAlone = isAlone;
+    if (this.running) return this.due.wake();
     this.running = true;
     void this.run();
   }
@@ -31,14 +38,15 @@ export class Heartbeats {
   private async run(): Promise<void> {
     for (let failures = 0; this.state.active !== undefined && !this.ended.aborted;) {
       failures = (await this.beat()) ? 0 : failures + 1;
-      await sleep(failures === 0 ? this.interval() : pauseBeforeAttempt(failures - 1), this.ended);
+      const pauseMs = failures === 0 ? this.interval() : pauseBeforeAttempt(failures - 1);
+      await this.due.wait(pauseMs, this.ended);
     }
     this.running = false;
   }
 
   private interval(): number {
-    const isRecent = performance.now() - this.state.joinedAt < FREQUENT_FOR_MS;
-    return untilNextTick(Math.min(isRecent ? FREQUENT_INTERVAL_MS : Infinity, this.intervalMs));
+    const longestMs = this.isAlone ? Infinity : AMONG_OTHERS_EVERY_MS;
+    return untilNextTick(Math.min(longestMs, this.times.heartbeatEveryMs));
   }
 
   /** @returns whether Kafka responded. After too many failures, MemberState ends the membership. */
@@ -47,7 +55,8 @@ export class Heartbeats {
     if (active === undefined) return true;
     const sentAt = performance.now();
     try {
-      const status = await this.coordinator.heartbeat(active, this.intervalMs);
+      // A slow broker gets half of the session. The rest is for another connection.
+      const status = await this.coordinator.heartbeat(active, this.times.sessionTimeoutMs / 2);
       // A response about an earlier generation says nothing about the present one.
       if (this.state.active !== active) return true;
       if (status === 'member' || status === 'rejoin') this.state.confirm(sentAt);

@@ -12,8 +12,6 @@ export class MemberState {
   active: ActiveMember | undefined;
   /** When the last successful request was sent, in monotonic milliseconds. */
   lastHeartbeatAt: number | undefined;
-  /** When the present generation was joined, in monotonic milliseconds. */
-  joinedAt = -Infinity;
   /** The partitions that this member has not given up, by key. */
   owned = new Map<string, TopicPartition>();
   private expiry: NodeJS.Timeout | undefined;
@@ -27,7 +25,6 @@ export class MemberState {
   enter(active: ActiveMember, sentAt: number): void {
     this.memberId = active.memberId;
     this.active = active;
-    this.joinedAt = performance.now();
     this.lastHeartbeatAt = Math.max(sentAt, this.lastHeartbeatAt ?? -Infinity);
   }
 

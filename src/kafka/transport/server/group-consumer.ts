@@ -74,8 +74,6 @@ class PartitionIntake {
 }
 
 const COMMIT_EVERY_MS = 250;
-/** The shortest that Kafka allows by default, so partitions of a killed process are free soon. */
-const SESSION_TIMEOUT_MS = 6_000;
 /** How long active records may take when their partition moves to another process. */
 const HAND_OVER_MS = 15_000;
 const LEFT_WITHIN_MS = HAND_OVER_MS + 5_000;
@@ -161,7 +159,6 @@ export class GroupConsumer {
     this.group = log.joinGroup({
       groupId,
       topics,
-      sessionTimeoutMs: SESSION_TIMEOUT_MS,
       rebalanceTimeoutMs: HAND_OVER_MS,
       listener: {
         onAssigned: (partitions) => this.take(partitions),

@@ -22,6 +22,7 @@ export interface MessageInfo {
   readonly attachment?: Buffer | undefined;
   readonly transaction?: UnitOfWorkTransaction;
   readonly replied?: Promise<boolean>;
+  readonly moving?: AbortSignal | undefined;
   /** See `MessageContext.markStarted`. */
   readonly markStarted?: () => Promise<void>;
 }
@@ -60,6 +61,11 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
   /** Whether the result of a request may have been sent. Never await it in the handler: it resolves later. */
   get replied(): Promise<boolean> {
     return this.info.replied ?? Promise.resolve(false);
+  }
+
+  /** Aborts when a command's partition moves. The move waits for the handler, so a poll must end. */
+  get moving(): AbortSignal | undefined {
+    return this.info.moving;
   }
 
   /** Notes that a request has begun. @throws CommandRepeated, DatabaseUnavailable */

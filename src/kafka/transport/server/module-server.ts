@@ -202,7 +202,7 @@ export class ModuleServer extends Server<never, never> {
     if (contract.kind === 'event') {
       await this.parts.events.process({ contract, handler }, record, handling);
     } else {
-      await this.parts.requests.process({ contract, handler }, record);
+      await this.parts.requests.process({ contract, handler }, record, handling.signal);
     }
   }
 }

@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import { setMaxListeners } from 'node:events';
 
 import { backOffMs } from '#common/async/back-off.js';
 import { sleep } from '#common/async/wait.js';
@@ -127,6 +128,8 @@ export class PartitionWorker {
     private readonly handle: RecordHandler,
   ) {
     this.main = new Queue(rules.concurrency);
+    // Each active record may listen.
+    setMaxListeners(0, this.closing.signal);
   }
 
   /**

@@ -69,6 +69,8 @@ export interface RequestRoute {
 interface OpenRequest extends ConsumedRecord {
   /** See `MessageContext.replied`. */
   readonly replied: Promise<boolean>;
+  /** See `MessageContext.moving`. */
+  readonly moving: AbortSignal | undefined;
 }
 
 /** Dependencies of a module's request processor. */
@@ -94,9 +96,9 @@ export class RequestProcessor {
   constructor(private readonly parts: RequestProcessorParts) {}
 
   /** Executes a request and sends the result or the error. Never rejects. */
-  async process(route: RequestRoute, record: ConsumedRecord): Promise<void> {
+  async process(route: RequestRoute, record: ConsumedRecord, moving?: AbortSignal): Promise<void> {
     const replied = pDefer<boolean>();
-    replied.resolve(await this.respond(route, { ...record, replied: replied.promise }));
+    replied.resolve(await this.respond(route, { ...record, moving, replied: replied.promise }));
   }
 
   /** @returns whether Kafka may have the handler's result */
@@ -192,6 +194,7 @@ export class RequestProcessor {
       authorization: headers[headerNames.authorization],
       onBehalfOf: isSigned ? headers[headerNames.onBehalfOf] : undefined,
       replied: record.replied,
+      moving: record.moving,
       recordId: () => positionIdOf(record),
       markStarted: () => this.markStarted(record),
     });

@@ -1,6 +1,7 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
+import { WakeUp } from '#common/async/wake-up.js';
 import { MAX_REPLY_BYTES } from '#kafka/contracts/contract.js';
 import {
   countMessages,
@@ -56,11 +57,16 @@ export class QueuesHandlers {
   async receive(
     @CurrentPrincipal() principal: Principal,
     @Payload() command: ReceiveRequest & { readonly id: string },
-    @Ctx() { deadline = Infinity }: MessageContext,
+    @Ctx() { deadline = Infinity, moving }: MessageContext,
   ): Promise<JsonReply> {
     const leftMs = Math.min(deadline - Date.now() - TIME_TO_REPLY_MS, LONGEST_POLL_MS);
-    const worker = { gone: AbortSignal.timeout(Math.max(0, leftMs)), maxBytes: MAX_REPLY_BYTES };
-    const { json } = await this.receiving.execute(principal, command.id, command, worker);
+    const gone = new AbortController();
+    const end = new WakeUp();
+    void end.wait(Math.max(0, leftMs), moving).then(() => gone.abort());
+    const worker = { gone: gone.signal, maxBytes: MAX_REPLY_BYTES };
+    const { json } = await this.receiving
+      .execute(principal, command.id, command, worker)
+      .finally(() => end.wake());
     return new JsonReply(json);
   }
 

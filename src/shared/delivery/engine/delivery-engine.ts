@@ -26,6 +26,7 @@ import { acquirePartitions, type AcquireServices } from './acquire-partitions.js
 import { Assignment, topicsTogether } from './assignment.js';
 import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
+import { finishAttempts } from './finish-attempts.js';
 import { partitionCounts } from './partition-counts.js';
 import { PartitionOwner, type Ownership } from './partition-owner.js';
 import type { Decoder, DecodingListener, DeliveryLog, SubscriptionSource } from './ports.js';
@@ -81,7 +82,6 @@ const SEEK_AGAIN_MS = 100;
 /** After this many failed rounds of acquiring, the log names the remaining partitions. */
 const WARN_AFTER = 4;
 const RECOUNTED_AT_ONCE = 20;
-const HAND_OVER_POLL_MS = 20;
 
 /**
  * Delivers events to subscriptions: at least once, in the order of their keys if requested, and to
@@ -217,12 +217,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   async onRevoked(partitions: readonly TopicPartition[]): Promise<void> {
     const owners = partitions.flatMap((each) => this.owners.get(nameOf(each)) ?? []);
     for (const partition of partitions) this.assigned.delete(partition);
-    for (const owner of owners) owner.stopTaking();
-    const deadline = this.options.clock.monotonicMs() + this.limits.handOverMs;
-    while (owners.some(({ inFlight }) => inFlight > 0)) {
-      if (this.options.clock.monotonicMs() > deadline) break;
-      await pause(HAND_OVER_POLL_MS);
-    }
+    await finishAttempts(owners, this.options.clock, this.limits.handOverMs);
     for (const owner of owners) owner.separateLanes();
     // The rows first, then the floor that relies on them.
     if (await this.checkpointer.flush()) await this.checkpointer.flush();

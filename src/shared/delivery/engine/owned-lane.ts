@@ -25,6 +25,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   readonly lane: Lane;
   /** Running attempts. */
   inFlight = 0;
+  /** A handover lets it start no further attempt. */
+  isHeld = false;
   private readonly topic: SubscriberTopic;
   private readonly budget: PendingShare;
   private readonly catchUp: CatchUp;
@@ -87,7 +89,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   get mayDeliver(): boolean {
-    return !this.closed && this.owner.mayDeliver;
+    return !this.closed && !this.isHeld && this.owner.mayDeliver;
   }
 
   get state(): SubscriptionState {

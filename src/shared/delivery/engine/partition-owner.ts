@@ -141,10 +141,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   get floor(): number {
     return this.storedFloor;
   }
-  get inFlight(): number {
-    let count = 0;
-    for (const { inFlight } of this.lanes.values()) count += inFlight;
-    return count;
+  get allLanes(): readonly OwnedLane[] {
+    return [...this.lanes.values()];
   }
   /** Events read beyond the stored floor. */
   get beyondFloor(): number {

@@ -36,6 +36,8 @@ export class FakeGroup implements GroupRequests {
   /** It does not respond. */
   silent = false;
   generation = 0;
+  /** The member leads a group without others. */
+  isAlone = false;
   readonly next = {
     join: [] as MemberStatus[],
     sync: [] as MemberStatus[],
@@ -57,7 +59,8 @@ export class FakeGroup implements GroupRequests {
     const status = this.next.join.shift() ?? 'member';
     const given = memberId === '' ? `member-${(this.ids += 1)}` : memberId;
     if (status === 'member') this.generation += 1;
-    return { status, memberId: given, generation: this.generation };
+    const members = this.isAlone ? [{ memberId: given, metadata }] : undefined;
+    return { status, memberId: given, generation: this.generation, members };
   }
 
   async sync(

@@ -1,0 +1,53 @@
+import type { Clock } from '#common/time/clock.js';
+import type { OwnedLane } from './owned-lane.js';
+
+type HeldLane = Pick<OwnedLane, 'inFlight' | 'isHeld' | 'progressed'> & {
+  readonly subscriber: { pump(): unknown };
+};
+
+/** A partition that moves to another process. */
+interface MovingPartition {
+  readonly allLanes: readonly HeldLane[];
+  stopTaking(): void;
+}
+
+/** A subscriber is slow if its attempts run for longer than this after it was held. */
+const SLOW_AFTER_MS = 200;
+const POLL_MS = 20;
+
+const isBusy = ({ inFlight }: HeldLane): boolean => inFlight > 0;
+
+/**
+ * Stops partitions, and waits for their running attempts, which the next owner would repeat. Slow
+ * subscribers finish first while the others go on, so one slow endpoint pauses no other subscription.
+ * @param withinMs the time that each attempt gets. The whole takes at most about twice as long.
+ */
+export async function finishAttempts(
+  partitions: readonly MovingPartition[],
+  clock: Pick<Clock, 'monotonicMs'>,
+  withinMs: number,
+): Promise<void> {
+  const allLanes = () => partitions.flatMap((partition) => partition.allLanes);
+  const untilIdle = async (lanes: readonly HeldLane[], ms: number): Promise<void> => {
+    const deadline = clock.monotonicMs() + ms;
+    while (lanes.some(isBusy) && clock.monotonicMs() < deadline)
+      await new Promise((resolve) => void setTimeout(resolve, POLL_MS));
+  };
+
+  const held = allLanes();
+  for (const lane of held) lane.isHeld = true;
+  await untilIdle(held, Math.min(SLOW_AFTER_MS, withinMs));
+  const slow = new Set(held.filter(isBusy).map(({ subscriber }) => subscriber));
+  const others = () => allLanes().filter(({ subscriber }) => !slow.has(subscriber));
+  if (slow.size > 0) {
+    for (const lane of others()) {
+      lane.isHeld = false;
+      lane.progressed();
+      lane.subscriber.pump();
+    }
+    const stillHeld = held.filter(({ isHeld }) => isHeld);
+    await untilIdle(stillHeld, withinMs - SLOW_AFTER_MS);
+  }
+  for (const partition of partitions) partition.stopTaking();
+  await untilIdle(others(), withinMs);
+}
