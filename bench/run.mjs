@@ -12,6 +12,7 @@ const benchmarks = {
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',
   flood: './queues/flood.mjs',
+  spread: './queues/spread.mjs',
   batches: './batches/run.mjs',
   attempts: './attempts/run.mjs',
   deliveries: './deliveries/run.mjs',

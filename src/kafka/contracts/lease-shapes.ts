@@ -88,6 +88,23 @@ export interface Hold {
   readonly stalledSince: string | null;
 }
 
+/** A process's part of a queue. Each of its replies carries this. */
+export interface OwnerStatus {
+  readonly processId: string;
+  readonly partitions: readonly number[];
+  /** Of the whole topic. */
+  readonly partitionCount: number;
+  /** Whether it has messages for the caller's workers. */
+  readonly isReady: boolean;
+  /** See `Turns`. */
+  readonly turns: number;
+  readonly hold: Hold | null;
+}
+
+/** The partition that a receipt names, or 0. Only the owner checks the receipt. */
+export const partitionOfReceipt = (receipt: string): number =>
+  Math.abs(Number.parseInt(receipt.split('~', 3)[2] ?? '', 36) | 0);
+
 /** A worker's request for events. */
 export interface Demand {
   readonly maxEvents: number;

@@ -9,7 +9,13 @@ import {
   type AboutSubscription,
 } from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
-import type { Cancellation, Demand, LeasedOffsets, Settlement } from './lease-shapes.js';
+import type {
+  Cancellation,
+  Demand,
+  LeasedOffsets,
+  OwnerStatus,
+  Settlement,
+} from './lease-shapes.js';
 import { limitStatsFields } from './limit-stats.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
@@ -298,7 +304,9 @@ export const settleMessages = defineCommand<SettleRequest & { readonly id: strin
 
 /** What a process wants from the owner of a queue. */
 export type OwnerCall =
-  | { readonly name: 'find' | 'counts' | 'watch' | 'hold' }
+  // Each owner of another partition than these replies.
+  | { readonly name: 'find'; readonly except: readonly number[] }
+  | { readonly name: 'counts' | 'watch' }
   | { readonly name: 'receive'; readonly demand: Demand }
   | {
       readonly name: 'settle';
@@ -314,18 +322,23 @@ export type OwnerCall =
 
 /** A call for the owner of a queue. */
 export interface OwnerRequest extends AboutSubscription {
-  /** The process that must reply; null: the owner, if there is one. */
+  /** The process that must reply; null for `find`. */
   readonly processId: string | null;
   readonly call: OwnerCall;
 }
 
-/** Passes a worker's request to the process that owns its queue. */
-export const callOwner = defineRequest<OwnerRequest, unknown>({
+/** The result of a call, and the owner's status after it. */
+export interface OwnerReply {
+  readonly result?: unknown;
+  readonly status: OwnerStatus;
+}
+
+/** Passes a worker's request to a process that owns partitions of its queue. */
+export const callOwner = defineRequest<OwnerRequest, OwnerReply>({
   name: 'queues.owner.call.v1',
   owner: 'queues',
   access: 'internal',
   broadcast: true,
-  // A caller learns only from this timeout that an owner has died, and then looks for the next one.
   timeoutMs: 5_000,
   description: "Passes a worker's request to the process that owns its queue.",
   schema: aboutSubscription({ processId: s.nullable(s.string()), call: s.anyObject() }),

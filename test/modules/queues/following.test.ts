@@ -79,6 +79,7 @@ beforeAll(async () => {
   await eventually(() => owner.owns(queue), Boolean);
   other = await QueuesApp.start(bed);
   other.know(queue);
+  await eventually(() => other.owns(queue), Boolean);
 });
 beforeEach(async () => void know(await owner.createQueue(queue.topic, { resultSeconds: 60 })));
 afterEach(() => void jest.restoreAllMocks());
@@ -87,7 +88,7 @@ afterAll(async () => {
   await bed.database.drop();
 });
 
-describe("a message's state, through a process that does not own its queue", () => {
+describe("a message's state, in a queue with two owners", () => {
   it('is there at once after publishing, and follows the message to its end', async () => {
     expect(await get('a%2F1')).toMatchObject(NOT_FOUND);
     await publish(['a/1']);
@@ -106,7 +107,7 @@ describe("a message's state, through a process that does not own its queue", () 
 
   it('keeps the last error of a moved dead letter, until its tenant goes', async () => {
     jest.spyOn(IngestClient.prototype, 'publish').mockResolvedValue({} as never);
-    owner.apply(topicsState, 'uid', { name: 'failed' } as never);
+    for (const app of [owner, other]) app.apply(topicsState, 'uid', { name: 'failed' } as never);
     know(await owner.createQueue(queue.topic, { deadLetterTopic: 'failed' }));
     await publish('z', { tenant: 'acme' });
     await owner.settle(queue, 'reject', await owner.receive(queue, 1), { reason: 'It is bad.' });

@@ -55,7 +55,8 @@ beforeAll(async () => {
   bed = await testBed();
   owner = await QueuesApp.start(bed);
   topic = (await owner.createUnregisteredTopic({ partitions: 3 })).name;
-  const first = await owner.createQueue(topic);
+  // This limit keeps the topic with one owner.
+  const first = await owner.createQueue(topic, { maxOutstanding: 10 });
   await eventually(() => owner.owns(first), Boolean);
   other = await QueuesApp.start(bed);
   other.know(first);

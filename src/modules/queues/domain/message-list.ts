@@ -52,7 +52,7 @@ export function endList(list: JsonWriter, members: object = {}): Buffer {
 export const noMessages = (): LeasedMessages => ({ count: 0, leases: [], list: startList() });
 
 /** The settings that a peek shows if they are set, because a worker may not read the definition. */
-export function workerSettings({ kind, settings }: SubscriptionState): object {
+function workerSettings({ kind, settings }: SubscriptionState): object {
   if (kind !== 'queue') return {};
   const shown = { ...flowOf(settings), resultSeconds: settings.resultSeconds };
   return Object.fromEntries(Object.entries(shown).filter(([, value]) => value != null));
@@ -119,15 +119,22 @@ export function messagesOfRun(
   });
 }
 
-/** Adds a message without a lease. @returns false if it does not fit, and so was not added */
-export function addPeeked(
-  list: JsonWriter,
-  queue: Queue,
-  event: LoggedEvent,
-  partition: number,
-): boolean {
-  const start = openMessage(list);
-  return closeMessage(list, queue, event, partition, start, MAX_RESPONSE_BYTES);
+/** The JSON of a message without a lease. */
+export function peekedMessage(queue: Queue, event: LoggedEvent, partition: number): string {
+  const out = new JsonWriter();
+  closeMessage(out, queue, event, partition, openMessage(out), Infinity);
+  return out.take().toString();
+}
+
+/** The response with the first of these messages that fit, and at least one. */
+export function peekedList(queue: SubscriptionState, messages: readonly string[]): string {
+  const list = startList();
+  let bytes = list.length;
+  const fitting = messages.filter(
+    (each, at) => (bytes += Buffer.byteLength(each) + 1) <= MAX_RESPONSE_BYTES || at === 0,
+  );
+  list.text(fitting.join(','));
+  return endList(list, workerSettings(queue)).toString();
 }
 
 /** @returns how many messages fit */

@@ -1,14 +1,19 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { callOwner, type OwnerRequest } from '#kafka/contracts/queues.contracts.js';
+import {
+  callOwner,
+  type OwnerCall,
+  type OwnerReply,
+  type OwnerRequest,
+} from '#kafka/contracts/queues.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { NO_REPLY } from '#kafka/transport/server/special-replies.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
-import { QueueOwners } from '../leasing/owners/queue-owners.js';
-import type { SentMessages } from '../leasing/owners/remote-owner.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
+import type { LocalOwner } from '../leasing/owners/local-owner.js';
+import { QueueOwners, type SentMessages } from '../leasing/owners/queue-owners.js';
 import { LeaseForModule } from '../use-cases/lease-for-module.js';
 import { PurgeQueue } from '../use-cases/purge-queue.js';
 import { SettleMessages } from '../use-cases/settle-messages.js';
@@ -27,16 +32,30 @@ export class OwnerHandlers {
   async call(
     @Payload() { subscriptionUid, processId, call }: OwnerRequest,
     @Ctx() context: MessageContext,
-  ): Promise<unknown> {
+  ): Promise<OwnerReply | typeof NO_REPLY> {
     const owner = this.owners.local(subscriptionUid);
-    const isMeant = processId === null ? owner !== undefined : processId === this.owners.processId;
+    const isMeant =
+      call.name === 'find'
+        ? owner?.partitions.some((partition) => !call.except.includes(partition))
+        : processId === this.owners.processId;
     if (!isMeant) return NO_REPLY;
     if (owner === undefined) throw new OwnerUnavailable();
+    const result = await this.serve(owner, call, context);
+    const isForModule = call.name === 'lease' || call.name === 'settle-receipts';
+    return { result, status: owner.status(!isForModule) };
+  }
+
+  private async serve(
+    owner: LocalOwner,
+    call: OwnerCall,
+    context: MessageContext,
+  ): Promise<unknown> {
+    if ('demand' in call) owner.turns.add(owner);
     switch (call.name) {
       case 'find':
-        return this.owners.processId;
+        return null;
       case 'watch':
-        return owner.watch();
+        return owner.offer();
       case 'receive': {
         const { count, leases, list } = await owner.receive(call.demand);
         return { count, leases, text: list.take().toString() } satisfies SentMessages;
@@ -47,8 +66,6 @@ export class OwnerHandlers {
         return owner.cancel(call.message);
       case 'peek':
         return owner.peek(call.limit);
-      case 'hold':
-        return [await owner.hold()];
       case 'counts':
         return owner.counts();
       case 'lease':

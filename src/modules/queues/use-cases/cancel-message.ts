@@ -2,11 +2,12 @@ import { Injectable } from '@nestjs/common';
 
 import { sleep } from '#common/async/wait.js';
 import { isUnfinished } from '#kafka/contracts/delivery-status.js';
+import type { CancelResult } from '#kafka/contracts/lease-shapes.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { MessageFinished, ResultsNotSaved } from '../domain/queues.errors.js';
@@ -50,11 +51,14 @@ export class CancelMessage {
     const entry = auditEntry(principal, 'message.cancelled', subject, { messageId });
     await this.unitOfWork.runWithoutWaiting(async (tx) => recordAction(tx, entry));
     let tries = 0;
-    return this.owners.with(found.queue.uid, async (owner) => {
+    return this.owners.of(found.queue.uid).with(found.position.partition, async (owner) => {
       // Since the last try, a truncated log may have given the offset to another event.
       const { queue, position } =
         tries++ === 0 ? found : await this.find.execute(principal, id, placed, gone);
-      const result = await owner.cancel({ ...position, filterRevision: newestRevision(queue) });
+      const message = { ...position, filterRevision: newestRevision(queue) };
+      const result = await ('send' in owner
+        ? owner.send<CancelResult>({ name: 'cancel', message })
+        : owner.cancel(message));
       if (result === 'not-saved') throw new ResultsNotSaved();
       if (result === 'elsewhere') throw new OwnerUnavailable();
       if (result !== 'absent') return result;

@@ -6,18 +6,8 @@ import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { SubscriptionProgress } from '#shared/delivery/status/subscription-progress.js';
+import { sumCounts } from '../domain/whole-queue.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
-
-const WITHOUT_TOPIC: QueueCounts = {
-  ready: 0,
-  leased: 0,
-  delayed: 0,
-  blocked: 0,
-  available: 0,
-  stopped: [],
-  unreadFrom: {},
-  oldestAt: null,
-};
 
 /** Returns a queue's stats. It counts the messages anew each time. */
 @Injectable()
@@ -35,10 +25,9 @@ export class CountMessages {
    */
   async execute(queue: SubscriptionState, ownEventsOnly = false): Promise<QueueStats> {
     const partitions = queue.status === 'broken' ? [] : await this.progress.of(queue);
-    const { unreadFrom, oldestAt, available, stopped, ...counts } =
-      partitions.length === 0
-        ? WITHOUT_TOPIC
-        : await this.owners.with(queue.uid, (owner) => owner.counts());
+    const { unreadFrom, oldestAt, available, stopped, ...counts } = sumCounts(
+      partitions.length === 0 ? [] : await this.askOwners(queue),
+    );
     const { deadLetters } = await this.rows.pending(queue.uid);
     let unread = 0;
     let obtainable = available;
@@ -50,5 +39,11 @@ export class CountMessages {
     const ageMs = oldestAt === null ? 0 : Math.max(0, this.clock.now().getTime() - oldestAt);
     const backlog = counts.leased + (queue.status === 'active' ? obtainable : 0);
     return { ...counts, unread, backlog, deadLetters, oldestAgeSeconds: Math.floor(ageMs / 1_000) };
+  }
+
+  private askOwners({ uid }: SubscriptionState): Promise<QueueCounts[]> {
+    return this.owners
+      .of(uid)
+      .withAll((owner) => ('send' in owner ? owner.send({ name: 'counts' }) : owner.counts()));
   }
 }

@@ -8,10 +8,11 @@ import type { ReceiveRequest } from '#kafka/contracts/queues.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { KeyInvalid } from '#shared/auth/auth.errors.js';
 import { ADMIN } from '#shared/auth/principal.js';
+import { QueueRoutes } from '#shared/subscriptions/queue-owners/queue-routes.js';
 import { noMessages, startList, type LeasedMessages } from '../domain/message-list.js';
 import { Receipts } from '../domain/receipt.js';
 import type { QueueAccess } from '../leasing/owners/queue-access.js';
-import type { QueueOwners } from '../leasing/owners/queue-owners.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { ReceiveMessages } from './receive-messages.js';
 import { SettleMessages } from './settle-messages.js';
 
@@ -51,16 +52,21 @@ function receiveWith(
       if (messages instanceof Error) throw messages;
       return messages;
     },
-    hold: async () => null,
+    hold: null,
+    partitions: [0],
+    partitionCount: 1,
   };
   const access = {
     require: async () => ({ ...queue, kind: 'queue', settings }),
     requireStill: () => queue,
     present: () => queue,
   } as unknown as QueueAccess;
+  const routes = new QueueRoutes({ local: () => owner, mayWait: () => false } as never);
   const owners = {
-    with: (_uid: string, work: (found: typeof owner) => unknown) => work(owner),
-    local: () => owner,
+    of: () => routes,
+    sole: () => owner,
+    receive: (_uid: string, demand: Demand) => owner.receive(demand),
+    release: QueueOwners.prototype.release,
   } as unknown as QueueOwners;
   const quotas = { of: () => ({ take: () => () => undefined }) } as unknown as Quotas;
   const topics = new Map() as unknown as StateTable<TopicState>;

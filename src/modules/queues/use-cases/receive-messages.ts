@@ -1,15 +1,21 @@
-import { Injectable, Logger } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
-import type { Hold, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 import { queueLimits, receiveDefaults } from '#kafka/contracts/queue-settings.js';
 import type { ReceiveRequest, SettleReply } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { endList, startList, whyEmpty, type LeasedMessages } from '../domain/message-list.js';
+import {
+  endList,
+  peekedList,
+  startList,
+  whyEmpty,
+  type LeasedMessages,
+} from '../domain/message-list.js';
 import { ackDelayMsOf, millisecondsOf } from '../domain/queue-policy.js';
 import { keepsResults } from '../domain/results.js';
+import { interleave, worstHold } from '../domain/whole-queue.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { SettleMessages, settleReply } from './settle-messages.js';
@@ -46,8 +52,6 @@ const waitMsOf = ({ ack = [], waitAfterAck, waitSeconds }: ReceiveRequest): numb
 /** Leases messages to a worker. Saves the request's acks first. */
 @Injectable()
 export class ReceiveMessages {
-  private readonly logger = new Logger(ReceiveMessages.name);
-
   constructor(
     private readonly access: QueueAccess,
     private readonly owners: QueueOwners,
@@ -92,8 +96,13 @@ export class ReceiveMessages {
    * @returns JSON @throws SubscriptionNotFound, SubscriptionBroken, OwnerUnavailable
    */
   async peek(principal: Principal, id: string, limit: number): Promise<string> {
-    const { uid } = await this.access.require(principal, id);
-    return this.owners.with(uid, (owner) => owner.peek(limit));
+    const queue = await this.access.require(principal, id);
+    const lists = await this.owners
+      .of(queue.uid)
+      .withAll<string[]>((owner) =>
+        'send' in owner ? owner.send({ name: 'peek', limit }) : owner.peek(limit),
+      );
+    return peekedList(this.access.present(queue), interleave(lists).slice(0, limit));
   }
 
   /**
@@ -105,7 +114,7 @@ export class ReceiveMessages {
     if (queue.kind !== 'queue') return false;
     const { perTenant, perKey, ordering, debounce } = queue.settings;
     if (!(perTenant || perKey) || ordering === 'key' || debounce) return false;
-    return this.owners.local(queue.uid) !== undefined;
+    return this.owners.sole(queue.uid) !== undefined;
   }
 
   /**
@@ -133,7 +142,7 @@ export class ReceiveMessages {
     await Promise.allSettled([polling, acking]);
     const { count, leases, list } = await polling;
     const acked = await acking?.catch(async (error: unknown) => {
-      await this.release(queue, leases);
+      await this.owners.release(queue.uid, leases);
       throw error;
     });
     // A message that leaves no space for the results waits for a request without acks.
@@ -145,10 +154,10 @@ export class ReceiveMessages {
         ? queueLimits.resultBytes
         : undefined;
       const json = endList(list, { ackDelayMs, maxResultBytes, ...acked });
-      return { json, undo: () => this.release(queue, leases) };
+      return { json, undo: () => this.owners.release(queue.uid, leases) };
     }
-    await this.release(queue, leases);
-    return this.explain(principal, queue, worker, acked);
+    await this.owners.release(queue.uid, leases);
+    return this.explain(principal, queue, acked);
   }
 
   /** Waits for a message without leasing it, so that a worker can wait for several queues. */
@@ -160,28 +169,19 @@ export class ReceiveMessages {
     acked: SettleReply | undefined,
   ): Promise<Received> {
     for (let leftMs = waitMsOf(request); ;) {
-      const ready = await this.owners.with(queue.uid, (owner) => {
-        this.access.requireStill(principal, queue);
-        return owner.watch(CHECK_EVERY_MS);
-      });
+      const ready = await this.owners.of(queue.uid).polls.watch(CHECK_EVERY_MS);
       this.access.requireStill(principal, queue);
       if (ready) return empty({ ready, ...acked });
       leftMs -= CHECK_EVERY_MS;
       if (leftMs <= 0 || worker.gone.aborted || this.owners.isEnding)
-        return this.explain(principal, queue, worker, acked);
+        return this.explain(principal, queue, acked);
     }
   }
 
   /** The response without messages, with the reason if some wait. */
-  private async explain(
-    principal: Principal,
-    queue: SubscriptionState,
-    worker: Worker,
-    acked: SettleReply | undefined,
-  ): Promise<Received> {
+  private explain(principal: Principal, queue: SubscriptionState, acked?: SettleReply): Received {
     const { status } = this.access.requireStill(principal, queue);
-    const isAsked = !worker.gone.aborted && !this.owners.isEnding;
-    const hold = isAsked && status === 'active' ? await this.holdOf(principal, queue) : null;
+    const hold = worstHold(this.owners.of(queue.uid).owners.map((owner) => owner.hold));
     return empty({ ...whyEmpty(status, hold), ...acked });
   }
 
@@ -199,34 +199,14 @@ export class ReceiveMessages {
     const worker = request.worker?.replaceAll(/[\p{Cc}\p{Cs}]/gu, '\uFFFD');
     const isShortPoll = waitSeconds === 0;
     for (;;) {
-      const messages = await this.owners.with(queue.uid, (owner) => {
-        this.access.requireStill(principal, queue);
-        const waitMs = Math.min(Math.max(0, until - performance.now()), CHECK_EVERY_MS);
-        return owner.receive({ maxEvents, maxBytes, leaseMs, waitMs, isShortPoll, worker }, gone);
-      });
+      this.access.requireStill(principal, queue);
+      const waitMs = Math.min(Math.max(0, until - performance.now()), CHECK_EVERY_MS);
+      const demand = { maxEvents, maxBytes, leaseMs, waitMs, isShortPoll, worker };
+      const messages = await this.owners.receive(queue.uid, demand, gone, () =>
+        this.access.requireStill(principal, queue),
+      );
       const isOver = gone.aborted || this.owners.isEnding || performance.now() >= until;
       if (messages.count > 0 || isOver) return messages;
-      // A deleted queue has no owner to wait for.
-      this.access.requireStill(principal, queue);
-    }
-  }
-
-  private holdOf(principal: Principal, queue: SubscriptionState): Promise<Hold | null> {
-    return this.owners.with(queue.uid, (owner) => {
-      this.access.requireStill(principal, queue);
-      return owner.hold();
-    });
-  }
-
-  private async release(
-    { uid, id }: SubscriptionState,
-    leases: readonly LeasedOffsets[],
-  ): Promise<void> {
-    if (leases.length === 0) return;
-    try {
-      await this.owners.with(uid, (owner) => owner.settle(leases, { verb: 'release' }));
-    } catch (error) {
-      this.logger.warn(`${id}: unsent messages return when their leases end: ${String(error)}`);
     }
   }
 }

@@ -18,7 +18,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { pauseProblem, settlementOf } from '../domain/queue-policy.js';
 import {
   DelayInvalid,
@@ -32,7 +32,7 @@ import {
 import { Receipts, type Receipt } from '../domain/receipt.js';
 import { bytesOf, keepsResults, resultsOf } from '../domain/results.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
-import { QueueOwners } from '../leasing/owners/queue-owners.js';
+import { QueueOwners, settleAt } from '../leasing/owners/queue-owners.js';
 import { SweepResults } from './sweep-results.js';
 
 /** A call to the owner must fit into a Kafka record, where escapes can double a result's size. */
@@ -125,7 +125,7 @@ export class SettleMessages {
   }
 
   /**
-   * Follows the queue to its next owner.
+   * Follows each partition to its next owner.
    * @returns a result for each receipt; `elsewhere` if no owner has answered for it
    */
   private async settle(
@@ -135,17 +135,16 @@ export class SettleMessages {
   ): Promise<readonly SettleResult[]> {
     const results = receipts.map((): SettleResult => 'elsewhere');
     if (receipts.length === 0) return results;
-    try {
-      await this.owners.with(uid, async (owner) => {
-        const open = receipts.filter((_, index) => results[index] === 'elsewhere');
-        const answers = await owner.settle(runsOf(open), settlement);
-        for (let index = 0, next = 0; index < results.length; index += 1)
-          if (results[index] === 'elsewhere') results[index] = answers[next++]!;
-        if (answers.includes('elsewhere')) throw new OwnerUnavailable();
-      });
-    } catch (error) {
-      if (!(error instanceof OwnerUnavailable)) throw error;
-    }
+    await this.owners.of(uid).divide(
+      receipts.map((_, index) => index),
+      (index) => receipts[index]!.lease.partition,
+      async (owner, indexes) => {
+        const runs = runsOf(indexes.map((index) => receipts[index]!));
+        const answers = await settleAt(owner, runs, settlement);
+        indexes.forEach((index, at) => (results[index] = answers[at]!));
+        return indexes.filter((index) => results[index] === 'elsewhere');
+      },
+    );
     return results;
   }
 }

@@ -4,10 +4,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { GroupCommit } from '#common/async/group-commit.js';
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
+import {
+  partitionOfReceipt,
+  type Demand,
+  type LeasedMessage,
+} from '#kafka/contracts/lease-shapes.js';
 import {
   queueRequests,
-  type OwnerCall,
   type QueueStats,
   type SettleRequest,
 } from '#kafka/contracts/queues.contracts.js';
@@ -20,11 +23,8 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
 import { RemoteError, type ErrorOnWire } from '#kafka/transport/transport.errors.js';
 import type { Principal } from '#shared/auth/principal.js';
-import {
-  OwnerDirectory,
-  OwnerUnavailable,
-  type SendCall,
-} from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { OwnerDirectory } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { Polls, type Poll } from './polls.js';
 
 /** A reply ends with the message that reaches this size. */
@@ -39,13 +39,13 @@ export type Verdict = Omit<SettleRequest, 'receipts' | 'reason'>;
 type Refusals = ReadonlyMap<string, MillraceError>;
 
 /**
- * The module `queues`, over Kafka. Concurrent calls for one queue share a request to its owner, and
+ * The module `queues`, over Kafka. Concurrent calls for one queue share a request to an owner, and
  * wait for the next owner during a handover. The caller checks all rights.
  */
 @Injectable()
 export class QueuesClient implements OnModuleDestroy {
   private readonly logger = new Logger('SQS');
-  private readonly owners: OwnerDirectory<SendCall>;
+  private readonly owners: OwnerDirectory;
   private readonly polls = new Map<string, Polls>();
   private readonly settlements = new Map<string, GroupCommit<string, Refusals>>();
 
@@ -53,7 +53,7 @@ export class QueuesClient implements OnModuleDestroy {
     @InjectRequestClient('sqs') private readonly requests: RequestClient,
     @InjectStateTable(subscriptionsState) subscriptions: StateTable<SubscriptionState>,
   ) {
-    this.owners = new OwnerDirectory(requests, (send) => send);
+    this.owners = new OwnerDirectory(requests);
     subscriptions.onChange((uid, state) => state === undefined && this.owners.forget(uid));
   }
 
@@ -80,8 +80,8 @@ export class QueuesClient implements OnModuleDestroy {
       const demand = { maxBytes: MAX_REPLY_BYTES, waitMs: 0, leaseMs: leaseSeconds * 1_000 };
       polls = new Polls({
         lease: (maxEvents, isShortPoll) =>
-          this.call(queueUid, { name: 'lease', demand: { ...demand, maxEvents, isShortPoll } }),
-        watch: () => this.call(queueUid, { name: 'watch' }),
+          this.lease(queueUid, { ...demand, maxEvents, isShortPoll }),
+        watch: () => this.owners.of(queueUid).polls.watch(),
         release: (messages) => this.release(queueUid, messages),
         onIdle: () => this.polls.delete(key),
       });
@@ -100,7 +100,9 @@ export class QueuesClient implements OnModuleDestroy {
     receipt: string,
     verdict: Verdict,
   ): Promise<MillraceError | undefined> {
-    const key = `${queueUid} ${verdict.verb} ${verdict.leaseSeconds ?? verdict.delaySeconds}`;
+    // A dead owner must not hold up the receipts of the others.
+    const owner = this.owners.of(queueUid).ownerOf(partitionOfReceipt(receipt))?.processId;
+    const key = `${queueUid} ${owner} ${verdict.verb} ${verdict.leaseSeconds ?? verdict.delaySeconds}`;
     let group = this.settlements.get(key);
     if (group === undefined) {
       group = new GroupCommit((receipts) => this.settleAll(queueUid, receipts, verdict));
@@ -134,7 +136,9 @@ export class QueuesClient implements OnModuleDestroy {
   /** Empties a queue. A purge that takes over 5 s goes on afterwards. @throws the errors of a request */
   async purge({ keyId, keyUid, tenant }: Principal, queueUid: string): Promise<void> {
     const actor = { keyId, keyUid, tenant };
-    let operation = await this.call<OperationState>(queueUid, { name: 'purge', actor });
+    let operation = await this.owners
+      .of(queueUid)
+      .with(null, (owner) => owner.send<OperationState>({ name: 'purge', actor }));
     const until = performance.now() + PURGED_WITHIN_MS;
     while (operation.status !== 'done' && performance.now() < until) {
       await pause(ASK_AGAIN_MS);
@@ -144,8 +148,13 @@ export class QueuesClient implements OnModuleDestroy {
     }
   }
 
-  private call<Reply>(queueUid: string, call: OwnerCall): Promise<Reply> {
-    return this.owners.with(queueUid, (send) => send<Reply>(call));
+  private async lease(queueUid: string, demand: Demand): Promise<readonly LeasedMessage[]> {
+    const release = (late: readonly LeasedMessage[]) => this.release(queueUid, late);
+    const leased = await this.owners.of(queueUid).polls.take(demand, async (owner, hasChoice) => {
+      const messages = await owner.send({ name: 'lease', demand }, { hasChoice, release });
+      return messages.length > 0 ? messages : undefined;
+    });
+    return leased ?? [];
   }
 
   private async settleAll(
@@ -154,18 +163,18 @@ export class QueuesClient implements OnModuleDestroy {
     verdict: Verdict,
   ): Promise<Refusals> {
     const refusals = new Map<string, MillraceError>();
-    let open = [...new Set(receipts)];
-    await this.owners.with(queueUid, async (send) => {
-      const request = { ...verdict, receipts: open };
-      const errors = await send<(ErrorOnWire | null)[]>({ name: 'settle-receipts', request });
-      open = [];
+    const open = new Set(receipts);
+    await this.owners.of(queueUid).divide([...open], partitionOfReceipt, async (owner, part) => {
+      const request = { ...verdict, receipts: part };
+      const errors = await owner.send<(ErrorOnWire | null)[]>({ name: 'settle-receipts', request });
       for (const [index, error] of errors.entries()) {
-        const receipt = request.receipts[index]!;
-        if (error?.code === 'QUEUES.OWNER_UNAVAILABLE') open.push(receipt);
-        else if (error !== null) refusals.set(receipt, new RemoteError(error));
+        if (error?.code === 'QUEUES.OWNER_UNAVAILABLE') continue;
+        open.delete(part[index]!);
+        if (error !== null) refusals.set(part[index]!, new RemoteError(error));
       }
-      if (open.length > 0) throw new OwnerUnavailable();
+      return part.filter((receipt) => open.has(receipt));
     });
+    if (open.size > 0) throw new OwnerUnavailable();
     return refusals;
   }
 }

@@ -1,113 +1,72 @@
-import { Logger } from '@nestjs/common';
-import { setTimeout as pause } from 'node:timers/promises';
-
-import { errorClass } from '#common/errors/millrace-error.js';
-import { callOwner, type OwnerCall } from '#kafka/contracts/queues.contracts.js';
+import { callOwner } from '#kafka/contracts/queues.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
-import { RemoteError } from '#kafka/transport/transport.errors.js';
+import type { Owner } from './owner.js';
+import { QueueRoutes } from './queue-routes.js';
 
-/** A planned hand-over takes up to two heartbeats of the group. */
-const WAIT_FOR_OWNER_MS = 8_000;
-const SEARCH_AGAIN_MS = 250;
-const TRY_AGAIN_MS = 25;
+/** The group needs one session to replace a killed process. */
+const WAIT_FOR_OWNER_MS = 12_000;
+/** A process that stops gives its open calls this long to reach its successors. */
+const WAIT_AT_END_MS = 2_000;
+const SEARCH_AGAIN_MS = 100;
+const SEARCH_AT_LEAST_EVERY_MS = 1_000;
 
-/** The process that owns the queue does not respond, or another one takes over. */
-export class OwnerUnavailable extends errorClass('QUEUES.OWNER_UNAVAILABLE', 'unavailable') {
-  constructor(options?: ErrorOptions) {
-    super('No process serves this queue at present. Try again.', {}, options);
-  }
-}
-
-/** Sends a call to one process, and returns its reply. @throws OwnerUnavailable, RemoteError */
-export type SendCall = <Reply>(call: OwnerCall) => Promise<Reply>;
-
-/** The queues that the calling module owns in this process. */
-export interface LocalOwners<Owner> {
+/** The partitions that the calling module owns in this process. */
+export interface LocalOwners<Local> {
   readonly processId: string;
-  local(queueUid: string): Owner | undefined;
+  local(queueUid: string): Local | undefined;
 }
 
-/** Finds the process that owns a queue, over Kafka, and follows the queue to its next owner. */
-export class OwnerDirectory<Owner> {
-  private readonly logger = new Logger(OwnerDirectory.name);
-  private readonly remotes = new Map<string, Owner>();
-  private readonly searched = new Set<string>();
-  private ending = false;
+/** Has the routes to the owners of each queue that this process is asked for. */
+export class OwnerDirectory<Local extends Owner = never> {
+  private readonly queues = new Map<string, QueueRoutes<Local>>();
+  private firstProcess: string | undefined;
+  /** Whether a second process has ever replied. */
+  private hasPeers = false;
+  private endsAt = Infinity;
 
-  /** @param ownerFor creates the object that stands for a process that was found */
   constructor(
     private readonly client: Pick<RequestClient, 'request'>,
-    private readonly ownerFor: (send: SendCall) => Owner,
-    private readonly own?: LocalOwners<Owner>,
-  ) {}
+    private readonly own?: LocalOwners<Local>,
+  ) {
+    this.firstProcess = own?.processId;
+  }
 
   /** Whether this process is shutting down. */
   get isEnding(): boolean {
-    return this.ending;
+    return this.endsAt < Infinity;
   }
 
-  /** From now on, no call waits for an owner. */
+  /** Ends all polls. Other calls still wait briefly if another process may take over. */
   end(): void {
-    this.ending = true;
+    this.endsAt = performance.now() + (this.hasPeers ? WAIT_AT_END_MS : 0);
+    for (const { polls } of this.queues.values()) polls.end();
   }
 
   /** Call this when a queue is deleted. */
   forget(queueUid: string): void {
-    this.remotes.delete(queueUid);
+    this.queues.get(queueUid)?.polls.end();
+    this.queues.delete(queueUid);
   }
 
-  /**
-   * Runs `work` with the queue's owner. If that throws OwnerUnavailable, runs it with the next one.
-   * @throws OwnerUnavailable after 8 s, and the other errors of `work`
-   */
-  async with<Result>(queueUid: string, work: (owner: Owner) => Promise<Result>): Promise<Result> {
-    const until = performance.now() + WAIT_FOR_OWNER_MS;
-    for (;;) {
-      const owner = this.own?.local(queueUid) ?? this.remotes.get(queueUid);
-      try {
-        if (owner !== undefined) return await work(owner);
-      } catch (error) {
-        if (!(error instanceof OwnerUnavailable)) throw error;
-      }
-      if (this.ending || performance.now() > until) throw new OwnerUnavailable();
-      if (owner === undefined) void this.search(queueUid);
-      await pause(TRY_AGAIN_MS);
-    }
-  }
-
-  /** Asks all processes who owns a queue. Nobody replies while it has no owner. */
-  private async search(subscriptionUid: string): Promise<void> {
-    if (this.searched.has(subscriptionUid)) return;
-    this.searched.add(subscriptionUid);
-    setTimeout(() => this.searched.delete(subscriptionUid), SEARCH_AGAIN_MS).unref();
-    try {
-      const found = await this.client.request(callOwner, {
-        subscriptionUid,
-        processId: null,
-        call: { name: 'find' },
-      });
-      if (found === this.own?.processId || this.remotes.has(subscriptionUid)) return;
-      this.remotes.set(subscriptionUid, this.remote(subscriptionUid, found as string));
-    } catch (error) {
-      this.logger.debug(`No owner of ${subscriptionUid} was found: ${String(error)}`);
-    }
-  }
-
-  private remote(subscriptionUid: string, processId: string): Owner {
-    const owner = this.ownerFor(async <Reply>(call: OwnerCall) => {
-      try {
-        return (await this.client.request(callOwner, {
-          subscriptionUid,
-          processId,
-          call,
-        })) as Reply;
-      } catch (cause) {
-        const lost = new OwnerUnavailable({ cause });
-        if (cause instanceof RemoteError && cause.code !== lost.code) throw cause;
-        if (this.remotes.get(subscriptionUid) === owner) this.remotes.delete(subscriptionUid);
-        throw lost;
-      }
+  /** The routes to a queue's owners. */
+  of(subscriptionUid: string): QueueRoutes<Local> {
+    let routes = this.queues.get(subscriptionUid);
+    if (routes !== undefined) return routes;
+    routes = new QueueRoutes({
+      processId: this.own?.processId,
+      local: () => this.own?.local(subscriptionUid),
+      request: async (processId, call) => {
+        const reply = await this.client.request(callOwner, { subscriptionUid, processId, call });
+        this.firstProcess ??= reply.status.processId;
+        this.hasPeers ||= reply.status.processId !== this.firstProcess;
+        return reply;
+      },
+      // All queues search at once after a crash, so each one adds a millisecond.
+      searchAgainMs: () => Math.min(SEARCH_AGAIN_MS + this.queues.size, SEARCH_AT_LEAST_EVERY_MS),
+      mayWait: (since) => performance.now() < Math.min(since + WAIT_FOR_OWNER_MS, this.endsAt),
     });
-    return owner;
+    if (this.isEnding) routes.polls.end();
+    this.queues.set(subscriptionUid, routes);
+    return routes;
   }
 }

@@ -40,7 +40,6 @@ export const pullLimits: DeliveryLimits = {
 /** Leases the events of subscriptions to workers, for the partitions that this process owns. */
 @Injectable()
 export class PullDelivery implements DeliveryMode {
-  readonly wholeTopics = true;
   /** See `PullServices.onDeadLetters`. The module may set it. */
   onDeadLetters: ((subscriptionUid: string) => void) | undefined;
   private engine: DeliveryEngine | undefined;

@@ -94,7 +94,7 @@ export class PullSubscriber extends Subscriber {
   /** By partition, in the order of their turns. */
   private readonly partitions = new Map<number, LaneLeases>();
   private readonly polls = new WaitQueue<Demand, readonly Taken[]>();
-  private readonly watchers = new WaitQueue<null, true>();
+  private readonly watchers = new WaitQueue<null, boolean>();
   /** Deliveries that are taken, but not leased yet. */
   private taken = 0;
   /** A lane whose next due delivery comes alone, and so did not fit into the last response. */
@@ -155,6 +155,21 @@ export class PullSubscriber extends Subscriber {
     return this.assigned.every((partition) => this.partitions.has(partition));
   }
 
+  /** Of the whole topic; 0: not known yet. */
+  get partitionCount(): number {
+    return this.services.partitionCount(this.state.topic) ?? 0;
+  }
+
+  /** Whether a worker could get an event now. */
+  get isReady(): boolean {
+    return this.canTake(this.now, this.services.clock.monotonicMs());
+  }
+
+  /** Whether lanes are about to read events that the log already has. */
+  get isReading(): boolean {
+    return this.catchesUp(Infinity);
+  }
+
   override firstDue(event: DeliverableEvent): number | AttemptFault | null {
     const delayMs = this.policy.delayMsOf(event.event);
     if (delayMs === 0) return null;
@@ -189,6 +204,9 @@ export class PullSubscriber extends Subscriber {
     // A seek ends the lane's leases. Otherwise its successor restores them.
     owned.lane.order.limits.releaseAll(owned.lane.contents.deliveries);
     this.partitions.delete(owned.owner.name.partition);
+    // The callers must look for the partition's next owner.
+    this.polls.serve(() => []);
+    this.watchers.serve(() => false);
   }
 
   override update(state: SubscriptionState): void {

@@ -1,23 +1,24 @@
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { Receipts } from '../../domain/receipt.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import { QueueRun } from '../engine/testing/queue-run.js';
 import { LocalOwner } from './local-owner.js';
 
-describe('an owner that loses its queue during a request', () => {
+describe('an owner that loses a partition during a request', () => {
   it.each(['counts', 'peek'] as const)(
     'leaves %s to the next one, instead of showing an empty queue',
     async (call) => {
-      let isOwned = true;
+      const assigned = [0, 1];
       const emptied = {
         counts: async () => ({ ready: 0 }),
+        assigned,
         peek: () => [],
         state: { kind: 'queue', settings: {} },
       } as unknown as PullSubscriber;
-      const request = new LocalOwner(emptied, () => isOwned, {} as never, {} as never, {} as never)[
+      const request = new LocalOwner(emptied, 'process', {} as never, {} as never, {} as never)[
         call
       ](10);
-      isOwned = false;
+      assigned.pop();
       await expect(request).rejects.toThrow(OwnerUnavailable);
     },
   );
@@ -37,7 +38,7 @@ describe('a message that cannot be shaped', () => {
       const receipts = new Receipts(Buffer.alloc(32));
       const owner = new LocalOwner(
         simulation.owner.subscriber,
-        () => true,
+        'process',
         receipts,
         ignoring,
         ignoring,

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import type { Counter } from 'prom-client';
 
 import { TransformFailed } from '#common/events/transform/transform.errors.js';
@@ -10,36 +11,46 @@ import type {
   Hold,
   LeasedMessage,
   LeasedOffsets,
+  OwnerStatus,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { shapeFor, type ShapeListener } from '#shared/subscriptions/domain/shape-for.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import {
-  addPeeked,
-  endList,
+  OwnerUnavailable,
+  Turns,
+  WATCH_MS,
+  type Owner,
+} from '#shared/subscriptions/queue-owners/owner.js';
+import {
   leasedMessages,
+  MAX_RESPONSE_BYTES,
   messagesOfRun,
-  startList,
-  workerSettings,
+  peekedMessage,
   type LeasedMessages,
 } from '../../domain/message-list.js';
 import { ResultsNotSaved } from '../../domain/queues.errors.js';
 import type { Receipts } from '../../domain/receipt.js';
 import type { LeasedRun } from '../engine/lane-leases.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
-import type { QueueOwner } from './queue-owner.js';
 import type { QueueSpans } from './queue-spans.js';
 
-const WATCH_MS = 2_000;
+/** After its own workers have emptied it, an owner keeps new messages for them for this long. */
+const KEEP_MS = 100;
+/** After a response, polls wait this long for lanes that read on, instead of asking another process. */
+const REFILL_MS = 250;
 
-/** This process as the owner of a queue. It turns the engine's events into messages. */
-export class LocalOwner implements QueueOwner {
+/** This process as an owner of a queue. It turns the engine's events into messages. */
+export class LocalOwner implements Owner {
+  readonly turns = new Turns();
+  private keepsUntil = 0;
+  private refillsUntil = 0;
+
   constructor(
     private readonly subscriber: PullSubscriber,
-    private readonly isOwned: () => boolean,
+    readonly processId: string,
     private readonly receipts: Receipts,
     private readonly counter: Counter<'verb'>,
     private readonly listener: ShapeListener,
@@ -50,6 +61,43 @@ export class LocalOwner implements QueueOwner {
     return this.subscriber.state;
   }
 
+  get partitions(): readonly number[] {
+    return this.subscriber.assigned;
+  }
+
+  get partitionCount(): number {
+    return Math.max(this.subscriber.partitionCount, (this.partitions.at(-1) ?? 0) + 1);
+  }
+
+  /** Whether `receive` would have an answer, which may be an error. */
+  get isReady(): boolean {
+    const { subscriber } = this;
+    if (!subscriber.saves || subscriber.isReady) return true;
+    return performance.now() < this.refillsUntil && subscriber.isReading;
+  }
+
+  get hold(): Hold | null {
+    return this.subscriber.hold();
+  }
+
+  /** For other processes. @param withHold whether they may have to explain an empty response */
+  status(withHold: boolean): OwnerStatus {
+    const { processId, partitions, partitionCount } = this;
+    const isReady = performance.now() >= this.keepsUntil && this.isReady;
+    const hold = withHold ? this.hold : null;
+    return { processId, partitions, partitionCount, isReady, hold, turns: this.turns.recent };
+  }
+
+  /** Like `receive`, for a worker of this process while the queue has further owners. */
+  async receiveHere(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
+    const messages = await this.receive(demand, signal);
+    if (messages.count === 0) return messages;
+    this.refillsUntil = performance.now() + REFILL_MS;
+    if (!this.isReady) this.keepsUntil = performance.now() + KEEP_MS;
+    return messages;
+  }
+
+  /** Leases messages. May return none before the demand's time is over. @throws ResultsNotSaved */
   async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
     const runs = await this.shapedRuns(await this.subscriber.receive(demand, signal));
@@ -76,6 +124,21 @@ export class LocalOwner implements QueueOwner {
     return !this.subscriber.saves || this.subscriber.whenReady(waitMs);
   }
 
+  /** Like `watch`, for another process. It announces no message while the workers here keep up. */
+  async offer(): Promise<boolean> {
+    const until = performance.now() + WATCH_MS;
+    const partitions = String(this.partitions);
+    while (await this.watch(until - performance.now())) {
+      if (this.refillsUntil > 0) await nextTurn();
+      const keptMs = this.keepsUntil - performance.now();
+      if (keptMs <= 0) return true;
+      await pause(keptMs);
+      if (performance.now() > until || partitions !== String(this.partitions)) break;
+    }
+    return false;
+  }
+
+  /** @returns a result for each offset, in the same order */
   async settle(
     leases: readonly LeasedOffsets[],
     settlement: Settlement,
@@ -94,24 +157,28 @@ export class LocalOwner implements QueueOwner {
     return this.subscriber.cancellations.apply(message);
   }
 
-  async peek(limit: number): Promise<string> {
-    const list = startList();
-    let count = 0;
-    for await (const event of this.subscriber.peek())
-      if (
-        !addPeeked(list, this.queue, this.shaped(event), event.partition) ||
-        (count += 1) === limit
-      )
-        break;
-    return this.unlessLost(endList(list, workerSettings(this.subscriber.state)).toString());
+  /** The JSON of each message that waits for a worker. @throws OwnerUnavailable */
+  peek(limit: number): Promise<string[]> {
+    return this.unlessMoved(async () => {
+      const messages: string[] = [];
+      let bytes = 0;
+      for await (const event of this.subscriber.peek()) {
+        const message = peekedMessage(this.queue, this.shaped(event), event.partition);
+        bytes += Buffer.byteLength(message);
+        if (bytes > MAX_RESPONSE_BYTES && messages.length > 0) break;
+        if (messages.push(message) === limit) break;
+      }
+      return messages;
+    });
   }
 
-  async hold(): Promise<Hold | null> {
-    return this.subscriber.hold();
-  }
-
+  /** @throws OwnerUnavailable */
   async counts(): Promise<QueueCounts> {
-    return this.unlessLost(await this.subscriber.counts());
+    const counts = await this.unlessMoved(() => this.subscriber.counts());
+    // A lane may still be on its way here, or to its next owner.
+    if (String(Object.keys(counts.unreadFrom)) !== String(this.partitions))
+      throw new OwnerUnavailable();
+    return counts;
   }
 
   /** An event that cannot be shaped becomes a dead letter, because a worker's ack would lose it. */
@@ -145,9 +212,11 @@ export class LocalOwner implements QueueOwner {
     return { event, messageId, timestamp, headers, offset };
   }
 
-  /** A queue that has moved to another process meanwhile looks empty here. */
-  private unlessLost<Contents>(contents: Contents): Contents {
-    if (!this.isOwned()) throw new OwnerUnavailable();
+  /** A partition that has moved to another process meanwhile looks empty here. */
+  private async unlessMoved<Contents>(read: () => Promise<Contents>): Promise<Contents> {
+    const partitions = String(this.partitions);
+    const contents = await read();
+    if (partitions !== String(this.partitions)) throw new OwnerUnavailable();
     return contents;
   }
 }

@@ -1,29 +1,56 @@
-import { Injectable, Optional, type OnModuleDestroy } from '@nestjs/common';
+import { Injectable, Logger, Optional, type OnModuleDestroy } from '@nestjs/common';
 import { Counter } from 'prom-client';
 
 import { newUid } from '#common/entities/ids.js';
+import { JsonWriter } from '#common/json/json-writer.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import type {
+  Demand,
+  LeasedOffsets,
+  Settlement,
+  SettleResult,
+} from '#kafka/contracts/lease-shapes.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { OwnerDirectory } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
+import type { QueueRoutes } from '#shared/subscriptions/queue-owners/queue-routes.js';
+import type { RemoteOwner } from '#shared/subscriptions/queue-owners/remote-owner.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
+import { noMessages, type LeasedMessages } from '../../domain/message-list.js';
 import { Receipts } from '../../domain/receipt.js';
 import { PullDelivery } from '../engine/pull-delivery.js';
+import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import { LocalOwner } from './local-owner.js';
-import type { QueueOwner } from './queue-owner.js';
 import { QueueSpans } from './queue-spans.js';
-import { RemoteOwner } from './remote-owner.js';
 
 const VERBS = ['receive', 'ack', 'nack', 'release', 'extend', 'reject'];
 
-/** Finds the owners of queues: this process, or another one over Kafka. */
+/** Leased messages on their way from the owner. */
+export interface SentMessages extends Omit<LeasedMessages, 'list'> {
+  readonly text: string;
+}
+
+/** Settles leases at their owner. @returns a result for each offset @throws OwnerUnavailable */
+export const settleAt = (
+  owner: LocalOwner | RemoteOwner,
+  leases: readonly LeasedOffsets[],
+  settlement: Settlement,
+): Promise<readonly SettleResult[]> =>
+  'send' in owner
+    ? owner.send({ name: 'settle', leases, settlement })
+    : owner.settle(leases, settlement);
+
+/** Reaches the owners of queues: this process, and others over Kafka. */
 @Injectable()
 export class QueueOwners implements OnModuleDestroy {
   /** Names this process in calls from others. */
   readonly processId = newUid();
-  private readonly directory: OwnerDirectory<QueueOwner>;
+  private readonly logger = new Logger(QueueOwners.name);
+  private readonly directory: OwnerDirectory<LocalOwner>;
+  private readonly locals = new WeakMap<PullSubscriber, LocalOwner>();
   private readonly counter: Counter<'verb'>;
   private readonly spans: QueueSpans | undefined;
 
@@ -36,7 +63,7 @@ export class QueueOwners implements OnModuleDestroy {
     private readonly reports: DecodingReports,
     @Optional() tracer?: EventTracer,
   ) {
-    this.directory = new OwnerDirectory<QueueOwner>(client, (send) => new RemoteOwner(send), this);
+    this.directory = new OwnerDirectory(client, this);
     this.spans = tracer && new QueueSpans(tracer);
     subscriptions.onChange((uid, state) => state === undefined && this.directory.forget(uid));
     this.counter = new Counter({
@@ -57,18 +84,89 @@ export class QueueOwners implements OnModuleDestroy {
     this.directory.end();
   }
 
-  /** This process, if it owns the queue. */
+  /** This process, if it owns a partition of the queue. */
   local(queueUid: string): LocalOwner | undefined {
     const subscriber = this.delivery.find(queueUid);
-    const isOwned = (): boolean => this.delivery.find(queueUid) === subscriber;
-    return (
-      subscriber &&
-      new LocalOwner(subscriber, isOwned, this.receipts, this.counter, this.reports, this.spans)
-    );
+    if (subscriber === undefined) return undefined;
+    let owner = this.locals.get(subscriber);
+    if (owner === undefined) {
+      const { processId, receipts, counter, reports, spans } = this;
+      owner = new LocalOwner(subscriber, processId, receipts, counter, reports, spans);
+      this.locals.set(subscriber, owner);
+    }
+    return owner;
   }
 
-  /** Runs `work` with the queue's owner: see `OwnerDirectory.with`. */
-  with<Result>(queueUid: string, work: (owner: QueueOwner) => Promise<Result>): Promise<Result> {
-    return this.directory.with(queueUid, work);
+  /** This process, if it owns all partitions of the queue. */
+  sole(queueUid: string): LocalOwner | undefined {
+    const owner = this.local(queueUid);
+    return owner && owner.partitions.length >= owner.partitionCount ? owner : undefined;
+  }
+
+  /** The routes to all owners of a queue. */
+  of(queueUid: string): QueueRoutes<LocalOwner> {
+    return this.directory.of(queueUid);
+  }
+
+  /**
+   * Leases messages from one owner. May return none before the demand's time is over.
+   * @param checkAccess throws if the worker has lost its rights while it waited for an owner
+   * @throws OwnerUnavailable, ResultsNotSaved
+   */
+  async receive(
+    queueUid: string,
+    demand: Demand,
+    signal: AbortSignal,
+    checkAccess: () => void,
+  ): Promise<LeasedMessages> {
+    const sole = this.sole(queueUid);
+    if (sole !== undefined) {
+      const messages = await sole.receive(demand, signal);
+      if (messages.count > 0 || !demand.isShortPoll || this.sole(queueUid)) return messages;
+    }
+    const atOnce = { ...demand, waitMs: 0 };
+    const lease = async (owner: LocalOwner | RemoteOwner, hasChoice: () => boolean) => {
+      checkAccess();
+      const messages = await ('send' in owner
+        ? this.fetch(queueUid, owner, atOnce, hasChoice)
+        : owner.receiveHere(atOnce, signal));
+      return messages.count > 0 ? messages : undefined;
+    };
+    return (await this.of(queueUid).polls.take(demand, lease, signal)) ?? noMessages();
+  }
+
+  /** Returns messages that no worker got, uncounted. Never rejects. */
+  async release(queueUid: string, leases: readonly LeasedOffsets[]): Promise<void> {
+    let open = leases.length;
+    if (open === 0) return;
+    try {
+      await this.of(queueUid).divide(
+        leases,
+        ({ lease }) => lease.partition,
+        async (owner, part) => {
+          if ((await settleAt(owner, part, { verb: 'release' })).includes('elsewhere')) return part;
+          open -= part.length;
+          return [];
+        },
+      );
+      if (open > 0) throw new OwnerUnavailable();
+    } catch (error) {
+      this.logger.warn(`Unsent messages return when their leases end: ${String(error)}`);
+    }
+  }
+
+  private async fetch(
+    queueUid: string,
+    owner: RemoteOwner,
+    demand: Demand,
+    hasChoice: () => boolean,
+  ): Promise<LeasedMessages> {
+    const { count, leases, text } = await owner.send<SentMessages>(
+      { name: 'receive', demand },
+      { hasChoice, release: (late) => this.release(queueUid, late.leases) },
+    );
+    const list = new JsonWriter();
+    list.text(text);
+    return { count, leases, list };
   }
 }

@@ -1,0 +1,31 @@
+/** Joins what the owners of a queue report about their partitions. Pure. */
+import type { Hold, QueueCounts } from '#kafka/contracts/lease-shapes.js';
+
+/** The counts of the whole queue. */
+export function sumCounts(parts: readonly QueueCounts[]): QueueCounts {
+  const sum = (name: 'ready' | 'leased' | 'delayed' | 'blocked' | 'available' | 'limited') =>
+    parts.reduce((total, part) => total + (part[name] ?? 0), 0);
+  const times = parts.flatMap(({ oldestAt }) => oldestAt ?? []);
+  return {
+    ready: sum('ready'),
+    leased: sum('leased'),
+    delayed: sum('delayed'),
+    blocked: sum('blocked'),
+    available: sum('available'),
+    ...(parts.some(({ limited }) => limited !== undefined) && { limited: sum('limited') }),
+    stopped: parts.flatMap(({ stopped }) => stopped),
+    unreadFrom: Object.fromEntries(parts.flatMap(({ unreadFrom }) => Object.entries(unreadFrom))),
+    oldestAt: times.length === 0 ? null : Math.min(...times),
+  };
+}
+
+/** A stall goes before other reasons. */
+export const worstHold = (holds: readonly (Hold | null)[]): Hold | null =>
+  holds.find((hold) => hold?.stalledSince) ?? holds.find(Boolean) ?? null;
+
+/** The first item of each list, then the second, and so on. */
+export const interleave = <Item>(lists: readonly (readonly Item[])[]): Item[] =>
+  lists
+    .flatMap((list) => list.map((item, rank) => ({ item, rank })))
+    .sort((one, other) => one.rank - other.rank)
+    .map(({ item }) => item);

@@ -1,0 +1,39 @@
+import { errorClass } from '#common/errors/millrace-error.js';
+import type { OwnerStatus } from '#kafka/contracts/lease-shapes.js';
+
+/** An owner answers a watch after this time at the latest. */
+export const WATCH_MS = 2_000;
+const HALF_LIFE_MS = 1_500;
+
+/** The process that owns a partition of the queue does not respond, or another one takes over. */
+export class OwnerUnavailable extends errorClass('QUEUES.OWNER_UNAVAILABLE', 'unavailable') {
+  constructor(options?: ErrorOptions) {
+    super('No process serves this queue at present. Try again.', {}, options);
+  }
+}
+
+/** How often an owner was asked for messages, for each of its partitions. Old turns fade. */
+export class Turns {
+  private at = performance.now();
+
+  constructor(private count = 0) {}
+
+  get recent(): number {
+    return this.count * 2 ** ((this.at - performance.now()) / HALF_LIFE_MS);
+  }
+
+  /** Counts one request. */
+  add({ partitions }: Pick<Owner, 'partitions'>): void {
+    this.count = this.recent + 1 / Math.max(1, partitions.length);
+    this.at = performance.now();
+  }
+}
+
+/** A process that has the messages and leases of some partitions of a queue in memory. */
+export interface Owner extends Omit<OwnerStatus, 'turns'> {
+  readonly turns: Turns;
+  /** Whether it has stopped answering. */
+  readonly isSilent?: boolean;
+  /** Waits for a message, at most `WATCH_MS`, and leases nothing. @returns whether one is ready */
+  watch(): Promise<boolean>;
+}

@@ -1,0 +1,100 @@
+import { waitAtMost } from '#common/async/wait.js';
+import type { Hold, OwnerStatus } from '#kafka/contracts/lease-shapes.js';
+import type { OwnerCall, OwnerReply } from '#kafka/contracts/queues.contracts.js';
+import { RemoteError } from '#kafka/transport/transport.errors.js';
+import { OwnerUnavailable, Turns, WATCH_MS, type Owner } from './owner.js';
+
+const CHECK_EVERY_MS = 100;
+/** After so many checks without any reply, the search for its successor begins. It may answer itself. */
+const SUSPECT_AFTER = 2;
+const SILENT_AFTER = 6;
+
+/** The routes of a queue, as one of its owners needs them. */
+export interface OwnerLink {
+  request(processId: string, call: OwnerCall): Promise<OwnerReply>;
+  ownerOf(partition: number): Owner | undefined;
+  search(): void;
+  drop(owner: RemoteOwner): void;
+}
+
+/** For a call that leases messages. */
+export interface Leasing<Result> {
+  /** Whether the caller has a better choice than to wait for a silent owner. */
+  readonly hasChoice: () => boolean;
+  /** Gets a result that has come after the caller gave up. Never rejects. */
+  readonly release: (result: Result) => Promise<void>;
+}
+
+/** An owner that is called over Kafka, with the status from its last reply. */
+export class RemoteOwner implements Owner {
+  partitions: readonly number[] = [];
+  partitionCount = 0;
+  isReady = false;
+  hold: Hold | null = null;
+  turns = new Turns();
+  private replies = 0;
+  /** Checks instead of time, so that a blocked event loop here does not count against the owner. */
+  private missedChecks = 0;
+
+  constructor(
+    readonly processId: string,
+    private readonly link: OwnerLink,
+  ) {}
+
+  get isSuspect(): boolean {
+    return this.missedChecks >= SUSPECT_AFTER;
+  }
+
+  get isSilent(): boolean {
+    return this.missedChecks >= SILENT_AFTER;
+  }
+
+  /** Takes the status from a reply. */
+  update({ partitions, partitionCount, isReady, hold, turns }: OwnerStatus): void {
+    Object.assign(this, { partitions, partitionCount, isReady, hold, turns: new Turns(turns) });
+    this.replies += 1;
+    this.missedChecks = 0;
+  }
+
+  watch(): Promise<boolean> {
+    return this.send({ name: 'watch' });
+  }
+
+  /**
+   * Sends a call. It does not wait out the timeout if other processes have taken over.
+   * @throws OwnerUnavailable, RemoteError
+   */
+  async send<Result>(call: OwnerCall, leasing?: Leasing<Result>): Promise<Result> {
+    const { partitions } = this;
+    const replying = this.request(call);
+    let waitMs = CHECK_EVERY_MS + (call.name === 'watch' ? WATCH_MS : 0);
+    for (let missed = 0; ; waitMs = CHECK_EVERY_MS) {
+      const { replies } = this;
+      const reply = await waitAtMost(waitMs, replying);
+      if (reply !== undefined) return reply.result as Result;
+      missed = replies === this.replies ? missed + 1 : 0;
+      this.missedChecks = Math.max(this.missedChecks, missed);
+      if (!this.isSuspect) continue;
+      if (partitions.every((partition) => this.hasSuccessor(partition))) break;
+      if (this.isSilent && leasing?.hasChoice()) break;
+      this.link.search();
+    }
+    void Promise.allSettled([replying.then(({ result }) => leasing?.release(result as Result))]);
+    throw new OwnerUnavailable();
+  }
+
+  private hasSuccessor(partition: number): boolean {
+    return (this.link.ownerOf(partition) ?? this).processId !== this.processId;
+  }
+
+  private async request(call: OwnerCall): Promise<OwnerReply> {
+    try {
+      return await this.link.request(this.processId, call);
+    } catch (cause) {
+      const lost = new OwnerUnavailable({ cause });
+      if (cause instanceof RemoteError && cause.code !== lost.code) throw cause;
+      this.link.drop(this);
+      throw lost;
+    }
+  }
+}
