@@ -147,6 +147,7 @@ describe('millrace migrate', () => {
     async () => {
       await millrace.stop();
       const options = JSON.stringify({ kafka: kafka.address, database: database.url });
+      const move = `migrate --kafka ${kafka.address} --database ${database.url}`;
       const elsewhere = { ...onTargets(), MILLRACE_DATA_DIR: join(millrace.dataDir, 'other') };
       const steps: string[] = [];
       const refusals: string[] = [];
@@ -154,13 +155,17 @@ describe('millrace migrate', () => {
         const { end, stdout, stderr } = await run('support/killed-move.mjs', [options, ...steps]);
         if (end === 0) break;
         expect({ end, stderr }).toMatchObject({ end: 'SIGKILL', stderr: '' });
+        expect(stdout).not.toContain('\n');
         steps.push(stdout);
         if (stdout === 'Copying the database') refusals.push(await refusalOf());
+        if (stdout.startsWith('Binding postgres'))
+          refusals.push(await command(move, { MILLRACE_KAFKA_PREFIX: 'other.' }));
         if (stdout.startsWith('Releasing')) refusals.push(await refusalOf(elsewhere));
       }
 
       expect(refusals).toEqual([
         expect.stringContaining(`${millrace.dataDir} has an unfinished move`),
+        expect.stringContaining('Finish the move as it began'),
         expect.stringContaining(`${kafka.address} has the data of an unfinished move`),
         expect.stringContaining(`${database.name} has the data of an unfinished move`),
       ]);

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { Logger } from '@nestjs/common';
 
 import { unlessAborted } from '#common/async/wait.js';
 import { requestedDatabase } from '#common/config/database.config.js';
@@ -65,7 +66,12 @@ async function requireInstallation(dataDir: string, servers: readonly files.Serv
 /** The unfinished move or a new one; undefined: the servers are at these targets already. */
 async function moveOf(dataDir: string, targets: files.Targets, next: NextSettings) {
   const unfinished = await files.unfinishedMove(dataDir);
-  if (isDeepStrictEqual(unfinished?.targets, targets)) return unfinished;
+  const { brokers = [], prefix } = next.kafka;
+  const variables = `KAFKA_BROKERS=${brokers.join(',')} MILLRACE_KAFKA_PREFIX=${prefix}`;
+  if (unfinished !== undefined && isDeepStrictEqual(unfinished.targets, targets)) {
+    if (unfinished.variables === variables) return unfinished;
+    throw new MigrationFailed(`Finish the move as it began, with ${unfinished.variables}`);
+  }
   await files.refuseMovedData(dataDir, next);
   const servers = files.serversIn(targets);
   const places = await Promise.all(servers.map((server) => files.movedTo(dataDir, server)));
@@ -75,7 +81,7 @@ async function moveOf(dataDir: string, targets: files.Targets, next: NextSetting
     throw new MigrationFailed(
       `${dataDir} has already moved to ${place}. Give that address in its variable, not as an option.`,
     );
-  return { id: newUid(), targets };
+  return { id: newUid(), targets, variables };
 }
 
 /**
@@ -91,6 +97,8 @@ export async function migrate(
   env: Environment,
 ): Promise<files.Targets> {
   const { log, signal } = request;
+  // Nest's own logger would mix its lines into the result on standard output.
+  Logger.overrideLogger({ ...log, log: () => {} });
   const next = settingsOf(request, env);
   const targets: files.Targets = {
     ...(request.kafka && { kafka: next.kafka.brokers!.join(',') }),

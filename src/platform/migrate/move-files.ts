@@ -18,6 +18,8 @@ export type Targets = Partial<Record<Server, string>>;
 export interface Move {
   readonly id: string;
   readonly targets: Targets;
+  /** With others, a later run would look for the gate and the homes in the wrong topics. */
+  readonly variables: string;
   readonly notes?: LogNotes;
 }
 
