@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 6f397260eb37e3c4422ebfbd5abb70e3904e7d955105d342cf7a396447de6c3a
+ * Source: f0d347542eb37fc4b8cfb01dff2c4f108947cca9c18c83cf3349cbd760e48198
  */
 export interface paths {
     "/livez": {
@@ -10387,6 +10387,12 @@ export interface operations {
                          * @description The newest event that `perKey` or `debounce` did not apply to.
                          */
                         lastWithoutKeyAt?: string;
+                        oneOwner?: {
+                            /** @description This subscription, or another of its kind. Its limit keeps their topic in one process. */
+                            subscription: string;
+                            /** @enum {string} */
+                            setting: "perTenant" | "perKey" | "maxInFlight" | "maxOutstanding";
+                        };
                         undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {
@@ -10421,6 +10427,12 @@ export interface operations {
                          * @description The newest event that `perKey` or `debounce` did not apply to.
                          */
                         lastWithoutKeyAt?: string;
+                        oneOwner?: {
+                            /** @description This subscription, or another of its kind. Its limit keeps their topic in one process. */
+                            subscription: string;
+                            /** @enum {string} */
+                            setting: "perTenant" | "perKey" | "maxInFlight" | "maxOutstanding";
+                        };
                         partitions?: {
                             /** @description Only for a webhook with `topics`. */
                             topic?: string;
@@ -15777,6 +15789,12 @@ export interface operations {
                          * @description The newest event that `perKey` or `debounce` did not apply to.
                          */
                         lastWithoutKeyAt?: string;
+                        oneOwner?: {
+                            /** @description This subscription, or another of its kind. Its limit keeps their topic in one process. */
+                            subscription: string;
+                            /** @enum {string} */
+                            setting: "perTenant" | "perKey" | "maxInFlight" | "maxOutstanding";
+                        };
                         undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
                         undecodable?: {

@@ -10,6 +10,9 @@ export const limitSettings = [
 ] as const;
 export type LimitSetting = (typeof limitSettings)[number];
 
+/** The limits that only a process with all partitions can keep. */
+export const oneOwnerSettings = ['perTenant', 'perKey', 'maxInFlight', 'maxOutstanding'] as const;
+
 const limitedGroupSchema = s.object({
   limit: s.choice(limitSettings),
   tenant: s.nullable(s.string()),
@@ -31,5 +34,11 @@ export const limitStatsFields = s.partial({
   ),
   lastWithoutTenantAt: s.time('The newest event that `perTenant` did not apply to.'),
   lastWithoutKeyAt: s.time('The newest event that `perKey` or `debounce` did not apply to.'),
+  oneOwner: s.object({
+    subscription: s.string(
+      'This subscription, or another of its kind. Its limit keeps their topic in one process.',
+    ),
+    setting: s.choice(oneOwnerSettings),
+  }),
 });
 export type LimitStats = s.ObjectOf<typeof limitStatsFields>;

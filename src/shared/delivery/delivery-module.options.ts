@@ -9,8 +9,6 @@ import type { DeliveryPolicies } from './engine/ports.js';
 
 /** Runs the subscribers of a kind. */
 export interface DeliveryMode {
-  /** Whether one process owns all partitions of a topic; default false. */
-  readonly wholeTopics?: boolean;
   readonly createSubscriber: CreateSubscriber;
   /** Called once, before the engine starts. */
   watch(engine: DeliveryEngine): void;

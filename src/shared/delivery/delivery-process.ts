@@ -29,6 +29,7 @@ import {
 import { DeliveryEngine, type DeliveryLimits } from './engine/delivery-engine.js';
 import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
+import { RateBucketStore } from './persistence/rate-buckets.js';
 
 const REPORT_LIMITS_EVERY_MS = 1_000;
 
@@ -49,6 +50,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     private readonly tables: StateTables,
     private readonly health: HealthRegistry,
     store: PostgresCheckpointStore,
+    buckets: RateBucketStore,
     subscriptions: SubscriptionDirectory,
     quotas: Quotas,
     decoder: RecordDecoder,
@@ -60,9 +62,9 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     this.logger = new Logger(`Delivery ${module}`);
     this.engine = new DeliveryEngine({
       groupId: `${kafka.prefix}${module}.delivery`,
-      wholeTopics: mode.wholeTopics,
       eventLog,
       store,
+      buckets,
       subscriptions,
       createSubscriber: mode.createSubscriber,
       decoder,

@@ -22,6 +22,7 @@ import { laneTables } from './persistence/lane-tables.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { NewDeadLetters } from './persistence/new-dead-letters.js';
 import { ProgressQueries } from './persistence/progress-queries.js';
+import { RateBucketStore } from './persistence/rate-buckets.js';
 import { RedriveStore } from './persistence/redrive.store.js';
 import { RequestedRetryStore } from './persistence/requested-retries.js';
 import { RowSweep } from './persistence/row-sweep.js';
@@ -42,6 +43,7 @@ const stores = [
   LimitReportStore,
   NewDeadLetters,
   ProgressQueries,
+  RateBucketStore,
   RedriveStore,
   RequestedRetryStore,
   RowSweep,

@@ -14,8 +14,10 @@ import {
   flowSettingsOf,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import { oneOwnerStats } from '#shared/subscriptions/domain/one-owner.js';
 import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
+import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { waitsIn, type StoredFloods } from './core/flood.js';
 import {
   DELIVERY_LIMITS,
@@ -55,6 +57,7 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     private readonly operations: OperationStore,
     private readonly delivery: DeliveryProcess,
     private readonly limitReports: LimitReportStore,
+    private readonly directory: SubscriptionDirectory,
   ) {}
 
   get maxPending(): number | undefined {
@@ -64,8 +67,9 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
   async stats(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object> {
     const stats = await this.statsSource.execute(subscription, ownEventsOnly);
     const reported = await this.limitReports.stats(subscription.uid, flowSettingsOf(subscription));
+    const owners = ownEventsOnly ? {} : oneOwnerStats(subscription, this.directory.values());
     // A queue's own count of `limited` is newer.
-    return { ...reported, ...stats };
+    return { ...reported, ...owners, ...stats };
   }
 
   async nextOffsets(subscription: SubscriptionState): Promise<ReadonlyMap<number, number>> {

@@ -1,10 +1,14 @@
 import type { LimitStats } from '#kafka/contracts/limit-stats.js';
-import { hasScope } from '#shared/auth/permissions.js';
+import { hasScope, isUnlimited } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 
-/** Removes the keys of events from stats, if the caller has only the scope `read`. */
+/**
+ * Removes the keys of events from stats, if the caller has only the scope `read`. A limited key
+ * does not get `oneOwner`, which may name a subscription outside its limits.
+ */
 export function visibleStats<Stats extends object>(principal: Principal, stats: Stats): Stats {
-  const { limitedGroups }: LimitStats = stats;
+  const { limitedGroups, oneOwner }: LimitStats = stats;
+  if (oneOwner && !isUnlimited(principal)) stats = { ...stats, oneOwner: undefined };
   if (!limitedGroups || hasScope(principal, 'manage') || hasScope(principal, 'consume'))
     return stats;
   return { ...stats, limitedGroups: limitedGroups.map((group) => ({ ...group, key: null })) };

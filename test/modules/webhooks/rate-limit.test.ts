@@ -9,8 +9,8 @@ import { testBed, webhookState, WebhooksApp, type TestBed } from './webhooks-app
 
 /** Requests that came earlier than the limit allows. A slow machine can only make them later. */
 function tooEarly(maxPerSecond: number, receiver: LabelledReceiver, since: number) {
-  // Two processes have saved up one request each, and together a tenth of a second.
-  const burst = 2 + maxPerSecond / 10;
+  // The bucket has saved up one request, and a tenth of a second.
+  const burst = 1 + maxPerSecond / 10;
   const allowed = (at: number): number => burst + ((at - since + 1) * maxPerSecond) / 1_000;
   return receiver.receiver.requests.filter(
     ({ arrivedAt }, before) => before + 1 > allowed(arrivedAt),
@@ -96,7 +96,7 @@ describe('the rate limit of a webhook', () => {
   });
 
   it('applies to all processes together', async () => {
-    const { app, topic, state } = await subscribed(4, { maxPerSecond: 20 });
+    const { app, topic, state } = await subscribed(4, { maxPerSecond: 20, maxInFlight: null });
     const second = await start();
     second.know(state.uid, state);
     await eventually(

@@ -135,7 +135,10 @@ describe('a process that takes over partitions', () => {
   it('shares them with another one, and gets the others when that one stops', async () => {
     const one = await start();
     const topic = await one.createKafkaTopic(4);
-    const state = webhookState(topic, receiver.receiver.url, { ordering: 'key', maxInFlight: 4 });
+    const state = webhookState(topic, receiver.receiver.url, {
+      ordering: 'key',
+      maxInFlight: null,
+    });
     receiver.respond(async () => {
       await latency(2);
       return { status: 200 };
@@ -171,6 +174,27 @@ describe('a process that takes over partitions', () => {
     );
     const firstSuccesses = [...new Set(receiver.taken)];
     expect(inOrderByKey(firstSuccesses)).toBe(true);
+    expect(receiver.mostAtOnceOfAKey).toBe(1);
+  });
+
+  it('keeps a new maxInFlight together with another one', async () => {
+    const [one, other] = [await start(), await start()];
+    const topic = await one.createKafkaTopic(2);
+    const state = webhookState(topic, receiver.receiver.url, { maxInFlight: null });
+    one.know(state.uid, state);
+    await rows.followed(topic.name, 2);
+    other.know(state.uid, state);
+    await eventually(
+      () => rows.floors(topic.name),
+      (floors) => floors.some(({ ownerEpoch }) => ownerEpoch > 1),
+    );
+    const settings = { ...state.settings, maxInFlight: 1 };
+    for (const app of [one, other]) app.know(state.uid, { ...state, settings });
+    receiver.respond(() => latency(20).then(() => ({ status: 200 })));
+    await Promise.all(
+      [0, 1].map((partition) => one.publish(topic.name, labels('a', 20), partition)),
+    );
+    await receiver.takes(40);
     expect(receiver.mostAtOnceOfAKey).toBe(1);
   });
 

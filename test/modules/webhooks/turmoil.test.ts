@@ -62,7 +62,7 @@ describe('webhooks in turmoil', () => {
     async (ordering) => {
       const topic = await apps[0]!.createKafkaTopic(3);
       const retry = { scheduleSeconds: Array.from({ length: 32 }, () => 0), jitter: 0 };
-      const webhook = { ordering, retry, maxInFlight: 8, timeoutSeconds: 1 };
+      const webhook = { ordering, retry, maxInFlight: null, timeoutSeconds: 1 };
       let [first, second] = receivers.map(({ receiver }) =>
         webhookState(topic, receiver.url, webhook),
       ) as [SubscriptionState, SubscriptionState];

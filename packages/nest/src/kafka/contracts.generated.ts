@@ -322,6 +322,12 @@ export interface components {
                      * @description The newest event that `perKey` or `debounce` did not apply to.
                      */
                     readonly lastWithoutKeyAt?: string;
+                    readonly oneOwner?: {
+                        /** @description This subscription, or another of its kind. Its limit keeps their topic in one process. */
+                        readonly subscription: string;
+                        /** @enum {string} */
+                        readonly setting: "perTenant" | "perKey" | "maxInFlight" | "maxOutstanding";
+                    };
                     /** UndeliveredView */
                     readonly undelivered: {
                         /** @description Its own events that are neither delivered nor dead letters. */

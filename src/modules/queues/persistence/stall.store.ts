@@ -8,26 +8,42 @@ import {
   OF_KNOWN_SUBSCRIPTION,
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 
+/** The state of a queue at one of its owners. */
+export interface StallReport {
+  /** The owner's partitions, ascending; at least one. */
+  readonly partitions: readonly number[];
+  /** Null: it has ended. */
+  readonly stall: Stall | null;
+}
+
 /** Stores which queues are stalled, so that every process can report it. */
 export class StallStore {
   constructor(private readonly dataSource: DataSource) {}
 
-  /** A stall that goes on keeps its start, also under a new owner. @param stalls null: it has ended */
-  async put(stalls: ReadonlyMap<string, Stall | null>): Promise<void> {
-    const present = [...stalls].flatMap(([uid, stall]) => (stall ? [{ uid, ...stall }] : []));
-    const ended = [...stalls].flatMap(([uid, stall]) => (stall ? [] : [uid]));
+  /** Replaces the stalls of the reported partitions. One that goes on keeps its start. */
+  async put(reports: ReadonlyMap<string, StallReport>): Promise<void> {
+    const present = [...reports].flatMap(([uid, { stall, partitions }]) =>
+      stall ? [{ uid, partition: partitions[0], ...stall }] : [],
+    );
+    const ended = [...reports].flatMap(([uid, { stall, partitions }]) =>
+      partitions.slice(stall ? 1 : 0).map((partition) => ({ uid, partition })),
+    );
     await this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
       await manager.query(
-        `WITH ended AS (DELETE FROM stalls WHERE subscription_uid = ANY ($5::uuid[]))
-         INSERT INTO stalls (subscription_uid, reason, message, since)
-         SELECT * FROM unnest($1::uuid[], $2::text[], $3::text[], $4::timestamptz[])
-           AS w (subscription_uid, reason, message, since)
+        `WITH ended AS (DELETE FROM stalls
+           WHERE (subscription_uid, partition) IN (SELECT * FROM unnest($6::uuid[], $7::int[])))
+         INSERT INTO stalls (subscription_uid, partition, reason, message, since)
+         SELECT * FROM unnest($1::uuid[], $2::int[], $3::text[], $4::text[], $5::timestamptz[])
+           AS w (subscription_uid, partition, reason, message, since)
          WHERE ${OF_KNOWN_SUBSCRIPTION}
-         ON CONFLICT (subscription_uid) DO UPDATE
+         ON CONFLICT (subscription_uid, partition) DO UPDATE
          SET reason = excluded.reason, message = excluded.message, seen_at = clock_timestamp(),
            since = CASE WHEN ${STALL_GOES_ON} THEN stalls.since ELSE excluded.since END`,
-        [...columnsOf(present, 'uid', 'reason', 'message', 'since'), ended],
+        [
+          ...columnsOf(present, 'uid', 'partition', 'reason', 'message', 'since'),
+          ...columnsOf(ended, 'uid', 'partition'),
+        ],
       );
     });
   }

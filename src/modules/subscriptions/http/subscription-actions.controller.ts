@@ -146,7 +146,7 @@ export class SubscriptionActionsController {
   ): Promise<SubscriptionStats> {
     const ownEventsOnly = !seesTopicFigures(principal);
     const stats = await this.askDelivery.execute(principal, id, 'stats', { ownEventsOnly });
-    return hasScope(principal, 'manage') ? stats : visibleStats(principal, withoutAnswer(stats));
+    return visibleStats(principal, hasScope(principal, 'manage') ? stats : withoutAnswer(stats));
   }
 
   @Get('gaps')

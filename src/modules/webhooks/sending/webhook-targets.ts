@@ -57,6 +57,7 @@ const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
     to:
       webhook.maxInFlight ?? (webhook.batch ? FIRST_IN_FLIGHT : webhookLimits.maxInFlight.maximum),
   },
+  maxInFlight: webhook.maxInFlight,
   maxPerSecond: webhook.maxPerSecond,
   ...flowOf(webhook),
   schedule: {

@@ -2,7 +2,7 @@
  * After an idle time, one attempt may start at once, and those that this many milliseconds allow.
  * So a timer that is late by less than this loses nothing of the rate.
  */
-const BURST_MS = 100;
+export const BURST_MS = 100;
 
 /**
  * Limits how many attempts start per second: a token bucket, which is empty at first. So restarts
@@ -51,6 +51,12 @@ export class RateLimit {
   /** Returns the token of a start, unless time has replaced it. Old tokens would make a burst. */
   refund(startedAt: number, now: number): void {
     if (this.perMs !== null && (now - startedAt) * this.perMs < 1) this.tokens += 1;
+  }
+
+  /** Drops the tokens, because another process may have used them. */
+  empty(now: number): void {
+    this.tokens = 0;
+    this.at = now;
   }
 
   private fill(now: number, perMs: number): void {

@@ -60,10 +60,9 @@ export type CreateSubscriber = (
 /** Dependencies of an engine. */
 export interface DeliveryEngineOptions {
   readonly groupId: string;
-  /** Whether one process owns all partitions of a topic. */
-  readonly wholeTopics?: boolean;
   readonly eventLog: EventLog;
   readonly store: CheckpointStore;
+  readonly buckets: SubscriberServices['buckets'];
   readonly subscriptions: SubscriptionSource;
   readonly createSubscriber: CreateSubscriber;
   readonly decoder: Decoder;
@@ -124,6 +123,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       bulk: new BulkPace(options.clock),
       decoder: options.decoder,
       decodingListener: options.decodingListener,
+      buckets: options.buckets,
       records: new RecordLoader(store, eventLog),
       log,
       partitionCount: partitionCounts(eventLog, options.clock, log),
@@ -219,6 +219,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const partition of partitions) this.assigned.delete(partition);
     await finishAttempts(owners, this.options.clock, this.limits.handOverMs);
     for (const owner of owners) owner.separateLanes();
+    for (const subscriber of this.subscribers.values()) subscriber.beforeHandOver?.();
     // The rows first, then the floor that relies on them.
     if (await this.checkpointer.flush()) await this.checkpointer.flush();
     await this.mirrorFloors();
@@ -235,7 +236,6 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   private wanted(): Parameters<PartitionGroup['subscribe']> {
     const topics = [...this.topics].flatMap(([name, { size }]) => (size > 0 ? [name] : [])).sort();
-    if (this.options.wholeTopics) return [topics, topics.map((topic) => [topic])];
     return [topics, topicsTogether(this.subscribers.values())];
   }
 

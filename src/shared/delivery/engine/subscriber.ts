@@ -16,11 +16,13 @@ import type { LaneOwner } from './lane-owner.js';
 import { LimitWatch } from './limit-watch.js';
 import type { DeliverableEvent, LoggedEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
+import { SharedRate, type RateBuckets } from './shared-rate.js';
 import { SubscriberTopic } from './subscriber-topic.js';
 
 /** Services that all subscribers of a process share. */
 export interface SubscriberServices extends DecodingServices {
   readonly bulk: BulkPace;
+  readonly buckets: RateBuckets;
   readonly records: RecordLoader;
   readonly log: DeliveryLog;
   /** Undefined: the attempt log is switched off. */
@@ -77,6 +79,10 @@ export abstract class Subscriber {
   readonly limitWatch: LimitWatch;
   protected readonly lanes = new Set<SubscriberLane>();
   protected readonly rate: RateLimit;
+  private readonly sharedRate: SharedRate;
+  /** Whether it has had the partitions that it needs, since it last changed or lost one. */
+  private isGathered = false;
+  private sharesRate = false;
   private wakeTimer: NodeJS.Timeout | undefined;
   private wakeAt = Infinity;
 
@@ -89,6 +95,7 @@ export abstract class Subscriber {
     this.limitWatch = new LimitWatch(this, this.lanes, services.log);
     this.useTopics();
     this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
+    this.sharedRate = new SharedRate(current.uid, services, burstMs);
     const now = (): number => services.clock.monotonicMs();
     const wakeAt = (at: number): void => this.wake(at, now());
     this.groups = new GroupLimits({ tenant: current.tenant, burstMs, now, wakeAt });
@@ -125,6 +132,9 @@ export abstract class Subscriber {
 
   /** A new lane has all its stored rows, and has not sent anything yet. */
   restored?(owned: SubscriberLane): void;
+
+  /** Some partitions of this process are about to move. The hand-over saves what this changes. */
+  beforeHandOver?(): void;
 
   get state(): SubscriptionState {
     return this.current;
@@ -195,16 +205,20 @@ export abstract class Subscriber {
 
   attach(lane: SubscriberLane): void {
     this.lanes.add(lane);
+    // Its former owner may have used the rate until now.
+    this.rate.empty(this.services.clock.monotonicMs());
   }
 
   detach(lane: SubscriberLane): void {
     this.lanes.delete(lane);
+    this.isGathered = false;
     lane.lane.order.limits.close(lane.lane.contents.deliveries);
   }
 
   /** Applies a change of the subscription. */
   update(state: SubscriptionState): void {
     this.current = state;
+    this.isGathered = false;
     this.useTopics();
     this.useLimits();
     for (const lane of this.lanes) lane.subscriptionChanged();
@@ -239,25 +253,52 @@ export abstract class Subscriber {
     }
   }
 
-  /** The share of its topics' partitions whose lanes it has; 0: their number is not known yet. */
-  protected get share(): number {
+  /** The partitions of all its topics; Infinity: their number is not known yet. */
+  protected get totalPartitions(): number {
     let partitions = 0;
     for (const topic of this.topics.values()) {
       topic.partitionCount =
         this.services.partitionCount(topic.state.topic) ?? topic.partitionCount;
       partitions += topic.partitionCount;
     }
-    return Math.min(1, this.lanes.size / Math.max(1, partitions));
+    return partitions;
+  }
+
+  /** Whether other processes may have partitions of its topics. */
+  protected get isShared(): boolean {
+    if (this.totalPartitions === Infinity) return true;
+    for (const [name, { partitionCount }] of this.topics)
+      if (this.services.assignedOf(name).length < partitionCount) return true;
+    return false;
+  }
+
+  /** Whether it needs one owner, and may have several. That owner also gets added partitions. */
+  protected get awaitsPartitions(): boolean {
+    this.isGathered ||= !this.needsOneOwner || !this.isShared;
+    return !this.isGathered;
+  }
+
+  /** When the rate limit allows the next attempt. The attempt must then pass `takeShared`. */
+  protected nextOfRate(now: number): number {
+    const { maxPerSecond } = this.policy;
+    this.rate.setRate(maxPerSecond, now);
+    this.sharesRate = maxPerSecond !== null && this.isShared;
+    return Math.max(this.rate.nextAt, this.sharesRate ? this.sharedRate.nextAt(now) : -Infinity);
   }
 
   /**
-   * When the rate limit allows the next attempt. Each process has a part of the rate: the share of
-   * the partitions of all topics that it owns. So all processes together never exceed the rate.
+   * Counts attempts that have just started against the rate of all processes. Never rejects.
+   * @returns how many of them may go on; undefined: all, because no other process shares a rate
    */
-  protected nextOfRate(now: number): number {
+  protected takeShared(count: number): Promise<number> | undefined {
     const { maxPerSecond } = this.policy;
-    this.rate.setRate(maxPerSecond === null ? null : maxPerSecond * this.share, now);
-    return this.rate.nextAt;
+    if (maxPerSecond === null || !this.sharesRate) return undefined;
+    const { clock } = this.services;
+    const startedAt = clock.monotonicMs();
+    return this.sharedRate.take(count, maxPerSecond).then((granted) => {
+      for (let at = granted; at < count; at += 1) this.rate.refund(startedAt, clock.monotonicMs());
+      return granted;
+    });
   }
 
   /**

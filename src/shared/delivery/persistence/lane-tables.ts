@@ -21,6 +21,7 @@ const SMALL_TABLES = [
   'new_dead_letters',
   'stalls',
   'limit_reports',
+  'rate_buckets',
 ];
 
 const milliseconds = (column: string): string => `round(extract(epoch FROM ${column}) * 1000)`;
@@ -80,11 +81,12 @@ const FIRST_DELAYED = `
 /** A stall that its owner does not renew has ended. */
 export const STALL_GOES_ON = isRecent('stalls.seen_at', 120);
 
-/** Rows (uid, stall) of the subscriptions `$1`. */
+/** Rows (uid, stall) of the subscriptions `$1`: the oldest among the owners of each. */
 const PRESENT_STALLS = `
-  SELECT subscription_uid AS uid, json_build_object('reason', reason, 'message', message,
+  SELECT DISTINCT ON (uid) subscription_uid AS uid,
+    json_build_object('reason', reason, 'message', message,
     'since', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) AS stall
-  FROM stalls WHERE subscription_uid = ANY ($1) AND ${STALL_GOES_ON}`;
+  FROM stalls WHERE subscription_uid = ANY ($1) AND ${STALL_GOES_ON} ORDER BY uid, since`;
 
 const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
 

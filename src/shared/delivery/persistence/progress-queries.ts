@@ -39,6 +39,17 @@ export class ProgressQueries {
     );
   }
 
+  /** The numbers of a queue's running leases with rows, one for each partition, descending. */
+  async leases(subscriptionUid: string, now: Date): Promise<readonly number[]> {
+    const rows = await this.dataSource.query<{ count: number }[]>(
+      `SELECT count(*)::int FROM pending_records
+       WHERE subscription_uid = $1 AND state <> 'delayed' AND lease IS NOT NULL AND due > $2
+       GROUP BY partition ORDER BY 1 DESC`,
+      [subscriptionUid, now],
+    );
+    return rows.map(({ count }) => count);
+  }
+
   /** The number of the subscription's rows by state. Redriven ones count as retrying. */
   async pending(subscriptionUid: string): Promise<PendingCounts> {
     const [counts] = await this.dataSource.query<[PendingCounts]>(

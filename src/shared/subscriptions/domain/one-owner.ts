@@ -1,8 +1,11 @@
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import type { LimitStats, oneOwnerSettings } from '#kafka/contracts/limit-stats.js';
 import { DEFAULT_OUTSTANDING } from '#kafka/contracts/queue-settings.js';
-
-/** The limits that only a process with all partitions can keep. */
-export const oneOwnerSettings = ['perTenant', 'perKey', 'maxInFlight', 'maxOutstanding'] as const;
+import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
+import {
+  flowSettingsOf,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 
 /** The limits of a queue or a webhook. */
 export interface ConcurrencySettings extends FlowSettings {
@@ -21,4 +24,18 @@ export function oneOwnerSetting(
   if (maxInFlight != null) return 'maxInFlight';
   // Workers are meant to reach a lowered limit, also with the messages of one partition.
   return maxOutstanding < DEFAULT_OUTSTANDING ? 'maxOutstanding' : undefined;
+}
+
+/** Why a topic of a subscription has one owner. @param others all subscriptions of its kind */
+export function oneOwnerStats(
+  subscription: SubscriptionState,
+  others: Iterable<SubscriptionState>,
+): Pick<LimitStats, 'oneOwner'> {
+  for (const each of [subscription, ...others]) {
+    const views = each.status === 'broken' ? [] : topicViews(each);
+    const setting = oneOwnerSetting(flowSettingsOf(each), views.length);
+    if (setting && views.some(({ topic }) => inTopic(subscription, topic)))
+      return { oneOwner: { subscription: each.id, setting } };
+  }
+  return {};
 }

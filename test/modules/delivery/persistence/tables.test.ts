@@ -48,6 +48,7 @@ describe("delivery's tables", () => {
     'operations',
     'partition_floors',
     'pending_records',
+    'rate_buckets',
     'redrive_counts',
     'registry_waits',
     'requested_retries',

@@ -4,6 +4,8 @@ import type { Hold } from '#kafka/contracts/lease-shapes.js';
 export interface QueueFacts {
   readonly maxOutstanding: number;
   readonly leased: number;
+  /** Whether it has several owners, and partitions here have used their part of `maxOutstanding`. */
+  readonly isAtPart: boolean;
   /** Returned messages. */
   readonly scheduled: number;
   /** Whether messages are ready or due, or the topic has unread ones. */
@@ -33,16 +35,19 @@ const stall = (reason: Hold['reason'], message: string): QueueHold => ({
   stalls: true,
 });
 
-function limitOf({ maxOutstanding, leased, scheduled, fullRows }: QueueFacts) {
+function limitOf({ maxOutstanding, leased, scheduled, fullRows, isAtPart }: QueueFacts) {
   if (fullRows !== undefined && fullRows.deadLetters > fullRows.others) {
     return stall(
       'too-many-dead-letters',
       'The queue has no room for further dead letters, so new messages wait in the topic. Redrive or delete dead letters.',
     );
   }
-  const limit = `The queue has reached its maxOutstanding of ${maxOutstanding}`;
-  if (leased + scheduled >= maxOutstanding) {
-    return leased > scheduled
+  const reached = isAtPart
+    ? 'Some partitions have reached their part of the'
+    : 'The queue has reached its';
+  const limit = `${reached} maxOutstanding of ${maxOutstanding}`;
+  if (isAtPart || leased + scheduled >= maxOutstanding) {
+    return leased > scheduled || scheduled === 0
       ? stall('too-many-leased', `${limit} with leased messages. Settle them, or raise the limit.`)
       : stall(
           'too-many-delayed',

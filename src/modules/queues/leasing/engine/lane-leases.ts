@@ -78,6 +78,8 @@ export const momentOf = (clock: Clock): Moment => ({
 
 /** Starts and ends the leases of one lane. */
 export class LaneLeases {
+  /** Deliveries that are taken for a worker, but not leased yet. */
+  taken = 0;
   readonly lane: LeasingLane;
   readonly results: LaneResults;
   /** Deliveries that become dead letters once their records are loaded. */

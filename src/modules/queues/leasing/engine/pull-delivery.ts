@@ -12,6 +12,7 @@ import {
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
 import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
+import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
@@ -49,6 +50,7 @@ export class PullDelivery implements DeliveryMode {
     @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies<PullPolicy>,
     private readonly store: DeadLetterStore,
     private readonly delayedRows: DelayedStore,
+    private readonly progress: ProgressQueries,
     private readonly stallStore: StallStore,
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
@@ -72,6 +74,7 @@ export class PullDelivery implements DeliveryMode {
       ...services,
       countsOf: () => counts,
       ...own,
+      storedLeases: (uid, now) => this.progress.leases(uid, now),
       admin: this.eventLog.admin,
     });
   };
@@ -95,7 +98,9 @@ export class PullDelivery implements DeliveryMode {
   private reportStalls(): Promise<void> {
     const queues = [...(this.engine?.allSubscribers ?? [])].flatMap(({ state: { uid } }) => {
       const queue = this.find(uid);
-      return queue?.isComplete && queue.saves ? [{ uid, hold: queue.hold() }] : [];
+      return queue?.isComplete && queue.saves
+        ? [{ uid, hold: queue.hold(), partitions: queue.assigned }]
+        : [];
     });
     return this.stalls.report(queues);
   }

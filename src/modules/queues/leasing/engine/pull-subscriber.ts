@@ -38,6 +38,7 @@ import { Cancellations } from './cancellations.js';
 import { DelayedMessages, type LateAck } from './delayed-messages.js';
 import { LaneLeases, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
 import { withTenants } from './lane-results.js';
+import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
 import { MissedEvents } from './missed-events.js';
 import { countsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
 import { TopicEnd, type TopicEndServices } from './topic-end.js';
@@ -50,7 +51,7 @@ export interface EventPosition {
 }
 
 /** Services that all subscribers with workers share. */
-export interface PullServices extends SubscriberServices, TopicEndServices {
+export interface PullServices extends SubscriberServices, TopicEndServices, LeaseCapServices {
   readonly policies: DeliveryPolicies<PullPolicy>;
   readonly deadLetters: {
     unfinishedAmong(
@@ -107,6 +108,8 @@ export class PullSubscriber extends Subscriber {
   private readingAhead = 0;
   private readonly delayed: DelayedMessages;
   private readonly topicEnd: TopicEnd;
+  /** Undefined: no other process leases its messages. */
+  private cap: LeaseCap | undefined;
   /** Unix milliseconds: since when it holds messages back, and has handed out none. */
   private heldSince: number | undefined;
 
@@ -193,6 +196,8 @@ export class PullSubscriber extends Subscriber {
 
   override attach(owned: SubscriberLane): void {
     super.attach(owned);
+    // Another process may have been the only owner meanwhile.
+    if (this.partitions.size === 0) this.cap = undefined;
     const leases = new LaneLeases(owned, this.services, () => this.policy, this.state);
     this.partitions.set(owned.owner.name.partition, leases);
     this.delayed.lookAgain();
@@ -207,6 +212,17 @@ export class PullSubscriber extends Subscriber {
     // The callers must look for the partition's next owner.
     this.polls.serve(() => []);
     this.watchers.serve(() => false);
+  }
+
+  /** Stores the young leases of lanes above their part, so that the other owners count them. */
+  override beforeHandOver(): void {
+    if (this.busy === 0 || !this.isShared) return;
+    for (const { lane, owned } of this.partitions.values()) {
+      if (lane.leases.size <= this.policy.maxOutstanding / this.totalPartitions) continue;
+      for (const delivery of lane.leases.filter(({ rowState }) => rowState === 'none'))
+        lane.base.rows.keep(delivery);
+      owned.progressed();
+    }
   }
 
   override update(state: SubscriptionState): void {
@@ -345,6 +361,7 @@ export class PullSubscriber extends Subscriber {
         hasWaiting: facts.hasWaiting || this.delayed.hasDue,
         maxOutstanding: this.policy.maxOutstanding,
         leased: this.busy,
+        isAtPart: this.isAtPart(now),
         isRateLimited: mono < this.nextOfRate(mono),
       });
     this.heldSince = hold?.stalls ? (this.heldSince ?? now) : undefined;
@@ -368,6 +385,7 @@ export class PullSubscriber extends Subscriber {
     for (const leases of this.partitions.values()) leases.expire(moment);
     if (mono >= (this.readsUntil ?? Infinity)) this.stopReading();
     this.groups.refill(mono);
+    this.useCap();
     this.polls.serve((demand) => this.take(demand, now, mono));
     this.watchers.serve(() => this.canTake(now, mono) || undefined);
     if (this.readsOn) this.delayed.recall(now);
@@ -448,13 +466,40 @@ export class PullSubscriber extends Subscriber {
   /** Whether to wait for lanes that are still being acquired or read. @param until monotonic */
   private catchesUp(until: number): boolean {
     if (this.services.clock.monotonicMs() > until) return false;
-    if (!this.isComplete || this.delayed.isRecalling) return true;
+    if (!this.isComplete || this.delayed.isRecalling || this.cap?.isCounting) return true;
     return [...this.partitions.values()].some((leases) => leases.catchesUp);
   }
 
   /** Whether a lane is missing whose leases count against a limit. */
   private get lacksLeases(): boolean {
-    return this.needsOneOwner ? this.share < 1 : this.groups.isOn && !this.isComplete;
+    return this.needsOneOwner
+      ? this.partitions.size < this.totalPartitions
+      : this.groups.isOn && !this.isComplete;
+  }
+
+  private useCap(): void {
+    if (!this.readsOn || this.needsOneOwner || !this.isShared) return void (this.cap = undefined);
+    const partitionCount = this.totalPartitions;
+    const { maxOutstanding } = this.policy;
+    if (this.cap?.maxOutstanding !== maxOutstanding || this.cap.partitionCount !== partitionCount)
+      this.cap = new LeaseCap(maxOutstanding, partitionCount, this.services);
+    if (this.cap.countAt < Infinity) void this.cap.refresh(this.state.uid, () => this.proceed());
+  }
+
+  private hasRoomIn({ lane, taken }: LaneLeases): boolean {
+    return this.cap === undefined || lane.leases.size + taken < this.cap.value;
+  }
+
+  /** The part of `maxOutstanding` for the partitions in this process. */
+  private get ownPart(): number {
+    const { cap, policy, partitions } = this;
+    return policy.maxOutstanding * (cap ? partitions.size / cap.partitionCount : 1);
+  }
+
+  private isAtPart(now: number): boolean {
+    const waits = (leases: LaneLeases): boolean =>
+      !this.hasRoomIn(leases) && leases.lane.base.order.hasReady(now);
+    return this.cap !== undefined && (this.isFull || [...this.partitions.values()].some(waits));
   }
 
   private mayGive(mono: number): boolean {
@@ -464,7 +509,7 @@ export class PullSubscriber extends Subscriber {
 
   /** Whether so many events are leased or returned that new ones must wait. */
   private get isFull(): boolean {
-    return this.outstanding >= this.policy.maxOutstanding;
+    return this.outstanding >= this.ownPart;
   }
 
   private get outstanding(): number {
@@ -475,8 +520,10 @@ export class PullSubscriber extends Subscriber {
 
   private canTake(now: number, mono: number): boolean {
     const { isFull } = this;
-    const has = ({ owned, lane }: LaneLeases): boolean =>
-      owned.mayDeliver && lane.base.order.hasNext(now, isFull);
+    const has = (leases: LaneLeases): boolean =>
+      leases.owned.mayDeliver &&
+      this.hasRoomIn(leases) &&
+      leases.lane.base.order.hasNext(now, isFull);
     return this.mayGive(mono) && [...this.partitions.values()].some(has);
   }
 
@@ -486,13 +533,13 @@ export class PullSubscriber extends Subscriber {
     let bytes = 0;
     // Both counts visit all lanes, so they are not repeated for each delivery.
     const most = Math.min(maxEvents, this.policy.maxOutstanding - this.busy);
-    const mayFill = this.outstanding + most > this.policy.maxOutstanding;
+    const mayFill = this.outstanding + most > this.ownPart;
     let room = most;
     for (const [partition, leases] of this.turns()) {
       if (room === 0) break;
       if (!leases.owned.mayDeliver) continue;
       const deliveries: Delivery[] = [];
-      while (room > 0 && bytes < maxBytes && mono >= this.rate.nextAt) {
+      while (room > 0 && bytes < maxBytes && mono >= this.rate.nextAt && this.hasRoomIn(leases)) {
         const delivery = this.takeFrom(leases, now, mayFill && this.isFull);
         if (delivery === undefined) break;
         const alone = comesAlone(delivery, this.policy);
@@ -510,6 +557,7 @@ export class PullSubscriber extends Subscriber {
         bytes += delivery.bytes || delivery.unloadedBytes;
         this.rate.started(mono);
         this.taken += 1;
+        leases.taken += 1;
         deliveries.push(delivery);
       }
       if (deliveries.length === 0) continue;
@@ -544,14 +592,19 @@ export class PullSubscriber extends Subscriber {
     // Leases that must be stored wait afterwards, or they would miss the commit of their request's acks.
     if (isBulk && !this.groups.storesLeases) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
+    const tokens = this.takeShared(count);
+    let allowed = tokens ? await tokens : count;
     const { now } = this;
     const isWanted = !signal?.aborted && !this.halted;
     const given = taken.flatMap(({ leases, deliveries }) => {
       const mayGrant = isWanted && leases.owned.mayDeliver;
       const granted = mayGrant ? deliveries.filter((each) => leases.mayGrant(each)) : [];
+      const refused = new Set(granted.splice(allowed));
+      allowed -= granted.length;
+      leases.taken -= deliveries.length;
       // Backwards, because each goes to the front of its lane.
       for (const delivery of deliveries.toReversed()) {
-        if (mayGrant && leases.mayGrant(delivery)) continue;
+        if (mayGrant && leases.mayGrant(delivery) && !refused.has(delivery)) continue;
         leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);
       }
       return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, worker);
@@ -600,9 +653,10 @@ export class PullSubscriber extends Subscriber {
       if (ms > 0) inMs = Math.min(inMs, ms);
     };
     if (this.readsOn) consider(this.delayed.recallAt - now);
+    if (this.cap)
+      consider(this.cap.partitionCount === Infinity ? RECHECK_MS : this.cap.countAt - mono);
     const rateMs = this.nextOfRate(mono) - mono;
-    if (isAsked)
-      consider(rateMs === Infinity || !this.saves || this.lacksLeases ? RECHECK_MS : rateMs);
+    if (isAsked) consider(!this.saves || this.lacksLeases ? RECHECK_MS : rateMs);
     for (const { lane, owned } of this.partitions.values()) {
       consider((lane.leases.next ?? Infinity) - now);
       if (isAsked) consider(owned.mayDeliver ? (lane.base.nextDue ?? Infinity) - now : RECHECK_MS);

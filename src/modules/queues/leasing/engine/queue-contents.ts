@@ -102,7 +102,7 @@ async function eventOf(
   }
 }
 
-type LaneFacts = Omit<QueueFacts, 'maxOutstanding' | 'leased' | 'isRateLimited'>;
+type LaneFacts = Omit<QueueFacts, 'maxOutstanding' | 'leased' | 'isAtPart' | 'isRateLimited'>;
 
 /** Facts about a queue's lanes that help to explain why it hands out nothing. */
 export function laneFactsOf(

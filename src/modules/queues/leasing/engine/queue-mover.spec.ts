@@ -9,6 +9,7 @@ class Run {
   letters: StoredDeadLetter[] = [];
   readonly topic = new Map<string, string>();
   readonly refusals = new Map<string, Error>();
+  partitions = [0];
   saves = true;
   removes = true;
   queries = 0;
@@ -16,9 +17,14 @@ class Run {
   private lastId = 0;
   private readonly mover = new QueueMover('uid', {
     store: {
-      listWithRecords: async (_uid, _limit, after) => {
+      listWithRecords: async (_uid, _limit, after, partitions) => {
         this.queries += 1;
-        return this.letters.filter(({ summary }) => summary.id > after.id).slice(0, 1);
+        return this.letters
+          .filter(
+            ({ summary, position }) =>
+              summary.id > after.id && partitions.includes(position.partition),
+          )
+          .slice(0, 1);
       },
       removeMoved: async (_, moved) => {
         if (!this.removes) throw new Error('Postgres is down.');
@@ -28,7 +34,7 @@ class Run {
       },
       setMoveErrors: async () => undefined,
     },
-    partitions: () => [0],
+    partitions: () => this.partitions,
     save: async () => this.saves,
     eventOf: async ({ event }) => event,
     publish: async ({ id }, key) => {
@@ -48,7 +54,12 @@ class Run {
       this.lastId += 1;
       this.letters.push({
         summary: { id: String(this.lastId), deadAt: '2026-01-01' } as StoredDeadLetter['summary'],
-        position: { topic: 'orders', topicId: 'id', partition: 0, offset: this.lastId },
+        position: {
+          topic: 'orders',
+          topicId: 'id',
+          partition: id[0] === 'z' ? 1 : 0,
+          offset: this.lastId,
+        },
         record: { ...toRecord({ specversion: '1.0', ...event }), timestamp: 0 },
       });
       this.mover.notify();
@@ -74,6 +85,14 @@ describe("a queue's mover", () => {
     run.queries = 0;
     await run.step([], 600_000);
     expect(run).toMatchObject({ letters: [], queries: 0 });
+  });
+
+  it('leaves other partitions alone, and begins a gained one with its oldest letter', async () => {
+    const run = new Run();
+    run.refusals.set('a1', new Error('A timeout.'));
+    expect(await run.step(['z1', 'a1', 'b1'])).toBe('b1');
+    run.partitions = [0, 1];
+    expect(await run.step(['z2'])).toBe('b1,z1,z2');
   });
 
   it('waits for unconfirmed checkpoints, and repeats a letter under the same key', async () => {

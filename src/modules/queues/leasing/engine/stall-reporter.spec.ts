@@ -8,12 +8,12 @@ const stalled: Hold = { ...soon, stalledSince: '2026-12-26T10:00:00.000Z' };
 async function stored(holds: readonly (Hold | null)[], failsAt = -1): Promise<unknown[]> {
   const writes: unknown[] = [];
   const reporter = new StallReporter(async (stalls) => {
-    writes.splice(-1, 1, stalls.get('q')?.reason ?? null);
+    writes.splice(-1, 1, stalls.get('q')?.stall?.reason ?? null);
     if (writes.length - 1 === failsAt) throw new Error('no database');
   });
   for (const hold of holds) {
     writes.push(undefined);
-    await reporter.report([{ uid: 'q', hold }]).catch(() => undefined);
+    await reporter.report([{ uid: 'q', hold, partitions: [0] }]).catch(() => undefined);
   }
   return writes;
 }

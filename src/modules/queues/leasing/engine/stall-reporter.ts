@@ -1,11 +1,12 @@
 import type { Hold } from '#kafka/contracts/lease-shapes.js';
 import type { Stall } from '#kafka/contracts/stall.js';
+import type { StallReport } from '../../persistence/stall.store.js';
 
 /** A stall is stored again after this many reports, so that readers know that it goes on. */
 const RENEW_AFTER = 20;
 
 /** An owned queue. */
-export interface ReportedQueue {
+export interface ReportedQueue extends Pick<StallReport, 'partitions'> {
   readonly uid: string;
   readonly hold: Hold | null;
 }
@@ -20,25 +21,25 @@ function stallOf(hold: Hold | null): Stall | null {
 
 /** Stores the changes in the stalls of the queues that this process owns. */
 export class StallReporter {
-  /** What this process has stored, by uid: a stall's message, or null. */
-  private stored = new Map<string, string | null>();
+  /** What this process has stored, by uid: its partitions, and a stall's message. */
+  private stored = new Map<string, string>();
   private reports = 0;
 
-  constructor(private readonly put: (stalls: ReadonlyMap<string, Stall | null>) => Promise<void>) {}
+  constructor(private readonly put: (stalls: ReadonlyMap<string, StallReport>) => Promise<void>) {}
 
   /** @throws an error of the store */
   async report(queues: readonly ReportedQueue[]): Promise<void> {
     const renews = (this.reports += 1) % RENEW_AFTER === 0;
-    const stored = new Map<string, string | null>();
-    const changes = new Map<string, Stall | null>();
-    for (const { uid, hold } of queues) {
+    const stored = new Map<string, string>();
+    const changes = new Map<string, StallReport>();
+    for (const { uid, hold, partitions } of queues) {
       const before = this.stored.get(uid);
       // A former owner's stall stays until this one knows whether it goes on.
       if (before === undefined && hold?.stalledSince === null) continue;
       const stall = stallOf(hold);
-      const message = stall?.message ?? null;
-      stored.set(uid, message);
-      if (message !== before || (renews && stall !== null)) changes.set(uid, stall);
+      const state = [...partitions, stall?.message].join();
+      stored.set(uid, state);
+      if (state !== before || (renews && stall !== null)) changes.set(uid, { stall, partitions });
     }
     // After a failure, the store may have the old state or the new one.
     for (const uid of changes.keys()) this.stored.delete(uid);

@@ -218,7 +218,7 @@ export class BatchingSubscriber extends PushSubscriber {
     const request = this.requests?.get(first);
     if (request === undefined) return super.send(owned, first);
     const events = request.members.map((member) => owned.eventOf(member));
-    return request.target.deliver(events, this.ended.signal);
+    return request.target.deliver(events, this.running.signal);
   }
 
   protected override putBack(owned: SubscriberLane, first: Delivery, due: number): void {

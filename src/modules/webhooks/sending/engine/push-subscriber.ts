@@ -31,7 +31,8 @@ export class PushSubscriber extends Subscriber {
   protected readonly breaker = new Breaker();
   private readonly probeSearch = new ProbeSearch();
   private readonly limit: ConcurrencyLimit;
-  protected readonly ended = new AbortController();
+  protected running = new AbortController();
+  private hasEnded = false;
   protected target: DeliveryTarget;
   private readonly holder: Holder;
   /** Whether the last check for room found the share of the process's attempts used up. */
@@ -121,15 +122,24 @@ export class PushSubscriber extends Subscriber {
     for (const { lane } of lanes) lane.outcomes.retryEarly(now);
   }
 
+  /** The next owner uses the whole limit, so requests that outlast the hand-over must end. */
+  override detach(owned: SubscriberLane): void {
+    super.detach(owned);
+    if (this.lanes.size > 0 || !this.needsOneOwner) return;
+    this.running.abort(new Error('Its partition has moved.'));
+    this.running = new AbortController();
+  }
+
   /** Aborts running attempts. */
   override end(): void {
     super.end();
-    this.ended.abort();
+    this.hasEnded = true;
+    this.running.abort();
     this.services.shareQueues.leave(this);
   }
 
   pump(): boolean {
-    if (this.ended.signal.aborted) return false;
+    if (this.hasEnded) return false;
     const now = this.services.clock.now().getTime();
     // The loop and `planWake` use the same time, so nothing becomes due unnoticed between them.
     const mono = this.services.clock.monotonicMs();
@@ -153,6 +163,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   private blockedUntil(now: number): number {
+    if (this.awaitsPartitions) return Infinity;
     return Math.max(this.holdUntil, this.loadAgainAt, this.nextOfRate(now));
   }
 
@@ -203,7 +214,10 @@ export class PushSubscriber extends Subscriber {
     if (this.breaker.state === 'open') this.probe = delivery;
     this.breaker.started();
     try {
-      const preparing = this.prepare(owned, delivery);
+      const token = this.takeShared(1);
+      if (token && (await token) === 0) return this.cancelAttempt(owned, delivery);
+      if (token) delivery.startedAt = this.services.clock.monotonicMs();
+      const preparing = this.prepare(owned, delivery) ?? token;
       if (preparing !== undefined) await preparing;
       const startedAt = this.services.clock.monotonicMs();
       const hasOldTokens = startedAt - (delivery.claim?.paidAt ?? Infinity) > LONGEST_LOAD_MS;
@@ -258,7 +272,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   protected send(owned: SubscriberLane, delivery: Delivery): Promise<AttemptOutcome> {
-    return this.target.deliver(owned.eventOf(delivery), this.ended.signal);
+    return this.target.deliver(owned.eventOf(delivery), this.running.signal);
   }
 
   protected putBack(owned: SubscriberLane, delivery: Delivery, due: number): void {
@@ -432,7 +446,7 @@ export class PushSubscriber extends Subscriber {
     this.gone = true;
     for (const owned of this.lanes) owned.goBehind('halted');
     const report = (): void => {
-      if (!this.gone || this.ended.signal.aborted) return;
+      if (!this.gone || this.hasEnded) return;
       this.services.listener.gone(this.state).catch((error: unknown) => {
         this.services.log.warn(`Disabling ${this.state.id} failed, will retry: ${error}`);
         setTimeout(report, REPORT_AGAIN_MS).unref();
@@ -443,7 +457,7 @@ export class PushSubscriber extends Subscriber {
 
   /** Handles an attempt that threw. A lost record becomes a gap; all else is tried again soon. */
   private onAttemptError(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
-    if (this.ended.signal.aborted) return;
+    if (this.hasEnded) return;
     if (error instanceof RecordMissing)
       return owned.lane.outcomes.skipAsGap(delivery, error.reason, owned.owner.liveOffset);
     const mono = this.services.clock.monotonicMs();

@@ -51,29 +51,6 @@ describe("a subscription's rate limit", () => {
     expect(simulation.starts).toHaveLength(16);
   });
 
-  it('is divided by the shares of the partitions, also when partitions are added', async () => {
-    simulation.partitions = 2;
-    simulation.limitTo(4);
-    simulation.fill(100);
-    pass(5_000);
-    expect(simulation.starts).toHaveLength(10);
-    await answerAll();
-    simulation.partitions = 4;
-    pass(5_000);
-    expect(simulation.starts).toHaveLength(15);
-  });
-
-  it('allows nothing until the number of partitions is known', () => {
-    simulation.partitions = undefined;
-    simulation.limitTo(4);
-    simulation.fill(100);
-    pass(1_000);
-    expect(simulation.starts).toHaveLength(0);
-    simulation.partitions = 1;
-    pass(1_000);
-    expect(simulation.starts.length).toBeGreaterThanOrEqual(3);
-  });
-
   it('applies at once when it changes, and ends when it is removed', async () => {
     simulation.fill(16);
     await answerAll();

@@ -17,6 +17,7 @@ import {
 import { PARTITION } from '../../core/testing/store-model.js';
 import { DeliveryEngine, type DeliveryLimits } from '../delivery-engine.js';
 import type { Subscriber, SubscriberServices } from '../subscriber.js';
+import { MemoryBucket } from './memory-bucket.js';
 import { MemoryStore, UID } from './memory-store.js';
 import { DECODED, SimulatedRegistry } from './simulated-registry.js';
 
@@ -67,6 +68,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   } as unknown as SubscriptionState;
   /** With more than 1, the other partitions are never acquired. */
   partitionCount = 1;
+  readonly buckets = new MemoryBucket(() => this.now);
   announce = ignore;
   owner!: SimulatedProcess<Kind>;
   private readonly appends = new EventEmitter();
@@ -148,6 +150,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       groupId: 'g',
       eventLog: this.log,
       store: this.store,
+      buckets: this.buckets,
       subscriptions: {
         values: () => [this.state],
         onChange: (listener) => {

@@ -184,11 +184,22 @@ export class CreateDelivery1798588800002 implements MigrationInterface {
 
       -- Queues that hand out nothing although messages wait. Their owners renew seen_at.
       CREATE TABLE stalls (
-        subscription_uid uuid PRIMARY KEY,
+        subscription_uid uuid NOT NULL,
+        -- The lowest partition of the owner that reports it.
+        partition int NOT NULL,
         reason text NOT NULL,
         message text NOT NULL,
         since timestamptz NOT NULL,
-        seen_at timestamptz NOT NULL DEFAULT clock_timestamp()
+        seen_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+        PRIMARY KEY (subscription_uid, partition)
+      );
+
+      -- See rate-buckets.ts. Unlogged, so that no attempt waits for a disk or a replica.
+      CREATE UNLOGGED TABLE rate_buckets (
+        subscription_uid uuid PRIMARY KEY,
+        tokens float8 NOT NULL,
+        granted int NOT NULL,
+        filled_at timestamptz NOT NULL
       );
 
       -- See early-ends.ts.
@@ -241,6 +252,6 @@ export class CreateDelivery1798588800002 implements MigrationInterface {
     await runner.query(`
       DROP TABLE partition_floors, lanes, pending_records, requested_retries, endpoints,
         seeks, redrive_counts, new_dead_letters, dead_letter_announcements, stalls, early_ends,
-        limit_reports, results`);
+        limit_reports, rate_buckets, results`);
   }
 }

@@ -18,6 +18,9 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
     return new Map([[this.state.topic, { topicId: TOPIC_ID, offsets }]]);
   };
 
+  /** The stored leases of partitions that other processes own. */
+  leasesElsewhere: readonly number[] = [];
+
   constructor(
     public policy: Omit<PullPolicy, 'delayMsOf'>,
     maxPending = pullLimits.maxPending,
@@ -40,6 +43,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
       delayedRows: this.store,
       deadLetters: this.store,
       admin: this,
+      storedLeases: async () => this.leasesElsewhere,
       counts: new DeliveryCounts(),
     });
   }

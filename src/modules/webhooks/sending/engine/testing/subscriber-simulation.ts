@@ -10,6 +10,7 @@ import { BulkPace } from '#shared/delivery/engine/bulk-pace.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import type { RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
+import { MemoryBucket } from '#shared/delivery/engine/testing/memory-bucket.js';
 import { SimulatedRegistry } from '#shared/delivery/engine/testing/simulated-registry.js';
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { LimitRange } from '../../core/concurrency-limit.js';
@@ -49,6 +50,8 @@ export class SubscriberSimulation {
   readonly bulk = new BulkPace({ monotonicMs: () => this.nowMs });
   readonly accepts: PushServices['accepts'] = { pause: undefined };
   readonly subscriber: PushSubscriber;
+  lastSignal: AbortSignal | undefined;
+  readonly attached: SubscriberLane;
 
   constructor(
     inFlight: LimitRange,
@@ -59,14 +62,24 @@ export class SubscriberSimulation {
       id = 'u',
       tenant = state.tenant,
       liveOffset = 0,
+      buckets = new MemoryBucket(Date.now),
+      maxInFlight = null as number | null,
     } = {},
   ) {
     const schedule = { pausesMs: [1_000], jitter: 0 };
     const attemptTimeoutMs = 15_000;
-    this.policy = { ordered: false, inFlight, maxPerSecond: null, schedule, attemptTimeoutMs };
-    const deliver = (): Promise<AttemptOutcome> =>
+    this.policy = {
+      ordered: false,
+      inFlight,
+      maxInFlight,
+      maxPerSecond: null,
+      schedule,
+      attemptTimeoutMs,
+    };
+    const deliver = (_: unknown, signal: AbortSignal): Promise<AttemptOutcome> =>
       new Promise((resolve) => {
         this.open.push(resolve);
+        this.lastSignal = signal;
         this.starts.push(this.nowMs);
         this.most = Math.max(this.most, this.open.length);
       });
@@ -85,6 +98,7 @@ export class SubscriberSimulation {
       log: { log: ignore, warn: ignore },
       partitionCount: () => this.partitions,
       assignedOf: () => [0],
+      buckets,
       maxPending: 100,
       saves: () => true,
       save: () => Promise.resolve(true),
@@ -108,7 +122,8 @@ export class SubscriberSimulation {
       liveOffset: 0,
       filterRevision: 1,
     });
-    this.subscriber.attach(this.owned(liveOffset));
+    this.attached = this.owned(liveOffset);
+    this.subscriber.attach(this.attached);
   }
 
   /** As many events arrive that `waiting` have not been sent. */

@@ -36,3 +36,19 @@ export function LimitsPanel() {
     </Panel>
   );
 }
+
+/** Says why further instances do not make the subscription faster. */
+export function OneOwnerPanel() {
+  const { kind } = useSubscription();
+  const { data: stats } = useStats();
+  if (!stats || !('oneOwner' in stats) || !stats.oneOwner) return null;
+  const { subscription, setting } = stats.oneOwner;
+  return (
+    <Panel title="One instance serves this topic">
+      <p className="muted">
+        The {kind} {subscription} sets <code>{setting}</code>. To keep that limit, one instance runs
+        all {kind}s of the topic. Further instances only take over if it stops.
+      </p>
+    </Panel>
+  );
+}

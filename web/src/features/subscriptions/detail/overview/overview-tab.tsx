@@ -3,7 +3,7 @@ import { useSubscription } from '../use-subscription';
 import { Figures } from './figures';
 import { HealthPanel } from './health-panel';
 import { LastDeliveries } from './last-deliveries';
-import { LimitsPanel } from './limits-panel';
+import { LimitsPanel, OneOwnerPanel } from './limits-panel';
 import { PartitionsPanel } from './partitions-panel';
 import { SecretPanel } from './secret-panel';
 import { SettingsPanel } from './settings-panel';
@@ -25,6 +25,7 @@ export function OverviewTab() {
         <div className="stack">
           <SettingsPanel />
           {kind === 'webhook' && <SecretPanel />}
+          <OneOwnerPanel />
         </div>
       </div>
     </>

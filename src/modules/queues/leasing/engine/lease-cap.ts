@@ -1,0 +1,56 @@
+import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
+
+const COUNT_AGAIN_MS = 1_000;
+
+/** The services that a `LeaseCap` needs. */
+export interface LeaseCapServices extends Pick<SubscriberServices, 'clock' | 'log'> {
+  /** The running leases that are stored for each partition that has any, descending. */
+  readonly storedLeases: (subscriptionUid: string, now: Date) => Promise<readonly number[]>;
+}
+
+/**
+ * Divides `maxOutstanding` equally among the partitions of a queue with several owners, so that a
+ * part moves with its leases. A partition may have more from a time with one owner. The others then
+ * get less. That surplus only shrinks, so an old count is safe, and counting ends with the surplus.
+ */
+export class LeaseCap {
+  /** The leases that each partition may have. */
+  value = 0;
+  isCounting = false;
+  /** Monotonic: when `refresh` has work. */
+  countAt = -Infinity;
+  private isFailing = false;
+
+  constructor(
+    readonly maxOutstanding: number,
+    readonly partitionCount: number,
+    private readonly services: LeaseCapServices,
+  ) {}
+
+  /** Counts the stored leases if that is due, and then calls `onCounted`. Never rejects. */
+  async refresh(uid: string, onCounted: () => void): Promise<void> {
+    const { clock, log, storedLeases } = this.services;
+    if (this.isCounting || clock.monotonicMs() < this.countAt) return;
+    this.isCounting = true;
+    this.countAt = clock.monotonicMs() + COUNT_AGAIN_MS;
+    try {
+      this.divide(await storedLeases(uid, clock.now()));
+    } catch (error) {
+      if (!this.isFailing) log.warn(`The leases of ${uid} cannot be counted: ${String(error)}`);
+      this.isFailing = true;
+    }
+    this.isCounting = false;
+    onCounted();
+  }
+
+  private divide(leases: readonly number[]): void {
+    let { maxOutstanding: rest, partitionCount: others } = this;
+    for (const count of leases) {
+      if (count <= rest / others) break;
+      rest -= count;
+      others -= 1;
+    }
+    this.value = Math.max(0, Math.floor(rest / others));
+    if (others === this.partitionCount) this.countAt = Infinity;
+  }
+}

@@ -1,0 +1,86 @@
+import { jest } from '@jest/globals';
+
+import { MemoryBucket } from '#shared/delivery/engine/testing/memory-bucket.js';
+import { SubscriberSimulation } from './testing/subscriber-simulation.js';
+
+const RANGE = { from: 256, to: 256 };
+
+describe('a webhook with three owners', () => {
+  let buckets: MemoryBucket;
+  let owners: SubscriberSimulation[];
+  beforeEach(() => {
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'performance'] });
+    buckets = new MemoryBucket(Date.now);
+    owners = [0, 1, 2].map(() => new SubscriberSimulation(RANGE, { buckets }));
+    for (const owner of owners) owner.partitions = 3;
+  });
+  afterEach(() => void jest.useRealTimers());
+
+  /** The first `busy` owners always have events. @returns the times of all requests */
+  async function run(rate: number, busy: number, seconds: number): Promise<number[]> {
+    for (const owner of owners) owner.limitTo(rate);
+    for (let ms = 0; ms < seconds * 1_000; ms += 10) {
+      for (const owner of owners) owner.nowMs += 10;
+      jest.advanceTimersByTime(10);
+      for (const owner of owners.slice(0, busy)) owner.fill(Math.ceil(rate / 10));
+      await Promise.all(owners.map((owner) => owner.answer(Infinity, 0)));
+    }
+    return owners.flatMap(({ starts }) => starts).sort((one, other) => one - other);
+  }
+
+  it.each([
+    [2, 3, 40],
+    [50, 1, 5],
+    [50, 3, 10],
+    [500, 1, 2],
+    [500, 3, 3],
+  ])(
+    'reaches %d a second with events at %d, keeps to it, and starves none',
+    async (rate, busy, seconds) => {
+      const starts = await run(rate, busy, seconds);
+      expect(starts.length).toBeGreaterThan(0.9 * rate * seconds);
+      // How far each request is ahead of an even pace, since any earlier one.
+      let [least, ahead] = [Infinity, 0];
+      for (const [count, at] of starts.entries()) {
+        least = Math.min(least, count / rate - at / 1_000);
+        ahead = Math.max(ahead, count / rate - at / 1_000 - least);
+      }
+      expect(ahead).toBeLessThanOrEqual(0.2);
+      for (const owner of owners.slice(0, busy))
+        expect(owner.starts.length).toBeGreaterThan(starts.length / 20);
+      expect(buckets.statements / seconds / busy).toBeLessThan(60);
+    },
+  );
+
+  it('sends nothing while the bucket is unavailable, and then goes on', async () => {
+    buckets.isDown = true;
+    expect(await run(10, 3, 1)).toEqual([]);
+    buckets.isDown = false;
+    expect(await run(10, 3, 1)).not.toEqual([]);
+  });
+
+  it('needs no statement without events, or as the only owner', async () => {
+    owners[0]!.partitions = 1;
+    expect([(await run(10, 1, 1)).length, buckets.statements]).toEqual([10, 0]);
+  });
+
+  it.each([
+    [256, true],
+    [null, false],
+  ])('with maxInFlight %s aborts requests that outlast a hand-over: %s', (maxInFlight, aborts) => {
+    const owner = new SubscriberSimulation(RANGE, { maxInFlight });
+    owner.fill(1);
+    owner.subscriber.detach(owner.attached);
+    expect(owner.lastSignal?.aborted).toBe(aborts);
+  });
+
+  it('waits with maxInFlight until it has all partitions, but not for added ones', () => {
+    const owner = new SubscriberSimulation(RANGE, { maxInFlight: 256 });
+    const sentWith = (partitions: number) => {
+      owner.partitions = partitions;
+      owner.fill(1);
+      return owner.starts.length;
+    };
+    expect([3, 1, 3].map(sentWith)).toEqual([0, 1, 2]);
+  });
+});

@@ -1,0 +1,111 @@
+import { GroupCommit } from '#common/async/group-commit.js';
+import type { Clock } from '#common/time/clock.js';
+import { BURST_MS } from '../core/rate-limit.js';
+import type { DeliveryLog } from './ports.js';
+
+/** Asks the bucket of a subscription for tokens. */
+export interface TokenRequest {
+  readonly uid: string;
+  readonly perSecond: number;
+  readonly capacity: number;
+  readonly wanted: number;
+}
+
+/** The whole tokens that a request got, and the rest in the bucket. */
+export interface TokenGrant {
+  readonly granted: number;
+  readonly left: number;
+}
+
+/** Token buckets that all processes share. */
+export interface RateBuckets {
+  /** Calls for one subscription must not overlap. @throws an error of the store */
+  take(request: TokenRequest): Promise<TokenGrant>;
+}
+
+interface Call {
+  readonly count: number;
+  readonly perSecond: number;
+  granted: number;
+}
+
+/** Spare tokens expire after this time. Older ones would make a burst. */
+const SPARE_MS = 100;
+/** Chance decides which process gets the next token. The bucket holds more than this time brings. */
+const JITTER_MS = BURST_MS / 2;
+const TRY_AGAIN_MS = 1_000;
+
+/**
+ * The `maxPerSecond` of a subscription with several owners. Each takes tokens from one bucket when
+ * it has something to deliver, so the rate goes where the demand is. Times are monotonic.
+ */
+export class SharedRate {
+  private readonly calls = new GroupCommit((calls: readonly Call[]) => this.serve(calls));
+  private askAt = -Infinity;
+  private spare = 0;
+  private answeredAt = -Infinity;
+  /** About the tokens that were used within `SPARE_MS`. */
+  private used = 0;
+  private isFailing = false;
+
+  constructor(
+    private readonly uid: string,
+    private readonly services: {
+      readonly buckets: RateBuckets;
+      readonly clock: Pick<Clock, 'monotonicMs'>;
+      readonly log: DeliveryLog;
+    },
+    private readonly burstMs = BURST_MS,
+  ) {}
+
+  /** Before this time, `take` gets nothing. */
+  nextAt(now: number): number {
+    return this.spareAt(now) > 0 ? -Infinity : this.askAt;
+  }
+
+  /** @returns how many of `count` attempts may start now; 0 if the store fails */
+  async take(count: number, perSecond: number): Promise<number> {
+    const call = { count, perSecond, granted: 0 };
+    await this.calls.run(call, 1);
+    return call.granted;
+  }
+
+  private spareAt(now: number): number {
+    return now - this.answeredAt <= SPARE_MS ? this.spare : 0;
+  }
+
+  private async serve(calls: readonly Call[]): Promise<void> {
+    const now = this.services.clock.monotonicMs();
+    this.spare = this.spareAt(now);
+    const lacking = calls.reduce((sum, { count }) => sum + count, -this.spare);
+    if (lacking > 0 && now >= this.askAt) await this.ask(lacking, calls.at(-1)!.perSecond);
+    for (const call of calls) {
+      call.granted = Math.min(call.count, this.spare);
+      this.spare -= call.granted;
+      this.used += call.granted;
+    }
+  }
+
+  private async ask(lacking: number, perSecond: number): Promise<void> {
+    const { buckets, clock, log } = this.services;
+    this.used *= Math.max(0, 1 - (clock.monotonicMs() - this.answeredAt) / SPARE_MS);
+    // A busy process takes spare tokens, so that most of its attempts need no statement.
+    const wanted = lacking + Math.floor(this.used / 2);
+    const capacity = 1 + (perSecond * this.burstMs) / 1_000;
+    try {
+      const { granted, left } = await buckets.take({ uid: this.uid, perSecond, capacity, wanted });
+      const now = clock.monotonicMs();
+      this.spare = this.spareAt(now) + granted;
+      this.answeredAt = now;
+      // The pause has a bound, because a user may raise the rate.
+      const waitMs = Math.min(((1 - left) / perSecond) * 1_000, TRY_AGAIN_MS);
+      if (left < 1) this.askAt = now + waitMs + Math.random() * JITTER_MS;
+      this.isFailing = false;
+    } catch (error) {
+      if (!this.isFailing) log.warn(`${this.uid} waits for its maxPerSecond: ${String(error)}`);
+      this.isFailing = true;
+      this.spare = 0;
+      this.askAt = clock.monotonicMs() + TRY_AGAIN_MS;
+    }
+  }
+}
