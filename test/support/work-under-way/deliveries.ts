@@ -1,0 +1,224 @@
+/** Unfinished work on the topic `orders`, in each delivery kind. */
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { BatchJob } from '../batch-job.js';
+import { eventually } from '../eventually.js';
+import { rowsOf } from '../file-rows.js';
+import { Receiver, verifySignature } from '../receiver.js';
+import { untilMatches } from '../until-passes.js';
+import {
+  expectEvents,
+  idsOf,
+  LEASE_SECONDS,
+  Site,
+  WEEK_SECONDS,
+  without,
+  type Part,
+  type Stored,
+} from './site.js';
+
+async function read(site: Site, id: string, count: number, from?: string) {
+  const events: Stored[] = [];
+  let cursor = from;
+  const more = async () => {
+    const query = `limit=${Math.max(1, count - events.length)}${cursor ? `&cursor=${cursor}` : ''}`;
+    const page = await site.call<{ events: Stored[]; cursor: string }>(
+      'GET',
+      `streams/${id}/events?${query}`,
+    );
+    cursor = page.cursor;
+    return events.push(...page.events);
+  };
+  await eventually(more, (length) => length >= count);
+  return { events, cursor: cursor! };
+}
+
+/** A reader has committed its cursor, and another one has only kept it. */
+const streams: Part<{ id: string; seen: string[]; cursor?: string }[]> = {
+  async leave(site) {
+    for (const id of ['committed', 'kept']) await site.subscribe(id, 'stream');
+    const [committed, kept] = [await read(site, 'committed', 5), await read(site, 'kept', 7)];
+    await site.call('POST', 'streams/committed/commit', { cursor: committed.cursor });
+    return [
+      { id: 'committed', seen: idsOf(committed.events) },
+      { id: 'kept', seen: idsOf(kept.events), cursor: kept.cursor },
+    ];
+  },
+  async check(site, orders, readers) {
+    for (const { id, seen, cursor } of readers) {
+      const rest = await read(site, id, orders.length - seen.length, cursor);
+      expectEvents(rest.events, without(orders, seen));
+      expect((await read(site, id, 0, rest.cursor)).events).toEqual([]);
+    }
+  },
+};
+
+/** Beside the backlog and the event `delayed`, a message is in each of these states. */
+const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', string>> = {
+  async leave(site) {
+    await site.subscribe('work', 'queue', { queue: { backoffSeconds: [] } });
+    const [leased, returned, dead, acked] = await site.receive('work', 4);
+    await site.call('POST', 'queues/work/ack', { receipts: [acked!.receipt] });
+    await site.call('POST', 'queues/work/reject', { receipts: [dead!.receipt] });
+    await site.call('POST', 'queues/work/nack', {
+      receipts: [returned!.receipt],
+      delaySeconds: WEEK_SECONDS,
+    });
+    await site.list('subscriptions/work/waiting', 3);
+    return {
+      acked: acked!.messageId,
+      returned: returned!.messageId,
+      dead: dead!.messageId,
+      leased: leased!.messageId,
+      receipt: leased!.receipt,
+    };
+  },
+  async check(site, orders, { acked, returned, dead, leased, receipt }, isFresh) {
+    const stats = () => site.call('GET', 'queues/work/stats');
+    await untilMatches(stats, { deadLetters: 1, ...(isFresh && { leased: 1, delayed: 2 }) });
+    await site.call('POST', 'queues/work/ack', { receipts: [receipt] });
+    const delayed = orders.find(({ event }) => event.id === 'delayed')!.messageId;
+    await site.call('POST', 'subscriptions/work/retry-now', { messageIds: [returned, delayed] });
+    const rest = await site.receive('work', orders.length - 3);
+    expect(idsOf(rest.filter(({ deliveryCount }) => deliveryCount > 1))).toEqual([returned]);
+    await site.call('POST', 'subscriptions/work/dead-letters/redrive', {});
+    const redriven = await site.receive('work', 1);
+    expect(idsOf(redriven)).toEqual([dead]);
+    const all = [...rest, ...redriven];
+    expectEvents(all, without(orders, [acked, leased]));
+    await site.call('POST', 'queues/work/ack', { receipts: all.map((each) => each.receipt) });
+    await untilMatches(stats, { backlog: 0, delayed: 0, deadLetters: 0 });
+  },
+};
+
+/** A tenant has a key and an unread queue. */
+const tenant: Part<{ key: string }> = {
+  async leave(site) {
+    await site.call('PUT', 'tenants/acme', { name: 'Acme' });
+    await site.subscribe('acme', 'queue', { tenant: 'acme' });
+    const rights = { id: 'acme', tenant: 'acme', scopes: ['consume'], topics: ['orders'] };
+    return { key: (await site.call<{ key: string }>('POST', 'keys', rights)).key };
+  },
+  async check(site, orders, { key }) {
+    expect(await site.call('GET', 'tenants/acme')).toMatchObject({ name: 'Acme' });
+    const own = orders.filter(({ event }) => event.tenant === 'acme');
+    await untilMatches(() => site.call('GET', 'queues/acme/stats'), { ready: own.length });
+    const acme = new Site({ ...site.address, key });
+    expectEvents(await acme.receive('acme', own.length), own);
+    expectEvents(await acme.events('orders'), own);
+  },
+};
+
+async function withReceiver<T>(use: (receiver: Receiver) => Promise<T>): Promise<T> {
+  const receiver = await Receiver.listen();
+  return use(receiver).finally(() => receiver.close());
+}
+
+/**
+ * A webhook whose receiver has refused the first of the events `unsent`, which share a key. It is
+ * paused, because another program may have the receiver's port at the next start.
+ */
+function failedWebhook(list: 'waiting' | 'dead-letters', unsent: readonly string[]): Part<string> {
+  const [id, waits] = [`hook-${list}`, list === 'waiting'];
+  const path = `subscriptions/${id}`;
+  const among = (orders: readonly Stored[]) =>
+    orders.filter(({ event }) => unsent.includes(event.id));
+  return {
+    leave: (site, orders) =>
+      withReceiver(async (receiver) => {
+        const { messageId } = among(orders)[0]!;
+        receiver.respond(({ headers }) => ({
+          status: headers['webhook-id'] === messageId ? 500 : 200,
+        }));
+        const retry = { scheduleSeconds: waits ? [WEEK_SECONDS] : [] };
+        const webhook = { url: receiver.url, ordering: 'key', retry };
+        await site.subscribe(id, 'webhook', { webhook });
+        await receiver.received(orders.length - unsent.length + 1);
+        await untilMatches(
+          async () => idsOf(await site.list(`${path}/${list}`)),
+          idsOf(among(orders)),
+        );
+        await site.call('POST', `${path}/pause`);
+        const found = await site.call<{ secrets: { secret: string }[] }>('GET', `${path}/secret`);
+        return found.secrets[0]!.secret;
+      }),
+    check: (site, orders, secret) =>
+      withReceiver(async (receiver) => {
+        expect(idsOf(await site.list(`${path}/${list}`))).toEqual(idsOf(among(orders)));
+        await site.call('PATCH', path, { webhook: { url: receiver.url } });
+        await site.call('POST', `${path}/resume`);
+        await site.operate(`${id}/${waits ? 'retry-now' : 'dead-letters/redrive'}`, {});
+        for (const { partition, offset } of orders) {
+          const fate = `topics/orders/events/${partition}/${offset}/fate?subscription=${id}`;
+          await untilMatches(() => site.list(fate), [{ state: 'delivered' }]);
+        }
+        for (const request of receiver.requests) verifySignature(request, secret);
+        expect(
+          receiver.requests.map(({ headers, body }) => [
+            headers['webhook-id'],
+            JSON.parse(body.toString()).data,
+          ]),
+        ).toEqual(among(orders).map(({ messageId, event }) => [messageId, event.data]));
+      }),
+  };
+}
+
+const retries = failedWebhook('waiting', ['order-4', 'order-8']);
+const deadLetter = failedWebhook('dead-letters', ['order-11']);
+
+async function idsInFiles({ address }: Site): Promise<unknown[]> {
+  const folder = join(address.filesDir, 'lake/lake');
+  const names = (await readdir(folder)).filter((name) => name.endsWith('.ndjson.gz'));
+  const contents = await Promise.all(names.map((name) => readFile(join(folder, name))));
+  return contents.flatMap((content) => rowsOf(content).map((row) => row.message_id)).sort();
+}
+
+/** Some events lie in files, and the others in open batches. */
+const files: Part<null> = {
+  async leave(site) {
+    const destination = { url: 'file:lake', format: 'ndjson', partitionBy: 'none' };
+    await site.subscribe('lake', 'batch', {
+      batch: { maxEvents: 4, maxSeconds: 3_600, files: destination },
+    });
+    await site.list('subscriptions/lake/files', 1);
+    return null;
+  },
+  async check(site, orders) {
+    await site.operate('lake/flush');
+    expect(await idsInFiles(site)).toEqual(idsOf(orders));
+  },
+};
+
+const jobOf = (site: Site) =>
+  new BatchJob(
+    { must: (method, path, options) => site.call(method, path.replace('/v1/', ''), options?.json) },
+    'report',
+  );
+
+/** A worker is in the middle of a batch job's first slice. */
+const job: Part<{ lease: string | null; result: string[] }> = {
+  async leave(site) {
+    await site.call('POST', 'batch-jobs', {
+      id: 'report',
+      topic: 'orders',
+      leaseSeconds: LEASE_SECONDS,
+    });
+    const report = jobOf(site);
+    const { lease } = await report.claim();
+    const { events, nextOffset } = await report.read(lease, '&limit=1');
+    const result = events.map(({ event }) => event.id);
+    await report.post('progress', { lease, nextOffset, result });
+    return { lease, result };
+  },
+  async check(site, orders, { lease, result }) {
+    const report = jobOf(site);
+    const rest = (await report.read(lease)).events.map(({ event }) => event.id);
+    await report.post('complete', { lease, result: [...result, ...rest] });
+    await report.work();
+    expect(await report.workedIds()).toEqual(orders.map(({ event }) => event.id).sort());
+    expect(await report.get()).toMatchObject({ status: 'done' });
+  },
+};
+
+export const deliveries = { streams, queue, tenant, retries, deadLetter, files, job };
