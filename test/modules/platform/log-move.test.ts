@@ -158,7 +158,7 @@ describe('the copy of the log', () => {
   it('keeps small, large and compressed batches, and a start within a batch', async () => {
     await create({ 'max.message.bytes': '3000000' }, 2);
     for (const compression of [kafkajs.CompressionTypes.None, kafkajs.CompressionTypes.GZIP])
-      for (const bytes of [40_000, 0, 10, 700_000])
+      for (const bytes of [50_000, 0, 10, 700_000])
         await source.producer.send({ ...batch('abc', bytes), compression });
     await source.producer.send({
       topic,
@@ -187,7 +187,7 @@ describe('the copy of the log', () => {
       'message.timestamp.after.max.ms': '1',
     };
     await source.side.admin.setTopicConfigs(topic, configs);
-    await source.producer.send(batch('abc', 40_000));
+    await source.producer.send(batch('abc', 50_000));
     await run();
     await expectSameContent();
     expect(await target.side.admin.topicConfigs(topic)).toMatchObject(configs);
@@ -250,7 +250,7 @@ describe('the copy of the log', () => {
     await source.producer.send(batch('abc'));
     await expire(2);
     await transact('commit', 'abort');
-    for (const partition of [0, 1, 1]) await source.producer.send(batch('a', 70_000, partition));
+    for (const partition of [0, 1, 1]) await source.producer.send(batch('ab', 70_000, partition));
     // Produce, CreateTopics, DeleteRecords, InitProducerId, AddPartitionsToTxn, and a change of configs.
     const changes = [PRODUCE, 19, 21, 22, 24, 44];
     let steps = 0;
@@ -298,16 +298,16 @@ describe('the copy of the log', () => {
     expect(batches).toBe(1);
   });
 
-  it('detects a foreign record by its checksum, and does not delete it', async () => {
+  it.each([10, 70_000])('detects foreign records of %d bytes, and keeps them', async (bytes) => {
     await create();
-    await source.producer.send(batch('a'));
+    await source.producer.send(batch('ab', bytes));
     intercept((send, apiKey) =>
       apiKey === PRODUCE ? Promise.reject(new Error('killed')) : send(),
     );
     await expect(run()).rejects.toThrow('killed');
     jest.restoreAllMocks();
     sent = 0;
-    await target.producer.send(batch('a'));
+    await target.producer.send(batch('ab', bytes));
     const foreign = await contentOf(target);
     await expect(run()).rejects.toThrow('has records that the original lacks');
     expect(await contentOf(target)).toEqual(foreign);

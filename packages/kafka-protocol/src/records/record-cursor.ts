@@ -10,6 +10,8 @@ export class RecordCursor {
   /** Its range in `bytes`, including its length field. */
   start = 0;
   end = 0;
+  /** The start of `content` in `bytes`. */
+  contentStart = 0;
   /** -1: the key is null. */
   keyLength = -1;
 
@@ -17,7 +19,6 @@ export class RecordCursor {
   private count = 0;
   private timestampDelta = 0;
   private offsetDelta = -1;
-  private contentStart = 0;
   private keyEnd = 0;
   private valueLength = -1;
   private valueEnd = 0;

@@ -23,8 +23,8 @@ export class FillerTransaction {
   ) {}
 
   /**
-   * Aborts the open transaction, also that of a killed run, and waits for its marker. Call it
-   * before `begin` too. @throws MigrationFailed, LogUnavailable
+   * Aborts the open transaction, also that of a killed run, and waits for its marker.
+   * @throws MigrationFailed, LogUnavailable
    */
   abort(): Promise<void> {
     return this.atCoordinator(async (coordinator) => {
@@ -42,7 +42,8 @@ export class FillerTransaction {
   }
 
   /** From here on, the partition gets a marker in any case. @throws MigrationFailed, LogUnavailable */
-  begin({ topic, partition }: TopicPartition): Promise<void> {
+  async begin({ topic, partition }: TopicPartition): Promise<void> {
+    await this.abort();
     const request = {
       transactionalId: this.id,
       producerId: BigInt(this.producer.id),

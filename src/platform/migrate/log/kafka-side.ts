@@ -1,5 +1,5 @@
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
-import type { BatchView } from '@millrace/kafka-protocol/records/batches.js';
+import { batchesIn, type BatchView } from '@millrace/kafka-protocol/records/batches.js';
 import { KafkaAdmin } from '#kafka/client/admin/kafka-admin.js';
 import { Cluster } from '#kafka/client/cluster/cluster.js';
 import { retrying } from '#kafka/client/cluster/retrying.js';
@@ -8,13 +8,12 @@ import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
 import type { PartitionAddress } from '#kafka/client/protocol/partition-address.js';
 import { CommittedBatches } from '#kafka/client/protocol/read-committed.js';
-import { intactBatches } from '#kafka/client/protocol/split-batches.js';
 import { Fetcher } from '#kafka/client/read/fetcher.js';
 import { MigrationFailed } from '../migrate.errors.js';
 
 /** The limit for one request, and for the retries of one step. */
 export const PATIENCE_MS = 30_000;
-const FETCH_BYTES = 1024 * 1024;
+const FETCH_BYTES = 2 * 1024 * 1024;
 /** A retry does not help against errors with these names. */
 const LASTING = /AUTHORIZATION|TOO_LARGE|INVALID|POLICY|CORRUPT|OUT_OF_RANGE|MEMBER/;
 
@@ -60,11 +59,17 @@ export class KafkaSide {
 
   /**
    * Yields the committed batches of each fetch. The first can begin before `from`.
+   * @param split the default checks no CRC: the surveys before and after a copy do
    * @throws UnreadableBatch, MigrationFailed, LogUnavailable
    */
-  async *read(address: PartitionAddress, from: number, end: number): AsyncGenerator<BatchView[]> {
+  async *read(
+    address: PartitionAddress,
+    from: number,
+    end: number,
+    split = batchesIn,
+  ): AsyncGenerator<BatchView[]> {
     const fetchAt = (offset: number) =>
-      offset < end ? this.patiently(() => this.fetch(address, offset)) : undefined;
+      offset < end ? this.patiently(() => this.fetch(address, offset, split)) : undefined;
     for (let ahead = fetchAt(from); ahead !== undefined;) {
       const { batches, next } = await ahead;
       ahead = fetchAt(next);
@@ -74,14 +79,14 @@ export class KafkaSide {
     }
   }
 
-  private async fetch(address: PartitionAddress, offset: number) {
+  private async fetch(address: PartitionAddress, offset: number, split: typeof batchesIn) {
     const options = { offset, maxBytes: FETCH_BYTES, by: 'catch-up' } as const;
     const what = `offset ${offset} of ${nameOf(address)}`;
     try {
       const leader = await this.fetcher.locate(address);
       const result = await this.fetcher.fetchOne(address, leader, options);
       assertAccepted(`to return ${what}`, result.errorCode);
-      const all = [...intactBatches(result.records)];
+      const all = [...split(result.records)];
       const next = (all.at(-1)?.header.lastOffset ?? -1) + 1;
       if (next <= offset) throw new LogUnavailable(`Kafka does not return ${what}.`);
       const committed = new CommittedBatches(result.aborted);

@@ -23,9 +23,10 @@ import { commit, hasMembers, readGroups, type GroupOffsets } from './group-offse
 import { KafkaSide, nameOf, PATIENCE_MS } from './kafka-side.js';
 import { CopyDiffers, PartitionWriter } from './partition-writer.js';
 import { planTopic, type TopicPlan } from './plan-topic.js';
-import { endOfCopy, hasHoles, summaryOf, survey, type Survey } from './survey.js';
+import { canResume, endOfCopy, hasHoles, summaryOf, survey, type Survey } from './survey.js';
 
 const TOPICS_AT_ONCE = 4;
+const PARTITIONS_AT_ONCE = 4;
 const ATTEMPTS = 5;
 /** Kafka 3.1 has added this version, the newest of all that the client needs. */
 const METADATA_VERSION = 12;
@@ -81,6 +82,7 @@ export class LogMove {
   private readonly target: KafkaSide;
   private readonly notes: Map<string, Note>;
   private readonly saving = pLimit(1);
+  private readonly copying = pLimit(PARTITIONS_AT_ONCE);
   private readonly plans: TopicPlan[] = [];
   private readonly problems: string[] = [];
   private readonly warnings = new Set<string>();
@@ -226,11 +228,15 @@ export class LogMove {
     const { name } = topic;
     const facts = JSON.stringify([partitions.map((one) => summaryOf(one, one.end)), whileCopying]);
     const fingerprint = createHash('sha256').update(facts).digest('base64');
-    const fillers = this.fillersOf(name);
     // First, or the marker of a killed run could land in the new topic.
-    if (partitions.some(hasHoles)) await fillers.abort();
+    for (const { address } of partitions.filter(hasHoles))
+      await this.fillersOf(nameOf(address)).abort();
     let copy = await this.ownCopy(name);
-    if (copy === undefined || this.notes.get(name)?.fingerprint !== fingerprint) {
+    const ends = copy && (await admin.offsets(name, 'highWatermark'));
+    const note = this.notes.get(name);
+    const isUsable =
+      note?.isVerified || partitions.every((plan, at) => canResume(plan, ends?.get(at) ?? 0));
+    if (copy === undefined || note?.fingerprint !== fingerprint || !isUsable) {
       if (copy !== undefined) await this.discard(copy, partitions);
       await this.note(name, {});
       copy = await admin.createTopic({
@@ -240,12 +246,15 @@ export class LogMove {
       });
       await this.note(name, { id: copy.id, fingerprint });
     }
-    for (const plan of partitions) {
-      if (!this.notes.get(name)?.isVerified) await this.movePartition(plan, copy.id, fillers);
-      this.report(nameOf(plan.address), plan.bytes);
-    }
+    const { id } = copy;
+    const left = this.notes.get(name)?.isVerified ? [] : partitions;
+    const copies = left.map((plan) => this.copying(() => this.movePartition(plan, id)));
+    // No writer may run on into the next attempt.
+    await Promise.allSettled(copies);
+    await Promise.all(copies);
+    for (const plan of partitions) this.report(nameOf(plan.address), plan.bytes);
     // The note comes first: with its final configs, Kafka may remove records from the copy.
-    await this.note(name, { id: copy.id, fingerprint, isVerified: true });
+    await this.note(name, { id, fingerprint, isVerified: true });
     await admin.setTopicConfigs(name, afterwards);
     return (await admin.describeTopic(name)) ?? copy;
   }
@@ -263,7 +272,7 @@ export class LogMove {
     await this.target.admin.deleteTopic(copy.name);
   }
 
-  private async movePartition(plan: Survey, topicId: string, fillers: FillerTransaction) {
+  private async movePartition(plan: Survey, topicId: string) {
     const { target } = this;
     const address = { ...plan.address, topicId };
     const name = nameOf(address);
@@ -273,7 +282,7 @@ export class LogMove {
     const half = plan.bytes / 2;
     const onOffset = (offset: number) =>
       this.report(name, (half * (offset - plan.start)) / (plan.end - plan.start));
-    const writer = new PartitionWriter(target, leader, address, fillers, next);
+    const writer = new PartitionWriter(target, leader, address, this.fillersOf(name), next);
     await writer.copy(this.source, plan, onOffset).finally(() => leader.close());
     const onBytes = (bytes: number) => this.report(name, half + Math.min(half, bytes / 2));
     const copy = await survey(target, address, { onBytes });
@@ -282,8 +291,8 @@ export class LogMove {
       throw new CopyDiffers(`The copy of ${name} has ${found}. It must have ${expected}.`);
   }
 
-  private fillersOf(topic: string): FillerTransaction {
-    return new FillerTransaction(this.target, `${this.options.prefix}migrate.${topic}`);
+  private fillersOf(partition: string): FillerTransaction {
+    return new FillerTransaction(this.target, `${this.options.prefix}migrate.${partition}`);
   }
 
   private note(name: string, note: Note): Promise<void> {

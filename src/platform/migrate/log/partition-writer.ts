@@ -11,7 +11,7 @@ import { assertAccepted, nameOf, PATIENCE_MS, type KafkaSide } from './kafka-sid
 import { repack, repeated, type Packed } from './repack.js';
 import { endOfCopy, hasHoles, type Survey } from './survey.js';
 
-const IN_FLIGHT = 8;
+const IN_FLIGHT = { batches: 128, bytes: 2 * 1024 * 1024 };
 /** No key, no value and no header. */
 const PADDING = Buffer.from([1, 1, 0]);
 /** About 90 MB. The padding is deleted in such steps, so that Kafka can free the disk meanwhile. */
@@ -23,6 +23,7 @@ export class CopyDiffers extends MigrationFailed {}
 /** Appends records to a partition of the target, each at the offset that it has in the source. */
 export class PartitionWriter {
   private readonly sent: Promise<void>[] = [];
+  private sentBytes = 0;
 
   /** @param next the partition's end */
   constructor(
@@ -35,11 +36,7 @@ export class PartitionWriter {
 
   /** Writes the rest of the partition. @throws CopyDiffers, MigrationFailed, LogUnavailable */
   async copy(source: KafkaSide, plan: Survey, onOffset: (next: number) => void): Promise<void> {
-    const end = endOfCopy(plan);
-    if (this.next > plan.firstHole) {
-      if (this.next === end) return;
-      throw new CopyDiffers(`The copy of ${nameOf(this.address)} cannot be resumed.`);
-    }
+    if (this.next > plan.firstHole) return;
     await this.pad(plan.start);
     const from = this.next;
     let timestamp = 0;
@@ -52,7 +49,7 @@ export class PartitionWriter {
       }
       onOffset(this.next);
     }
-    if (hasHoles(plan)) await this.fill(plan, end - 1, timestamp);
+    if (hasHoles(plan)) await this.fill(plan, endOfCopy(plan) - 1, timestamp);
     await this.drain();
     if (hasHoles(plan)) await this.fillers.abort();
   }
@@ -92,7 +89,9 @@ export class PartitionWriter {
     // A later `send` or `drain` throws the error.
     stored.catch(() => undefined);
     this.next = batch.offset + batch.count;
-    if (this.sent.push(stored) >= IN_FLIGHT) await this.sent.shift();
+    this.sent.push(stored);
+    while (this.sent.length > (this.sentBytes > IN_FLIGHT.bytes ? 1 : IN_FLIGHT.batches))
+      await this.sent.shift();
   }
 
   private async drain(): Promise<void> {
@@ -103,7 +102,9 @@ export class PartitionWriter {
     const { topic: name, partition: index } = this.address;
     const topicData = [{ name, partitionData: [{ index, records: bytes }] }];
     const request = { transactionalId, acks: -1, timeoutMs: PATIENCE_MS, topicData };
+    this.sentBytes += bytes.length;
     const { responses } = await this.leader.send([produceApi, 8], request, PATIENCE_MS);
+    this.sentBytes -= bytes.length;
     const result = responses[0]?.partitionResponses[0];
     const what = `offset ${offset} of ${nameOf(this.address)}`;
     if (result?.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH)

@@ -33,7 +33,7 @@ export interface TopicPlan {
   readonly topic: TopicDescription;
   readonly partitions: readonly Survey[];
   readonly whileCopying: Configs;
-  /** Includes defaults of the source, because those of the target may keep records for less long. */
+  /** Includes defaults of the source, because those of the target may expire records sooner. */
   readonly afterwards: Configs;
 }
 

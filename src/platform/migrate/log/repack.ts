@@ -16,8 +16,9 @@ import { RecordCursor } from '@millrace/kafka-protocol/records/record-cursor.js'
 import { recordBytes } from '@millrace/kafka-protocol/records/records.js';
 
 /** A request carries one batch of a partition, so smaller ones are merged. */
-const WHOLE_FROM_BYTES = 64 * 1024;
-const MERGED_BYTES = 256 * 1024;
+const WHOLE_FROM_BYTES = 128 * 1024;
+/** Smaller, so that `goesWhole` holds for the same records in the source and in its copy. */
+const MERGED_BYTES = WHOLE_FROM_BYTES - 1024;
 /** A record's length, attributes, time and offset. */
 const FRAME_BYTES = 16;
 const deltas = Buffer.alloc(FRAME_BYTES);
@@ -37,6 +38,7 @@ export const cursorOf = ({ header, bytes }: BatchView): RecordCursor =>
 /** Whether a batch is large, and Kafka would keep its offsets and times. */
 export const goesWhole = (header: BatchHeader, from: number): boolean =>
   header.sizeBytes >= WHOLE_FROM_BYTES &&
+  header.recordCount > 1 &&
   header.baseOffset >= from &&
   header.recordCount === header.lastOffsetDelta + 1 &&
   !hasLogAppendTime(header);
@@ -75,7 +77,7 @@ class Run {
     if (offset !== this.offset + this.count || later !== (later | 0)) return false;
     if (needed > MERGED_BYTES && this.count > 0) return false;
     if (needed > this.bytes.length)
-      this.bytes = Buffer.concat([this.bytes], Math.max(needed, 16 * this.bytes.length));
+      this.bytes = Buffer.concat([this.bytes], Math.max(needed, 12 * this.bytes.length));
     const length = writeVarint(deltas, this.count++, writeVarint(deltas, later, 1));
     let at = writeVarint(this.bytes, length + content.length, this.size);
     for (let index = 0; index < length; index++) this.bytes[at++] = deltas[index]!;

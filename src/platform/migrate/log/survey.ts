@@ -1,5 +1,9 @@
+import { BATCH_HEADER_BYTES } from '@millrace/kafka-protocol/records/batch-header.js';
+import type { BatchView } from '@millrace/kafka-protocol/records/batches.js';
 import { crc32c } from '@millrace/kafka-protocol/records/crc32c.js';
+import type { RecordCursor } from '@millrace/kafka-protocol/records/record-cursor.js';
 import type { PartitionAddress } from '#kafka/client/protocol/partition-address.js';
+import { intactBatches } from '#kafka/client/protocol/split-batches.js';
 import type { KafkaSide } from './kafka-side.js';
 import { cursorOf, goesWhole } from './repack.js';
 
@@ -21,9 +25,46 @@ export interface Survey {
   recordsEnd: number;
 }
 
-/** A step of FNV-1a for each half of a number. */
-const mix = (sum: number, value: number): number =>
-  Math.imul(Math.imul(sum ^ value, 0x1000193) ^ (value / 2 ** 32), 0x1000193) >>> 0;
+/** Each step can be reversed, so a change of one word always changes the result. */
+function mix(sum: number, word: number): number {
+  const product = Math.imul(sum ^ word, 0x9e3779b1);
+  return product ^ (product >>> 15);
+}
+
+/** Continues a checksum. For one record, a call of the native CRC costs more than this loop. */
+function withRecord(before: number, record: RecordCursor, bytes: DataView): number {
+  const { end } = record;
+  let sum = before;
+  let at = record.contentStart;
+  for (; at + 4 <= end; at += 4) sum = mix(sum, bytes.getInt32(at, true));
+  for (; at < end; at += 1) sum = mix(sum, bytes.getInt8(at));
+  return sum;
+}
+
+function count(found: Survey, offset: number, records: number, timestamp: number, bytes: number) {
+  if (offset === found.firstHole) found.firstHole += records;
+  found.records += records;
+  found.recordsEnd = offset + records;
+  found.checksum = mix(mix(mix(found.checksum, offset), timestamp), timestamp / 2 ** 32);
+  found.largestBytes = Math.max(found.largestBytes, bytes);
+}
+
+function add(found: Survey, batch: BatchView): void {
+  const { header } = batch;
+  found.bytes += header.sizeBytes;
+  if (goesWhole(header, found.start) && header.lastOffset < found.end) {
+    count(found, header.baseOffset, header.recordCount, header.baseTimestamp, header.sizeBytes);
+    found.checksum = mix(found.checksum, crc32c(batch.bytes.subarray(BATCH_HEADER_BYTES)));
+    return;
+  }
+  const record = cursorOf(batch);
+  const bytes = new DataView(record.bytes.buffer, record.bytes.byteOffset);
+  while (record.next()) {
+    if (record.offset < found.start || record.offset >= found.end) continue;
+    count(found, record.offset, 1, record.timestamp, record.end - record.start);
+    found.checksum = withRecord(found.checksum, record, bytes);
+  }
+}
 
 /** Reads a partition, or a range of it. @throws the errors of `KafkaSide.read`, RecordsError */
 export async function survey(
@@ -37,22 +78,10 @@ export async function survey(
 ): Promise<Survey> {
   const start = Math.max(from, await side.offset(address, 'earliest'));
   const end = Math.min(to, await side.offset(address, 'highWatermark'));
-  const sums = { records: 0, bytes: 0, checksum: 0, largestBytes: 0 };
+  const sums = { records: 0, bytes: 0, checksum: 1, largestBytes: 0 };
   const found = { address, start, end, firstHole: start, recordsEnd: start, ...sums };
-  for await (const batches of side.read(address, start, end)) {
-    for (const batch of batches) {
-      const wholeBytes = goesWhole(batch.header, start) ? batch.bytes.length : undefined;
-      found.bytes += batch.bytes.length;
-      for (const record = cursorOf(batch); record.next();) {
-        const { offset, timestamp, content } = record;
-        if (offset < start || offset >= end) continue;
-        if (offset === found.firstHole) found.firstHole += 1;
-        found.records += 1;
-        found.recordsEnd = offset + 1;
-        found.checksum = crc32c(content, mix(mix(found.checksum, offset), timestamp));
-        found.largestBytes = Math.max(found.largestBytes, wholeBytes ?? content.length);
-      }
-    }
+  for await (const batches of side.read(address, start, end, intactBatches)) {
+    for (const batch of batches) add(found, batch);
     onBytes?.(found.bytes);
   }
   return found;
@@ -65,6 +94,10 @@ export const hasHoles = ({ firstHole, end }: Survey): boolean => firstHole < end
 export const endOfCopy = (source: Survey): number =>
   hasHoles(source) ? Math.max(source.end, source.recordsEnd + 1) : source.end;
 
+/** Whether a copy with this end is of use. Amid the holes, a marker has taken its next offset. */
+export const canResume = (source: Survey, end: number): boolean =>
+  end <= source.firstHole || end === endOfCopy(source);
+
 /** Text that is equal for partitions with equal records. */
 export const summaryOf = ({ start, records, checksum }: Survey, end: number): string =>
-  `${records} records from offset ${start} to ${end}, checksum ${checksum.toString(16)}`;
+  `${records} records from offset ${start} to ${end}, checksum ${(checksum >>> 0).toString(16)}`;
