@@ -4133,8 +4133,6 @@ export interface components {
             missed: "skip" | "latest" | "all";
             /** @enum {string} */
             status: "active" | "paused";
-            /** @description Set if an earlier version has accepted an ambiguous `cron`. */
-            warning?: string;
             /** @description The next five runs. Empty while the schedule is paused. */
             nextRuns: string[];
             lastRun: {

@@ -123,7 +123,6 @@ export const scheduleSchema = s.named('ScheduleView', {
   ...definition,
   ...settings,
   status: s.choice(['active', 'paused']),
-  warning: s.optional(s.string('Set if an earlier version has accepted an ambiguous `cron`.')),
   nextRuns: s.array(s.time(), 'The next five runs. Empty while the schedule is paused.'),
   lastRun: s.nullable(lastRun),
   lastSkipped: s.nullable(skipped, 'The latest period whose runs were not published.'),

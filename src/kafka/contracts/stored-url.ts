@@ -7,7 +7,7 @@ import * as s from '#common/json/schema.js';
 /** A URL, encrypted for its subscription's uid. */
 export const storedUrlSchema = s.oneOf([
   s.object({ origin: s.string(), encrypted: s.string('The whole URL.') }),
-  s.string('An earlier version has stored it, and its owner has not encrypted it yet.'),
+  s.string('Before its encryption, or with a hidden path.'),
 ]);
 export type StoredUrl = s.Infer<typeof storedUrlSchema>;
 

@@ -47,7 +47,6 @@ import { CheckEventTypes } from './use-cases/check-event-types.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
 import { CreateSubscription } from './use-cases/create-subscription.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
-import { EncryptFormerUrls } from './use-cases/encrypt-former-urls.js';
 import { FollowPortal } from './use-cases/follow-portal.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { ManageSecrets } from './use-cases/manage-secrets.js';
@@ -64,7 +63,6 @@ const useCases = [
   ClearTenant,
   CreateSubscription,
   DeleteSubscription,
-  EncryptFormerUrls,
   FollowPortal,
   ManageDeadLetters,
   ManageSecrets,

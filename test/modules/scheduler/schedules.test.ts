@@ -201,18 +201,11 @@ describe('schedules, in two processes', () => {
     await afterLastRun(mended.id, 'published');
   });
 
-  it('refuses an ambiguous expression, but keeps a stored one with a warning', async () => {
+  it('refuses an ambiguous expression', async () => {
     const { id, json: plain } = await create();
     const json = { ...plain, cron: `0 ${next.getUTCHours()} */1 * MON` };
     for (const name of [id, 'ambiguous'])
       expect((await call('PUT', name, { json })).body.code).toBe('SCHEDULER.SCHEDULE_INVALID');
-    await main.sql(`UPDATE schedules SET cron = $2 WHERE id = $1`, id, json.cron);
-    await call('POST', `${id}/pause`);
-    await call('POST', `${id}/resume`);
-    expect((await call('PUT', id, { json })).body).toMatchObject({
-      nextRuns: [0, -1, -2, -3, -4].map(daysAgo),
-      warning: expect.stringContaining('Did you mean'),
-    });
   });
 
   it.each([
@@ -233,8 +226,6 @@ describe('schedules, in two processes', () => {
     const { id, topic } = await create();
     const reused = await create({ topic: topic.name });
     const sweep = (app = main.app) => app.get(ForgetOldEvents, { strict: false }).execute();
-    // An earlier version has stored it.
-    await main.sql(`UPDATE schedules SET topic_uid = NULL WHERE id = $1`, id);
     await sweep();
     await sweep(other);
     expect((await call('GET', id)).status).toBe(200);
@@ -348,8 +339,9 @@ describe('schedules, in two processes', () => {
     const { id, json } = await create();
     await main.sql(
       `INSERT INTO schedules (uid, id, tenant, version, key_id, topic, cron, timezone,
-         missed, event, created_at, updated_at)
-       SELECT gen_random_uuid(), n, 'full', 1, key_id, topic, cron, timezone, missed, event, now(), now()
+         missed, event, created_at, updated_at, topic_uid)
+       SELECT gen_random_uuid(), n, 'full', 1, key_id, topic, cron, timezone, missed, event, now(), now(),
+         topic_uid
        FROM schedules, generate_series(1, 99) AS n WHERE id = $1`,
       id,
     );

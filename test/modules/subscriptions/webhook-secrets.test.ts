@@ -1,5 +1,4 @@
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
-import { EncryptFormerUrls } from '#modules/subscriptions/use-cases/encrypt-former-urls.js';
 import { uniqueName } from '../../support/client.js';
 import { PlainKafka } from '../transport/support/plain-kafka.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
@@ -141,22 +140,6 @@ describe('the secret of a webhook', () => {
       for (const form of [...forms, Buffer.from(plain).toString('base64url')])
         expect(kept.filter((text) => text.includes(form))).toEqual([]);
     }
-  });
-
-  it('in a URL that an earlier version has stored gets encrypted, and published once', async () => {
-    const [id, url] = [await created(), 'https://hooks.example.invalid/T0kenT0ken'];
-    await app.dataSource.query(
-      `UPDATE subscriptions SET settings = jsonb_set(settings, '{url}', $2) WHERE id = $1`,
-      [id, JSON.stringify(url)],
-    );
-    for (let run = 0; run < 2; run += 1) {
-      const shown = await app.client.must('GET', `/v1/subscriptions/${id}`);
-      expect(shown).toMatchObject({ webhook: { url } });
-      await app.app.get(EncryptFormerUrls).execute(new AbortController().signal);
-    }
-    const [row] = await app.dataSource.query('SELECT * FROM subscriptions WHERE id = $1', [id]);
-    expect(JSON.stringify(row)).not.toContain('T0kenT0ken');
-    expect(row.version).toBe(2);
   });
 
   it('does not exist for a stream', async () => {

@@ -633,8 +633,6 @@ export interface components {
                     readonly missed: "skip" | "latest" | "all";
                     /** @enum {string} */
                     readonly status: "active" | "paused";
-                    /** @description Set if an earlier version has accepted an ambiguous `cron`. */
-                    readonly warning?: string;
                     /** @description The next five runs. Empty while the schedule is paused. */
                     readonly nextRuns: readonly string[];
                     readonly lastRun: {

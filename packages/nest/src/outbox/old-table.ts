@@ -9,7 +9,7 @@ const FIND = `SELECT own IS NULL AS "isNew" FROM to_regclass(quote_ident($1) || 
 const WAITING = `SELECT FROM millrace_outbox
   HAVING count(*) > 0 AND ($1 OR max(greatest(added_at, retry_at)) < now() - interval '1 minute')`;
 
-/** Earlier versions ignored the schema. Their rows may be another service's, so nothing moves them. */
+/** The table in the default schema. Its rows may be another service's, so nothing moves them. */
 export class OldTable {
   constructor(
     private readonly database: Queryable,

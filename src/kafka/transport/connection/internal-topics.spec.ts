@@ -89,15 +89,9 @@ describe('topics between modules', () => {
     }
   });
 
-  it.each<[TopicPurpose, string, string]>([
-    ['requests-with-events', '-1', '67108864'],
-    ['replies', '536870912', '67108864'],
-    ['replies', '1000000000', '1000000000'],
-    ['commands', '-1', '-1'],
-  ])('for %s that exist with a limit of %s bytes get %s', async (purpose, before, after) => {
-    expect(await ensured(purpose, { 'retention.bytes': before })).toMatchObject({
-      'retention.bytes': after,
-    });
+  it("keep the operator's limit of bytes", async () => {
+    const own = { 'retention.bytes': '-1' };
+    expect(await ensured('replies', { ...own })).toMatchObject(own);
   });
 
   it("for a caller's replies get a limit of bytes", async () => {

@@ -71,9 +71,6 @@ const passing = (maxBytes: number): Configs => ({
   'retention.bytes': String(PASSING_BYTES),
 });
 
-/** Earlier versions set these values of `retention.bytes`, so they are no choice of the operator. */
-const FORMER_BYTES: ReadonlySet<string | undefined> = new Set(['-1', String(512 * MIB)]);
-
 const compacted: Configs = {
   ...always,
   'cleanup.policy': 'compact',
@@ -226,13 +223,7 @@ export class InternalTopics {
     const wanted = configsOf[purpose];
     const own = await this.admin.ownTopicConfigs(topic);
     if (wanted === compacted) assertCompacted(topic, own['cleanup.policy'] ?? 'compact');
-    const isOutdated = (name: string) =>
-      name === 'retention.bytes' &&
-      wanted[name] === String(PASSING_BYTES) &&
-      FORMER_BYTES.has(own[name]);
-    const open = Object.entries(wanted).filter(
-      ([name]) => own[name] === undefined || isOutdated(name),
-    );
+    const open = Object.entries(wanted).filter(([name]) => own[name] === undefined);
     if (open.length > 0) await this.set(topic, Object.fromEntries(open));
     if (purpose === 'state' && own[COMPACTION_LAG.name] === undefined)
       await this.limitCompactionLag(topic);

@@ -88,7 +88,7 @@ export function isTimezoneName(timeZone: string): boolean {
 }
 
 /**
- * Checks a new expression. A stored one keeps its meaning, and its schedule shows a warning.
+ * Checks the expression of a request.
  * @throws ScheduleInvalid if the dialects of cron disagree about it
  */
 export function requireUnambiguous(cron: string): void {

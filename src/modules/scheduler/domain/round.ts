@@ -9,7 +9,7 @@ export interface DueEvent extends KeptEvent {
   /** Its deduplication key. */
   readonly uid: string;
   readonly list: string;
-  readonly topicUid: string | null;
+  readonly topicUid: string;
   readonly scheduleUid: string | null;
   readonly scheduleId: string | null;
   /** Whether an earlier round had it. */

@@ -38,8 +38,7 @@ export interface SkippedRuns {
 /** Publishes an event at the times of a cron expression. */
 export interface Schedule extends ScheduleName, ScheduleDefinition {
   readonly uid: string;
-  /** Null: an earlier version has stored the schedule, and its topic has not been seen since. */
-  readonly topicUid: string | null;
+  readonly topicUid: string;
   /** Rises with each change by a key, not with a run. */
   readonly version: number;
   /** The key that has last set the definition. */

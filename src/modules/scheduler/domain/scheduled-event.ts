@@ -26,7 +26,7 @@ export interface ScheduledEvent {
   readonly key: string | null;
   readonly tenant: string | null;
   readonly topic: string;
-  readonly topicUid: string | null;
+  readonly topicUid: string;
   /** Its id in the topic, if it was scheduled with `replace`. */
   readonly eventId?: string | null;
   /** The hash of its name. Its deliveries have another one if `eventId` is set. */
@@ -156,7 +156,7 @@ export function fromKept({ attributes, data }: KeptEvent): CloudEvent {
 }
 
 /** Tells a repeat from another event with the same id. It ignores the trace, which a retry changes. */
-export function fingerprintOf(event: CloudEvent, timing: Timing, topicUid: string | null): string {
+export function fingerprintOf(event: CloudEvent, timing: Timing, topicUid: string): string {
   const { data, extensions } = event;
   const known = { ...plainEvent(event), data: undefined, extensions: undefined };
   const others = Object.entries(extensions)

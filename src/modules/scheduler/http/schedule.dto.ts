@@ -7,7 +7,6 @@ import {
   scheduleFields,
   scheduleSchema,
 } from '#kafka/contracts/scheduler-shapes.js';
-import { dialectWarning } from '../domain/cron-dialects.js';
 import { runId } from '../domain/run-event.js';
 import type { ScheduleDefinition } from '../domain/schedule.js';
 import type { ShownSchedule } from '../use-cases/manage-schedules.js';
@@ -61,7 +60,6 @@ export function scheduleText(schedule: ShownSchedule): string {
     ...schedule,
     event: {},
     status: schedule.nextRunAt === null ? 'paused' : 'active',
-    warning: dialectWarning(schedule.cron) ?? undefined,
     nextRuns: schedule.nextRuns.map((run) => run.toISOString()),
     lastRun: at && { id: runId(id, at), at: at.toISOString(), status, error },
     createdAt: schedule.createdAt.toISOString(),

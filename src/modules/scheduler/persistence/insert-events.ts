@@ -19,8 +19,7 @@ import type { Timing } from '../domain/timing.js';
 /** An event to publish later. */
 export interface NewScheduledEvent {
   readonly topic: string;
-  /** Null: whichever topic has the name when the event is due. */
-  readonly topicUid: string | null;
+  readonly topicUid: string;
   /** The caller has set `event.tenant`. The store does not derive it from the API key. */
   readonly event: CloudEvent;
   /** If set, it replaces the owner of its id, and has this id in the topic. */

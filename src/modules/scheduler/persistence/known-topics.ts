@@ -5,10 +5,10 @@ import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 
-/** The topic to which a row belongs. An earlier version stored no uid for schedules and runs. */
+/** The topic to which a row belongs. */
 export interface OfTopic {
   readonly topic: string;
-  readonly topicUid: string | null;
+  readonly topicUid: string;
 }
 
 /** Tells the rows of a deleted topic from those of a new topic with its name. */
@@ -27,7 +27,7 @@ export class KnownTopics {
 
   /** Whether this process has read the topic's deletion. */
   sawDeletion({ topicUid: uid }: OfTopic): boolean {
-    return uid !== null && !this.table.get(uid) && this.table.versionOf(uid) !== undefined;
+    return !this.table.get(uid) && this.table.versionOf(uid) !== undefined;
   }
 
   /**
@@ -35,7 +35,7 @@ export class KnownTopics {
    * not count: on a new Kafka, all are unknown until the catalog has published them.
    */
   isDeleted(row: OfTopic): boolean {
-    if (row.topicUid === null || this.table.get(row.topicUid)) return false;
+    if (this.table.get(row.topicUid)) return false;
     return this.sawDeletion(row) || this.uidOf(row.topic) !== null;
   }
 

@@ -76,7 +76,6 @@ const USED_TOPICS = `
       SELECT topic, topic_uid FROM scheduled_events WHERE topic_uid > used.topic_uid
       ORDER BY topic_uid LIMIT 1) AS later)
   SELECT topic, topic_uid AS "topicUid" FROM used
-  UNION SELECT topic, topic_uid FROM scheduled_events WHERE topic_uid IS NULL
   UNION SELECT topic, topic_uid FROM schedules`;
 
 /** $3 has one answer in each line, which saves escaping them for an array. */
@@ -116,7 +115,7 @@ const SWEEP = `
 
 /** A new topic may reuse the ids that a deleted topic with its name has published. */
 const isOfFormerTopic = ({ status, topicUid }: ScheduledEvent, now: OfTopic): boolean =>
-  status === 'published' && topicUid !== null && now.topicUid !== null && topicUid !== now.topicUid;
+  status === 'published' && topicUid !== now.topicUid;
 
 const withDates = (event: ScheduledEvent): ScheduledEvent => ({
   ...event,
@@ -366,18 +365,6 @@ export class ScheduledEventStore {
   /** The topics that have events or schedules. */
   usedTopics(): Promise<OfTopic[]> {
     return this.dataSource.query(USED_TOPICS);
-  }
-
-  /** Gives schedules and runs without a topic's uid the one of the present topic. */
-  async bindToTopic(topic: string): Promise<void> {
-    const uid = this.topics.uidOf(topic);
-    if (uid === null) return;
-    for (const table of ['schedules', 'scheduled_events'])
-      await this.dataSource.query(
-        `UPDATE ${table} SET topic_uid = $2 WHERE ctid = ANY(ARRAY(
-           SELECT ctid FROM ${table} WHERE topic = $1 AND topic_uid IS NULL FOR UPDATE SKIP LOCKED))`,
-        [topic, uid],
-      );
   }
 
   /** Removes and returns some events of a topic. */

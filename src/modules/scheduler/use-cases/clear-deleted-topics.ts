@@ -30,10 +30,9 @@ export class ClearDeletedTopics {
     const used = await this.events.usedTopics();
     if (used.length === 0 || !(await this.topics.caughtUp())) return;
     for (const each of used) {
-      if (each.topicUid === null) await this.events.bindToTopic(each.topic);
       if (!this.topics.isDeleted(each)) continue;
       // A restore brings a topic back, but Kafka keeps its tombstone until the catalog has run.
-      const asked = { name: each.topic, uid: each.topicUid! };
+      const asked = { name: each.topic, uid: each.topicUid };
       if ((await this.requests.request(checkTopic, asked)).exists) continue;
       this.logger.warn(
         `The schedules and scheduled events of the deleted topic ${each.topic} are being deleted.`,
@@ -46,9 +45,8 @@ export class ClearDeletedTopics {
   /** Schedules go first, because they would add events. @returns whether more may be left */
   private async deleteSome(
     tx: UnitOfWorkTransaction,
-    { topic, topicUid }: OfTopic,
+    { topic, topicUid: uid }: OfTopic,
   ): Promise<boolean> {
-    const uid = topicUid!;
     const at = (await this.schedules.now(tx.manager)).toISOString();
     const reason = new TopicNotFound(topic).code;
     const schedules = await this.schedules.removeOfTopic(tx.manager, uid);

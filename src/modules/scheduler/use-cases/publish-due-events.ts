@@ -120,7 +120,7 @@ export class PublishDueEvents {
     return this.ingest
       .publish({
         topic,
-        topicUid: due.topicUid ?? undefined,
+        topicUid: due.topicUid,
         principal: { keyUid: 'scheduler', tenant: event.tenant ?? null, publishTopics: null },
         event,
         deduplication: { key: due.uid, windowSeconds: DEDUPLICATION_SECONDS, exclusive: true },

@@ -80,7 +80,7 @@ export class PutSchedule {
       await this.fence.pass(manager, [name.tenant]);
       const present = await this.store.lock(manager, name);
       requireIfMatch(ifMatch, present && visible(principal, name.id, present));
-      if (definition.cron !== present?.cron) requireUnambiguous(definition.cron);
+      requireUnambiguous(definition.cron);
       const steps = await (present === undefined
         ? this.create(transaction, principal, name, { ...definition, topicUid })
         : this.change(transaction, principal, present, { ...definition, topicUid }));

@@ -80,7 +80,7 @@ const isEntry = (entry: Entry | EventError): entry is Entry => !(entry instanceo
 function entryOf(events: readonly NewScheduledEvent[], given: Idempotency | undefined): Entry {
   if (given === undefined) return { events, idempotency: undefined };
   const { topicUid, event } = events[0]!;
-  const key = `${dueListOf(topicUid!, event.tenant ?? null)} ${given.key}`;
+  const key = `${dueListOf(topicUid, event.tenant ?? null)} ${given.key}`;
   return { events, idempotency: { key, fingerprint: given.fingerprint } };
 }
 

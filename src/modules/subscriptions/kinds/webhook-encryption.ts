@@ -53,7 +53,7 @@ export class WebhookEncryption {
   }
 
   /** Encrypts the readable URLs. The same URL gives the same text, so that a change of it shows. */
-  encryptUrls(uid: string, settings: WebhookSettings): WebhookSettings {
+  private encryptUrls(uid: string, settings: WebhookSettings): WebhookSettings {
     return withUrls(settings, (url) =>
       typeof url === 'string'
         ? { origin: originOf(url), encrypted: this.cipher.encryptRepeatably(url, uid) }

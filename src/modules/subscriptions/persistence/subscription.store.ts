@@ -172,15 +172,6 @@ export class SubscriptionStore {
     return allRows(this.dataSource.manager, SubscriptionEntity) as AsyncIterable<Subscription>;
   }
 
-  /** The webhooks whose URL is not encrypted yet. */
-  async uidsWithReadableUrl(): Promise<string[]> {
-    const rows = await this.dataSource.query<{ uid: string }[]>(
-      `SELECT uid FROM subscriptions
-       WHERE kind = 'webhook' AND jsonb_typeof(settings -> 'url') = 'string'`,
-    );
-    return rows.map(({ uid }) => uid);
-  }
-
   /** Notes that the rows need no other encryption key. */
   markSoleKey(fingerprint: string): Promise<void> {
     return markSoleKey(this.dataSource.manager, fingerprint);

@@ -6,7 +6,7 @@ import type { LaneJournal } from './lane-journal.js';
 import type { LaneOptions, LaneKind, Offer } from './lane-options.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
-import { KeysOfUnknownTenant, tenantOf } from './order-key.js';
+import { tenantOf } from './order-key.js';
 import type { LaneRows } from './pending-budget.js';
 import { dueUnder } from './retry-schedule.js';
 
@@ -22,7 +22,6 @@ export class LaneContents {
   hasTenants = false;
   /** Settled offsets that may be read again, and are then skipped. */
   private readonly skip = new Set<number>();
-  private readonly formerKeys = new KeysOfUnknownTenant((key) => this.order.hasKey(key));
 
   constructor(
     private readonly options: LaneOptions,
@@ -43,7 +42,7 @@ export class LaneContents {
 
   /** Takes an event from a reader, unless the lane already knows it. */
   offer(offer: Offer, readAt: number): void {
-    const { offset, recordKey: ownKey, tenant, record, due = null, isFed = false } = offer;
+    const { offset, recordKey, tenant, record, due = null, isFed = false } = offer;
     const present = this.deliveries.at(offset);
     if (present !== undefined) return this.holdAgain(present);
     if (!isFed) {
@@ -53,7 +52,6 @@ export class LaneContents {
     }
     const { topicId } = this.options;
     const ordered = this.options.ordered();
-    const recordKey = this.formerKeys.resolve(ownKey);
     const delivery = new Delivery({ topicId, offset, recordKey, tenant, ordered, readAt, record });
     if (tenant !== undefined) this.hasTenants = true;
     if (this.order.bytes >= this.options.limits.catchUpBytes) this.limitBytes(delivery);
@@ -87,7 +85,6 @@ export class LaneContents {
     const present = current ? this.deliveries.at(offset) : undefined;
     if (present !== undefined) return this.joinRow(present, stored);
     const delivery = this.deliveryOf(stored, readAt);
-    if (delivery.operationId === null) this.formerKeys.restored(delivery.orderKey);
     // The row is live again, whatever its state was.
     this.journal.revived(delivery);
     this.add(delivery);

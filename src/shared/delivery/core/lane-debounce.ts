@@ -6,7 +6,6 @@ import type { LaneKind, LaneOptions, Offer } from './lane-options.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
 import type { LaneOutcomes } from './lane-outcomes.js';
 import type { LanePosition } from './lane-position.js';
-import { isOfUnknownTenant } from './order-key.js';
 import type { LaneRows } from './pending-budget.js';
 
 /** A due key waits for the readers, and they wake nobody for events that do not match. */
@@ -40,7 +39,6 @@ const isUntried = (delivery: Delivery): boolean =>
   isWaiting(delivery) &&
   delivery.keepsOrder &&
   delivery.attempts === 0 &&
-  !isOfUnknownTenant(delivery.orderKey!) &&
   (delivery.lastLease ?? delivery.endedLease) === null &&
   (delivery.burst !== null || delivery.due === null);
 

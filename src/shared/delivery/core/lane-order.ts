@@ -285,11 +285,6 @@ export class LaneOrder {
     return this.keys.firstOf(delivery) ?? delivery;
   }
 
-  /** Whether an unfinished delivery has this order key. */
-  hasKey(orderKey: string): boolean {
-    return this.keys.has(orderKey) || this.held.hasKey(orderKey);
-  }
-
   /** The deliveries of a key, from the last in line to the first. Held ones are last in line. */
   *lastFirst(orderKey: string): IterableIterator<Delivery> {
     yield* this.held.of(orderKey).toReversed();

@@ -49,32 +49,3 @@ export function slotOf(orderKey: string): number {
   if (!orderKey.startsWith(MARK)) return hash;
   return hashOf(`${hash % SLOTS_OF_A_TENANT}${orderKey.slice(0, orderKey.indexOf(END))}`);
 }
-
-/** Whether a key belongs to `KeysOfUnknownTenant`. */
-export const isOfUnknownTenant = (orderKey: string): boolean => orderKey.startsWith(MARK + END);
-
-/**
- * The keys of rows that were stored before order keys had a tenant. A migration has given them an
- * empty one. Any tenant's event may follow such a row, so all events of its record key share its
- * order key until none of them is left.
- */
-export class KeysOfUnknownTenant {
-  private readonly keys = new Set<string>();
-
-  /** @param isInUse whether an unfinished delivery has the order key */
-  constructor(private readonly isInUse: (orderKey: string) => boolean) {}
-
-  restored(orderKey: string | null): void {
-    if (orderKey !== null && isOfUnknownTenant(orderKey)) this.keys.add(orderKey);
-  }
-
-  /** The order key that a new event must use instead of its own. */
-  resolve(orderKey: string | null): string | null {
-    if (this.keys.size === 0 || orderKey === null) return orderKey;
-    const start = tenantOf(orderKey) === undefined ? 0 : orderKey.indexOf(END) + 1;
-    const shared = MARK + END + orderKey.slice(start);
-    if (this.keys.has(shared) && this.isInUse(shared)) return shared;
-    this.keys.delete(shared);
-    return orderKey;
-  }
-}

@@ -23,7 +23,6 @@ export class HealthSignals {
       else if (alert === 'failing') this.logger.warn(`${text} ${report.health.message}`);
       else this.logger.warn(text);
     }
-    for (const { topic, reason, events } of gaps)
-      this.metrics.of(topic ?? subscription.topic).lost(reason, events);
+    for (const { topic, reason, events } of gaps) this.metrics.of(topic).lost(reason, events);
   }
 }

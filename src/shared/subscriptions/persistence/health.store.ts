@@ -20,8 +20,7 @@ export interface StoredHealth {
 export interface NewGap {
   readonly id: string;
   readonly uid: string;
-  /** Null: an earlier version has noted it. */
-  readonly topic?: string | null;
+  readonly topic: string;
   readonly reason: GapReason;
   readonly events: number;
 }

@@ -138,7 +138,6 @@ function SchedulePanel({ schedule, onClose }: Closable & { schedule: Schedule })
           Topic: <TopicLink topic={topic} />,
           Tenant: tenant,
           When: <Name title={<code>{cron}</code>} detail={timezone} />,
-          Warning: schedule.warning,
           'Last run': <LastRun {...schedule} />,
           Failure: lastRun?.error && (
             <p>

@@ -77,7 +77,7 @@ export class CreateBatches1798588800015 implements MigrationInterface {
         created_at timestamptz NOT NULL DEFAULT now(),
         worked_since timestamptz,
         ended_at timestamptz,
-        topic_uid uuid
+        topic_uid uuid NOT NULL
       );
       CREATE INDEX jobs_running_exports ON jobs (uid) WHERE is_export AND status = 'running';
       CREATE INDEX jobs_ended ON jobs (ended_at);

@@ -4,7 +4,7 @@ import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
 import type { LaneOptions } from '#shared/delivery/core/lane-options.js';
 import { isWaiting } from '#shared/delivery/core/lane-order.js';
 import type { Lane } from '#shared/delivery/core/lane.js';
-import { isOfUnknownTenant, slotOf, storedOrderKey } from '#shared/delivery/core/order-key.js';
+import { slotOf, storedOrderKey } from '#shared/delivery/core/order-key.js';
 
 const isUnfinished = (delivery: Delivery): boolean =>
   isWaiting(delivery) || delivery.state === 'in-flight';
@@ -55,7 +55,7 @@ export class DeferredKeys {
 
   /** Whether the key, or another one of its slot, has deferred messages. */
   mayHave(key: string | null): boolean {
-    return !this.isEmpty && key !== null && !isOfUnknownTenant(key) && this.slots.has(slotOf(key));
+    return !this.isEmpty && key !== null && this.slots.has(slotOf(key));
   }
 
   /**
@@ -99,7 +99,7 @@ export class DeferredKeys {
       const key = first.orderKey;
       if (key === null || seen.has(key)) continue;
       seen.add(key);
-      if (order.held.hasKey(key) || this.recalling.has(key) || isOfUnknownTenant(key)) continue;
+      if (order.held.hasKey(key) || this.recalling.has(key)) continue;
       const line = [...order.lastFirst(key)].filter(isUnfinished);
       const tail = line.splice(0, line.indexOf(first) + 1);
       const isNext = first.state === 'blocked' && line.length === 0;

@@ -268,19 +268,6 @@ describe('a queue', () => {
     });
   });
 
-  it('keeps the order behind a row that was stored without its tenant', async () => {
-    await play({ ordered: true, maxOutstanding: 1_000 }, async (run) => {
-      await run.publish([{ ...PLAIN, tenant: 'a', delayMs: 6_000 }]);
-      await run.receive(1);
-      await run.wait(1_100, null);
-      const [row] = run.simulation.store.model.rows.values();
-      Object.assign(row!, { orderKey: Buffer.from('\xff\0k', 'latin1') });
-      await run.crash();
-      await run.publish([{ ...PLAIN, tenant: 'a' }]);
-      expect(await run.receive(1)).toEqual([]);
-    });
-  });
-
   it('counts blocked messages as available, unless a delay holds their key', async () => {
     await play({ ordered: true, maxOutstanding: 1_000 }, async (run) => {
       const { subscriber } = run.simulation.owner;

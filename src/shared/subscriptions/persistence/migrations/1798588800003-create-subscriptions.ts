@@ -55,7 +55,7 @@ export class CreateSubscriptions1798588800003 implements MigrationInterface {
         subscription_uid uuid NOT NULL,
         reason text NOT NULL,
         events bigint NOT NULL,
-        topic text
+        topic text NOT NULL
       );
       CREATE INDEX new_gaps_by_subscription ON new_gaps (subscription_uid);
 
