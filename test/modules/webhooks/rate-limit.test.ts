@@ -9,8 +9,8 @@ import { testBed, webhookState, WebhooksApp, type TestBed } from './webhooks-app
 
 /** Requests that came earlier than the limit allows. A slow machine can only make them later. */
 function tooEarly(maxPerSecond: number, receiver: LabelledReceiver, since: number) {
-  // The bucket has saved up one request, and a tenth of a second.
-  const burst = 1 + maxPerSecond / 10;
+  // A shared bucket has saved up one request, and 150 ms.
+  const burst = 1 + maxPerSecond * 0.15;
   const allowed = (at: number): number => burst + ((at - since + 1) * maxPerSecond) / 1_000;
   return receiver.receiver.requests.filter(
     ({ arrivedAt }, before) => before + 1 > allowed(arrivedAt),

@@ -31,7 +31,7 @@ interface Call {
 
 /** Spare tokens expire after this time. Older ones would make a burst. */
 const SPARE_MS = 100;
-/** Chance decides which process gets the next token. The bucket holds more than this time brings. */
+/** Chance decides which process gets the next token. The bucket has extra room for this time. */
 const JITTER_MS = BURST_MS / 2;
 const TRY_AGAIN_MS = 1_000;
 
@@ -63,6 +63,14 @@ export class SharedRate {
     return this.spareAt(now) > 0 ? -Infinity : this.askAt;
   }
 
+  /** Takes spare tokens for all of these attempts, or for none. */
+  takeSpare(count: number, now: number): boolean {
+    if (!this.calls.isIdle || this.spareAt(now) < count) return false;
+    this.spare -= count;
+    this.used += count;
+    return true;
+  }
+
   /** @returns how many of `count` attempts may start now; 0 if the store fails */
   async take(count: number, perSecond: number): Promise<number> {
     const call = { count, perSecond, granted: 0 };
@@ -88,14 +96,14 @@ export class SharedRate {
 
   private async ask(lacking: number, perSecond: number): Promise<void> {
     const { buckets, clock, log } = this.services;
-    this.used *= Math.max(0, 1 - (clock.monotonicMs() - this.answeredAt) / SPARE_MS);
+    this.used *= Math.exp((this.answeredAt - clock.monotonicMs()) / SPARE_MS);
     // A busy process takes spare tokens, so that most of its attempts need no statement.
     const wanted = lacking + Math.floor(this.used / 2);
-    const capacity = 1 + (perSecond * this.burstMs) / 1_000;
+    const capacity = 1 + (perSecond * (this.burstMs + JITTER_MS)) / 1_000;
     try {
       const { granted, left } = await buckets.take({ uid: this.uid, perSecond, capacity, wanted });
       const now = clock.monotonicMs();
-      this.spare = this.spareAt(now) + granted;
+      this.spare += granted;
       this.answeredAt = now;
       // The pause has a bound, because a user may raise the rate.
       const waitMs = Math.min(((1 - left) / perSecond) * 1_000, TRY_AGAIN_MS);

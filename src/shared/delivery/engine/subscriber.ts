@@ -288,13 +288,14 @@ export abstract class Subscriber {
 
   /**
    * Counts attempts that have just started against the rate of all processes. Never rejects.
-   * @returns how many of them may go on; undefined: all, because no other process shares a rate
+   * @returns how many of them may go on; undefined: all, at once
    */
   protected takeShared(count: number): Promise<number> | undefined {
     const { maxPerSecond } = this.policy;
     if (maxPerSecond === null || !this.sharesRate) return undefined;
     const { clock } = this.services;
     const startedAt = clock.monotonicMs();
+    if (this.sharedRate.takeSpare(count, startedAt)) return undefined;
     return this.sharedRate.take(count, maxPerSecond).then((granted) => {
       for (let at = granted; at < count; at += 1) this.rate.refund(startedAt, clock.monotonicMs());
       return granted;
