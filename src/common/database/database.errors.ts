@@ -16,6 +16,13 @@ export class DatabaseBusy extends DatabaseUnavailable {
   }
 }
 
+/** The server accepts no writes: it is a replica, for example during a failover. */
+export class DatabaseReadOnly extends DatabaseUnavailable {
+  constructor() {
+    super(undefined, 'The database is read-only.');
+  }
+}
+
 /** Node's codes for failed and lost connections. */
 const networkCodes: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
@@ -31,10 +38,10 @@ const networkCodes: ReadonlySet<string> = new Set([
 
 /**
  * SQLSTATEs of an unavailable server: class 08 (connection), 53 (too many connections, no memory or
- * disk), 57P (shutting down, starting up), and the timeouts 57014 (statement) and 25P03
- * (transaction).
+ * disk), 57P (shutting down, starting up), 25006 (read-only), and the timeouts 57014 (statement)
+ * and 25P03 (transaction).
  */
-const unavailableState = /^(?:08[0-9A-Z]{3}|53[0-9A-Z]{3}|57P0[1-5]|57014|25P03)$/;
+const unavailableState = /^(?:08[0-9A-Z]{3}|53[0-9A-Z]{3}|57P0[1-5]|57014|25P03|25006)$/;
 
 /** Messages of `pg`'s errors without a code about lost connections and timeouts. */
 const driverMessage =

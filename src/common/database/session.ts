@@ -1,7 +1,7 @@
-import { Client, DatabaseError, type ClientBase, type ClientConfig } from 'pg';
+import { Client, DatabaseError, type ClientBase, type ClientConfig, type QueryResult } from 'pg';
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { meansDatabaseUnavailable } from './database.errors.js';
+import { DatabaseReadOnly, meansDatabaseUnavailable } from './database.errors.js';
 
 /** Long, because a loaded machine is no outage. A server that is down refuses at once. */
 export const CONNECT_TIMEOUT_MS = 10_000;
@@ -11,6 +11,7 @@ export const STATEMENT_TIMEOUT_MS = 10_000;
 export const RESPONSE_TIMEOUT_MS = STATEMENT_TIMEOUT_MS + 2_000;
 
 const TIMEOUT_MESSAGE = 'Query read timeout';
+const READ_ONLY = '25006';
 /** PgBouncer reports all its errors as 08P01. These ones do not pass by waiting. */
 const poolerRejection =
   /unsupported startup parameter|authentication failed|no such (?:database|user)|does not exist|SSL required/;
@@ -44,7 +45,8 @@ export interface StartupSession extends Session {
 
 /**
  * A connection that closes after a query timeout (`query_timeout`). pg would keep it: a ROLLBACK
- * would wait for another timeout, and then the pool would reuse the dead connection.
+ * would wait for another timeout, and then the pool would reuse the dead connection. It also closes
+ * when its server has become read-only, because a new connection may reach the new primary.
  */
 export class TimelyClient extends Client {
   /** The timeout that has closed the connection. */
@@ -57,12 +59,13 @@ export class TimelyClient extends Client {
     this.on('error', () => undefined);
     const query = this.query as (...parts: unknown[]) => unknown;
     this.query = ((statement: unknown, ...rest: unknown[]) =>
-      this.closeOnTimeout(query.call(this, named(statement), ...rest))) as Client['query'];
+      this.closeIfUseless(query.call(this, named(statement), ...rest))) as Client['query'];
   }
 
-  private closeOnTimeout(result: unknown): unknown {
+  private closeIfUseless(result: unknown): unknown {
     if (result instanceof Promise)
       result.catch((error: unknown) => {
+        if (error instanceof DatabaseError && error.code === READ_ONLY) void this.end();
         if (!(error instanceof Error) || error.message !== TIMEOUT_MESSAGE) return;
         this.timeout = error;
         void this.end();
@@ -83,20 +86,24 @@ export function describeDatabase(databaseUrl: string): string {
  * a session with the prepared statements of its last client, whose names would collide. So call this
  * only on a new connection.
  * @param timeoutMs for a statement, and for a pause within a transaction; 0: none
+ * @throws DatabaseReadOnly for a replica, whose rows may be outdated
  */
 export async function configureSession(
   client: ClientBase,
   schema: string,
   timeoutMs: number,
 ): Promise<void> {
-  await client.query(
+  const results: unknown = await client.query(
     `DEALLOCATE ALL;
      SET search_path = ${client.escapeIdentifier(schema)};
      SET default_transaction_isolation = 'read committed';
      SET DateStyle = 'ISO';
      SET statement_timeout = ${timeoutMs};
-     SET idle_in_transaction_session_timeout = ${timeoutMs}`,
+     SET idle_in_transaction_session_timeout = ${timeoutMs};
+     SHOW transaction_read_only`,
   );
+  if ((results as QueryResult[]).at(-1)?.rows[0].transaction_read_only === 'on')
+    throw new DatabaseReadOnly();
 }
 
 function isRejection(error: unknown): boolean {

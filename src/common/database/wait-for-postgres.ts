@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { meansDatabaseUnavailable } from './database.errors.js';
+import { DatabaseReadOnly, meansDatabaseUnavailable } from './database.errors.js';
 import { describeDatabase } from './session.js';
 
 /** Options of `waitForPostgres`. */
@@ -20,8 +20,10 @@ const RETRY_EVERY_MS = 250;
 const REPORT_EVERY_MS = 5_000;
 
 /** The words of a server that did respond, such as "too many connections", in brackets. */
-const serversReason = (error: unknown): string =>
-  error instanceof Error && 'severity' in error ? ` (${messageOf(error)})` : '';
+function serversReason(error: unknown): string {
+  if (error instanceof DatabaseReadOnly) return ' (it is read-only)';
+  return error instanceof Error && 'severity' in error ? ` (${messageOf(error)})` : '';
+}
 
 /**
  * Repeats a step of the start for as long as it finds Postgres unavailable.

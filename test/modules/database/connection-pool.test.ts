@@ -2,7 +2,12 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import type { PoolClient } from 'pg';
 import { ConnectionPool, type ConnectionPoolConfig } from '#common/database/connection-pool.js';
-import { DatabaseBusy, meansDatabaseUnavailable } from '#common/database/database.errors.js';
+import {
+  DatabaseBusy,
+  DatabaseReadOnly,
+  meansDatabaseUnavailable,
+} from '#common/database/database.errors.js';
+import { configureSession } from '#common/database/session.js';
 import { eventually } from '../../support/eventually.js';
 
 const borrow = (pool: ConnectionPool) =>
@@ -51,6 +56,27 @@ describe('a pool of one connection', () => {
     const failures = [1, 2, 3].map(() => borrow(pool).catch(meansDatabaseUnavailable));
     expect(await Promise.all(failures).finally(() => server.close())).toEqual([true, true, true]);
     expect(sockets).toHaveLength(1);
+  });
+
+  it('replaces a connection whose server has become read-only', async () => {
+    open({});
+    const write = 'CREATE TEMPORARY TABLE written ()';
+    const demoted = await borrow(pool);
+    await demoted.client.query('SET default_transaction_read_only = on');
+    const refusal = demoted.client.query(write).finally(demoted.release);
+    expect(await refusal.catch(meansDatabaseUnavailable)).toBe(true);
+    const { client, release } = await borrow(pool);
+    await expect(client.query(write).finally(release)).resolves.toMatchObject({
+      command: 'CREATE',
+    });
+  });
+
+  it('lends no new connection to a read-only server', async () => {
+    open({
+      options: '-c default_transaction_read_only=on',
+      onConnect: (client) => configureSession(client, 'public', 0),
+    });
+    await expect(borrow(pool).then((lent) => lent.release())).rejects.toThrow(DatabaseReadOnly);
   });
 
   it('fails them too when a query gets no response, and recovers', async () => {
