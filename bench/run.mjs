@@ -19,6 +19,7 @@ const benchmarks = {
   client: './client/run.mjs',
   console: './console/run.mjs',
   cost: './cost/run.mjs',
+  soak: './soak/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   fate: './fate/run.mjs',
   wait: './fate/wait.mjs',

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { cpuSecondsOf } from './cpu-seconds.mjs';
 
-const brokerPid = async ({ dataDir }) =>
+/** The process id of the embedded broker. */
+export const brokerPid = async ({ dataDir }) =>
   Number.parseInt(await readFile(join(dataDir, 'broker.pid'), 'utf8'), 10);
 
 /** Processor seconds of the application and of its broker while `seconds` pass. */
