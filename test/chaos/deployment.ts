@@ -2,10 +2,6 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import {
-  startEmbeddedPostgres,
-  type EmbeddedPostgres,
-} from '#platform/postgres/embedded-postgres.js';
 import type { Target } from '../crash/support/load.js';
 import { RealMillrace } from '../crash/support/real-millrace.js';
 import { call } from '../crash/support/rest.js';
@@ -15,9 +11,10 @@ import { grantDocumentedPermissions, grantOptionalPermissions } from '../kafka/p
 import { ThreeNodes } from '../kafka/three-nodes.mjs';
 import { foreignKafka } from '../support/kafka-groups.js';
 import { untilPasses } from '../support/until-passes.js';
+import { databaseUrlAt, ReplicatedPostgres } from './replicated-postgres.js';
 
 const HOST = '127.0.0.1';
-/** Two instances share the 80 connections of the embedded Postgres. */
+/** Two instances share the 80 connections of Postgres. */
 const CONNECTIONS = '38';
 
 /** The used part of `GET /v1/cluster`. */
@@ -30,20 +27,19 @@ interface Cluster {
 const temporary = (name: string): Promise<string> => mkdtemp(join(tmpdir(), `${name}-`));
 
 /**
- * Three brokers, a Postgres and instances of Millrace, which reach both through proxies. Clients
- * use it as a load balancer. It stops nothing: run.mjs does.
+ * Three brokers, a replicated Postgres and instances of Millrace, which reach both through proxies.
+ * Clients use it as a load balancer. It stops nothing: run.mjs does.
  */
 export class Deployment implements Target {
   readonly nodes = new ThreeNodes();
   readonly kafkaProxies: TcpProxy[] = [];
-  postgres!: EmbeddedPostgres;
+  postgres!: ReplicatedPostgres;
   postgresProxy!: TcpProxy;
   filesDir!: string;
   /** All instances, also a frozen or killed one. */
   readonly instances: RealMillrace[] = [];
   /** The instances that get requests, in the order in which they joined. */
   private readonly serving = new Map<RealMillrace, TcpProxy>();
-  private databaseUrl!: string;
   private turn = 0;
 
   /** Starts the servers and the first instance. */
@@ -64,7 +60,7 @@ export class Deployment implements Target {
     return this.senior.adminKey;
   }
 
-  /** The instance that has served longest. Until Kafka fails, it has the queue and the stream's reader. */
+  /** The instance that has served longest. Until Kafka fails, it has the stream's reader. */
   get senior(): RealMillrace {
     return [...this.serving.keys()][0]!;
   }
@@ -75,7 +71,7 @@ export class Deployment implements Target {
       MILLRACE_ENCRYPTION_KEY: Buffer.alloc(32, 7).toString('base64'),
       MILLRACE_FILES_DIR: this.filesDir,
       MILLRACE_DATABASE_CONNECTIONS: CONNECTIONS,
-      DATABASE_URL: this.databaseUrl,
+      DATABASE_URL: databaseUrlAt(this.postgresProxy.ownPort),
       KAFKA_BROKERS: this.nodes.saslAddresses.join(),
       KAFKA_SASL_MECHANISM: 'plain',
       KAFKA_SASL_USERNAME: saslUser.name,
@@ -98,10 +94,20 @@ export class Deployment implements Target {
     await proxy.stop();
   }
 
+  /** Sends an instance SIGTERM, and no new requests. Its running ones go on. */
+  async shutDown(instance: RealMillrace): Promise<void> {
+    const proxy = this.serving.get(instance)!;
+    this.serving.delete(instance);
+    const code = await instance.stop('SIGTERM');
+    await proxy.stop();
+    if (code !== 0) throw new Error(`An instance has ended with ${code}.`);
+  }
+
   /** Waits until all instances are ready and all replicas are in sync. @returns the quorum's leader */
   untilWhole(): Promise<number> {
     return untilPasses(async () => {
       for (const instance of this.instances) await call(instance, 'GET', '/readyz');
+      await this.postgres.untilSynchronous();
       const { brokers, quorum, partitions } = await call<Cluster>(this, 'GET', '/v1/cluster');
       const unhealthy = partitions.underReplicated + partitions.belowMinimum + partitions.offline;
       if (quorum === null || unhealthy > 0 || brokers.some(({ state }) => state !== 'up'))
@@ -126,11 +132,7 @@ export class Deployment implements Target {
   }
 
   private async startPostgres(): Promise<void> {
-    const log = { log: console.log, warn: console.log, error: console.error };
-    this.postgres = await startEmbeddedPostgres(await temporary('postgres'), log);
-    const url = new URL(this.postgres.url);
-    this.postgresProxy = await TcpProxy.start(HOST, Number(url.port));
-    url.port = String(this.postgresProxy.ownPort);
-    this.databaseUrl = url.href;
+    this.postgres = await ReplicatedPostgres.start(await temporary('postgres'));
+    this.postgresProxy = await TcpProxy.start(HOST, this.postgres.primary.port);
   }
 }

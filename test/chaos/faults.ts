@@ -5,19 +5,26 @@ import { hasExited } from '#platform/supervised-process.js';
 import { call } from '../crash/support/rest.js';
 import type { TcpProxy } from '../crash/support/tcp-proxy.js';
 import { eventually } from '../support/eventually.js';
+import type { ClientProbe } from './client-probe.js';
 import type { Deployment } from './deployment.js';
-import { TOPIC } from './traffic.js';
+import { TOPIC } from './flows.js';
 
 /** Longer than the session of a consumer group. */
 const OUTAGE_MS = 12_000;
-/** The time after which a load balancer gives a silent instance up. */
+/** The time after which a load balancer gives a silent server up. */
 const HEALTH_CHECK_MS = 3_000;
+/** The time in which the database's address leads to a replica that is not promoted yet. */
+const READ_ONLY_MS = 2_000;
 
 /**
  * Breaks something, and puts it right again.
  * @param untilFlow waits until events flow. A fault that calls it lasts until then.
  */
-type Fault = (deployment: Deployment, untilFlow: () => Promise<void>) => Promise<void>;
+type Fault = (
+  deployment: Deployment,
+  untilFlow: () => Promise<void>,
+  probe: ClientProbe,
+) => Promise<void>;
 
 /** A broker that leads a partition of the topic, if possible not the one that leads the quorum. */
 async function partitionLeader(deployment: Deployment): Promise<number> {
@@ -50,6 +57,19 @@ function limitFileSize(pid: number, bytes: 0 | 'unlimited'): void {
 
 /** The faults by name, in the order of a whole run. docs/reliability.md describes them. */
 export const faults: Readonly<Record<string, Fault>> = {
+  'rolling-restart': (deployment, _, probe) =>
+    probe.during(async () => {
+      await probe.measure('no change', async () => {});
+      for (const name of ['first', 'second']) {
+        const { senior } = deployment;
+        await probe.measure(`the ${name} leaves`, () => deployment.shutDown(senior));
+        await probe.measure(`the ${name} joins`, async () => {
+          await senior.start();
+          await deployment.putIn(senior);
+        });
+      }
+    }),
+
   'kill-millrace': async (deployment, untilFlow) => {
     const { senior } = deployment;
     await senior.stop('SIGKILL');
@@ -78,10 +98,20 @@ export const faults: Readonly<Record<string, Fault>> = {
   'cut-postgres': ({ postgresProxy }) => cut([postgresProxy]),
 
   'restart-postgres': async ({ postgres }) => {
-    const former = postgres.pid()!;
-    // An immediate shutdown: the next start must recover from the WAL.
-    process.kill(former, 'SIGQUIT');
-    await eventually(postgres.pid, (pid) => pid !== undefined && pid !== former);
+    await postgres.crash();
+    await postgres.restart();
+  },
+
+  'promote-replica': async ({ postgres, postgresProxy }, untilFlow) => {
+    await postgresProxy.goAway('is silent');
+    await postgres.crash();
+    await pause(HEALTH_CHECK_MS);
+    postgresProxy.leadTo(postgres.replica.port);
+    await postgresProxy.comeBack('is silent');
+    await pause(READ_ONLY_MS);
+    await postgres.promote();
+    await untilFlow();
+    await postgres.addReplica();
   },
 
   'full-disk': async (deployment, untilFlow) => {

@@ -3,10 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { availableParallelism, cpus } from 'node:os';
 
 import { messageOf } from '#common/errors/message-of.js';
-import { tabulate, toMarkdown, type Period } from '../crash/checker/chaos-table.js';
+import { tableOf, tabulate, toMarkdown } from '../crash/checker/chaos-table.js';
 import { version } from '../kafka/apache-kafka.mjs';
+import { ClientProbe, STEP_COLUMNS } from './client-probe.js';
 import { Deployment } from './deployment.js';
 import { faults } from './faults.js';
+import { createFlows } from './flows.js';
 import { Traffic } from './traffic.js';
 
 const SHOWN_VIOLATIONS = 5;
@@ -33,27 +35,26 @@ function announce(step: string): void {
 }
 
 const chosen = chooseFaults(process.argv.slice(2));
-announce('starting three brokers, Postgres and the first instance');
+announce('starting three brokers, Postgres, its replica and the first instance');
 const deployment = new Deployment();
 await deployment.start();
-const traffic = await Traffic.start(deployment);
-const periods: Period[] = [];
+const traffics = (await createFlows(deployment)).map((flow) => new Traffic(deployment, flow));
+const probe = new ClientProbe(deployment);
 const failures: string[] = [];
 // For example, a publisher that got a 500. The report is still of use.
 process.on('unhandledRejection', (error) => failures.push(messageOf(error)));
 
 async function goThrough(fault: string, cause: (typeof faults)[string]): Promise<void> {
-  const period = { fault, firstEvent: traffic.acknowledged.length, stalled: [] as string[] };
-  periods.push(period);
+  for (const traffic of traffics) traffic.begin(fault);
   const untilFlow = async () => {
-    period.stalled.push(...(await traffic.untilFlow()));
-    if (period.stalled.length > 0) throw new Error(`No flow in ${period.stalled.join(', ')}.`);
+    const stalled = (await Promise.all(traffics.map((traffic) => traffic.untilFlow()))).flat();
+    if (stalled.length > 0) throw new Error(`No flow in ${stalled.join(', ')}.`);
   };
   try {
     // The fault must hit the events of its own period.
     await untilFlow();
     announce(fault);
-    await cause(deployment, untilFlow);
+    await cause(deployment, untilFlow, probe);
     await untilFlow();
     await deployment.untilWhole();
     await untilFlow();
@@ -62,21 +63,32 @@ async function goThrough(fault: string, cause: (typeof faults)[string]): Promise
   }
 }
 
-// The second instance joins late, so that the first one has the queue and the stream's reader.
+// The second instance joins late, so that the first one has the stream's reader.
 await goThrough('join', () => deployment.addInstance());
 for (const fault of chosen) if (failures.length === 0) await goThrough(fault, faults[fault]!);
 
 announce('waiting for the last events');
-const observed = await traffic.finish();
-for (const { kind, violations } of observed.filter((each) => each.violations.length > 0)) {
+const observed = await Promise.all(traffics.map((traffic) => traffic.finish()));
+for (const { kind, violations } of observed.flat().filter((each) => each.violations.length > 0)) {
   const shown = violations.slice(0, SHOWN_VIOLATIONS).join('\n  ');
   failures.push(`${kind} has ${violations.length} violations:\n  ${shown}`);
 }
+for (const step of probe.steps)
+  for (const failure of new Set(step.failures)) failures.push(`${step.name}: ${failure}`);
+const tables = traffics.map(({ acknowledged, periods }, at) =>
+  tabulate(acknowledged, periods, observed[at]!),
+);
+// By fault: each table has a row for each of its kinds in each period.
+const rows = traffics[0]!.periods.flatMap((_, period) =>
+  observed.flatMap(({ length }, at) => tables[at]!.slice(period * length, (period + 1) * length)),
+);
+const count = traffics.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
 const report = [
   `Apache Kafka ${version}, Node ${process.versions.node}, ${availableParallelism()} cores (${cpus()[0]?.model}), ${process.uptime().toFixed(0)} s`,
-  toMarkdown(tabulate(traffic.acknowledged, periods, observed)),
+  toMarkdown(rows),
+  ...(probe.steps.length > 0 ? [tableOf(STEP_COLUMNS, probe.steps)] : []),
   failures.length > 0
     ? `FAILED\n${failures.join('\n')}`
-    : `All four kinds delivered all ${traffic.acknowledged.length} acknowledged events in the order of their keys.`,
+    : `Millrace delivered all ${count} acknowledged events in the order of their keys.`,
 ];
 process.send!(report.join('\n\n'), () => process.exit(failures.length > 0 ? 1 : 0));

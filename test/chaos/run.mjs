@@ -46,9 +46,8 @@ async function supervise() {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     process.on(signal, () => run.kill('SIGKILL'));
   const [code] = await once(run, 'close');
-  // Postgres is in no such group, but ends with the run.
   killGroup(run.pid);
-  if (code === 1) {
+  if (code === 1 || process.env.CHAOS_KEEP_LOG) {
     renameSync(log, `${folder}.log`);
     console.error(`The log of both instances is in ${folder}.log`);
   }

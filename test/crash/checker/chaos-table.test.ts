@@ -1,5 +1,5 @@
 import { tabulate, toMarkdown, type Observed } from './chaos-table.js';
-import { checkDelivery, checkFiles, type Acknowledged } from './check-delivery.js';
+import { checkDelivery, checkFiles, checkStoredOnce, type Acknowledged } from './check-delivery.js';
 import { checkQueue } from './check-queue.js';
 import { checkWebhook } from './check-webhook.js';
 
@@ -21,6 +21,7 @@ const periods = [
 const checkers: Readonly<Record<string, (came: Acknowledged[]) => readonly string[]>> = {
   stream: (came) => checkDelivery(events, came).faults,
   files: (came) => checkFiles(events, came),
+  scheduled: (came) => checkStoredOnce(events, came),
   queue: (came) =>
     checkQueue(events, {
       ordered: true,
@@ -80,6 +81,13 @@ describe('the table of a chaos run', () => {
       '| kill  | stream | 6            | 0    | 0        | 0            | 1.0                        |',
       '| kill  | queue  | 6            | 4    | 0        | 0            | never                      |',
     ]);
+  });
+});
+
+describe('the checker of events that are stored once', () => {
+  it('detects a copy at another offset', () => {
+    const copy = { ...events[0]!, offset: 6 };
+    expect(checkStoredOnce(events, [...events, copy])).toEqual(['stored twice: key-1-0#0']);
   });
 });
 

@@ -103,8 +103,14 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
 };
 
 /** The rows as a table in Markdown. */
-export function toMarkdown(rows: readonly Row[]): string {
-  const columns = Object.entries(COLUMNS).map(([title, cellOf]) => {
+export const toMarkdown = (rows: readonly Row[]): string => tableOf(COLUMNS, rows);
+
+/** A table in Markdown, with a column for each title. */
+export function tableOf<Item>(
+  titles: Readonly<Record<string, (row: Item) => string | number>>,
+  rows: readonly Item[],
+): string {
+  const columns = Object.entries(titles).map(([title, cellOf]) => {
     const cells = rows.map((row) => String(cellOf(row)));
     const width = Math.max(title.length, ...cells.map(({ length }) => length));
     return [title, '-'.repeat(width), ...cells].map((cell) => cell.padEnd(width));

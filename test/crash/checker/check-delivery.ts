@@ -88,3 +88,19 @@ export function checkFiles(
     .map((row) => `twice: ${row.key}#${row.sequence} at ${place(row)}`);
   return [...checkDelivery(acknowledged, rows).faults, ...twice];
 }
+
+/** Checks that a topic has each event exactly once, at any place, in the order of its key. */
+export function checkStoredOnce(
+  acknowledged: readonly Acknowledged[],
+  arrived: readonly Arrived[],
+): readonly string[] {
+  const name = ({ key, sequence }: Arrived) => `${key}#${sequence}`;
+  const places = new Map(arrived.map((event) => [name(event), place(event)]));
+  return [
+    ...acknowledged.filter((each) => !places.has(name(each))).map((each) => `lost: ${name(each)}`),
+    ...disorder(arrived),
+    ...arrived
+      .filter((each) => places.get(name(each)) !== place(each))
+      .map((each) => `stored twice: ${name(each)}`),
+  ];
+}

@@ -19,6 +19,10 @@ export interface LoadPlan {
   readonly bytes?: number;
   /** Each event has an `idempotencyKey` instead of an id, and fails alone. */
   readonly hasKeys?: boolean;
+  /** Schedules each event with this delay. Its acknowledgement then has no place. */
+  readonly delaySeconds?: number;
+  /** Sends each acknowledged request again, as after a lost response. */
+  readonly repeats?: boolean;
   /** The tenant of a key's events; default: none. */
   readonly tenantOf?: (key: string) => string;
   /** Replaces the request over REST. @returns undefined if the events must be sent again */
@@ -60,18 +64,19 @@ const toEvent = ({ key, sequence }: Sent, { bytes, hasKeys, tenantOf }: LoadPlan
 async function publishOnce(target: Target, plan: LoadPlan, events: readonly Sent[]) {
   const batch = events.length > 1;
   const bodies = events.map((event) => toEvent(event, plan));
-  return fetch(
-    `${target.url}/v1/topics/${plan.topic}/events${plan.hasKeys ? '?partial=true' : ''}`,
-    {
-      method: 'POST',
-      headers: {
-        authorization: `Bearer ${target.adminKey}`,
-        'content-type': `application/cloudevents${batch ? '-batch' : ''}+json`,
-      },
-      body: JSON.stringify(batch ? bodies : bodies[0]),
-      signal: AbortSignal.timeout(15_000),
+  const route =
+    plan.delaySeconds === undefined
+      ? `events${plan.hasKeys ? '?partial=true' : ''}`
+      : `scheduled-events?delaySeconds=${plan.delaySeconds}`;
+  return fetch(`${target.url}/v1/topics/${plan.topic}/${route}`, {
+    method: 'POST',
+    headers: {
+      authorization: `Bearer ${target.adminKey}`,
+      'content-type': `application/cloudevents${batch ? '-batch' : ''}+json`,
     },
-  );
+    body: JSON.stringify(batch ? bodies : bodies[0]),
+    signal: AbortSignal.timeout(15_000),
+  });
 }
 
 /** @returns undefined if an event has failed alone, and must be sent again */
@@ -153,6 +158,7 @@ export class Load {
         this.acknowledged.push({ messageId, key, sequence, partition, offset, sends });
       });
       if (this.plan.pauseMs !== undefined) await pause(this.plan.pauseMs);
+      if (this.plan.repeats) await publishUntilStored(this.target, this.plan, events);
       while (!this.stopping && this.plan.isAhead?.(this.count)) await pause(AHEAD_MS);
     }
   }

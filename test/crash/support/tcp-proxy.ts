@@ -16,7 +16,7 @@ export class TcpProxy {
   private swallowing = false;
   private readonly relays = new Set<Relay>();
 
-  private constructor(private readonly target: { readonly host: string; readonly port: number }) {}
+  private constructor(private readonly target: { readonly host: string; port: number }) {}
 
   static async start(host: string, port: number): Promise<TcpProxy> {
     const proxy = new TcpProxy({ host, port });
@@ -27,6 +27,11 @@ export class TcpProxy {
   /** The port to use instead of the server's. */
   get ownPort(): number {
     return this.port;
+  }
+
+  /** New connections go to this port. */
+  leadTo(port: number): void {
+    this.target.port = port;
   }
 
   async goAway(how: Outage): Promise<void> {
@@ -55,7 +60,7 @@ export class TcpProxy {
   }
 
   private async listen(): Promise<void> {
-    this.server = createServer((client) => this.relay(client));
+    this.server = createServer({ noDelay: true }, (client) => this.relay(client));
     this.server.listen(this.port, '127.0.0.1');
     await once(this.server, 'listening');
     const address = this.server.address();
@@ -70,7 +75,7 @@ export class TcpProxy {
   }
 
   private relay(client: Socket): void {
-    const relay = { client, upstream: connect(this.target) };
+    const relay = { client, upstream: connect({ ...this.target, noDelay: true }) };
     this.relays.add(relay);
     this.pass(client, relay.upstream, relay);
     this.pass(relay.upstream, client, relay);

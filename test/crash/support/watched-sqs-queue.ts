@@ -39,7 +39,8 @@ export class WatchedSqsQueue implements Watched {
   readonly errors: string[] = [];
   readonly arn: string;
   private readonly ordered: boolean;
-  private readonly received: Delivery[] = [];
+  /** In the order of arrival. */
+  readonly received: Delivery[] = [];
   private readonly deletes: (Ack & Delivery)[] = [];
   private readonly unexpected = new Set<string>();
   /** The MessageIds of each body. */
