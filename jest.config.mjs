@@ -102,6 +102,7 @@ const SLOW = [
   'crash/abuse',
   'crash/shop',
   'crash/backup',
+  'e2e/moved-work',
   'crash/move-command',
 ].map((name) => `${name}.long`);
 const GROUPS = new URL('test/e2e/groups/', import.meta.url);

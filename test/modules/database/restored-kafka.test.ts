@@ -5,6 +5,8 @@ import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { readRecord } from '#kafka/client/read-record.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import { KafkaWatch } from '#platform/database/kafka-watch.js';
+import { keepIdentity } from '#platform/migrate/keep-identity.js';
+import { LogMove } from '#platform/migrate/log/log-move.js';
 import { startPlatform } from '#platform/platform.js';
 import { startRestorableKafka, type RestorableKafka } from '../../support/restorable-kafka.js';
 import { keptLog, withScratchDirectory } from '../platform/scratch-directory.js';
@@ -175,5 +177,60 @@ describe('a start on another Kafka', () => {
     await start('queues', { ...other, ...code });
     await start('queues', other);
     await expect(start('queues', code)).rejects.toThrow('another Kafka');
+  });
+});
+
+describe('a Kafka that the log has moved to', () => {
+  let former: RestorableKafka;
+  afterEach(() => former.stop());
+
+  async function move(): Promise<void> {
+    former = kafka;
+    kafka = await startRestorableKafka({ countsEpochs: true });
+    const [source, target] = [first.kafka, { ...first.kafka, brokers: [kafka.address] }];
+    const { prefix } = source;
+    const log = new LogMove({ source, target, prefix, notes: {}, save: async () => undefined });
+    await log
+      .check()
+      .then(() => log.copy())
+      .finally(() => log.close());
+    await keepIdentity(source, target, keptLog(), signal);
+  }
+
+  /** The parts of each record's derived id. */
+  const positions = (settings: Settings) =>
+    withLog(settings, async (log) => {
+      const { id } = (await log.admin.describeTopic(topic))!;
+      const length = (await log.admin.offsets(topic, 'latest')).get(0)!;
+      const reads = Array.from({ length }, (_, offset) =>
+        readRecord(log, { topic, topicId: id, partition: 0, offset }, 5_000),
+      );
+      return (await Promise.all(reads)).map((one) => [one!.topicId, one!.leaderEpoch, one!.offset]);
+    });
+
+  it('keeps all positions, and reveals the restores before and after the move', async () => {
+    await kafka.copy();
+    const lostBefore = await append(await start());
+    await kafka.restore();
+    const last = await append(await start());
+    await kafka.restart();
+    const before = await positions(await start());
+
+    await move();
+    const moved = await start();
+    expect(await positions(moved)).toEqual(before);
+    const kept = await append(moved);
+    expect(await mustEnd(moved)).toBe(false);
+    const onFormer = start('queues', { KAFKA_BROKERS: former.address });
+    await expect(onFormer).rejects.toThrow('another Kafka');
+
+    await kafka.copy();
+    const lostAfter = await append(await start());
+    await kafka.restore();
+    const restored = await start();
+    const epochs = [0, lostBefore, last, kept, lostAfter, await append(restored)];
+    const ends = await Promise.all(epochs.map((epoch) => endOf(restored, epoch)));
+    expect(ends).toEqual([1, 1, 2, 3, 3, 4]);
+    expect((await positions(restored)).slice(0, 2)).toEqual(before);
   });
 });
