@@ -1,0 +1,80 @@
+/** Each build starts on the backup of each release (ADR 255). `npm run release:backup` adds one. */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { Readable } from 'node:stream';
+import {
+  brotliCompressSync,
+  brotliDecompressSync,
+  constants,
+  gunzipSync,
+  gzipSync,
+} from 'node:zlib';
+
+import { readSources } from '../architecture/support/sources.js';
+import { startCommand } from '../support/command-line.js';
+import { whileRunning } from '../support/work-under-way/while-running.js';
+import { checkWork, leaveWorkUnderWay } from '../support/work-under-way/work-under-way.js';
+import { withDataDir } from './millrace-process.js';
+
+const ROOT = join(import.meta.dirname, '../..');
+const RELEASES = join(import.meta.dirname, 'releases');
+const TIME_LIMIT_MS = 600_000;
+/** The window spans Postgres's template databases, which are almost the same. */
+const BROTLI = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
+
+const readJson = async (path: string) => JSON.parse(await readFile(path, 'utf8'));
+const archiveOf = (version: string) => join(RELEASES, `${version}.tar.br`);
+const factsOf = (version: string) => join(RELEASES, `${version}.json`);
+const { version: present } = await readJson(join(ROOT, 'package.json'));
+
+/** A checksum for each migration. Comments and layout do not count. */
+const migrations = Object.fromEntries(
+  readSources(ROOT, 'src')
+    .filter(({ path }) => path.includes('/migrations/'))
+    .map(({ path, text }) => {
+      const code = text.replaceAll(/\/\*[^]*?\*\/|(?:--|\/\/) .*|\s/g, '');
+      return [basename(path), createHash('sha256').update(code).digest('hex')];
+    }),
+);
+
+async function addBackup(dataDir: string): Promise<void> {
+  const work = await whileRunning(dataDir, leaveWorkUnderWay);
+  await withDataDir(async (folder) => {
+    const file = join(folder, 'backup.tar.gz');
+    const { ended } = startCommand(['backup', file, '--data-dir', dataDir]);
+    expect(await ended).toMatchObject({ code: 0 });
+    const tar = gunzipSync(await readFile(file));
+    await writeFile(factsOf(present), `${JSON.stringify({ migrations, work }, null, 2)}\n`);
+    await writeFile(archiveOf(present), brotliCompressSync(tar, { params: BROTLI }));
+  });
+}
+
+beforeAll(async () => {
+  if (process.env['UPDATE_SNAPSHOT'] && !existsSync(archiveOf(present)))
+    await withDataDir(addBackup);
+}, TIME_LIMIT_MS);
+
+const released = readdirSync(RELEASES).flatMap((name) => name.match(/.*(?=\.tar\.br$)/) ?? []);
+
+describe.each([...new Set<string>([...released, present])])('an upgrade from %s', (version) => {
+  // Otherwise, an upgraded installation would have other tables than a new one.
+  it('finds its migrations unchanged', async () => {
+    expect(migrations).toMatchObject((await readJson(factsOf(version))).migrations);
+  });
+
+  it(
+    'finishes the work in its backup',
+    () =>
+      withDataDir(async (dataDir) => {
+        const tar = brotliDecompressSync(await readFile(archiveOf(version)));
+        const stdin = Readable.from([gzipSync(tar, { level: 0 })]);
+        const { ended } = startCommand(['restore', '-', '--data-dir', dataDir], { stdin });
+        expect(await ended).toMatchObject({ code: 0 });
+        const { work } = await readJson(factsOf(version));
+        await whileRunning(dataDir, (address) => checkWork(address, work));
+      }),
+    TIME_LIMIT_MS,
+  );
+});
