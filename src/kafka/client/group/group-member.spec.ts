@@ -177,6 +177,24 @@ describe('a member of a group', () => {
     ]);
   });
 
+  it('is no member again before its listener knows of the loss', async () => {
+    await join(0, 1);
+    let heartbeatAtLoss: number | undefined;
+    listener.onLost = () => {
+      heartbeatAtLoss = member.lastHeartbeatAt;
+      listener.calls.push('lost');
+    };
+    listener.gate.shut();
+    group.assigns = partitions(1);
+    group.next.heartbeat.push('rejoin');
+    await until(() => listener.calls.includes('revoking 0'));
+    group.next.heartbeat.push('unknown');
+    await until(() => group.hangUps === 1);
+    listener.gate.open();
+    await until(() => listener.calls.includes('lost'));
+    expect(heartbeatAtLoss).toBeUndefined();
+  });
+
   it('continues when a hand-over takes longer than the rebalance timeout', async () => {
     await join(0);
     listener.gate.shut();

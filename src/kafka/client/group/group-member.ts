@@ -145,6 +145,8 @@ export class GroupMember implements PartitionGroup {
   /** Joins and syncs until both succeed in one generation. @returns the assigned partitions */
   private async join(): Promise<readonly TopicPartition[]> {
     for (;;) {
+      // New heartbeats would make the listener sure of partitions that it has lost.
+      if (this.state.active === undefined) await this.handOver.settled();
       this.leaving.signal.throwIfAborted();
       const { memberId: formerId, owned } = this.state;
       const { topics, together } = this;

@@ -66,8 +66,13 @@ export class HandOver {
     this.revocation = this.revoke(missing).then(onFreed);
   }
 
-  async revokeAll(): Promise<void> {
+  /** Waits for a running revocation. The listener learns of a loss only at its end. */
+  async settled(): Promise<void> {
     await this.revocation;
+  }
+
+  async revokeAll(): Promise<void> {
+    await this.settled();
     const { owned } = this.state;
     if (owned.size > 0) await this.revoke([...owned.values()]);
   }
