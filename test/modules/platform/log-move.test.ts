@@ -7,13 +7,16 @@ import { startBroker, type RunningBroker } from 'millrace-broker';
 import { decodeFetched } from '#kafka/client/read/fetched.js';
 import { BrokerConnection } from '#kafka/client/network/broker-connection.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { Fetcher } from '#kafka/client/read/fetcher.js';
 import { commit } from '#platform/migrate/log/group-offsets.js';
 import { KafkaSide } from '#platform/migrate/log/kafka-side.js';
 import { LogMove, type LogNotes } from '#platform/migrate/log/log-move.js';
+import { planTopic } from '#platform/migrate/log/plan-topic.js';
 
 const HOUR_MS = 3_600_000;
 const T0 = Date.now() - 48 * HOUR_MS;
 const PRODUCE = 0;
+const API_VERSIONS = 18;
 
 interface Server {
   readonly options: { brokers: string[]; ssl: false };
@@ -119,7 +122,7 @@ async function contentOf({ side }: Server, { uncommitted = false } = {}) {
         maxBytes: 1e6,
         by: 'ask',
       });
-      const aborted = uncommitted ? [] : result.aborted;
+      const aborted = uncommitted ? null : result.aborted;
       for (const chunk of decodeFetched({ ...result, aborted }, address, offset).chunks) {
         for (const one of chunk.records)
           content.push([
@@ -323,10 +326,51 @@ describe('the copy of the log', () => {
     expect(await endOf(target)).toBe(3);
   });
 
+  it('keeps the retention, also if the target lists no configs', async () => {
+    const plan = await planTopic(source.side, await create(), {}, () => {});
+    expect(plan.whileCopying['retention.ms']).toBe('-1');
+    expect(plan.afterwards['retention.ms']).toBe('604800000');
+  });
+
   it('refuses a name that is taken', async () => {
     await create();
     await target.side.admin.createTopic({ name: topic, partitions: 1 });
     expect((await check()).problems).toEqual([expect.stringContaining('already has a topic')]);
+  });
+
+  it('refuses a Kafka before 3.1', async () => {
+    intercept(async (send, apiKey) =>
+      apiKey === API_VERSIONS ? { apiKeys: [{ apiKey: 3, maxVersion: 11 }] } : send(),
+    );
+    expect((await check()).problems).toEqual([expect.stringContaining('too old')]);
+  });
+
+  it('refuses a damaged batch', async () => {
+    await create();
+    await source.producer.send(batch('ab'));
+    const fetchOne = source.side.fetcher.fetchOne.bind(source.side.fetcher);
+    jest.spyOn(Fetcher.prototype, 'fetchOne').mockImplementation(async (...request) => {
+      const result = await fetchOne(...request);
+      result.records[result.records.length - 1]! ^= 1;
+      return result;
+    });
+    expect((await check()).problems).toEqual([
+      `${topic}/0 has damaged records: the checksum does not match. Delete them, or let them expire.`,
+    ]);
+  });
+
+  it('refuses a group that has consumers in the target', async () => {
+    await create();
+    const committed = { committedOffset: 0n, committedLeaderEpoch: 0, committedMetadata: '' };
+    const topics = [{ name: topic, partitions: [{ partitionIndex: 0, ...committed }] }];
+    await commit(source.side, { groupId: topic, topics });
+    await run();
+    const consumer = target.kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 });
+    await consumer.subscribe({ topic });
+    const joined = new Promise((resolve) => consumer.on(consumer.events.GROUP_JOIN, resolve));
+    await Promise.all([consumer.run({ eachMessage: async () => {} }), joined]);
+    const { problems } = await check().finally(() => consumer.disconnect());
+    expect(problems).toEqual([expect.stringContaining('has consumers in the new Kafka')]);
   });
 
   it('refuses an open transaction', async () => {

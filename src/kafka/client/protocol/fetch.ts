@@ -38,8 +38,8 @@ export interface FetchResult {
   /** The end of the readable log: the last stable offset, or the high watermark. */
   readonly endOffset: number;
   readonly startOffset: number;
-  /** Aborted transactions that may have records in this response. */
-  readonly aborted: readonly { readonly producerId: number; readonly firstOffset: number }[];
+  /** Aborted transactions that may have records in this response; null under READ_UNCOMMITTED. */
+  readonly aborted: readonly { readonly producerId: number; readonly firstOffset: number }[] | null;
   /** Record batches as stored. */
   readonly records: Buffer;
 }
@@ -103,7 +103,7 @@ export const fetchResults = (
       errorCode: one.errorCode,
       endOffset: isolation === Isolation.READ_COMMITTED ? one.lastStableOffset : one.highWatermark,
       startOffset: one.logStartOffset,
-      aborted: one.abortedTransactions ?? [],
+      aborted: isolation === Isolation.READ_COMMITTED ? (one.abortedTransactions ?? []) : null,
       records: one.records?.[0] ? ownBytes(one.records[0]) : NOTHING,
     })),
   );

@@ -1,5 +1,6 @@
 import { batchAttributes } from '@millrace/kafka-protocol/records/batch-header.js';
 import { batchesIn, type BatchView } from '@millrace/kafka-protocol/records/batches.js';
+import { encodeBatch } from '@millrace/kafka-protocol/records/encode-batch.js';
 import { storedBatch } from '../testing/stored-batch.js';
 import { CommittedBatches } from './read-committed.js';
 
@@ -27,7 +28,7 @@ const marker = (producer: number, offset: number, type: 'abort' | 'commit'): Bat
 
 const shownOf = (
   batches: readonly BatchView[],
-  aborted: readonly { producerId: number; firstOffset: number }[],
+  aborted: readonly { producerId: number; firstOffset: number }[] | null,
 ): number[] => {
   const committed = new CommittedBatches(aborted);
   return batches
@@ -50,6 +51,14 @@ describe('committed batches', () => {
       data(1, 4, false),
     ];
     expect(shownOf(batches, [{ producerId: 1, firstOffset: 2 }])).toEqual([0, 4]);
+  });
+
+  it("include a committed batch with a filler's key, except under READ_UNCOMMITTED", () => {
+    const records = [{ key: Buffer.from('millrace.filler'), value: null }];
+    const filler = encodeBatch(records, { transactional: true, producerId: 1 });
+    const batches = [...batchesIn(filler), data(1, 1)];
+    expect(shownOf(batches, [])).toEqual([0, 1]);
+    expect(shownOf(batches, null)).toEqual([1]);
   });
 
   it('include batches that the producer wrote outside of transactions', () => {

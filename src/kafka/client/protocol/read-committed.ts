@@ -8,7 +8,7 @@ import { decodeRecords } from './decode-records.js';
 import type { FetchResult } from './fetch.js';
 import type { PartitionAddress } from './partition-address.js';
 
-type AbortedTransactions = FetchResult['aborted'];
+type AbortedTransactions = NonNullable<FetchResult['aborted']>;
 
 const ABORT_MARKER = 0;
 const nowhere: PartitionAddress = { topic: '', topicId: '', partition: 0 };
@@ -34,8 +34,8 @@ export class CommittedBatches {
   private readonly waiting: AbortedTransactions[number][];
   private readonly aborting = new Set<number>();
 
-  constructor(aborted: AbortedTransactions) {
-    this.waiting = [...aborted].sort((a, b) => a.firstOffset - b.firstOffset);
+  constructor(private readonly aborted: AbortedTransactions | null) {
+    this.waiting = (aborted ?? []).toSorted((a, b) => a.firstOffset - b.firstOffset);
   }
 
   /**
@@ -53,7 +53,9 @@ export class CommittedBatches {
       if (this.aborting.has(producerId) && isAbortMarker(batch)) this.aborting.delete(producerId);
       return false;
     }
-    // Fillers are always aborted, but under READ_UNCOMMITTED the response does not say so.
-    return !isTransactional(header) || !(this.aborting.has(producerId) || hasFillers(batch));
+    if (!isTransactional(header)) return true;
+    // Any producer can use a filler's key. So it counts only under READ_UNCOMMITTED, where the
+    // response names no aborted transaction. Millrace reads only its own topics that way.
+    return this.aborted === null ? !hasFillers(batch) : !this.aborting.has(producerId);
   }
 }

@@ -15,13 +15,16 @@ const USUAL_BYTES = 1_048_588;
 /** After its start, the embedded broker needs a second to abort overdue transactions. */
 const ABORTED_WITHIN_MS = 3_000;
 
-/** With these, Kafka takes records of any time, and neither changes nor removes one. */
+/** With these, Kafka neither changes nor removes a record. */
 const WHILE_COPYING: Configs = {
   'cleanup.policy': 'delete',
   'retention.ms': '-1',
   'retention.bytes': '-1',
   'compression.type': 'producer',
   'message.timestamp.type': 'CreateTime',
+};
+/** With these, Kafka takes records of any time. Each version knows only some of them. */
+const ANY_TIME: Configs = {
   'message.timestamp.before.max.ms': UNLIMITED,
   'message.timestamp.after.max.ms': UNLIMITED,
   // Before Kafka 3.6.
@@ -66,8 +69,9 @@ export async function planTopic(
       partitions.push(await survey(source, address, { onBytes }));
     } catch (error) {
       if (!(error instanceof UnreadableBatch || error instanceof RecordsError)) throw error;
+      const reason = error instanceof UnreadableBatch ? error.reason : error.message;
       throw new MigrationFailed(
-        `${nameOf(address)} has damaged records: ${error.message}. Delete them, or let them expire.`,
+        `${nameOf(address)} has damaged records: ${reason}. Delete them, or let them expire.`,
       );
     }
   }
@@ -77,7 +81,8 @@ export async function planTopic(
   const sizes = partitions.map(({ largestBytes }) => Math.ceil(largestBytes * 1.001));
   const whileCopying = {
     ...own,
-    ...Object.fromEntries(Object.entries(WHILE_COPYING).filter(([name]) => name in known)),
+    ...WHILE_COPYING,
+    ...Object.fromEntries(Object.entries(ANY_TIME).filter(([name]) => name in known)),
     'max.message.bytes': String(Math.max(USUAL_BYTES, ...sizes)),
   };
   const afterwards = Object.entries(effective).filter(([name]) => name in whileCopying);
