@@ -122,8 +122,17 @@ export const suites = {
   // `unit` runs again, because only this suite tries all cases of a property.
   all: ['unit', 'broker', 'split-rest', 'crash', 'long'],
   // The second run of `npm run test:all`. A file of these keeps about a third of a core busy.
-  waiting: ['modules', 'log-move', 'conformance'],
-  slow: ['slow', 'packaging', 'planted-bugs', 'together', 'split', 'start-up', 'broker-edges'],
+  waiting: ['modules', 'conformance'],
+  slow: [
+    'slow',
+    'packaging',
+    'planted-bugs',
+    'together',
+    'split',
+    'start-up',
+    'broker-edges',
+    'log-move',
+  ],
   console: ['console'],
   // The passes of `npm run test:kafka`.
   guardedKafka: ['e2e'],
