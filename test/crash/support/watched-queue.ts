@@ -136,6 +136,9 @@ export class WatchedQueue {
   ): Promise<number[]> {
     const sentAt = this.tick();
     for (const { receipt } of messages) this.concurrency.settling(receipt);
+    // The checker may run before the response, when the key's next message has come already.
+    const first = this.acks.length;
+    if (verb === 'ack') this.acks.push(...messages.map((message) => ({ ...message, sentAt })));
     const answer = await this.post(target, verb, {
       receipts: messages.map(({ receipt }) => receipt),
       ...(verb === 'ack' &&
@@ -147,7 +150,7 @@ export class WatchedQueue {
       const status = problem?.status ?? answer.status;
       // 409: the lease has ended, and the message comes again.
       this.allow([200, 409], status, problem ?? answer);
-      if (verb === 'ack') this.acks.push({ ...message, sentAt, okAt: ok && cameAt });
+      if (verb === 'ack') this.acks[first + index] = { ...message, sentAt, okAt: ok && cameAt };
       if (verb === 'ack' && ok) this.finished += 1;
       return status;
     });

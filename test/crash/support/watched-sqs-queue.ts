@@ -133,17 +133,21 @@ export class WatchedSqsQueue implements Watched {
       ReceiptHandle: receipt,
       ...(verb === 'nack' && { VisibilityTimeout: 0 }),
     }));
+    // The checker may run before the response, when the key's next message has come already.
+    const first = this.deletes.length;
+    const sent = messages.map((message) => ({ ...(message as Delivery), sentAt }));
+    if (verb === 'ack') this.deletes.push(...sent);
     const request = { QueueUrl: this.url, Entries };
     const answer = await this.watch(
       verb === 'ack' ? sqs.deleteMessageBatch(request) : sqs.changeMessageVisibilityBatch(request),
     );
     const cameAt = this.tick();
-    return messages.map((message, index) => {
+    return sent.map((message, index) => {
       const status = answer
         ? this.statusOf(answer.Failed?.find(({ Id }) => Id === `${index}`))
         : 503;
       const okAt = status === 200 ? cameAt : undefined;
-      if (verb === 'ack') this.deletes.push({ ...(message as Delivery), sentAt, okAt });
+      if (verb === 'ack') this.deletes[first + index] = { ...message, okAt };
       if (verb === 'ack' && status === 200) this.finished += 1;
       return status;
     });
