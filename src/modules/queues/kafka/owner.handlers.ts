@@ -58,6 +58,9 @@ export class OwnerHandlers {
         return owner.offer();
       case 'receive': {
         const { count, leases, list } = await owner.receive(call.demand);
+        void context.replied.then((isSent) =>
+          isSent ? undefined : this.owners.release(owner.queue.uid, leases),
+        );
         return { count, leases, text: list.take().toString() } satisfies SentMessages;
       }
       case 'settle':

@@ -1,0 +1,30 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { JsonWriter } from '#common/json/json-writer.js';
+import { Turns } from '#shared/subscriptions/queue-owners/owner.js';
+import { OwnerHandlers } from './owner.handlers.js';
+
+describe('messages for another process', () => {
+  it.each([
+    ['stay leased if the reply may have been sent', true, []],
+    ['return uncounted if the reply was not sent', false, [['queue', ['lease']]]],
+  ])('%s', async (_, isSent, expected) => {
+    const released: unknown[] = [];
+    const owner = {
+      queue: { uid: 'queue' },
+      partitions: [0],
+      turns: new Turns(),
+      status: () => ({}),
+      receive: async () => ({ count: 1, leases: ['lease'], list: new JsonWriter() }),
+    };
+    const release = async (...call: unknown[]) => released.push(call);
+    const owners = { processId: 'here', local: () => owner, release };
+    const unused = undefined as never;
+    await new OwnerHandlers(owners as never, unused, unused, unused).call(
+      { subscriptionUid: 'queue', processId: 'here', call: { name: 'receive', demand: unused } },
+      { replied: Promise.resolve(isSent) } as never,
+    );
+    await nextTurn();
+    expect(released).toEqual(expected);
+  });
+});
