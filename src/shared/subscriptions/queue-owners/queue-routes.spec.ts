@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import pDefer from 'p-defer';
 
@@ -179,5 +180,32 @@ describe('the routes of a queue with three owners', () => {
     expect(await take(0)).toBeUndefined();
     here.partitions = [];
     await expect(take(0)).rejects.toThrow(OwnerUnavailable);
+  });
+});
+
+describe('the routes of a queue while every reply takes a second', () => {
+  beforeEach(() => void jest.useFakeTimers());
+  afterEach(() => void jest.useRealTimers());
+
+  it('neither search for the owner nor give up its messages', async () => {
+    const calls: string[] = [];
+    const status = { ...new Process('slow', [0, 1, 2]), isReady: true, turns: 0 };
+    const routes = new QueueRoutes<never>({
+      processId: undefined,
+      local: () => undefined,
+      request: (_, { name }) => {
+        calls.push(name);
+        return new Promise((resolve) => void setTimeout(resolve, 1_000, { result: name, status }));
+      },
+      searchAgainMs: () => 100,
+      mayWait: () => true,
+    });
+    routes.search();
+    await jest.advanceTimersByTimeAsync(1_000);
+    const leasing = { hasChoice: () => true, release: async () => void calls.push('release') };
+    const sent = Promise.allSettled([routes.owners[0]!.send({ name: 'lease' } as never, leasing)]);
+    await jest.advanceTimersByTimeAsync(1_000);
+    expect(calls).toEqual(['find', 'lease']);
+    expect(await sent).toMatchObject([{ value: 'lease' }]);
   });
 });

@@ -7,6 +7,10 @@ import { OwnerUnavailable, type Owner } from './owner.js';
 import { RemoteOwner, type OwnerLink } from './remote-owner.js';
 import { TRY_AGAIN_MS, WaitingPolls } from './waiting-polls.js';
 
+const MAX_PATIENCE_MS = 3_000;
+/** The duration of a search says nothing after this time. */
+const PATIENT_FOR_MS = 10_000;
+
 const logger = new Logger('QueueRoutes');
 
 /** The process, as the routes of one queue need it. */
@@ -34,6 +38,7 @@ export class QueueRoutes<Local extends Owner> implements OwnerLink {
   readonly polls: WaitingPolls<Local>;
   private readonly remotes = new Map<string, RemoteOwner>();
   private searchAt = 0;
+  private lastSearch = { tookMs: 0, endedAt: 0 };
 
   constructor(private readonly services: RouteServices<Local>) {
     this.polls = new WaitingPolls({ survey: () => this.survey(), mayWait: services.mayWait });
@@ -45,6 +50,12 @@ export class QueueRoutes<Local extends Owner> implements OwnerLink {
     if (local === undefined) return [...this.remotes.values()];
     this.dropRivalsOf(local);
     return [local, ...this.remotes.values()];
+  }
+
+  /** Twice the last search's round trip. Needless searches and releases would add to an overload. */
+  get patienceMs(): number {
+    const { tookMs, endedAt } = this.lastSearch;
+    return performance.now() - endedAt < PATIENT_FOR_MS ? Math.min(2 * tookMs, MAX_PATIENCE_MS) : 0;
   }
 
   /** A partition that the topic lacks has an owner too, which rejects its receipts. */
@@ -138,11 +149,14 @@ export class QueueRoutes<Local extends Owner> implements OwnerLink {
 
   /** Asks all processes for the partitions without a certain owner. Nobody replies while they have none. */
   search(): void {
-    if (performance.now() < this.searchAt) return;
-    this.searchAt = performance.now() + this.services.searchAgainMs();
+    const since = performance.now();
+    if (since < this.searchAt) return;
+    this.searchAt = since + this.services.searchAgainMs();
     const except = this.certain(this.owners);
     this.request(null, { name: 'find', except }).then(
       () => {
+        const endedAt = performance.now();
+        this.lastSearch = { tookMs: endedAt - since, endedAt };
         // Only the first reply arrives, so each further owner needs its own search.
         if (this.certain(this.owners).length > except.length) this.searchAt = 0;
         return this.survey();

@@ -11,6 +11,8 @@ const SILENT_AFTER = 6;
 
 /** The routes of a queue, as one of its owners needs them. */
 export interface OwnerLink {
+  /** The extra time for a reply while Kafka or the processes are slow. */
+  readonly patienceMs: number;
   request(processId: string, call: OwnerCall): Promise<OwnerReply>;
   ownerOf(partition: number): Owner | undefined;
   search(): void;
@@ -67,7 +69,7 @@ export class RemoteOwner implements Owner {
   async send<Result>(call: OwnerCall, leasing?: Leasing<Result>): Promise<Result> {
     const { partitions } = this;
     const replying = this.request(call);
-    let waitMs = CHECK_EVERY_MS + (call.name === 'watch' ? WATCH_MS : 0);
+    let waitMs = CHECK_EVERY_MS + this.link.patienceMs + (call.name === 'watch' ? WATCH_MS : 0);
     for (let missed = 0; ; waitMs = CHECK_EVERY_MS) {
       const { replies } = this;
       const reply = await waitAtMost(waitMs, replying);
