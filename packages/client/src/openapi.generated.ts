@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: f0d347542eb37fc4b8cfb01dff2c4f108947cca9c18c83cf3349cbd760e48198
+ * Source: 85dda8d6dc3bab3b86d6a1a9fcedd6cff138d1976b19d50632a97266bc40b947
  */
 export interface paths {
     "/livez": {

@@ -105,7 +105,7 @@ function NextRuns({ status, nextRuns, timezone, most }: Schedule & { most?: numb
   return <Runs times={nextRuns.slice(0, most)} timezone={timezone} />;
 }
 
-function LastRun({ lastRun, lastSkipped, warning }: Schedule) {
+function LastRun({ lastRun, lastSkipped }: Schedule) {
   return (
     <>
       {lastRun ? (
@@ -119,7 +119,6 @@ function LastRun({ lastRun, lastSkipped, warning }: Schedule) {
         <span className="muted">None yet</span>
       )}{' '}
       {lastSkipped && <Chip tone="warn">skipped runs</Chip>}{' '}
-      {warning && <Chip tone="warn">ambiguous cron</Chip>}
     </>
   );
 }
