@@ -100,7 +100,8 @@ describe('sharing partitions out in a group', () => {
       (at) => at > before,
     );
     finish();
-    await ledger.settles({ a: 2, b: 2, c: 2 });
+    // Each topic is spread by itself, so B also gets a partition of the first.
+    await ledger.settles({ a: 2, b: 3, c: 1 });
     expect(ledger.toldTo('b').map(({ what }) => what)).not.toContain('lost');
     expect(ledger.heldTwice).toEqual([]);
   });
