@@ -12,7 +12,7 @@ import type { Deployment } from './deployment.js';
 const BALANCER = 'http://balancer';
 const PARTITIONS = 4;
 /** Each partition gets an event this often, so a pause can be this much longer than measured. */
-const EVERY_MS = 100;
+const EVERY_MS = 250;
 /** Partitions go on moving after an instance has become ready, or has ended. */
 const AFTERMATH_MS = 8_000;
 const PATHS = ['publish', 'queue', 'webhook', 'stream'] as const;

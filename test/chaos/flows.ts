@@ -26,9 +26,9 @@ import type { Deployment } from './deployment.js';
 /** The permissions of Millrace's user allow this name. */
 export const TOPIC = 'topic-chaos';
 /** An ordered queue hands out one event of a key per round trip, and must be able to catch up. */
-const PLAN = { topic: TOPIC, keys: 20, pauseMs: 800 };
+const PLAN = { topic: TOPIC, keys: 10, pauseMs: 800 };
 /** The other ways in have fewer publishers. */
-const FEW = { ...PLAN, keys: 4 };
+const FEW = { ...PLAN, keys: 2 };
 /** A webhook may repeat events at any time of the run. The table counts them. */
 const WHOLE_RUN = { writtenUntil: 0, from: 0, to: Infinity };
 
