@@ -126,6 +126,8 @@ export class PushSubscriber extends Subscriber {
   override detach(owned: SubscriberLane): void {
     super.detach(owned);
     if (this.lanes.size > 0 || !this.needsOneOwner) return;
+    // A seek closes a lane too, and waits for its requests to keep the order.
+    if (this.services.assignedOf(owned.state.topic).length > 0) return;
     this.running.abort(new Error('Its partition has moved.'));
     this.running = new AbortController();
   }

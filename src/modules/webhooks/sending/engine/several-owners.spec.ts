@@ -65,11 +65,13 @@ describe('a webhook with three owners', () => {
   });
 
   it.each([
-    [256, true],
-    [null, false],
-  ])('with maxInFlight %s aborts requests that outlast a hand-over: %s', (maxInFlight, aborts) => {
+    [256, 'hand-over', true],
+    [256, 'seek', false],
+    [null, 'hand-over', false],
+  ])('with maxInFlight %s aborts requests that outlast a %s: %s', (maxInFlight, cause, aborts) => {
     const owner = new SubscriberSimulation(RANGE, { maxInFlight });
     owner.fill(1);
+    if (cause === 'hand-over') owner.assigned = [];
     owner.subscriber.detach(owner.attached);
     expect(owner.lastSignal?.aborted).toBe(aborts);
   });

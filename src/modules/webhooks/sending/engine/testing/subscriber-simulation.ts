@@ -30,6 +30,8 @@ const state = {
 
 /** A subscription, its lane, and a receiver that answers when the test says so. */
 export class SubscriberSimulation {
+  /** The partitions that the group has given to this process. */
+  assigned = [0];
   nowMs = 0;
   /** How far each reading of the clock moves it. */
   driftMs = 0;
@@ -97,7 +99,7 @@ export class SubscriberSimulation {
       records: { load: (_, delivery) => this.load(delivery) } as RecordLoader,
       log: { log: ignore, warn: ignore },
       partitionCount: () => this.partitions,
-      assignedOf: () => [0],
+      assignedOf: () => this.assigned,
       buckets,
       maxPending: 100,
       saves: () => true,
