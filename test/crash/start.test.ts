@@ -36,7 +36,10 @@ describe('a start', () => {
       expect(first.curlLines).toHaveLength(3);
       const [topic = '', event = '', stream = ''] = first.curlLines;
       expect(JSON.parse(await paste(topic))).toMatchObject({ name: 'orders' });
-      expect(JSON.parse(await paste(event))).toMatchObject({ topic: 'orders', offset: 0 });
+      // Unlike `toMatchObject`, this shows the whole of an error response.
+      expect(JSON.parse(await paste(event))).toEqual(
+        expect.objectContaining({ topic: 'orders', offset: 0 }),
+      );
       await pasteUntil(stream, '12.5');
       expect(await first.end()).toBe(0);
 

@@ -1,9 +1,11 @@
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
+import pDefer from 'p-defer';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { OutboxProducer } from '#kafka/transport/outbox/outbox-producer.js';
 import type { OutgoingMessage } from '#kafka/transport/outbox/outgoing-messages.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { TransportCore } from '#kafka/transport/transport-core.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
@@ -53,6 +55,25 @@ describe('the outbox', () => {
       await toy.unitOfWork(alpha).run(async (tx) => tx.publishEvent(widgetMade, 'k', { id: 'x' }));
       expect(await plain.count(topicOf(widgetMade))).toBe(count);
     }
+  });
+
+  it('sends while other topics are still being created, as after a first start', async () => {
+    const { topics, log } = toy.app.get(TransportCore, { strict: false });
+    const [asked, slowDisk] = [pDefer<void>(), pDefer<void>()];
+    const [slow, create] = [`${prefix}slow`, log.admin.createTopic.bind(log.admin)];
+    jest.spyOn(log.admin, 'createTopic').mockImplementation(async (topic) => {
+      if (topic.name !== slow) return create(topic);
+      asked.resolve();
+      return slowDisk.promise.then(() => create(topic));
+    });
+    const creating = topics.ensure(new Map([[slow, 'events']]));
+    await asked.promise;
+    topics.forget([topicOf(widgetMade)]);
+    await toy.unitOfWork(alpha).run(async (tx) => tx.publishEvent(widgetMade, 'k', { id: 'x' }));
+    const count = await plain.count(topicOf(widgetMade));
+    slowDisk.resolve();
+    await creating;
+    expect(count).toBe(1);
   });
 
   it('has sent the messages of others when a unit of work without any resolves', async () => {

@@ -154,6 +154,22 @@ export class InternalTopics {
     return this.serially(() => this.ensureNow(topics));
   }
 
+  /**
+   * Like `ensure`, but does not wait for other callers. After a first start, those create dozens of
+   * topics, and a slow disk makes that take longer than a request may wait.
+   */
+  async ensureNow(topics: ReadonlyMap<string, TopicPurpose>): Promise<void> {
+    const missing = [...topics].filter(([topic]) => !this.known.has(topic));
+    if (missing.length === 0) return;
+    const existing = new Set(await this.admin.listTopics());
+    await Promise.all(
+      missing.map(([topic, purpose]) =>
+        existing.has(topic) ? this.check(topic, purpose) : this.create(topic, purpose),
+      ),
+    );
+    for (const [topic] of missing) this.known.add(topic);
+  }
+
   /** Recreates a topic that somebody deleted. Never rejects: its users call this again. */
   async remake(topic: string, purpose: TopicPurpose): Promise<void> {
     this.forget([topic]);
@@ -185,18 +201,6 @@ export class InternalTopics {
   /** Call this after a failed send: somebody may have deleted a topic. */
   forget(topics: Iterable<string>): void {
     for (const topic of topics) this.known.delete(topic);
-  }
-
-  private async ensureNow(topics: ReadonlyMap<string, TopicPurpose>): Promise<void> {
-    const missing = [...topics].filter(([topic]) => !this.known.has(topic));
-    if (missing.length === 0) return;
-    const existing = new Set(await this.admin.listTopics());
-    await Promise.all(
-      missing.map(([topic, purpose]) =>
-        existing.has(topic) ? this.check(topic, purpose) : this.create(topic, purpose),
-      ),
-    );
-    for (const [topic] of missing) this.known.add(topic);
   }
 
   private async create(topic: string, purpose: TopicPurpose): Promise<void> {

@@ -207,7 +207,7 @@ export class OutboxRelay {
     const { topics, producer, messages, purposeOf } = this.parts;
     const needed = new Map(rows.map(({ topic }) => [topic, purposeOf(topic)] as const));
     try {
-      await within(ENSURED_WITHIN_MS, topics.ensure(needed), () => {
+      await within(ENSURED_WITHIN_MS, topics.ensureNow(needed), () => {
         return new TransportUnavailable(
           `Kafka did not list its topics within ${ENSURED_WITHIN_MS} ms.`,
         );
