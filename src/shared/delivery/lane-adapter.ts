@@ -78,14 +78,15 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
   }
 
   /** Makes the partitions' owners move the subscription. See also `awaitsSeeks`. */
-  async seek({ uid, topic }: SubscriptionState, seek: Seek): Promise<OperationState> {
+  async seek({ uid, topic, status }: SubscriptionState, seek: Seek): Promise<OperationState> {
     const { operationId: id, type, onStart } = seek;
     const stored = await this.seeks.ask(
       { id, subscriptionUid: uid, type, onStart },
       { ...seek, topic },
     );
     let operation = this.delivery.carryOut(uid, stored);
-    if (!this.options.awaitsSeeks) return operation;
+    // A resume may follow at once. Before the move, it would send from the former position.
+    if (!this.options.awaitsSeeks && status === 'active') return operation;
     const deadline = this.clock.monotonicMs() + SEEK_WAIT_MS;
     while (operation.status === 'running' && this.clock.monotonicMs() < deadline) {
       await pause(POLL_EVERY_MS);

@@ -171,6 +171,8 @@ describe('a webhook that is moved to another offset', () => {
     await floorIs(state.topic, 2);
     app.know(state.uid, { ...state, status: 'paused', since: new Date().toISOString() });
     await seek(state, 1);
+    const partition = { topic: state.topic, partition: 0 };
+    expect(await app.get(PostgresCheckpointStore).seeks([partition])).toEqual([]);
     await app.publish(state.topic, ['a3']);
     await floorIs(state.topic, 3);
     expect(receiver.taken).toHaveLength(2);
