@@ -12,6 +12,7 @@ import { createFlows } from './flows.js';
 import { Traffic } from './traffic.js';
 
 const SHOWN_VIOLATIONS = 5;
+const CLIENT_ROUNDS = 2;
 
 function refuse(sentence: string): never {
   console.error(sentence);
@@ -34,11 +35,16 @@ function announce(step: string): void {
   console.log(JSON.stringify({ time: Date.now(), context: 'chaos', msg: step }));
 }
 
-const chosen = chooseFaults(process.argv.slice(2));
+// The other traffic fills two cores, and the client would then measure its waits for the processor.
+const isClientOnly = process.argv.slice(2).join() === '--client-only';
+const chosen = isClientOnly
+  ? Array.from({ length: CLIENT_ROUNDS }, () => 'rolling-restart')
+  : chooseFaults(process.argv.slice(2));
 announce('starting three brokers, Postgres, its replica and the first instance');
 const deployment = new Deployment();
 await deployment.start();
-const traffics = (await createFlows(deployment)).map((flow) => new Traffic(deployment, flow));
+const flows = isClientOnly ? [] : await createFlows(deployment);
+const traffics = flows.map((flow) => new Traffic(deployment, flow));
 const probe = new ClientProbe(deployment);
 const failures: string[] = [];
 // For example, a publisher that got a 500. The report is still of use.
@@ -79,16 +85,17 @@ const tables = traffics.map(({ acknowledged, periods }, at) =>
   tabulate(acknowledged, periods, observed[at]!),
 );
 // By fault: each table has a row for each of its kinds in each period.
-const rows = traffics[0]!.periods.flatMap((_, period) =>
+const rows = (traffics[0]?.periods ?? []).flatMap((_, period) =>
   observed.flatMap(({ length }, at) => tables[at]!.slice(period * length, (period + 1) * length)),
 );
 const count = traffics.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
+const success = isClientOnly
+  ? "Millrace delivered all of the client's events."
+  : `Millrace delivered all ${count} acknowledged events in the order of their keys.`;
 const report = [
   `Apache Kafka ${version}, Node ${process.versions.node}, ${availableParallelism()} cores (${cpus()[0]?.model}), ${process.uptime().toFixed(0)} s`,
-  toMarkdown(rows),
+  ...(isClientOnly ? [] : [toMarkdown(rows)]),
   ...(probe.steps.length > 0 ? [tableOf(STEP_COLUMNS, probe.steps)] : []),
-  failures.length > 0
-    ? `FAILED\n${failures.join('\n')}`
-    : `Millrace delivered all ${count} acknowledged events in the order of their keys.`,
+  failures.length > 0 ? `FAILED\n${failures.join('\n')}` : success,
 ];
 process.send!(report.join('\n\n'), () => process.exit(failures.length > 0 ? 1 : 0));

@@ -21,7 +21,7 @@ function stallOf(hold: Hold | null): Stall | null {
 
 /** Stores the changes in the stalls of the queues that this process owns. */
 export class StallReporter {
-  /** What this process has stored, by uid: its partitions, and a stall's message. */
+  /** The reports that this process has stored, by uid: its partitions, and a stall's message. */
   private stored = new Map<string, string>();
   private reports = 0;
 
