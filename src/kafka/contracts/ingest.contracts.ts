@@ -3,6 +3,7 @@ import { MAX_DEDUPLICATION_SECONDS } from './catalog.contracts.js';
 import { defineCommand, defineRequest } from './contract.js';
 import { urlText } from './request-schemas.js';
 import * as sample from './samples.js';
+import { rateNote } from './rate-note.js';
 
 /** An event in CloudEvents' JSON format. */
 export type JsonCloudEvent = Readonly<Record<string, unknown>>;
@@ -181,14 +182,6 @@ export const takeRate = defineRequest({
 export const noteRateUses = defineRequest({
   name: 'ingest.rate.note.v1',
   owner: 'ingest',
-  access: 'internal',
   description: 'Notes how many events of limited tenants a process has admitted.',
-  schema: s.closed({
-    processId: s.string(),
-    uses: s.array(s.object({ tenant: s.string(), events: s.integer({ minimum: 1 }) })),
-  }),
-  replySchema: s.object({}),
-  broadcast: true,
-  // A process that was cut off must not charge all the missed time at once.
-  timeoutMs: 3_000,
+  ...rateNote,
 });

@@ -48,6 +48,6 @@ describe('the uses of keys', () => {
 
   it('are cut into requests of limited size', async () => {
     const uses = Array.from({ length: 1_001 }, (_, n) => [`key-${n}`, 0] as const);
-    expect((await sentAfter(uses)).map(({ length }) => length)).toEqual([1_000, 1]);
+    expect((await sentAfter(uses)).map(({ length }) => length)).toEqual([500, 500, 1]);
   });
 });

@@ -8,7 +8,7 @@ import {
   type KeyState,
   type KeyUse,
 } from '#kafka/contracts/access.contracts.js';
-import { sendWithoutReply } from '#kafka/transport/client/request-client.js';
+import { sendUses } from '#kafka/transport/client/request-client.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
@@ -17,8 +17,6 @@ import { ADMIN } from './principal.js';
 /** A process notes a key at most this often, however many requests it makes. */
 const PRECISION_MS = 60_000;
 const SEND_EVERY_MS = 2_000;
-/** So many stay below the 100,000 bytes to which some brokers limit a batch. */
-const USES_PER_REQUEST = 1_000;
 const DRAIN_MS = 500;
 
 /**
@@ -60,12 +58,9 @@ export class KeyUses {
   }
 
   private async send(): Promise<void> {
-    const all = [...this.unsent.values()];
-    for (let start = 0; start < all.length; start += USES_PER_REQUEST) {
-      const uses = all.slice(start, start + USES_PER_REQUEST);
-      await sendWithoutReply(this.core, noteKeyUses, { uses });
-      // A newer use may have come meanwhile.
-      for (const use of uses) if (this.unsent.get(use.uid) === use) this.unsent.delete(use.uid);
-    }
+    const uses = [...this.unsent.values()];
+    await sendUses(this.core, noteKeyUses, { uses });
+    // A newer use may have come meanwhile.
+    for (const use of uses) if (this.unsent.get(use.uid) === use) this.unsent.delete(use.uid);
   }
 }

@@ -50,7 +50,7 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
     case 'request': {
       const [group = name, member] = name.split('.');
       const isSent = contract.broadcast
-        ? mentions([...owner, ...others], `(request\\(|sendWithoutReply\\([\\w.]+,)\\s*${name}\\b`)
+        ? mentions([...owner, ...others], `(request|new SharedRates)\\(\\s*${name}\\b`)
         : mentions(others, `\\b${group}\\b`);
       return [
         [

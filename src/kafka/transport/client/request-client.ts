@@ -207,19 +207,26 @@ export class RequestClient {
   }
 }
 
+/** So many stay below the 100,000 bytes to which some brokers limit a batch. */
+const USES_PER_REQUEST = 500;
+
 /**
- * Sends a request without a reply address, so any process can send it. Resolves when Kafka has it.
+ * Sends a list of uses in as many requests as it needs. They have no reply address, so any process
+ * can send them. Resolves when Kafka has all.
  * @throws TransportUnavailable, ContractViolated
  */
-export async function sendWithoutReply<Request>(
+export async function sendUses<Request extends { readonly uses: readonly unknown[] }>(
   core: TransportCore,
   contract: RequestContract<Request, unknown>,
-  payload: Request,
+  all: Request,
 ): Promise<void> {
-  assertFits(contract.name, contract.schema, payload);
-  const deadline = Date.now() + (contract.timeoutMs ?? SLOW_WITHIN_MS);
-  const value = Buffer.from(JSON.stringify(payload));
-  await writeRequest(core, contract, value, { [headerNames.deadline]: String(deadline) });
+  for (let start = 0; start < all.uses.length; start += USES_PER_REQUEST) {
+    const payload = { ...all, uses: all.uses.slice(start, start + USES_PER_REQUEST) };
+    assertFits(contract.name, contract.schema, payload);
+    const deadline = Date.now() + (contract.timeoutMs ?? SLOW_WITHIN_MS);
+    const value = Buffer.from(JSON.stringify(payload));
+    await writeRequest(core, contract, value, { [headerNames.deadline]: String(deadline) });
+  }
 }
 
 /** Signs a request and writes it to its topic. @throws TransportUnavailable, LogRecordTooLarge */

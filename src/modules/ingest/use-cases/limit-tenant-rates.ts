@@ -1,22 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
-import { newUid } from '#common/entities/ids.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { Allowance } from '#common/quota/allowance.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { RequestOf } from '#kafka/contracts/contract.js';
 import { noteRateUses } from '#kafka/contracts/ingest.contracts.js';
-import { sendWithoutReply } from '#kafka/transport/client/request-client.js';
+import type { RateNote } from '#kafka/contracts/rate-note.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { TenantRateExceeded } from '#shared/publishing/domain/ingest.errors.js';
+import { SharedRates } from '#shared/publishing/shared-rates.js';
 import { PublishMetrics } from '#shared/publishing/writing/publish-metrics.js';
-
-/** The other processes learn of an admitted event this much later. */
-const SEND_EVERY_MS = 100;
-/** So many stay below the 100,000 bytes to which some brokers limit a batch. */
-const USES_PER_REQUEST = 500;
 
 /**
  * Holds each tenant to its `eventsPerSecond`, over all topics and processes. Each process has a copy
@@ -27,15 +21,7 @@ const USES_PER_REQUEST = 500;
 export class LimitTenantRates {
   /** By the uid of a tenant with a limit. */
   private readonly allowances = new Map<string, Allowance>();
-  private readonly processId = newUid();
-  /** The admitted events that the other processes do not know yet, by the tenant's id. */
-  private readonly unsent = new Map<string, number>();
-  private readonly task = this.tasks.add({
-    name: "Sharing the tenants' rates",
-    pauseMs: () => SEND_EVERY_MS,
-    run: () => this.send(),
-    isNeeded: () => this.unsent.size > 0,
-  });
+  private readonly shared = new SharedRates(noteRateUses, this.core, this.tasks);
 
   constructor(
     private readonly tenants: TenantDirectory,
@@ -79,7 +65,7 @@ export class LimitTenantRates {
       const allowance = this.allowanceOf(tenant);
       if (allowance === undefined) continue;
       allowance.spend(events, now);
-      this.note(tenant, events);
+      this.shared.note(tenant, events);
     }
   }
 
@@ -96,7 +82,7 @@ export class LimitTenantRates {
     const now = this.clock.monotonicMs();
     let admitted = 0;
     while (admitted < events && allowance.take(now)) admitted += 1;
-    if (admitted > 0) this.note(tenant, admitted);
+    if (admitted > 0) this.shared.note(tenant, admitted);
     if (admitted === events) return { admitted };
     this.metrics.countRateLimited(events - admitted);
     const refusal = new TenantRateExceeded(allowance.perSecond, allowance.waitMs(now), tenant);
@@ -104,25 +90,10 @@ export class LimitTenantRates {
   }
 
   /** Charges the events that another process has admitted. */
-  chargeUsesOf({ processId, uses }: RequestOf<typeof noteRateUses>): void {
-    if (processId === this.processId) return;
+  chargeUsesOf(note: RateNote): void {
     const now = this.clock.monotonicMs();
-    for (const { tenant, events } of uses) this.allowanceOf(tenant)?.spend(events, now);
-  }
-
-  private note(tenant: string, events: number): void {
-    this.unsent.set(tenant, (this.unsent.get(tenant) ?? 0) + events);
-    this.task.start();
-  }
-
-  private async send(): Promise<void> {
-    const all = Array.from(this.unsent, ([tenant, events]) => ({ tenant, events }));
-    // A failed note is not repeated: after an outage of Kafka, tenants would pay for failed requests.
-    this.unsent.clear();
-    for (let start = 0; start < all.length; start += USES_PER_REQUEST) {
-      const uses = all.slice(start, start + USES_PER_REQUEST);
-      await sendWithoutReply(this.core, noteRateUses, { processId: this.processId, uses });
-    }
+    for (const { id, count } of this.shared.foreignUsesIn(note))
+      this.allowanceOf(id)?.spend(count, now);
   }
 
   private allowanceOf(id: string | undefined): Allowance | undefined {

@@ -1,0 +1,19 @@
+import * as s from '#common/json/schema.js';
+
+const schema = s.closed({
+  processId: s.string(),
+  uses: s.array(s.object({ id: s.string(), count: s.integer({ minimum: 1 }) })),
+});
+
+/** The amounts that one process has spent since its last note, by the id of each rate. */
+export type RateNote = s.Infer<typeof schema>;
+
+/** The common part of the broadcasts with which processes share rates (ADR 253). Nobody replies. */
+export const rateNote = {
+  access: 'internal',
+  schema,
+  replySchema: s.object({}),
+  broadcast: true,
+  // A process that was cut off must not charge all the missed time at once.
+  timeoutMs: 3_000,
+} as const;
