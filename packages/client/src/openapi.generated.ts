@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 85dda8d6dc3bab3b86d6a1a9fcedd6cff138d1976b19d50632a97266bc40b947
+ * Source: 383011a6ca5f518321d99fe9ae223b69849d17ac786e3b374d6be2b005ef9225
  */
 export interface paths {
     "/livez": {
@@ -2785,7 +2785,7 @@ export interface components {
              */
             timeoutSeconds?: number | null;
             /**
-             * @description Verified requests, in each process. Forged ones do not count.
+             * @description Verified requests, in all processes together. Forged ones do not count.
              * @default 1000
              */
             maxRequestsPerSecond?: number | null;
@@ -2832,7 +2832,7 @@ export interface components {
              */
             timeoutSeconds?: number | null;
             /**
-             * @description Verified requests, in each process. Forged ones do not count.
+             * @description Verified requests, in all processes together. Forged ones do not count.
              * @default 1000
              */
             maxRequestsPerSecond?: number | null;
@@ -4238,7 +4238,7 @@ export interface components {
             maxBodyBytes: number;
             /** @description The time in which a body must arrive. */
             timeoutSeconds: number;
-            /** @description Verified requests, in each process. Forged ones do not count. */
+            /** @description Verified requests, in all processes together. Forged ones do not count. */
             maxRequestsPerSecond: number;
             health: {
                 /**

@@ -1,5 +1,6 @@
 import * as s from '#common/json/schema.js';
-import { defineState } from './contract.js';
+import { defineRequest, defineState } from './contract.js';
+import { rateNote } from './rate-note.js';
 
 /** The settings with which a process receives the requests of a source. */
 const sourceStateSchema = s.object({
@@ -25,4 +26,12 @@ export const sourcesState = defineState({
   description: 'Sources by uid, with encrypted secrets. A deleted source is a tombstone.',
   authenticated: true,
   schema: sourceStateSchema,
+});
+
+/** How the processes of `sources` share each source's `maxRequestsPerSecond`. Nobody replies. */
+export const noteSourceUses = defineRequest({
+  name: 'sources.rate.note.v1',
+  owner: 'sources',
+  description: 'Notes how many requests a process has admitted, by the uid of their source.',
+  ...rateNote,
 });

@@ -14,6 +14,7 @@ import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import type { RefusalView, SourceView } from '#modules/sources/http/source.dto.js';
+import { OpenSources } from '#modules/sources/receiving/open-sources.js';
 import { urlOf } from '#platform/application.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { uniqueName, type Answer } from '../../support/client.js';
@@ -414,6 +415,15 @@ describe('the budget of a source', () => {
     for (const secret of ['forged', 'forged', 'forged', SECRET, SECRET, SECRET])
       statuses.push((await send(id, '{}', signed('{}', secret))).status);
     expect(statuses).toEqual([401, 401, 401, 200, 200, 429]);
+  });
+
+  it('has one rate for all processes', async () => {
+    const { id } = await createSource({ maxRequestsPerSecond: 2 });
+    freezeBudgets();
+    const { requests } = await other.app.get(OpenSources).find(id);
+    expect([(await send(id, '{}')).status, (await send(id, '{}')).status]).toEqual([200, 200]);
+    await eventually(() => requests.isUsedUp(systemClock.monotonicMs()), Boolean);
+    expect((await send(id, '{}', signed('{}'), other)).status).toBe(429);
   });
 
   it('stops reading large forged bodies, but not small ones or those of other sources', async () => {

@@ -79,7 +79,7 @@ const budgetFields = {
   maxRequestsPerSecond: s.integer({
     minimum: 1,
     maximum: 1_000_000,
-    description: 'Verified requests, in each process. Forged ones do not count.',
+    description: 'Verified requests, in all processes together. Forged ones do not count.',
   }),
 };
 

@@ -1,14 +1,22 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { TaskRunner } from '#common/async/task-runner.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { ENTITY_ID } from '#common/entities/ids.js';
 import { Allowance } from '#common/quota/allowance.js';
 import { ownedBy, type Holder } from '#common/quota/quota.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
+import type { RateNote } from '#kafka/contracts/rate-note.js';
+import {
+  noteSourceUses,
+  sourcesState,
+  type SourceState,
+} from '#kafka/contracts/sources.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TransportCore } from '#kafka/transport/transport-core.js';
+import { SharedRates } from '#shared/publishing/shared-rates.js';
 import { receiverOf } from '../domain/receiver.js';
 import type { Receiver } from '../domain/reception.js';
 import { providerOf, type ProviderName } from '../domain/providers.js';
@@ -39,12 +47,16 @@ export class OpenSources {
   private readonly byId: StateIndex<SourceState>;
   private readonly opened = new WeakMap<SourceState, OpenSource>();
   private readonly lookups = new Allowance(LOOKUPS_PER_SECOND);
+  private readonly rates: SharedRates;
 
   constructor(
-    @InjectStateTable(sourcesState) table: StateTable<SourceState>,
+    @InjectStateTable(sourcesState) private readonly table: StateTable<SourceState>,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly cipher: Cipher,
+    core: TransportCore,
+    tasks: TaskRunner,
   ) {
+    this.rates = new SharedRates(noteSourceUses, core, tasks);
     this.byId = table.indexBy(({ id }) => id);
   }
 
@@ -54,10 +66,27 @@ export class OpenSources {
     if (state === undefined && ENTITY_ID.test(id) && this.lookups.take(this.clock.monotonicMs()))
       state = await this.byId.lookup(id);
     if (state === undefined) throw new SourceNotFound();
-    return this.opened.get(state) ?? this.open(state);
+    return this.open(state);
+  }
+
+  /** Counts a verified request against its source's rate, in all processes. @returns false: refuse it */
+  admit({ uid, requests }: OpenSource): boolean {
+    const isAdmitted = requests.take(this.clock.monotonicMs());
+    if (isAdmitted) this.rates.note(uid, 1);
+    return isAdmitted;
+  }
+
+  /** Charges the requests that another process has admitted. */
+  chargeUsesOf(note: RateNote): void {
+    for (const { id: uid, count } of this.rates.foreignUsesIn(note)) {
+      const state = this.table.get(uid);
+      if (state !== undefined) this.open(state).requests.spend(count, this.clock.monotonicMs());
+    }
   }
 
   private open(state: SourceState): OpenSource {
+    const known = this.opened.get(state);
+    if (known !== undefined) return known;
     const { uid, id, tenant, options, budget } = state;
     // A secret whose key was abandoned counts as missing.
     const secrets = state.encryptedSecrets

@@ -22,7 +22,7 @@ import { REPEAT_WINDOW_SECONDS } from '../domain/receiver.js';
 import type { InboundRequest, ProviderResponse, Reception, Verified } from '../domain/reception.js';
 import type { Reason } from '../domain/source-activity.js';
 import { BudgetUsedUp, NotStored, NotVerified } from '../domain/source.errors.js';
-import type { OpenSource } from '../receiving/open-sources.js';
+import { OpenSources, type OpenSource } from '../receiving/open-sources.js';
 import { SourceMetrics, type Outcome } from '../receiving/source-metrics.js';
 import { RecordActivity } from './record-activity.js';
 
@@ -101,6 +101,7 @@ export class ReceiveRequest {
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly sources: OpenSources,
     private readonly ingest: IngestClient,
     private readonly activity: RecordActivity,
     private readonly metrics: SourceMetrics,
@@ -172,7 +173,7 @@ export class ReceiveRequest {
     const { event, deduplicationKey = newUid() } = verified;
     // A later source with the same id may have another sender, whose ids start anew.
     const key = `${uid}:${deduplicationKey}`;
-    if (!source.requests.take(this.clock.monotonicMs())) {
+    if (!this.sources.admit(source)) {
       const detail = `The provider sends more than ${budget.maxRequestsPerSecond} requests a second.`;
       throw this.refuse(source, 'rate-limited', detail, event);
     }
