@@ -36,6 +36,7 @@ import { TallyStore } from './persistence/tally.store.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
 import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
 import { CountUndelivered } from './use-cases/count-undelivered.js';
+import { ExpireOperations } from './use-cases/expire-operations.js';
 import { InspectSubscriptions } from './use-cases/inspect-subscriptions.js';
 import { ReadBacklogs } from './use-cases/read-backlogs.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
@@ -107,6 +108,7 @@ export class SubscriptionKitModule {
         DecodingReports,
         DeliveryMetrics,
         EventSampler,
+        ExpireOperations,
         InspectSubscriptions,
         HealthSignals,
         ReadBacklogs,

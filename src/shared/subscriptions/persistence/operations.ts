@@ -29,6 +29,17 @@ export class OperationStore {
   async find(id: string): Promise<OperationState | undefined> {
     return findOperation(this.dataSource.manager, id);
   }
+
+  /** Deletes some operations that finished more than `days` ago. @returns how many */
+  async deleteOld(days: number): Promise<number> {
+    const [, count] = await this.dataSource.query<[unknown, number]>(
+      `DELETE FROM operations WHERE id IN (
+         SELECT id FROM operations WHERE finished_at < now() - make_interval(days => $1)
+         LIMIT 10000 FOR UPDATE SKIP LOCKED)`,
+      [days],
+    );
+    return count;
+  }
 }
 
 /** An operation and its present progress. */

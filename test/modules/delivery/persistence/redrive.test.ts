@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto';
 
+import { TaskRunner } from '#common/async/task-runner.js';
 import type { PartitionCheckpoint, PartitionName } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
 import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
+import { ExpireOperations } from '#shared/subscriptions/use-cases/expire-operations.js';
 import {
   checkpoint,
   chosen,
@@ -51,6 +53,18 @@ describe('an operation', () => {
 
   const takenOffsets = async (partition: { topic: string; partition: number }) =>
     (await store.takeRedriven([partition])).map(({ offset }) => offset);
+
+  it('expires seven days after it has finished, and never while it runs', async () => {
+    await schema.dataSource.query(
+      `INSERT INTO operations (id, subscription_uid, type, created_at, finished_at)
+       SELECT id, $1, 'redrive', now() - interval '1 year', now() - make_interval(days => days)
+       FROM (VALUES ('old', 8), ('recent', 6), ('running', NULL)) AS given (id, days)`,
+      [randomUUID()],
+    );
+    await new ExpireOperations(operations, { kind: 'queue' } as never, new TaskRunner()).execute();
+    const found = await Promise.all(['old', 'recent', 'running'].map((id) => operations.find(id)));
+    expect(found.map((each) => each?.id)).toEqual([undefined, 'recent', 'running']);
+  });
 
   it('redrives all dead letters of a subscription with all their attempts, and keeps the error', async () => {
     const uid = randomUUID();
