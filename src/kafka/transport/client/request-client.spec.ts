@@ -81,6 +81,21 @@ describe('a request to another module', () => {
     expect(await ask(NEVER)).toEqual({ result: TIMED_OUT, tookMs: 15_000, deadlineMs: 15_000 });
   });
 
+  it.each([
+    [1_000, 'yes', []],
+    [30_000, TIMED_OUT, ['yes']],
+    [NEVER, TIMED_OUT, []],
+  ])(
+    'with a reply after %i ms returns %s, and passes on %j as late',
+    async (ms, result, expected) => {
+      const late: unknown[] = [];
+      const onLateReply = (reply: unknown) => void late.push(reply);
+      expect(await ask(ms, 'queues', { onLateReply })).toMatchObject({ result });
+      expect(late).toEqual(expected);
+      expect(client['replies']['expected'].size).toBe(0);
+    },
+  );
+
   it('fails at once if Kafka refuses it', async () => {
     acknowledge = () => Promise.reject(new Error('forbidden'));
     expect(await ask(NEVER)).toMatchObject({ result: 'TRANSPORT.UNAVAILABLE', tookMs: 0 });

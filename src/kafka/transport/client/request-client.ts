@@ -19,6 +19,8 @@ import { signedRequestParts } from '../wire/message-signer.js';
 import { spanAttributes } from '../wire/span-attributes.js';
 import { parseErrorOnWire } from '../wire/wire-error.js';
 
+const LATE_REPLY_MS = 60_000;
+
 interface Expected {
   readonly resolve: (reply: unknown) => void;
   readonly reject: (error: Error) => void;
@@ -50,6 +52,19 @@ class ReplyInbox {
     this.expected.delete(correlationId);
   }
 
+  /** Waits longer for the reply to a request that has failed. It keeps the parts that have arrived. */
+  expectLate(correlationId: string, onReply: (reply: unknown) => void): void {
+    const parts = this.expected.get(correlationId)?.parts ?? [];
+    const forget = (): void => this.forget(correlationId);
+    forget();
+    const resolve = (reply: unknown): void => {
+      forget();
+      onReply(reply);
+    };
+    const timer = setTimeout(forget, LATE_REPLY_MS).unref();
+    this.expected.set(correlationId, { resolve, reject: forget, timer, parts });
+  }
+
   private take({ value, headers }: LogRecord): void {
     const text = textHeaders(headers);
     const waiting = this.expected.get(text[headerNames.correlationId] ?? '');
@@ -76,6 +91,8 @@ export interface RequestOptions {
   readonly onBehalfOf?: string;
   /** For a contract with `carriesEvents`: bytes that the handler gets joined and unchanged. */
   readonly attachment?: readonly Buffer[];
+  /** Gets a reply that arrives within a minute after the request has failed. It must not throw. */
+  readonly onLateReply?: ((reply: unknown) => void) | undefined;
 }
 
 /** The default timeout for a module that has left a request unanswered, until it replies again. */
@@ -164,19 +181,21 @@ export class RequestClient {
           span?.traceparent,
         ).then(() => reply, afterFailedSend),
       ]);
+      this.replies.forget(correlationId);
       patience.noteResponse();
       ended('answered');
       span?.end();
       return answer as Reply;
     } catch (thrown) {
+      if (options.onLateReply === undefined || thrown instanceof RemoteError)
+        this.replies.forget(correlationId);
+      else this.replies.expectLate(correlationId, options.onLateReply);
       // The other side's "too late" and our own timeout mean the same.
       const error = isTooLate(thrown) ? timedOut() : thrown;
       if (error instanceof RemoteError) patience.noteResponse();
       ended(outcomeOf(error));
       span?.end(errorCode(error) ?? '_OTHER');
       throw error;
-    } finally {
-      this.replies.forget(correlationId);
     }
   }
 

@@ -53,7 +53,7 @@ export class QueuesClient implements OnModuleDestroy {
     @InjectRequestClient('sqs') private readonly requests: RequestClient,
     @InjectStateTable(subscriptionsState) subscriptions: StateTable<SubscriptionState>,
   ) {
-    this.owners = new OwnerDirectory(requests);
+    this.owners = new OwnerDirectory(requests, (uid) => subscriptions.get(uid) !== undefined);
     subscriptions.onChange((uid, state) => state === undefined && this.owners.forget(uid));
   }
 

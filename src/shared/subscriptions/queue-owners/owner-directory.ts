@@ -1,4 +1,4 @@
-import { callOwner } from '#kafka/contracts/queues.contracts.js';
+import { callOwner, type OwnerReply } from '#kafka/contracts/queues.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { Owner } from './owner.js';
 import { QueueRoutes } from './queue-routes.js';
@@ -26,6 +26,7 @@ export class OwnerDirectory<Local extends Owner = never> {
 
   constructor(
     private readonly client: Pick<RequestClient, 'request'>,
+    private readonly exists: (queueUid: string) => boolean,
     private readonly own?: LocalOwners<Local>,
   ) {
     this.firstProcess = own?.processId;
@@ -55,8 +56,12 @@ export class OwnerDirectory<Local extends Owner = never> {
     routes = new QueueRoutes({
       processId: this.own?.processId,
       local: () => this.own?.local(subscriptionUid),
-      request: async (processId, call) => {
-        const reply = await this.client.request(callOwner, { subscriptionUid, processId, call });
+      request: async (processId, call, onLate) => {
+        const reply = await this.client.request(
+          callOwner,
+          { subscriptionUid, processId, call },
+          { onLateReply: onLate && ((late) => void onLate((late as OwnerReply).result)) },
+        );
         this.firstProcess ??= reply.status.processId;
         this.hasPeers ||= reply.status.processId !== this.firstProcess;
         return reply;
@@ -66,7 +71,8 @@ export class OwnerDirectory<Local extends Owner = never> {
       mayWait: (since) => performance.now() < Math.min(since + WAIT_FOR_OWNER_MS, this.endsAt),
     });
     if (this.isEnding) routes.polls.end();
-    this.queues.set(subscriptionUid, routes);
+    // A call may come after `forget`, and nothing would remove its routes.
+    if (this.exists(subscriptionUid)) this.queues.set(subscriptionUid, routes);
     return routes;
   }
 }

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { groupBy } from '#common/collections/group-by.js';
 import type { OwnerCall, OwnerReply } from '#kafka/contracts/queues.contracts.js';
 import { OwnerUnavailable, type Owner } from './owner.js';
-import { RemoteOwner, type OwnerLink } from './remote-owner.js';
+import { RemoteOwner, type OnLate, type OwnerLink } from './remote-owner.js';
 import { TRY_AGAIN_MS, WaitingPolls } from './waiting-polls.js';
 
 const MAX_PATIENCE_MS = 3_000;
@@ -18,7 +18,7 @@ export interface RouteServices<Local> {
   /** Undefined: the calling module owns no queues. */
   readonly processId: string | undefined;
   local(): Local | undefined;
-  request(processId: string | null, call: OwnerCall): Promise<OwnerReply>;
+  request(processId: string | null, call: OwnerCall, onLate?: OnLate): Promise<OwnerReply>;
   searchAgainMs(): number;
   /** Whether a call still waits for an owner. @param since its start, from `performance.now()` */
   mayWait(since: number): boolean;
@@ -133,8 +133,8 @@ export class QueueRoutes<Local extends Owner> implements OwnerLink {
   }
 
   /** Sends a call, and notes the status in its reply. @throws the errors of a request */
-  async request(processId: string | null, call: OwnerCall): Promise<OwnerReply> {
-    const reply = await this.services.request(processId, call);
+  async request(processId: string | null, call: OwnerCall, onLate?: OnLate): Promise<OwnerReply> {
+    const reply = await this.services.request(processId, call, onLate);
     const { status } = reply;
     if (status.processId !== this.services.processId) {
       const owner = this.remotes.get(status.processId) ?? new RemoteOwner(status.processId, this);

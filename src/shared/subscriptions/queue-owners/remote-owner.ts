@@ -9,11 +9,14 @@ const CHECK_EVERY_MS = 100;
 const SUSPECT_AFTER = 2;
 const SILENT_AFTER = 6;
 
+/** Gets the result of a call that has timed out. Never rejects. */
+export type OnLate = (result: unknown) => Promise<void>;
+
 /** The routes of a queue, as one of its owners needs them. */
 export interface OwnerLink {
   /** The extra time for a reply while Kafka or the processes are slow. */
   readonly patienceMs: number;
-  request(processId: string, call: OwnerCall): Promise<OwnerReply>;
+  request(processId: string, call: OwnerCall, onLate?: OnLate): Promise<OwnerReply>;
   ownerOf(partition: number): Owner | undefined;
   search(): void;
   drop(owner: RemoteOwner): void;
@@ -68,7 +71,8 @@ export class RemoteOwner implements Owner {
    */
   async send<Result>(call: OwnerCall, leasing?: Leasing<Result>): Promise<Result> {
     const { partitions } = this;
-    const replying = this.request(call);
+    const release = leasing && ((result: unknown) => leasing.release(result as Result));
+    const replying = this.request(call, release);
     let waitMs = CHECK_EVERY_MS + this.link.patienceMs + (call.name === 'watch' ? WATCH_MS : 0);
     for (let missed = 0; ; waitMs = CHECK_EVERY_MS) {
       const { replies } = this;
@@ -81,7 +85,7 @@ export class RemoteOwner implements Owner {
       if (this.isSilent && leasing?.hasChoice()) break;
       this.link.search();
     }
-    void Promise.allSettled([replying.then(({ result }) => leasing?.release(result as Result))]);
+    void Promise.allSettled([replying.then(({ result }) => release?.(result))]);
     throw new OwnerUnavailable();
   }
 
@@ -89,9 +93,9 @@ export class RemoteOwner implements Owner {
     return (this.link.ownerOf(partition) ?? this).processId !== this.processId;
   }
 
-  private async request(call: OwnerCall): Promise<OwnerReply> {
+  private async request(call: OwnerCall, onLate?: OnLate): Promise<OwnerReply> {
     try {
-      return await this.link.request(this.processId, call);
+      return await this.link.request(this.processId, call, onLate);
     } catch (cause) {
       const lost = new OwnerUnavailable({ cause });
       if (cause instanceof RemoteError && cause.code !== lost.code) throw cause;

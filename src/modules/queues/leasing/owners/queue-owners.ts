@@ -63,7 +63,11 @@ export class QueueOwners implements OnModuleDestroy {
     private readonly reports: DecodingReports,
     @Optional() tracer?: EventTracer,
   ) {
-    this.directory = new OwnerDirectory(client, this);
+    this.directory = new OwnerDirectory(
+      client,
+      (uid) => subscriptions.find(uid) !== undefined,
+      this,
+    );
     this.spans = tracer && new QueueSpans(tracer);
     subscriptions.onChange((uid, state) => state === undefined && this.directory.forget(uid));
     this.counter = new Counter({
