@@ -17,10 +17,13 @@ import { startCommand } from '../support/command-line.js';
 import { whileRunning } from '../support/work-under-way/while-running.js';
 import { checkWork, leaveWorkUnderWay } from '../support/work-under-way/work-under-way.js';
 import { withDataDir } from './millrace-process.js';
+import { withClockAt } from './support/shifted-clock.js';
 
 const ROOT = join(import.meta.dirname, '../..');
 const RELEASES = join(import.meta.dirname, 'releases');
 const TIME_LIMIT_MS = 600_000;
+/** After one hour, all leases, delays and windows of deduplication in a backup still run. */
+const AGE_MS = Number(process.env['BACKUP_AGE_HOURS'] ?? 1) * 3_600_000;
 /** The window spans Postgres's template databases, which are almost the same. */
 const BROTLI = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
 
@@ -73,7 +76,9 @@ describe.each([...new Set<string>([...released, present])])('an upgrade from %s'
         const { ended } = startCommand(['restore', '-', '--data-dir', dataDir], { stdin });
         expect(await ended).toMatchObject({ code: 0 });
         const { work } = await readJson(factsOf(version));
-        await whileRunning(dataDir, (address) => checkWork(address, work));
+        await withClockAt(Date.parse(work.beganAt) + AGE_MS, (env) =>
+          whileRunning(dataDir, (address) => checkWork(address, work), env),
+        );
       }),
     TIME_LIMIT_MS,
   );

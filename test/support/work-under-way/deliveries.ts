@@ -58,6 +58,8 @@ const streams: Part<{ id: string; seen: string[]; cursor?: string }[]> = {
 const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', string>> = {
   async leave(site) {
     await site.subscribe('work', 'queue', { queue: { backoffSeconds: [] } });
+    // A queue answers 503 if it waits too long for its first owner.
+    await untilMatches(() => site.call('GET', 'queues/work/stats'), { leased: 0 });
     const [leased, returned, dead, acked] = await site.receive('work', 4);
     await site.call('POST', 'queues/work/ack', { receipts: [acked!.receipt] });
     await site.call('POST', 'queues/work/reject', { receipts: [dead!.receipt] });

@@ -2,8 +2,8 @@
  * Leaves unfinished work in every module, and finishes it after a move, a restore or an upgrade.
  * Years may lie between the two, and all addresses may change.
  */
-import { untilJoined } from '../joined.js';
 import { produce } from '../produce.js';
+import { untilMatches } from '../until-passes.js';
 import { deliveries } from './deliveries.js';
 import { publishers } from './publishers.js';
 import {
@@ -38,6 +38,10 @@ async function runParts(names: readonly string[], run: (name: string) => Promise
   return Object.fromEntries(results) as Work['left'];
 }
 
+/** The greeting comes earlier, and a request may get 503 until each check has passed. */
+const untilReady = ({ url }: Address) =>
+  untilMatches(async () => (await fetch(`${url}/readyz`)).json(), { status: 'ready' });
+
 async function publishOrders(site: Site): Promise<Stored[]> {
   await site.putTopic('orders', { partitions: 3 });
   for (let number = 0; number < 12; number++) {
@@ -61,7 +65,7 @@ async function publishOrders(site: Site): Promise<Stored[]> {
 
 /** Fills an empty installation. Stop it gracefully afterwards: the check allows no repeats. */
 export async function leaveWorkUnderWay(address: Address): Promise<Work> {
-  await untilJoined(address.url);
+  await untilReady(address);
   const [site, beganAt] = [new Site(address), new Date().toISOString()];
   const orders = await publishOrders(site);
   const left = await runParts(Object.keys(parts), (name) => parts[name]!.leave(site, orders));
@@ -70,7 +74,7 @@ export async function leaveWorkUnderWay(address: Address): Promise<Work> {
 
 /** Finishes the work, so it passes only once. @throws Error if an event is lost, changed or repeated */
 export async function checkWork(address: Address, { beganAt, orders, left }: Work): Promise<void> {
-  await untilJoined(address.url);
+  await untilReady(address);
   const site = new Site(address);
   const ageSeconds = (Date.now() - Date.parse(beganAt)) / 1_000;
   const isFresh = ageSeconds >= 0 && ageSeconds < LEASE_SECONDS / 2;
