@@ -35,7 +35,10 @@ export interface DeliveryModuleOptions extends Pick<
   readonly mode: Type<DeliveryMode>;
   readonly policies: Type<DeliveryPolicies>;
   readonly limits?: DeliveryLimits;
-  /** Whether a seek waits up to 3 s for the owners, so that the next request finds the new position. */
+  /**
+   * Whether a seek waits up to 3 s for the owners, so that the next request finds the new position.
+   * The seek of a paused or disabled subscription always waits.
+   */
   readonly awaitsSeeks?: boolean;
   /** Whether the kind stores its own stalls. Otherwise the limit on rows counts as one. */
   readonly reportsStalls?: boolean;

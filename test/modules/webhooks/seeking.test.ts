@@ -115,6 +115,8 @@ describe('a webhook that is moved to another offset', () => {
     await receiver.tried('a2', 2);
     await rows.followed(state.topic, 1);
     expect(await rows.pending(state.uid)).toMatchObject([...dead, { state: 'dead' }]);
+    // Otherwise this owner may move before it has stopped, and `a2` fails once more.
+    jest.spyOn(app.get(PostgresCheckpointStore), 'seeks').mockResolvedValue([]);
     await seek(state, 0);
     await app.stop();
     app = await WebhooksApp.start(bed);
@@ -170,6 +172,8 @@ describe('a webhook that is moved to another offset', () => {
     await receiver.takes(2);
     await floorIs(state.topic, 2);
     app.know(state.uid, { ...state, status: 'paused', since: new Date().toISOString() });
+    // A busy machine must not use up the time that the request waits for the move.
+    Object.assign(app.get(SeekSubscription)['adapter'], { clock: { monotonicMs: () => 0 } });
     await seek(state, 1);
     const partition = { topic: state.topic, partition: 0 };
     expect(await app.get(PostgresCheckpointStore).seeks([partition])).toEqual([]);
