@@ -2,6 +2,9 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 
 const FRESH_MS = 1_000;
 
@@ -10,7 +13,7 @@ interface Known {
   readonly description: Promise<TopicDescription | undefined>;
 }
 
-/** Descriptions of topics, queried at most once a second per topic, however many readers ask. */
+/** Descriptions of topics, queried once a second or after a change, however many readers ask. */
 @Injectable()
 export class TopicWatch {
   private readonly logger = new Logger('TopicWatch');
@@ -19,7 +22,14 @@ export class TopicWatch {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @Inject(CLOCK) private readonly clock: Clock,
-  ) {}
+    @InjectStateTable(topicsState) table: StateTable<TopicState>,
+  ) {
+    // A topic may be deleted, created again and read within a second.
+    table.onChange((_, state, previous) => {
+      const changed = state ?? previous;
+      if (changed !== undefined) this.known.delete(changed.name);
+    });
+  }
 
   /**
    * The topic, at most a second old; undefined: Kafka has no topic with this name. @throws
