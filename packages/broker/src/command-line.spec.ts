@@ -1,4 +1,7 @@
-import { parseCommandLine, UnusableCommandLine } from './command-line.js';
+import { jest } from '@jest/globals';
+import { Broker } from './broker.js';
+import { parseCommandLine, UnusableCommandLine, type CommandLine } from './command-line.js';
+import { startBroker } from './start-broker.js';
 
 describe('the command line of a broker', () => {
   it('has default values', () => {
@@ -46,5 +49,26 @@ describe('the command line of a broker', () => {
   ])('is rejected: %j', (args, words) => {
     expect(() => parseCommandLine(args)).toThrow(UnusableCommandLine);
     expect(() => parseCommandLine(args)).toThrow(words);
+  });
+});
+
+describe('retention and compaction within 24 days of the start', () => {
+  afterEach(() => {
+    jest.useRealTimers();
+    jest.restoreAllMocks();
+  });
+
+  it.each([
+    ['run by default', [], true],
+    ['do not run with --no-cleanup', ['--no-cleanup'], false],
+  ])('%s', async (_title, flags, hasRun) => {
+    const clean = jest.spyOn(Broker.prototype, 'clean');
+    const line = parseCommandLine(['--data-dir', 'd', '--port', '0', ...flags]) as CommandLine;
+    const { ignoresSignals: _signals, snapshots: _snapshots, ...options } = line;
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'setInterval', 'clearInterval'] });
+    const broker = await startBroker({ ...options, dataDir: undefined });
+    jest.advanceTimersByTime(24 * 86_400_000);
+    await broker.stop();
+    expect(clean.mock.calls.length > 0).toBe(hasRun);
   });
 });
