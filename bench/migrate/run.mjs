@@ -1,6 +1,7 @@
 /**
  * `npm run bench -- migrate [records] [shape …]`: the copy of the log, with its check and its
  * comparison, against `kcat | kcat`. The target is KAFKA_BROKERS, or else a new Apache Kafka.
+ * For the floor, kcat also reads the source and the copy once more, as the command does.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -29,6 +30,12 @@ const { startBroker } = await import('millrace-broker');
 const { KafkaEventLog } = await import('../../dist/kafka/client/kafka-event-log.js');
 const shell = (command) => run('bash', ['-o', 'pipefail', '-c', command]);
 
+async function secondsOf(command) {
+  const began = performance.now();
+  await shell(command);
+  return (performance.now() - began) / 1000;
+}
+
 async function measure(name, broker, to) {
   const { share, key, options, configs } = shapes[name];
   const from = `${broker.host}:${broker.port}`;
@@ -43,15 +50,14 @@ async function measure(name, broker, to) {
   await broker.clean();
 
   await target.admin.createTopic(topic);
-  const began = performance.now();
-  await shell(`${kcat(from)} -C -e | ${kcat(to)} -P`);
-  const piped = (performance.now() - began) / 1000;
+  const piped = await secondsOf(`${kcat(from)} -C -e | ${kcat(to)} -P`);
+  const checked = await secondsOf(`(${kcat(from)} -C -e && ${kcat(to)} -C -e) > /dev/null`);
   await target.admin.deleteTopic(topic.name);
 
   const { stdout } = await run(process.execPath, [join(import.meta.dirname, 'move.mjs'), from, to]);
   const { records, seconds, megabytes } = JSON.parse(stdout);
   process.stdout.write(
-    `${name}: ${records} records of 400 bytes; kcat ${piped.toFixed(1)} s, Millrace ${seconds.toFixed(1)} s (${(piped / seconds).toFixed(2)} times as fast) in ${Math.round(megabytes)} MB\n`,
+    `${name}: ${records} records of 400 bytes; kcat ${piped.toFixed(1)} s, floor ${(piped + checked).toFixed(1)} s, Millrace ${seconds.toFixed(1)} s (${(piped / seconds).toFixed(2)} times as fast) in ${Math.round(megabytes)} MB\n`,
   );
   await target.admin.deleteTopic(topic.name);
   await Promise.all([source.close(), target.close()]);

@@ -144,7 +144,9 @@ const expectSameContent = async () =>
 const endOf = async ({ side }: Server) => (await side.admin.offsets(topic, 'latest')).get(0)!;
 
 /** Runs each request to the target through `around`. */
-function intercept(around: (send: () => Promise<unknown>, apiKey: number) => Promise<unknown>) {
+function intercept(
+  around: (send: () => Promise<unknown>, apiKey: number, request: unknown) => Promise<unknown>,
+) {
   type Api = { key: number };
   type Method = (this: BrokerConnection, api: Api | [Api], ...rest: unknown[]) => Promise<unknown>;
   const methods = BrokerConnection.prototype as unknown as Record<'send' | 'call', Method>;
@@ -152,7 +154,9 @@ function intercept(around: (send: () => Promise<unknown>, apiKey: number) => Pro
     const original = methods[name];
     jest.spyOn(methods, name).mockImplementation(function (this: BrokerConnection, api, ...rest) {
       const send = () => original.call(this, api, ...rest);
-      return this.address.port === broker.port ? send() : around(send, [api].flat()[0]!.key);
+      return this.address.port === broker.port
+        ? send()
+        : around(send, [api].flat()[0]!.key, rest[0]);
     });
   }
 }
@@ -299,6 +303,19 @@ describe('the copy of the log', () => {
     await run();
     await expectSameContent();
     expect(batches).toBe(1);
+  });
+
+  it('waits only for the leader amid holes, and begins again if that loses a batch', async () => {
+    await create();
+    await transact('commit', 'commit');
+    const acks: number[] = [];
+    const lost = { responses: [{ partitionResponses: [{ errorCode: 0, baseOffset: 3 }] }] };
+    intercept(async (send, apiKey, request) =>
+      apiKey === PRODUCE && acks.push((request as { acks: number }).acks) === 3 ? lost : send(),
+    );
+    await run();
+    await expectSameContent();
+    expect(acks).toEqual([-1, 1, 1, -1, 1, 1]);
   });
 
   it.each([10, 70_000])('detects foreign records of %d bytes, and keeps them', async (bytes) => {

@@ -5,6 +5,7 @@ import {
   batchAttributes,
   hasLogAppendTime,
   isControl,
+  lastOffsetAt,
   parseBatchHeader,
   batchSizeAt,
   type BatchHeader,
@@ -27,16 +28,21 @@ export interface BatchView {
  * @throws CorruptRecords, InvalidRecords
  */
 export function* batchesIn(buffer: Buffer): Generator<BatchView> {
-  let position = 0;
-  while (buffer.length - position >= BATCH_HEADER_BYTES) {
-    const size = batchSizeAt(buffer, position);
-    if (size < BATCH_HEADER_BYTES) throw new CorruptRecords(`a batch of ${size} bytes`);
-    if (buffer.length - position < size) return;
+  for (let position = 0, size; (size = wholeSizeAt(buffer, position)) > 0; position += size) {
     const header = parseBatchHeader(buffer, position);
-    if (header.magic !== 2) throw wrongFormat(header.magic);
     yield { header, position, bytes: buffer.subarray(position, position + size) };
-    position += size;
   }
+}
+
+/** The size of the batch at a position; 0: the buffer has no whole one there. */
+function wholeSizeAt(buffer: Buffer, position: number): number {
+  if (buffer.length - position < BATCH_HEADER_BYTES) return 0;
+  const size = batchSizeAt(buffer, position);
+  if (size < BATCH_HEADER_BYTES) throw new CorruptRecords(`a batch of ${size} bytes`);
+  if (buffer.length - position < size) return 0;
+  const magic = buffer.readInt8(position + batchLayout.magic);
+  if (magic !== 2) throw wrongFormat(magic);
+  return size;
 }
 
 /** As in Kafka: rejects an old format permanently, and treats an unknown one as damage. */
@@ -45,11 +51,11 @@ function wrongFormat(magic: number): CorruptRecords | InvalidRecords {
   return magic > 2 ? new CorruptRecords(message) : new InvalidRecords(message);
 }
 
-/** The offset after the last batch; `from` if there is none. */
+/** The offset after the last batch; `from` if there is none. @throws like `batchesIn` */
 export function endOffsetOf(batches: Buffer, from: number): number {
-  let end = from;
-  for (const { header } of batchesIn(batches)) end = header.lastOffset + 1;
-  return end;
+  let last = -1;
+  for (let at = 0, size; (size = wholeSizeAt(batches, at)) > 0; at += size) last = at;
+  return last < 0 ? from : lastOffsetAt(batches, last) + 1;
 }
 
 /**

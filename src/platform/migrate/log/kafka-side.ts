@@ -1,5 +1,9 @@
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
-import { batchesIn, type BatchView } from '@millrace/kafka-protocol/records/batches.js';
+import {
+  batchesIn,
+  endOffsetOf,
+  type BatchView,
+} from '@millrace/kafka-protocol/records/batches.js';
 import { KafkaAdmin } from '#kafka/client/admin/kafka-admin.js';
 import { Cluster } from '#kafka/client/cluster/cluster.js';
 import { retrying } from '#kafka/client/cluster/retrying.js';
@@ -26,6 +30,11 @@ export function assertAccepted(what: string, code: number = ErrorCode.UNKNOWN_SE
 
 /** For example `orders/2`. */
 export const nameOf = ({ topic, partition }: PartitionAddress): string => `${topic}/${partition}`;
+
+/** A fetch can have thousands of batches. In an array, the garbage collector would copy them all. */
+function* only(committed: CommittedBatches, batches: Iterable<BatchView>): Generator<BatchView> {
+  for (const batch of batches) if (committed.includes(batch)) yield batch;
+}
 
 /** The source or the target of a move, with Kafka's own topic ids and epochs. */
 export class KafkaSide {
@@ -60,14 +69,14 @@ export class KafkaSide {
   /**
    * Yields the committed batches of each fetch. The first can begin before `from`.
    * @param split the default checks no CRC: the surveys before and after a copy do
-   * @throws UnreadableBatch, MigrationFailed, LogUnavailable
+   * @throws UnreadableBatch, RecordsError, MigrationFailed, LogUnavailable
    */
   async *read(
     address: PartitionAddress,
     from: number,
     end: number,
     split = batchesIn,
-  ): AsyncGenerator<BatchView[]> {
+  ): AsyncGenerator<Generator<BatchView>> {
     const fetchAt = (offset: number) =>
       offset < end ? this.patiently(() => this.fetch(address, offset, split)) : undefined;
     for (let ahead = fetchAt(from); ahead !== undefined;) {
@@ -86,11 +95,10 @@ export class KafkaSide {
       const leader = await this.fetcher.locate(address);
       const result = await this.fetcher.fetchOne(address, leader, options);
       assertAccepted(`to return ${what}`, result.errorCode);
-      const all = [...split(result.records)];
-      const next = (all.at(-1)?.header.lastOffset ?? -1) + 1;
+      const next = endOffsetOf(result.records, offset);
       if (next <= offset) throw new LogUnavailable(`Kafka does not return ${what}.`);
       const committed = new CommittedBatches(result.aborted);
-      return { batches: all.filter((batch) => committed.includes(batch)), next };
+      return { batches: only(committed, split(result.records)), next };
     } catch (error) {
       if (error instanceof LogUnavailable) await this.fetcher.relocate(address);
       throw error;

@@ -12,6 +12,9 @@ import { repack, repeated, type Packed } from './repack.js';
 import { endOfCopy, hasHoles, type Survey } from './survey.js';
 
 const IN_FLIGHT = { batches: 128, bytes: 2 * 1024 * 1024 };
+/** Amid holes, the leader may be this far ahead of its followers. */
+const UNREPLICATED_BYTES = 1024 * 1024;
+const ACKS = { all: -1, leader: 1 };
 /** No key, no value and no header. */
 const PADDING = Buffer.from([1, 1, 0]);
 /** About 90 MB. The padding is deleted in such steps, so that Kafka can free the disk meanwhile. */
@@ -24,6 +27,8 @@ export class CopyDiffers extends MigrationFailed {}
 export class PartitionWriter {
   private readonly sent: Promise<void>[] = [];
   private sentBytes = 0;
+  private isInTransaction = false;
+  private unreplicatedBytes = 0;
 
   /** @param next the partition's end */
   constructor(
@@ -75,6 +80,7 @@ export class PartitionWriter {
       // So the marker of a killed run never lies before the first hole.
       await this.drain();
       await this.fillers.begin(this.address);
+      this.isInTransaction = true;
     }
     while (this.next < end) {
       const batch = repeated(FILLER, this.next, end, timestamp);
@@ -98,10 +104,22 @@ export class PartitionWriter {
     while (this.sent.length > 0) await this.sent.shift();
   }
 
+  /**
+   * Kafka serves a connection's requests one by one, so each hole would wait twice for the followers.
+   * The transaction's marker waits for them instead, and the comparison finds a lost batch.
+   */
+  private acksFor(batch: Buffer): number {
+    this.unreplicatedBytes += batch.length;
+    if (this.isInTransaction && this.unreplicatedBytes < UNREPLICATED_BYTES) return ACKS.leader;
+    this.unreplicatedBytes = 0;
+    return ACKS.all;
+  }
+
   private async produce({ offset, bytes }: Packed, transactionalId: string | null): Promise<void> {
     const { topic: name, partition: index } = this.address;
     const topicData = [{ name, partitionData: [{ index, records: bytes }] }];
-    const request = { transactionalId, acks: -1, timeoutMs: PATIENCE_MS, topicData };
+    const acks = this.acksFor(bytes);
+    const request = { transactionalId, acks, timeoutMs: PATIENCE_MS, topicData };
     this.sentBytes += bytes.length;
     const { responses } = await this.leader.send([produceApi, 8], request, PATIENCE_MS);
     this.sentBytes -= bytes.length;

@@ -101,16 +101,18 @@ class Run {
 }
 
 /** Turns stored batches into batches that a producer may send, from the offset `from` on. */
-export function* repack(batches: readonly BatchView[], from: number): Generator<Packed> {
+export function* repack(batches: Iterable<BatchView>, from: number): Generator<Packed> {
   let run: Run | undefined;
-  for (const [index, batch] of batches.entries()) {
+  let epoch: number | undefined;
+  for (const batch of batches) {
     const codec = codecOf(batch.header);
     const isWhole = goesWhole(batch.header, from);
     // The client shows the former leader epoch of each copied batch, so a batch has only one.
-    if (run && (isWhole || batch.header.leaderEpoch !== batches[index - 1]?.header.leaderEpoch)) {
+    if (run && (isWhole || batch.header.leaderEpoch !== epoch)) {
       yield run.pack();
       run = undefined;
     }
+    epoch = batch.header.leaderEpoch;
     if (isWhole) {
       const { baseOffset: offset, recordCount: count, baseTimestamp: timestamp } = batch.header;
       yield { offset, count, timestamp, bytes: relabel(batch.bytes, codec) };
