@@ -96,9 +96,11 @@ export class LanePosition {
   /** The settled events beyond this position. A new owner reads them again, but sends none. */
   settledOffsets(former = this.formerlySettled): SettledOffsets {
     const { floor } = this;
-    const { settledUntil: until, nextOffset } = floor;
-    const own = { until, except: floor.unsettledBefore(until) };
-    if (former === undefined || nextOffset >= former.until) return own;
+    const { nextOffset } = floor;
+    // The floor misses a settled event that a newer filter excludes. Its repeated ack must stay stale.
+    const until = Math.max(floor.settledUntil, former?.until ?? 0);
+    if (former === undefined || nextOffset >= former.until)
+      return { until, except: floor.unsettledBefore(until) };
     return former.and(until, floor.unsettledBefore(nextOffset), nextOffset);
   }
 

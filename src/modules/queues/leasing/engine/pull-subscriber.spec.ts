@@ -297,6 +297,26 @@ describe('a queue', () => {
     });
   });
 
+  it('keeps the result of a message that only an outdated filter let through', async () => {
+    const options = { ordered: true, maxOutstanding: 1_000, maxPending: 1, resultSeconds: 60 };
+    const own = { ...PLAIN, tenant: 'x' };
+    const played = play(options, async (run) => {
+      await run.changeFilter('a');
+      await run.publish([own, { ...own, key: 'k2756' }]);
+      await run.publish([
+        { ...own, key: undefined },
+        { ...PLAIN, type: 'b' },
+      ]);
+      await run.receive(2);
+      await run.settle(0, { verb: 'ack' });
+      await run.searchSlowly([own, own], 'stored');
+      await run.receive(3);
+      await run.crash();
+      await run.settleMany([3], { verb: 'ack' });
+    });
+    await expect(played).resolves.toBeUndefined();
+  });
+
   it('keeps the order of keys whose messages leave memory', async () => {
     const scripts = fc.commands(crowdedCommands, { maxCommands: 50, size: 'max' });
     const property = fc.asyncProperty(fc.constantFrom(1, 4, 100), scripts, (maxPending, script) =>

@@ -314,8 +314,6 @@ export class QueueRun {
       if (!hasResults || verdicts[index] === 'not-saved') continue;
       const { fate, tenant = null, isWanted, isCancelling } = this.model.messages[offset]!;
       const result = stored.results.get(offset);
-      // A lane forgets the ack of a message that only an outdated filter let through (ADR 241).
-      if (isDone && fate === 'finished' && !isWanted) continue;
       // A cancelled message keeps no result, even if its worker finishes.
       if (!isDone || fate === 'finished' || isCancelling)
         promise(result === before.get(offset), `a stale ack changed the result of ${offset}`);
