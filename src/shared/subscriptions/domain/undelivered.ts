@@ -92,7 +92,7 @@ export class UndeliveredCount {
     return Object.fromEntries(Array.from(this.tallies, ([at, { spans }]) => [at, spans]));
   }
 
-  /** Marks the result as not exact, because the log may have lost events that were counted. */
+  /** Marks the result as not exact, as when the log may have lost events that were counted. */
   doubt(): void {
     this.known.push({ events: 0, isExact: false });
   }
@@ -123,6 +123,10 @@ export class UndeliveredCount {
     if (from >= end) return;
     const tally = new Tally(from, end, this.state.tenant === null && !this.hasFilter, spans);
     this.tallies.set(partition, tally);
-    this.withRows.set(tally, rows.filter((each) => from <= each && each < end).length);
+    const inTally = rows.filter((each) => from <= each && each < end);
+    this.withRows.set(tally, inTally.length);
+    // An outdated filter may have let a row's event through, and the tally does not include that one.
+    const changed = this.state.filters.find(({ number, filter }) => number > 1 && filter !== null);
+    if (changed && inTally.some((each) => each >= (changed.from[partition] ?? 0))) this.doubt();
   }
 }

@@ -111,6 +111,19 @@ const RARE: [string, boolean, (run: QueueRun) => Promise<void>][] = [
     },
   ],
   [
+    'counts its messages after the late ack of one that its filter excludes',
+    false,
+    async (run) => {
+      await run.publish([{ ...PLAIN, delayMs: 2_000 }]);
+      await run.changeFilter('a');
+      await run.publish([{ ...PLAIN, type: 'b' }, PLAIN]);
+      await run.receive(1);
+      await run.ackSlowly(0, 'failed', true);
+      await run.settleMany([1, 0], { verb: 'ack' });
+      await run.receive(1);
+    },
+  ],
+  [
     'stores an ack although the row of its lease could not be written',
     false,
     async (run) => {

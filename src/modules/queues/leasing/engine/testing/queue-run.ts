@@ -261,8 +261,11 @@ export class QueueRun {
     const least = this.model.unfinished.filter((offset) => !isUnsure[offset]).length;
     const most = least + isUnsure.filter(Boolean).length;
     const { events, isExact } = await this.simulation.undelivered();
+    // Only a changed filter may make it "at least", and each row can then hide one event.
+    const hidden = isExact ? 0 : stored.rows.size;
+    promise(isExact || this.simulation.state.filters.length > 1, 'its count is not exact');
     promise(
-      isExact && least <= events && events <= most,
+      least - hidden <= events && events <= most,
       `it counts ${events}, not ${least} to ${most}`,
     );
   }
