@@ -362,3 +362,20 @@ tests:
         expr: count by (alertname, job) (ALERTS{alertstate="firing",job!=""})
         exp_samples:
           - { value: 1, labels: '{alertname="MillraceSqsWorkersUnserved",job="outage"}' }
+
+  - name: partitions that stay unserved, but not those of a restart or of Kafka's outage
+    interval: 1m
+    input_series:
+      - series: 'millrace_unserved_partitions{instance="stuck",module="webhooks"}'
+        values: '12 3x9'
+      - series: 'millrace_unserved_partitions{instance="restart",module="webhooks"}'
+        values: '12 3 0x8'
+      - series: 'millrace_unserved_partitions{instance="outage",module="webhooks"}'
+        values: '12x9'
+      - series: 'millrace_ready{instance="outage",check="kafka"}'
+        values: '0x9'
+    promql_expr_test:
+      - eval_time: 5m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing",module="webhooks"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillracePartitionsUnserved",instance="stuck"}' }

@@ -268,6 +268,19 @@ groups:
             It reaches Kafka and Postgres, but a part of it does not work. /readyz names the check
             and the reason, for example a missing permission in Kafka.
 
+      - alert: MillracePartitionsUnserved
+        expr: |
+          millrace_unserved_partitions > 0
+          unless ignoring (module) min without (check) (millrace_ready{check=~"kafka|database\\..*"}) == 0
+        for: 3m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The module {{ $labels.module }} of {{ $labels.instance }} does not serve some partitions.'
+          description: >-
+            Their events wait in Kafka. The log of the process names the partitions, with their
+            progress or their error. If it shows progress, wait: a restart begins from nothing.
+
       - alert: MillraceDiskLow
         expr: |
           millrace_disk_free_bytes < 2 * millrace_disk_reserve_bytes

@@ -42,10 +42,9 @@ export class Platform {
    * @param root folder of the checkout to run
    * @param variables further ones for its environment
    */
-  static async create({ without = [], root = ROOT, variables } = {}) {
+  static async create({ without = [], root, variables } = {}) {
     const platform = new Platform();
-    platform.root = root;
-    bundle(root);
+    platform.use(root);
     platform.dataDir = await mkdtemp(join(tmpdir(), 'millrace-bench-'));
     platform.environment = {
       ...process.env,
@@ -72,6 +71,12 @@ export class Platform {
       throw error;
     }
     return platform;
+  }
+
+  /** The next start runs the checkout in this folder. */
+  use(root = ROOT) {
+    this.root = root;
+    bundle(root);
   }
 
   get authorization() {

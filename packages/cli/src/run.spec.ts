@@ -386,6 +386,18 @@ describe('millrace', () => {
     ]);
   });
 
+  it('waits for partitions that are not served, and fails if that is not the only fault', async () => {
+    const unserved = { name: 'queues.delivery', ok: true, detail: 'Warning: 2 are not served.' };
+    const responses = [[unserved], [unserved, { name: 'kafka', ok: false }]];
+    const fetch = async () => Response.json({ ...HEALTHY, checks: responses.shift() });
+    const { code, stdout } = await millrace('doctor --json', { fetch });
+    expect([code, ...jsonLines(stdout).slice(1, 3)]).toEqual([
+      1,
+      { name: 'queues.delivery', ok: false, detail: '2 are not served.' },
+      { name: 'kafka', ok: false },
+    ]);
+  });
+
   it('waits for a Millrace that has just started, also longer than for an answer', async () => {
     const checks = [{ name: 'transport.ingest', ok: false }];
     const first = Array.from({ length: 5 }, () =>

@@ -1,14 +1,21 @@
 import {
+  And,
+  In,
   MoreThan,
   type EntityManager,
   type FindOptionsOrder,
   type FindOptionsWhere,
 } from 'typeorm';
 
+/** Sorts before every uid. */
+export const LOWEST_UID = '00000000-0000-0000-0000-000000000000';
+
 /** Which rows `allRows` reads. */
 export interface RowSelection<Row> {
   /** Default: all. */
   readonly where?: FindOptionsWhere<Row>;
+  /** Only these entities; default: all. */
+  readonly uids?: readonly string[] | undefined;
   /** Rows per query. */
   readonly pageSize?: number;
 }
@@ -17,12 +24,13 @@ export interface RowSelection<Row> {
 export async function* allRows<Row extends { readonly uid: string }>(
   manager: EntityManager,
   entity: new () => Row,
-  { where, pageSize = 500 }: RowSelection<Row> = {},
+  { where, uids, pageSize = 500 }: RowSelection<Row> = {},
 ): AsyncIterable<Row> {
   const order = { uid: 'ASC' } as FindOptionsOrder<Row>;
-  let after = '00000000-0000-0000-0000-000000000000';
+  let after = LOWEST_UID;
   for (;;) {
-    const next = { ...where, uid: MoreThan(after) } as FindOptionsWhere<Row>;
+    const uid = uids ? And(MoreThan(after), In(uids)) : MoreThan(after);
+    const next = { ...where, uid } as FindOptionsWhere<Row>;
     const rows = await manager.find(entity, { where: next, order, take: pageSize });
     yield* rows;
     if (rows.length < pageSize) return;

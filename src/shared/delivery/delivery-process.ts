@@ -8,7 +8,6 @@ import {
 import type { ConfigType } from '@nestjs/config';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
@@ -17,6 +16,7 @@ import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js'
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
+import { PartitionWatch } from '#shared/subscriptions/health/partition-watch.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import {
@@ -41,14 +41,14 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   private ending = false;
 
   constructor(
-    @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
+    @Inject(DELIVERY_OPTIONS) options: DeliveryModuleOptions,
     @Inject(DELIVERY_MODE) private readonly mode: DeliveryMode,
     @Inject(DELIVERY_LIMITS) limits: DeliveryLimits,
     @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
     @Inject(EVENT_LOG) eventLog: EventLog,
     @Inject(CLOCK) clock: Clock,
     private readonly tables: StateTables,
-    private readonly health: HealthRegistry,
+    partitions: PartitionWatch,
     store: PostgresCheckpointStore,
     buckets: RateBucketStore,
     subscriptions: SubscriptionDirectory,
@@ -75,6 +75,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       lookAhead: quotas.of('look_ahead_bytes'),
     });
     mode.watch(this.engine);
+    partitions.watch(module, this.engine);
     tasks.add({
       name: `Reporting the limits of ${module}`,
       everyMs: REPORT_LIMITS_EVERY_MS,
@@ -84,10 +85,6 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
 
   /** Starts when all subscriptions are known, because the floor passes events of unknown ones. */
   onApplicationBootstrap(): void {
-    this.health.register(`${this.options.module}.delivery`, async () => {
-      const { error } = this.engine;
-      return error === undefined ? { ok: true } : { ok: false, detail: error };
-    });
     this.begin().catch((error: unknown) => {
       this.logger.error(`Delivery cannot start: ${String(error)}`);
     });
@@ -119,7 +116,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
 
   private async begin(): Promise<void> {
     await this.tables.complete();
-    if (!this.ending) this.engine.start();
+    if (!this.ending) await this.engine.start();
   }
 
   async onModuleDestroy(): Promise<void> {

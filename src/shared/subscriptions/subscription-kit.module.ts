@@ -22,6 +22,7 @@ import { DecodingReports } from './health/decoding-reports.js';
 import { EventSampler } from './health/event-sampler.js';
 import { HEALTH_LIMITS } from './health/health-limits.js';
 import { HealthSignals } from './health/health-signals.js';
+import { PartitionWatch } from './health/partition-watch.js';
 import { subscriptionHandlers } from './kafka/subscription.handlers.js';
 import { KIND_ADAPTER, type KindAdapter, type KindTables } from './kind-adapter.js';
 import { DeliveryMetrics } from './metrics/delivery-metrics.js';
@@ -111,6 +112,7 @@ export class SubscriptionKitModule {
         ExpireOperations,
         InspectSubscriptions,
         HealthSignals,
+        PartitionWatch,
         ReadBacklogs,
         SeekSubscription,
         SubscriptionDirectory,

@@ -1,3 +1,6 @@
+import { getDataSourceToken } from '@nestjs/typeorm';
+import type { DataSource } from 'typeorm';
+
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { MessageSigner } from '#kafka/transport/wire/message-signer.js';
@@ -6,7 +9,7 @@ import { freshDatabase, type TestDatabase } from '../../support/fresh-database.j
 import { PlainKafka } from './support/plain-kafka.js';
 import { ToyApp } from './support/toy-app.js';
 import { alpha, beta, secrets, widgets, type Widget } from './support/toy-contracts.js';
-import { removeWidget, saveWidget } from './support/toy-widgets.js';
+import { removeWidget, saveWidget, WidgetSource } from './support/toy-widgets.js';
 
 const widget = (name: string, size = 1): Widget => ({ name, size });
 
@@ -63,6 +66,28 @@ describe('state tables', () => {
     await followed.caughtUp();
     expect(followed.nextOffset).toBe(nextOffset + 1);
     expect([...ofReader().uids(), ...ofReader().displaced]).toEqual([]);
+  });
+
+  it('get many missing records in steps, which a later failure does not undo', async () => {
+    const source = owner.app.get(WidgetSource, { strict: false });
+    const rows = source.rows.bind(source);
+    let stepsLeft = 1;
+    source.rows = (manager, uids) => {
+      if (manager !== undefined && (stepsLeft -= 1) < 0) throw new Error('statement timeout');
+      return rows(manager, uids);
+    };
+    await owner.app
+      .get<DataSource>(getDataSourceToken(alpha), { strict: false })
+      .query(
+        `INSERT INTO widgets (uid, version, state) SELECT n, 1, $1 FROM generate_series(1, 300) AS n`,
+        [widget('restored')],
+      );
+    const count = async () => [...ofReader().uids()].length;
+    await compareNow();
+    await eventually(count, (found) => found === 250);
+    stepsLeft = Infinity;
+    await compareNow();
+    await eventually(count, (found) => found === 300);
   });
 
   it('contain a change as soon as its response was sent', async () => {

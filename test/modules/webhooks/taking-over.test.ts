@@ -1,6 +1,9 @@
 import { setTimeout as latency } from 'node:timers/promises';
 
+import { HealthRegistry } from '#common/health/health-registry.js';
+import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { defaultDeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
+import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { eventually } from '../../support/eventually.js';
 import { inOrderByKey, labels, latch, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { StoredRows } from './stored-rows.js';
@@ -69,6 +72,46 @@ describe('a process that takes over partitions', () => {
       ({ length }) => length === 0,
     );
     expect(receiver.attemptsOf('a2')).toHaveLength(2);
+  });
+
+  it('serves one partition while the store times out for another, and says so', async () => {
+    const first = await start();
+    const topic = await first.createKafkaTopic(2);
+    const states = Array.from({ length: 5 }, () => webhookState(topic, receiver.receiver.url));
+    for (const state of states) first.know(state.uid, state);
+    for (const partition of [0, 1]) await first.publish(topic.name, [`a${partition}`], partition);
+    for (const label of ['a0', 'a1']) await receiver.tried(label, states.length);
+    await stop(first);
+
+    const second = await start({ limits: { acquire: { rows: 2, retryMs: 20 } } });
+    const store = second.get(PostgresCheckpointStore);
+    const nextPage = store.nextPage.bind(store);
+    let isSlow = true;
+    store.nextPage = async (acquired, size) => {
+      if (isSlow && acquired.partition === 0) throw new Error('statement timeout');
+      return nextPage(acquired, size);
+    };
+    const shown = async () => ({
+      check: (await second.get(HealthRegistry).readiness()).checks.find(
+        ({ name }) => name === 'webhooks.delivery',
+      ),
+      gauge: /^millrace_unserved_partitions.*/m.exec(
+        await second.get(MetricsRegistry).metrics(),
+      )![0],
+    });
+    for (const partition of [0, 1]) await second.publish(topic.name, [`b${partition}`], partition);
+    for (const state of states) second.know(state.uid, state);
+    await receiver.tried('b1', states.length);
+    await eventually(shown, ({ gauge }) => gauge.endsWith('{module="webhooks"} 1'));
+    const warning = /^Warning: 1 partition is not served/;
+    await eventually(shown, ({ check }) => check!.ok && warning.test(check!.detail ?? ''));
+    expect(receiver.attemptsOf('b0')).toEqual([]);
+
+    isSlow = false;
+    await receiver.tried('b0', states.length);
+    await eventually(shown, ({ check, gauge }) => !check!.detail && gauge.endsWith(' 0'));
+    for (const label of ['a0', 'a1', 'b0', 'b1'])
+      expect(receiver.attemptsOf(label)).toHaveLength(states.length);
   });
 
   it('continues with retries and the events that are parked behind them, in order', async () => {

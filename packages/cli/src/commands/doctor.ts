@@ -22,9 +22,12 @@ interface Check {
 const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof MillraceError && error.status === status;
 
-/** A process stays ready without its schema registry, but its subscriptions will wait. */
+const isUnserved = ({ name, ok, detail }: Check): boolean =>
+  name.endsWith('.delivery') && ok && detail !== undefined;
+
+/** A process stays ready without its schema registry or a partition, but subscriptions will wait. */
 const assessed = (check: Check): Check =>
-  check.name === 'schema-registry' && check.detail?.startsWith('Warning: ')
+  (check.name === 'schema-registry' || isUnserved(check)) && check.detail?.startsWith('Warning: ')
     ? { ...check, ok: false, detail: check.detail.replace('Warning: ', '') }
     : check;
 
@@ -61,12 +64,14 @@ async function doctor(session: Session) {
     );
 }
 
-/** Millrace answers before its modules have joined their consumer groups. That is no fault yet. */
+/** Millrace answers before its modules have their groups and partitions. That is no fault yet. */
 async function readinessAfterJoining(session: Session): Promise<readonly Check[]> {
   for (let tried = 1; ; tried++) {
     const checks = await readiness(session);
-    const failing = checks.filter(({ ok }) => !ok);
-    const isJoining = failing.every(({ name }) => name.startsWith('transport.'));
+    const failing = checks.filter((check) => !check.ok || isUnserved(check));
+    const isJoining = failing.every(
+      (each) => each.name.startsWith('transport.') || isUnserved(each),
+    );
     if (failing.length === 0 || !isJoining || tried === JOINING.tries) return checks;
     if (tried === 1) session.note('Waiting for the modules to join their consumer groups.');
     await sleep(JOINING.pauseMs, undefined, { signal: session.signal });

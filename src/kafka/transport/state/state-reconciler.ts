@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DataSource, EntityManager } from 'typeorm';
 
 import { within } from '#common/async/wait.js';
+import { chunksOf } from '#common/collections/chunks-of.js';
 import {
   appendToOutbox,
   lockOutboxForReconciliation,
@@ -27,11 +28,13 @@ interface Difference<State> extends StateChange<State> {
  * @param rows the owner's entities
  * @param table the topic's content
  * @param skip uids to ignore, because their messages are still in the outbox
+ * @param among the uids that `rows` was limited to; default: all
  */
 export async function differences<State>(
   rows: AsyncIterable<StateRow<State>>,
   table: StateTable<State>,
   skip: ReadonlySet<string>,
+  among?: readonly string[],
 ): Promise<readonly Difference<State>[]> {
   const found: Difference<State>[] = [];
   const existing = new Set<string>();
@@ -39,14 +42,11 @@ export async function differences<State>(
     existing.add(row.uid);
     if (!skip.has(row.uid)) found.push(...differenceOf(row, table));
   }
-  for (const uid of table.uids()) {
-    const version = table.versionOf(uid);
-    if (existing.has(uid) || skip.has(uid) || version === undefined) continue;
-    found.push({ uid, version: version + 1, state: null });
-  }
-  for (const uid of table.displaced) {
-    if (existing.has(uid) || skip.has(uid) || table.get(uid) !== undefined) continue;
-    found.push({ uid, version: table.versionOf(uid) ?? 1, state: null });
+  for (const uid of among ?? new Set([...table.uids(), ...table.displaced])) {
+    if (existing.has(uid) || skip.has(uid)) continue;
+    const version = table.versionOf(uid) ?? 1;
+    if (table.get(uid) !== undefined) found.push({ uid, version: version + 1, state: null });
+    else if (table.displaced.has(uid)) found.push({ uid, version, state: null });
   }
   return found;
 }
@@ -76,6 +76,7 @@ export interface ReconcilerParts<State> {
 }
 
 const READ_WITHIN_MS = 2_000;
+const CORRECTED_AT_ONCE = 250;
 
 const nothing: ReadonlySet<string> = new Set();
 
@@ -85,15 +86,22 @@ export class StateReconciler<State> {
 
   /**
    * Publishes differences through the outbox. The first comparison takes no lock, so its
-   * differences may already be on their way. The second one blocks writers of the outbox.
+   * differences may already be on their way. The second one blocks writers of the outbox, so it
+   * takes a few entities in each transaction. A failure keeps the earlier ones.
    * @returns how many records were written to the outbox
    */
   async run(): Promise<number> {
     const { table, source, dataSource } = this.parts;
     await this.readToEnd();
     const suspected = await differences(source.rows(), table.table, nothing);
-    if (suspected.length === 0) return 0;
-    return dataSource.transaction((manager) => this.publishDifferences(manager));
+    let published = 0;
+    for (const part of chunksOf(suspected, CORRECTED_AT_ONCE)) {
+      const uids = part.map(({ uid }) => uid);
+      published += await dataSource.transaction((manager) =>
+        this.publishDifferences(manager, uids),
+      );
+    }
+    return published;
   }
 
   /**
@@ -115,7 +123,7 @@ export class StateReconciler<State> {
         outgoing.push(messages.state(contract, uid, version, state));
       }
       outgoing.push(done(table.nextOffset));
-      await appendToOutbox(manager, outgoing);
+      for (const part of chunksOf(outgoing)) await appendToOutbox(manager, part);
       return outgoing.length;
     });
   }
@@ -126,12 +134,15 @@ export class StateReconciler<State> {
     await within(READ_WITHIN_MS, this.parts.table.caughtUp(), late);
   }
 
-  private async publishDifferences(manager: EntityManager): Promise<number> {
+  private async publishDifferences(
+    manager: EntityManager,
+    uids: readonly string[],
+  ): Promise<number> {
     const { table, source, names, messages } = this.parts;
     await lockOutboxForReconciliation(manager);
     const pending = await pendingKeys(manager, names.of(table.contract));
     await this.readToEnd();
-    const found = await differences(source.rows(manager), table.table, pending);
+    const found = await differences(source.rows(manager, uids), table.table, pending, uids);
     for (const { uid, version } of found.filter(({ raisesRow }) => raisesRow)) {
       const change = `UPDATE ${source.tableName} SET version = $2 WHERE uid = $1`;
       await manager.query(change, [uid, version]);

@@ -1,5 +1,6 @@
 import type { Provider } from '@nestjs/common';
 import { getDataSourceToken } from '@nestjs/typeorm';
+import { isUUID } from 'class-validator';
 import type { DataSource, EntityManager } from 'typeorm';
 
 import { allRows, type RowSelection } from '#common/database/all-rows.js';
@@ -22,10 +23,11 @@ export interface StateSource<State> {
   readonly tableName: string;
 
   /**
-   * All committed entities. If `manager` is given, read them with it: the second comparison uses
+   * All committed entities, or those among `uids`.
+   * If `manager` is given, read them with it: the second comparison uses
    * the connection of its transaction.
    */
-  rows(manager?: EntityManager): AsyncIterable<StateRow<State>>;
+  rows(manager?: EntityManager, uids?: readonly string[]): AsyncIterable<StateRow<State>>;
 }
 
 /** Provides the StateSource of a contract from the table of an entity. */
@@ -35,15 +37,20 @@ export function tableSource<State, Row extends Omit<StateRow<State>, 'state'>>(
   stateOf: (row: Row) => State,
   selection?: RowSelection<Row>,
 ): Provider {
-  async function* rows(manager: EntityManager): AsyncIterable<StateRow<State>> {
-    for await (const row of allRows(manager, entity, selection))
+  async function* rows(
+    manager: EntityManager,
+    keys?: readonly string[],
+  ): AsyncIterable<StateRow<State>> {
+    // A foreign record in the topic may have any key.
+    const uids = keys?.filter((key) => isUUID(key, 'loose'));
+    for await (const row of allRows(manager, entity, { ...selection, uids }))
       yield { uid: row.uid, version: row.version, state: stateOf(row) };
   }
   return {
     provide: stateSourceOf(contract),
     useFactory: (dataSource: DataSource): StateSource<State> => ({
       tableName: dataSource.getMetadata(entity).tableName,
-      rows: (manager = dataSource.manager) => rows(manager),
+      rows: (manager = dataSource.manager, uids) => rows(manager, uids),
     }),
     inject: [getDataSourceToken(contract.owner)],
   };

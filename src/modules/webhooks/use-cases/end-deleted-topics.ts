@@ -1,11 +1,14 @@
 import { Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { DeletedTopicStore, type UsedTopic } from '../persistence/deleted-topic.store.js';
 
 const EVERY_MS = 10_000;
+/** Webhooks per statement. Each has a lane in each partition of its topics. */
+const PAGE_SIZE = 250;
 
 /**
  * A webhook goes on when one of its topics is deleted. This regularly ends what waits there, because
@@ -28,7 +31,10 @@ export class EndDeletedTopics {
   /** @throws DatabaseUnavailable */
   async execute(): Promise<void> {
     const uids = [...this.directory.values()].flatMap(({ uid, topics }) => (topics ? [uid] : []));
-    if (uids.length === 0) return;
+    for (const page of chunksOf(uids, PAGE_SIZE)) await this.check(page);
+  }
+
+  private async check(uids: readonly string[]): Promise<void> {
     const unknown = (await this.store.usedBy(uids)).filter((each) => this.isUnknown(each));
     // Another process may have written these rows for a topic that was just added.
     if (unknown.length === 0 || !(await this.directory.caughtUp())) return;

@@ -304,25 +304,39 @@ export interface LaneMove {
  */
 export const OF_LANE = { topicId: '', offset: -1 } as const;
 
-/** A partition's stored state at its acquisition. */
-export interface AcquiredPartition extends PartitionName {
+/** The stored state of some subscriptions in a partition. Each one's rows are of the same moment. */
+export interface LanePage {
+  readonly lanes: readonly LaneRow[];
+  /** All except `dead` and `delayed` ones that are not read again. */
+  readonly pending: readonly PendingRecord[];
+  /** Rows per subscription that count against its limit: all but `done` and `delayed`. */
+  readonly counts: ReadonlyMap<string, number>;
+  /** Where the next page begins; undefined: this is the last one. */
+  readonly nextCursor?: string | undefined;
+}
+
+/** A partition's stored state at its acquisition, as far as it is loaded. */
+export interface AcquiredPartition extends PartitionName, LanePage {
   /** Higher than that of every earlier owner. The store now rejects their writes. */
   readonly ownerEpoch: number;
   /** Undefined: the partition never had an owner. */
   readonly stored:
     | { readonly topicId: string; readonly floor: number; readonly leaderEpoch: number }
     | undefined;
-  readonly lanes: readonly LaneRow[];
-  /** All except `dead` and `delayed` ones that are not read again. */
-  readonly pending: readonly PendingRecord[];
-  /** Rows per subscription that count against its limit: all but `done` and `delayed`. */
-  readonly counts: ReadonlyMap<string, number>;
 }
 
 /** Stores checkpoints. src/shared/delivery/persistence implements it in Postgres. */
 export interface CheckpointStore {
-  /** Durably raises the owner epochs, and returns the stored state. */
-  acquire(partitions: readonly PartitionName[]): Promise<readonly AcquiredPartition[]>;
+  /**
+   * Durably raises the owner epochs, and returns the first page of each partition.
+   * @param rows a page ends with the subscription at which it has so many lanes or pending records
+   */
+  acquire(
+    partitions: readonly PartitionName[],
+    rows?: number,
+  ): Promise<readonly AcquiredPartition[]>;
+  /** The page at `nextCursor`; undefined: a newer owner has come. Repeating it is safe. */
+  nextPage(acquired: AcquiredPartition, rows: number): Promise<LanePage | undefined>;
   /**
    * Writes all partitions in one transaction, except those whose owner epoch is outdated. @returns
    * the partitions that were not written

@@ -2,6 +2,7 @@
  * A queue with limits stores each lease before it answers. A pending record for each would cost
  * two writes per message, so the lane's row lists the young leases instead. Pure.
  */
+import { groupBy } from '#common/collections/group-by.js';
 import type { AcquiredPartition, PackedLeases, PendingRecord } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
 import { storedOrderKey, tenantOf } from './order-key.js';
@@ -26,11 +27,11 @@ export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
   const { topicId } = stored;
   const pending = [...acquired.pending];
   const counts = new Map(acquired.counts);
+  const places = groupBy(pending.keys(), (at) => pending[at]!.subscriptionUid);
   for (const { subscriptionUid, leases = [] } of lanes) {
     const rows = new Map<number, number>();
-    for (const [at, row] of leases.length > 0 ? pending.entries() : [])
-      if (row.subscriptionUid === subscriptionUid && row.topicId === topicId)
-        rows.set(row.offset, at);
+    for (const at of places.get(subscriptionUid) ?? [])
+      if (pending[at]!.topicId === topicId) rows.set(pending[at]!.offset, at);
     for (const { lease, until: due, since: firstDeliveredAt, events } of leases) {
       for (const [offset, key, tenant = tenantOf(key)] of events) {
         const at = rows.get(offset) ?? pending.length;

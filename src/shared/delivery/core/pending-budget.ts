@@ -20,12 +20,13 @@ export class PendingBudget {
   /** Rows that may still be added. */
   get room(): number {
     let room = this.maximum;
-    for (const { rows, exempt, pinned } of this.shares) room -= rows - exempt.size - pinned;
+    for (const { rows, exempt, pinned } of this.shares) room -= rows - exempt() - pinned;
     return room;
   }
 
   get exhausted(): boolean {
-    return this.room <= 0;
+    // Each checkpoint asks this for each active lane, and the first test is much cheaper.
+    return this.held >= this.maximum && this.room <= 0;
   }
 
   /** Keeps a tenth of the rows free of parked events. */
@@ -47,7 +48,7 @@ export class PendingShare {
   /** Rows that floods have caused. The lane limits them, so that no flood uses up the budget. */
   pinned = 0;
   /** Rows that wait for the lane's reader. If they counted, that reader could wait for them. */
-  exempt: { readonly size: number } = { size: 0 };
+  exempt = (): number => 0;
 
   constructor(
     private readonly budget: PendingBudget,
@@ -79,11 +80,7 @@ export class LaneRows {
     private readonly order: LaneOrder,
     private readonly budget: PendingShare,
   ) {
-    budget.exempt = {
-      get size() {
-        return order.held.withRow.size + order.bursts.rows;
-      },
-    };
+    budget.exempt = () => order.held.withRow.size + order.bursts.rows;
   }
 
   /** Whether the subscription has as many rows as it may have. */

@@ -1,4 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { coalesced } from '#common/async/coalesced.js';
+import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { groupBy } from '#common/collections/group-by.js';
 import type { Quota } from '#common/quota/quota.js';
@@ -13,6 +14,7 @@ import { isSurelyMember } from '#kafka/client/group/is-surely-member.js';
 import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { outsideGroup, type UnservedPartition } from '#shared/subscriptions/domain/unserved.js';
 import {
   nameOf,
   type CheckpointStore,
@@ -22,7 +24,7 @@ import {
 } from '../core/checkpoint.js';
 import { defaultLaneLimits, type LaneLimits } from '../core/lane-options.js';
 import type { WindowLimits } from '../core/read-window.js';
-import { acquirePartitions, type AcquireServices } from './acquire-partitions.js';
+import { Acquisitions, type AcquireLimits } from './acquisitions.js';
 import { Assignment, topicsTogether } from './assignment.js';
 import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
@@ -42,6 +44,7 @@ export interface DeliveryLimits {
   readonly window: WindowLimits;
   /** How long the handover of a partition waits for running attempts. */
   readonly handOverMs: number;
+  readonly acquire: AcquireLimits;
 }
 
 export const defaultDeliveryLimits: DeliveryLimits = {
@@ -49,6 +52,7 @@ export const defaultDeliveryLimits: DeliveryLimits = {
   lane: defaultLaneLimits,
   window: { records: 10_000, bytes: 16 * 1024 * 1024 },
   handOverMs: 5_000,
+  acquire: { rows: 2_000, retryMs: 500 },
 };
 
 /** Creates what delivers the events of a subscription in this process. */
@@ -75,11 +79,8 @@ export interface DeliveryEngineOptions {
 
 const COMMIT_EVERY_MS = 5_000;
 const POLL_EVERY_MS = 1_000;
-const ACQUIRE_AGAIN_MS = 500;
 /** How often a seek checks whether the lane's attempts have ended. */
 const SEEK_AGAIN_MS = 100;
-/** After this many failed rounds of acquiring, the log names the remaining partitions. */
-const WARN_AFTER = 4;
 const RECOUNTED_AT_ONCE = 20;
 
 /**
@@ -94,6 +95,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly topics = new Map<string, TopicSubscribers>();
   private readonly owners = new Map<string, PartitionOwner>();
   private readonly assigned = new Assignment();
+  private readonly acquisitions: Acquisitions;
   private readonly checkpointer: Checkpointer;
   private readonly services: SubscriberServices;
   private group: PartitionGroup | undefined;
@@ -104,6 +106,8 @@ export class DeliveryEngine implements PartitionGroupListener {
   private stopListening = (): void => undefined;
   private stopped = false;
   private polling = false;
+  /** `wanted` visits all subscriptions, so changes that arrive together share one call. */
+  private readonly resubscribe = coalesced(() => this.group?.subscribe(...this.wanted()));
   /** Whether the last poll succeeded. This shows an outage while there is nothing to write. */
   private storeResponds = true;
   /** Operations whose retries all lanes of this process know. */
@@ -118,6 +122,16 @@ export class DeliveryEngine implements PartitionGroupListener {
     const { store, eventLog, log } = options;
     this.limits = options.limits ?? defaultDeliveryLimits;
     this.checkpointer = new Checkpointer(store, (owner) => this.onFenced(owner), log);
+    this.acquisitions = new Acquisitions(
+      {
+        eventLog,
+        store,
+        commit: (offsets) => this.proveMembership(offsets),
+        knows: (uid, topic) => this.topicOf(topic).has(uid),
+        own: (ownership) => this.own(ownership),
+      },
+      this.limits.acquire,
+    );
     this.services = {
       clock: options.clock,
       bulk: new BulkPace(options.clock),
@@ -154,6 +168,15 @@ export class DeliveryEngine implements PartitionGroupListener {
     return this.group?.error?.message;
   }
 
+  /** The partitions whose new events this process should deliver, but does not. */
+  get unserved(): readonly UnservedPartition[] {
+    if (!this.isMember()) return outsideGroup(this.wantedTopics(), this.options.eventLog);
+    const owned = [...this.owners.values()].flatMap(({ name, unservedReason: reason }) =>
+      reason === undefined ? [] : [{ ...name, reason }],
+    );
+    return [...owned, ...this.acquisitions.unserved];
+  }
+
   /** A subscription that this process knows, by uid. */
   subscriber(uid: string): Subscriber | undefined {
     return this.subscribers.get(uid);
@@ -169,11 +192,13 @@ export class DeliveryEngine implements PartitionGroupListener {
     return this.assigned.of(topic).length > 0 && this.isMember();
   }
 
-  /** Starts the engine, which joins the group in the background. */
-  start(): void {
+  /** Loads the subscriptions. The engine then joins the group in the background. */
+  async start(): Promise<void> {
     const { subscriptions, eventLog, groupId } = this.options;
     this.stopListening = subscriptions.onChange((uid, state) => this.onChange(uid, state));
-    for (const state of subscriptions.values()) this.onChange(state.uid, state);
+    const add = (state: SubscriptionState): void => this.onChange(state.uid, state);
+    await forEachYielding(subscriptions.values(), add, () => this.stopped);
+    if (this.stopped) return;
     const [topics, together] = this.wanted();
     this.group = eventLog.joinGroup({ groupId, listener: this, topics, together });
     for (const task of this.tasks) task.start();
@@ -184,6 +209,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     if (this.stopped) return;
     this.stopped = true;
     this.stopListening();
+    this.acquisitions.stop();
     for (const task of this.tasks) void task.stop();
     await this.group?.leave();
     this.checkpointer.stop();
@@ -210,33 +236,43 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   onAssigned(partitions: readonly TopicPartition[]): void {
+    // A handover that took too long may have left an owner.
+    this.onLost(partitions);
     for (const partition of partitions) this.assigned.add(partition);
-    void this.acquire(partitions);
+    void this.acquisitions.acquire(partitions);
   }
 
   async onRevoked(partitions: readonly TopicPartition[]): Promise<void> {
     const owners = partitions.flatMap((each) => this.owners.get(nameOf(each)) ?? []);
-    for (const partition of partitions) this.assigned.delete(partition);
+    for (const partition of partitions) this.unassign(partition);
     await finishAttempts(owners, this.options.clock, this.limits.handOverMs);
     for (const owner of owners) owner.separateLanes();
     for (const subscriber of this.subscribers.values()) subscriber.beforeHandOver?.();
     // The rows first, then the floor that relies on them.
     if (await this.checkpointer.flush()) await this.checkpointer.flush();
     await this.mirrorFloors();
-    for (const owner of owners) this.disown(owner);
+    await forEachYielding(owners, (owner) => this.disown(owner));
   }
 
   onLost(partitions: readonly TopicPartition[]): void {
     for (const partition of partitions) {
-      this.assigned.delete(partition);
+      this.unassign(partition);
       const owner = this.owners.get(nameOf(partition));
       if (owner !== undefined) this.disown(owner);
     }
   }
 
+  private unassign(partition: TopicPartition): void {
+    this.assigned.delete(partition);
+    this.acquisitions.cancel(partition);
+  }
+
+  private wantedTopics(): readonly string[] {
+    return [...this.topics].flatMap(([name, { size }]) => (size > 0 ? [name] : [])).sort();
+  }
+
   private wanted(): Parameters<PartitionGroup['subscribe']> {
-    const topics = [...this.topics].flatMap(([name, { size }]) => (size > 0 ? [name] : [])).sort();
-    return [topics, topicsTogether(this.subscribers.values())];
+    return [this.wantedTopics(), topicsTogether(this.subscribers.values())];
   }
 
   private onChange(uid: string, state: SubscriptionState | undefined): void {
@@ -248,7 +284,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       known.update(state);
       this.joinTopics(known);
     }
-    this.group?.subscribe(...this.wanted());
+    this.resubscribe();
   }
 
   private addSubscriber(state: SubscriptionState): void {
@@ -283,43 +319,12 @@ export class DeliveryEngine implements PartitionGroupListener {
     return [...this.owners.values()].filter(({ name }) => name.topic === topic);
   }
 
-  /** Acquires partitions, and retries for as long as they are assigned to this process. */
-  private async acquire(partitions: readonly TopicPartition[]): Promise<void> {
-    const { eventLog, store, log } = this.options;
-    const services: AcquireServices = {
-      eventLog,
-      store,
-      commit: (offsets) => this.proveMembership(offsets),
-      knows: (uid, topic) => this.topicOf(topic).has(uid),
-    };
-    let left = partitions;
-    for (let failures = 0; ; failures += 1) {
-      left = left.filter((each) => this.assigned.has(each) && !this.owners.has(nameOf(each)));
-      if (left.length === 0 || this.stopped) return;
-      try {
-        await acquirePartitions(services, left, (ownership) => this.own(ownership));
-      } catch (error) {
-        if (this.stopped) return;
-        if (failures === 0) log.warn(`Partitions cannot be acquired yet: ${String(error)}`);
-      }
-      if (failures === WARN_AFTER) this.warnOfUnowned(left);
-      await pause(failures === 0 ? 0 : ACQUIRE_AGAIN_MS);
-    }
-  }
-
-  private warnOfUnowned(partitions: readonly TopicPartition[]): void {
-    const left = partitions.map(nameOf).filter((name) => !this.owners.has(name));
-    if (left.length > 0) this.options.log.warn(`Partitions not acquired yet: ${left.join(', ')}`);
-  }
-
   private async proveMembership(offsets: Parameters<PartitionGroup['commit']>[0]): Promise<void> {
     if (this.group === undefined) throw new Error('The group is not joined.');
     await this.group.commit(offsets);
   }
 
-  private own(ownership: Ownership): void {
-    const name = nameOf(ownership.name);
-    if (!this.assigned.has(ownership.name) || this.owners.has(name)) return;
+  private async own(ownership: Ownership): Promise<void> {
     const { eventLog, clock, log } = this.options;
     const owner = new PartitionOwner(ownership, {
       eventLog,
@@ -336,8 +341,13 @@ export class DeliveryEngine implements PartitionGroupListener {
       onChange: (changed) => this.checkpointer.add(changed),
       onFull: (subscriber) => this.full.add(subscriber),
     });
-    this.owners.set(name, owner);
-    owner.start();
+    this.owners.set(nameOf(owner.name), owner);
+    try {
+      await owner.start();
+    } catch (error) {
+      log.warn(`Starting ${nameOf(owner.name)} failed, will retry: ${String(error)}`);
+      this.acquireAgain(owner);
+    }
     this.retried = new Set();
   }
 
@@ -365,8 +375,11 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   /** Releases the partition. If it is still assigned to this process, it is acquired again. */
   private acquireAgain(owner: PartitionOwner): void {
+    const { name } = owner;
+    const isPresent = this.owners.get(nameOf(name)) === owner;
     this.disown(owner);
-    void pause(ACQUIRE_AGAIN_MS).then(() => this.acquire([owner.name]));
+    if (isPresent && this.assigned.has(name))
+      void this.acquisitions.acquire([name], this.limits.acquire.retryMs);
   }
 
   /** Commits the stored floors for tools that show lag. Millrace does not read them back. */

@@ -6,6 +6,7 @@ const laneOf = (inFlight: number, subscriber = { pump: jest.fn() }) => ({
   inFlight,
   subscriber,
   isHeld: false,
+  isIdle: false,
   progressed: () => {},
 });
 

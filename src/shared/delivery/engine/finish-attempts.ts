@@ -1,7 +1,8 @@
+import { forEachYielding } from '#common/async/for-each-yielding.js';
 import type { Clock } from '#common/time/clock.js';
 import type { OwnedLane } from './owned-lane.js';
 
-type HeldLane = Pick<OwnedLane, 'inFlight' | 'isHeld' | 'progressed'> & {
+type HeldLane = Pick<OwnedLane, 'inFlight' | 'isHeld' | 'isIdle' | 'progressed'> & {
   readonly subscriber: { pump(): unknown };
 };
 
@@ -40,11 +41,12 @@ export async function finishAttempts(
   const slow = new Set(held.filter(isBusy).map(({ subscriber }) => subscriber));
   const others = () => allLanes().filter(({ subscriber }) => !slow.has(subscriber));
   if (slow.size > 0) {
-    for (const lane of others()) {
+    await forEachYielding(others(), (lane) => {
       lane.isHeld = false;
+      if (lane.isIdle) return;
       lane.progressed();
       lane.subscriber.pump();
-    }
+    });
     const stillHeld = held.filter(({ isHeld }) => isHeld);
     await untilIdle(stillHeld, withinMs - SLOW_AFTER_MS);
   }

@@ -1,5 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
+import { jest } from '@jest/globals';
+
 import { Quota } from '#common/quota/quota.js';
 import type { EventLog, LogRecord, LogSlice } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
@@ -98,8 +100,8 @@ describe('a partition with idle lanes', () => {
     return next?.checkpoint;
   }
 
-  /** An idle subscription to the events whose type, or tenant, is its uid. */
-  function subscribe(uid: string, { byTenant = false, readsOn = true } = {}): ManualSubscriber {
+  /** A subscription to the events whose type, or tenant, is its uid. */
+  function know(uid: string, { byTenant = false, readsOn = true } = {}): ManualSubscriber {
     const filters = [{ number: 1, from: {}, filter: byTenant ? null : { exact: { type: uid } } }];
     const state = {
       uid,
@@ -112,11 +114,64 @@ describe('a partition with idle lanes', () => {
     const subscriber = new ManualSubscriber(state as unknown as SubscriptionState, services);
     subscriber.readsOn = readsOn;
     owner.services.subscribers.put(subscriber);
+    return subscriber;
+  }
+
+  /** Like `know`, with an idle lane. */
+  function subscribe(...parameters: Parameters<typeof know>): ManualSubscriber {
+    const subscriber = know(...parameters);
     owner.add(subscriber);
     save();
     expect(owner.isIdle).toBe(true);
     return subscriber;
   }
+
+  describe('whose lanes take long to create', () => {
+    let lanesAtRead: number | undefined;
+
+    beforeEach(() => {
+      let now = 0;
+      jest.spyOn(performance, 'now').mockImplementation(() => (now += 1_000));
+      lanesAtRead = undefined;
+      jest.spyOn(owner, 'ready').mockImplementation(async () => {
+        lanesAtRead = owner.allLanes.length;
+        return false;
+      });
+    });
+    afterEach(() => void jest.restoreAllMocks());
+
+    it('lets other work run between them, and reads only when it has all', async () => {
+      const [, deleted] = ['a', 'b', 'c'].map((uid) => know(uid));
+      const starting = owner.start();
+      expect(owner.unservedReason).toBe('1 of 3 subscriptions started');
+      owner.services.subscribers.delete(deleted!);
+      for (const uid of ['d', 'e']) know(uid);
+      await nextTurn();
+      expect(lanesAtRead).toBeUndefined();
+      await starting;
+      expect([lanesAtRead, owner.laneOf('b'), owner.unservedReason]).toEqual([
+        4,
+        undefined,
+        undefined,
+      ]);
+    });
+
+    it('creates no more of them once it is lost', async () => {
+      for (const uid of ['a', 'b']) know(uid);
+      const starting = owner.start();
+      owner.drop();
+      await starting;
+      expect([owner.allLanes, lanesAtRead]).toEqual([[], undefined]);
+    });
+  });
+
+  it('is not served from a failed read until the next slice', async () => {
+    await owner.start();
+    owner.onFailure(new Error('no leader'), 1);
+    expect([owner.unservedReason, owner.next.maxWaitMs]).toEqual(['reading fails: no leader', 0]);
+    owner.take(sliceOf(0, 'a'));
+    expect([owner.unservedReason, owner.next.maxWaitMs]).toEqual([undefined, undefined]);
+  });
 
   it('does not look at them for the events of others', () => {
     const wanting = subscribe('a', { byTenant: true });

@@ -1,5 +1,7 @@
+import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { WakeUp } from '#common/async/wake-up.js';
 import { groupBy } from '#common/collections/group-by.js';
+import { messageOf } from '#common/errors/message-of.js';
 import type { LogSlice } from '#kafka/client/event-log.js';
 import {
   PartitionLoop,
@@ -103,6 +105,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   private nextOffset: number;
   private sequence = FIRST_SEQUENCE;
   private storedFloor: number;
+  private hasAllLanes = false;
+  /** Why the live reader's last read has failed. */
+  private readError: string | undefined;
   private ending = false;
   /** Whether `drop` has removed the lanes. A later checkpoint would miss their unsettled events. */
   private dropped = false;
@@ -163,6 +168,12 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     return this.storedFloor === this.nextOffset && this.active.size === 0;
   }
 
+  /** Why its new events are not delivered; undefined: they are. */
+  get unservedReason(): string | undefined {
+    if (this.hasAllLanes) return this.readError;
+    return `${this.lanes.size} of ${this.services.subscribers.size} subscriptions started`;
+  }
+
   leaderEpochOf(offset: number): number {
     return this.live.leaderEpochAt({ topicId: this.topicId, offset: offset + 1 });
   }
@@ -182,10 +193,19 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.endedAttempts += 1;
   }
 
-  /** Creates the lanes of all subscriptions and starts reading. */
-  start(): void {
-    for (const subscriber of this.services.subscribers) this.add(subscriber);
-    void this.live.run();
+  /**
+   * Creates the lanes of all subscriptions, and then starts reading. The floor stands still until
+   * then, so it covers the lanes that do not exist yet.
+   */
+  async start(): Promise<void> {
+    const { subscribers } = this.services;
+    await forEachYielding(
+      subscribers,
+      (each) => this.add(each),
+      () => this.ending,
+    );
+    this.hasAllLanes = !this.ending;
+    if (this.hasAllLanes) void this.live.run();
   }
 
   /** Adds a subscription that is new, or that this process learns of late. */
@@ -198,6 +218,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   remove(uid: string): void {
+    // If the subscription returns, the floor no longer covers the row that was loaded for it.
+    this.unattached.delete(uid);
     const lane = this.lanes.get(uid);
     if (lane === undefined) return;
     lane.close();
@@ -268,7 +290,16 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
   get next(): ReadFrom {
     const { topicId, nextOffset: offset } = this;
-    return { ...this.name, topicId, offset, maxRecords: SLICE_RECORDS, maxBytes: SLICE_BYTES };
+    // A read that does not wait shows the end of a failure, also in a partition without new events.
+    const maxWaitMs = this.readError === undefined ? undefined : 0;
+    return {
+      ...this.name,
+      topicId,
+      offset,
+      maxRecords: SLICE_RECORDS,
+      maxBytes: SLICE_BYTES,
+      maxWaitMs,
+    };
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
@@ -281,6 +312,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   take(slice: LogSlice): void {
+    this.readError = undefined;
     const { subscribers, decoder } = this.services;
     const readAt = this.services.clock.monotonicMs();
     const touched = new Set<Subscriber>();
@@ -334,6 +366,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   onFailure(error: unknown, failures: number): void {
+    this.readError = `reading fails: ${messageOf(error)}`;
     if (failures > 1) return;
     this.services.log.warn(`Reading ${nameOf(this.name)} failed, will retry: ${String(error)}`);
   }

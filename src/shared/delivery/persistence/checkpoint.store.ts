@@ -1,5 +1,6 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
@@ -12,6 +13,7 @@ import {
   type PendingName,
   type KeptRecord,
   type LaneMove,
+  type LanePage,
   type PartitionCheckpoint,
   type PartitionName,
   type PendingRecord,
@@ -20,9 +22,10 @@ import {
 } from '../core/checkpoint.js';
 import { unblockFirstRows } from './delayed.store.js';
 import { storeEarlyEnds } from './early-ends.js';
-import { raiseEpochs, type StoredBefore } from './floors.js';
+import { lockFloor, raiseEpochs, storeFloors, type StoredBefore } from './floors.js';
 import { keptRecords } from './kept-records.js';
-import { lanesOf, storeFloorsAndLanes } from './lanes.js';
+import { limitRanges, type PageRange } from './lane-pages.js';
+import { lanesOf, storeFloorsAndLanes, storeLanes } from './lanes.js';
 import {
   countAll,
   countOf,
@@ -52,13 +55,27 @@ export class PostgresCheckpointStore implements CheckpointStore {
 
   constructor(private readonly dataSource: DataSource) {}
 
-  async acquire(partitions: readonly PartitionName[]): Promise<readonly AcquiredPartition[]> {
+  async acquire(
+    partitions: readonly PartitionName[],
+    rows = ROWS_PER_STATEMENT,
+  ): Promise<readonly AcquiredPartition[]> {
     if (partitions.length === 0) return [];
-    const acquired = await this.dataSource.transaction((manager) =>
-      acquireAll(manager, partitions),
-    );
+    const acquired = await this.dataSource.transaction(async (manager) => {
+      const raised = await raiseEpochs(manager, partitions);
+      const pages = await readPages(manager, partitions, rows);
+      return raised.map((epoch) => ({ ...epoch, ...pages.get(nameOf(epoch))! }));
+    });
     for (const partition of acquired) this.remember(partition);
     return acquired;
+  }
+
+  nextPage(acquired: AcquiredPartition, rows: number): Promise<LanePage | undefined> {
+    const { topic, partition, nextCursor: after } = acquired;
+    return this.dataSource.transaction(async (manager) => {
+      // A former owner must not take redriven rows, because the present one would never get them.
+      if ((await lockFloor(manager, acquired)) !== acquired.ownerEpoch) return undefined;
+      return (await readPages(manager, [{ topic, partition, after }], rows)).get(nameOf(acquired));
+    });
   }
 
   /**
@@ -67,9 +84,10 @@ export class PostgresCheckpointStore implements CheckpointStore {
    */
   async write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]> {
     if (checkpoints.length === 0) return [];
-    const stored = checkpoints.every(movesOnlyPositions)
-      ? await storeFloorsAndLanes(this.dataSource.manager, checkpoints)
-      : await this.dataSource.transaction((manager) => writeAll(manager, checkpoints));
+    const stored =
+      checkpoints.every(movesOnlyPositions) && hasFewLanes(checkpoints)
+        ? await storeFloorsAndLanes(this.dataSource.manager, checkpoints)
+        : await this.dataSource.transaction((manager) => writeAll(manager, checkpoints));
     return checkpoints
       .filter((checkpoint) => !stored.has(nameOf(checkpoint)))
       .map(({ topic, partition }) => ({ topic, partition }));
@@ -151,16 +169,21 @@ const movesOnlyPositions = (checkpoint: PartitionCheckpoint): boolean =>
     checkpoint.failedRetries,
   ].every((list) => list.length === 0);
 
+const hasFewLanes = (checkpoints: readonly PartitionCheckpoint[]): boolean =>
+  checkpoints.reduce((sum, { lanes }) => sum + lanes.length, 0) <= ROWS_PER_STATEMENT;
+
 async function writeAll(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
 ): Promise<StoredBefore> {
   await keepSubscriptions(manager);
-  const stored = await storeFloorsAndLanes(manager, checkpoints);
+  const isSmall = hasFewLanes(checkpoints);
+  const stored = await (isSmall ? storeFloorsAndLanes : storeFloors)(manager, checkpoints);
   const held = checkpoints.flatMap((checkpoint) => {
     const before = stored.get(nameOf(checkpoint));
     return before === undefined ? [] : [onlyUncounted(checkpoint, before)];
   });
+  if (!isSmall) await storeLanes(manager, held);
   await retireLost(manager, held);
   await recordGaps(manager, held);
   await storeResults(manager, held);
@@ -181,23 +204,23 @@ function onlyUncounted(checkpoint: PartitionCheckpoint, before: number): Partiti
   return { ...checkpoint, shifts: shifts.filter(isNew), operations: operations.filter(isNew) };
 }
 
-async function acquireAll(
+/** Reads a page of each partition, by `nameOf`. The transaction must have locked their floors. */
+async function readPages(
   manager: EntityManager,
-  partitions: readonly PartitionName[],
-): Promise<readonly AcquiredPartition[]> {
-  const raised = await raiseEpochs(manager, partitions);
-  const lanes = groupBy(await lanesOf(manager, partitions), nameOf);
-  const pending = groupBy(await takePending(manager, partitions), nameOf);
-  const counts = groupBy(await countAll(manager, partitions), nameOf);
-  return raised.map((epoch) => ({
-    ...epoch,
-    lanes: (lanes.get(nameOf(epoch)) ?? []).map(({ lane }) => lane),
-    pending: pending.get(nameOf(epoch)) ?? [],
-    counts: new Map(
-      (counts.get(nameOf(epoch)) ?? []).map(({ subscriptionUid, count }) => [
-        subscriptionUid,
-        count,
-      ]),
-    ),
-  }));
+  from: readonly PageRange[],
+  rows: number,
+): Promise<ReadonlyMap<string, LanePage>> {
+  // With outdated statistics, Postgres would read a whole table for each lane.
+  await manager.query(`SET LOCAL enable_seqscan = off; SET LOCAL jit = off`);
+  const ranges = await limitRanges(manager, from, rows);
+  const lanes = groupBy(await lanesOf(manager, ranges), nameOf);
+  const pending = groupBy(await takePending(manager, ranges), nameOf);
+  const counts = groupBy(await countAll(manager, ranges), nameOf);
+  const pageOf = (name: string, { until }: PageRange): LanePage => ({
+    lanes: (lanes.get(name) ?? []).map(({ lane }) => lane),
+    pending: pending.get(name) ?? [],
+    counts: new Map(counts.get(name)?.map((row) => [row.subscriptionUid, row.count])),
+    nextCursor: until ?? undefined,
+  });
+  return new Map(ranges.map((range) => [nameOf(range), pageOf(nameOf(range), range)]));
 }

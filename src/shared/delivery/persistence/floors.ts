@@ -123,15 +123,20 @@ export async function shareFloorsOfLanes(manager: EntityManager, uid: string): P
   await shareFloors(manager, await manager.query<PartitionName[]>(sql, [uid]));
 }
 
-/** Locks a floor like a checkpoint does, so the caller may change rows that only owners change. */
+/**
+ * Locks a floor like a checkpoint does, so the caller may change rows that only owners change.
+ * @returns its owner epoch
+ */
 export async function lockFloor(
   manager: EntityManager,
   { topic, partition }: PartitionName,
-): Promise<void> {
-  await manager.query(
-    `SELECT 1 FROM partition_floors WHERE topic = $1 AND partition = $2 FOR NO KEY UPDATE`,
+): Promise<number | undefined> {
+  const [row] = await manager.query<{ epoch: number }[]>(
+    `SELECT owner_epoch::float8 AS epoch FROM partition_floors
+     WHERE topic = $1 AND partition = $2 FOR NO KEY UPDATE`,
     [topic, partition],
   );
+  return row?.epoch;
 }
 
 /** Like `shareFloors`, for all partitions of topics. */

@@ -1,5 +1,6 @@
 import type { EntityManager } from 'typeorm';
 
+import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import type { EventNames } from '#kafka/contracts/delivery-shapes.js';
 import type { PendingName, KeptRecord } from '../core/checkpoint.js';
@@ -15,7 +16,7 @@ export function* statementParts<T extends { readonly record: KeptRecord | null }
   let bytes = 0;
   for (const item of items) {
     const size = item.record === null ? 0 : sizeOf(item.record);
-    if (part.length > 0 && bytes + size > STATEMENT_BYTES) {
+    if (part.length === ROWS_PER_STATEMENT || (part.length > 0 && bytes + size > STATEMENT_BYTES)) {
       yield part;
       part = [];
       bytes = 0;

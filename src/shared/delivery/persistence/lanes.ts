@@ -1,5 +1,6 @@
 import type { EntityManager } from 'typeorm';
 
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
 import {
   KEEP_SUBSCRIPTIONS,
@@ -8,7 +9,8 @@ import {
 import type { StoredBatch } from '../core/batch.js';
 import type { LaneRow, PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
 import { rangeOf, type StoredFloods } from '../core/flood.js';
-import { namesOf, rowsOfArrays, storeFloors, type Statement, type StoredBefore } from './floors.js';
+import { rowsOfArrays, storeFloors, type Statement, type StoredBefore } from './floors.js';
+import { LANES_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';
 import { packOffsets, unpackOffsets } from './packed-offsets.js';
 
 type PartitionLanes = Pick<PartitionCheckpoint, 'topic' | 'partition' | 'lanes'>;
@@ -48,8 +50,12 @@ export async function storeLanes(
   manager: EntityManager,
   checkpoints: readonly PartitionLanes[],
 ): Promise<void> {
-  const { sql, parameters } = upsertOf(checkpoints, 'true');
-  await manager.query(sql, [...parameters]);
+  for (const { topic, partition, lanes: all } of checkpoints) {
+    for (const lanes of chunksOf(all)) {
+      const { sql, parameters } = upsertOf([{ topic, partition, lanes }], 'true');
+      await manager.query(sql, [...parameters]);
+    }
+  }
 }
 
 /** Like `storeFloors`, with the lanes in the same statement. So an ack waits for one round trip. */
@@ -118,10 +124,10 @@ export interface StoredLane extends PartitionName {
   readonly lane: LaneRow;
 }
 
-/** All lanes of these partitions. */
+/** The lanes in these ranges. */
 export async function lanesOf(
   manager: EntityManager,
-  partitions: readonly PartitionName[],
+  ranges: readonly PageRange[],
 ): Promise<readonly StoredLane[]> {
   const rows = await manager.query<
     (StoredLane & {
@@ -130,7 +136,7 @@ export async function lanesOf(
       floods: string | null;
     })[]
   >(
-    `SELECT topic, partition, batches, floods, put_epoch AS "putEpoch",
+    `SELECT p.topic, p.partition, batches, floods, put_epoch AS "putEpoch",
        json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
@@ -141,8 +147,8 @@ export async function lanesOf(
            AND e.topic = lanes.topic AND key_slot IS NOT NULL GROUP BY 1) AS slots),
        'settled', CASE WHEN settled_until IS NOT NULL
          THEN json_build_object('until', settled_until, 'except', unsettled) END) AS lane
-     FROM lanes JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)`,
-    namesOf(partitions),
+     FROM ${RANGES}, LATERAL (${LANES_IN_RANGE}) AS lanes`,
+    rangeParameters(ranges),
   );
   return rows.map(({ batches, putEpoch, floods, lane, ...name }) => ({
     ...name,

@@ -18,6 +18,13 @@ import {
 import type { RetryPause } from '../core/retry-schedule.js';
 import { namesOf } from './floors.js';
 import { recordParameters, statementParts } from './kept-records.js';
+import {
+  LANES_IN_RANGE,
+  PENDING_IN_RANGE,
+  rangeParameters,
+  RANGES,
+  type PageRange,
+} from './lane-pages.js';
 import { notingDeadLetters } from './new-dead-letters.js';
 
 /**
@@ -40,32 +47,29 @@ export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topi
  */
 export async function takePending(
   manager: EntityManager,
-  partitions: readonly PartitionName[],
+  ranges: readonly PageRange[],
 ): Promise<readonly PendingRecord[]> {
   const rows = await manager.query<PendingRow[]>(
-    `WITH acquired AS MATERIALIZED (
-       SELECT topic, partition, topic_id, floor FROM partition_floors
-         JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)
+    `WITH p AS MATERIALIZED (
+       SELECT p.*, topic_id, floor FROM partition_floors JOIN ${RANGES} USING (topic, partition)
      ), taken AS (
-       UPDATE pending_records SET taken = true WHERE id IN (
-         SELECT e.id FROM acquired c JOIN pending_records e USING (topic, partition)
-         WHERE e.state = 'redrive' AND NOT e.taken FOR UPDATE OF e SKIP LOCKED)
+       UPDATE pending_records SET taken = true WHERE id = ANY (ARRAY(
+         SELECT e.id FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
+         WHERE e.state = 'redrive' AND NOT e.taken FOR UPDATE OF e SKIP LOCKED))
      ), found AS (
-       SELECT ${COLUMNS} FROM acquired c JOIN pending_records e USING (topic, partition)
-       WHERE e.state IN ('retry', 'parked', 'redrive', 'done')
+       SELECT ${COLUMNS} FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
+       WHERE e.state <> 'dead'
+         OR (e."offset" >= coalesce(p.floor, 0) AND e.topic_id = coalesce(p.topic_id, e.topic_id))
        UNION ALL
-       SELECT ${COLUMNS} FROM acquired c JOIN pending_records e USING (topic, partition)
-       WHERE e.state IN ('dead', 'delayed') AND e."offset" >= coalesce(c.floor, 0)
-         AND e.topic_id = coalesce(c.topic_id, e.topic_id)
-       UNION ALL
-       SELECT ${COLUMNS} FROM acquired c JOIN lanes l USING (topic, partition)
-         JOIN pending_records e ON e.subscription_uid = l.subscription_uid
-           AND e.topic_id = c.topic_id AND e.partition = c.partition
-           AND e."offset" >= l.from_offset AND e."offset" < c.floor
-       WHERE e.state IN ('dead', 'delayed')
+       SELECT ${COLUMNS} FROM p, LATERAL (${LANES_IN_RANGE}) AS l, LATERAL (
+         SELECT * FROM pending_records
+         WHERE subscription_uid = l.subscription_uid AND topic_id = p.topic_id
+           AND partition = p.partition AND "offset" >= least(l.from_offset, p.floor)
+         ORDER BY "offset") AS e
+       WHERE e.state = 'delayed' OR (e.state = 'dead' AND e."offset" < p.floor)
      )
      SELECT * FROM found ORDER BY topic, partition, "offset"`,
-    namesOf(partitions),
+    rangeParameters(ranges),
   );
   return rows.map(pendingRecordOf);
 }
@@ -362,14 +366,13 @@ interface PendingCount extends PartitionName {
 /** Counts per partition and subscription, without zeros. */
 export const countAll = (
   manager: EntityManager,
-  partitions: readonly PartitionName[],
+  ranges: readonly PageRange[],
 ): Promise<readonly PendingCount[]> =>
   manager.query<PendingCount[]>(
-    `SELECT topic, partition, e.subscription_uid AS "subscriptionUid", count(*)::int AS count
-     FROM pending_records e
-       JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)
-     WHERE ${COUNTS_AGAINST_LIMIT} GROUP BY topic, partition, e.subscription_uid`,
-    namesOf(partitions),
+    `SELECT p.topic, p.partition, e.subscription_uid AS "subscriptionUid", count(*)::int AS count
+     FROM ${RANGES}, LATERAL (${PENDING_IN_RANGE}) AS e
+     WHERE ${COUNTS_AGAINST_LIMIT} GROUP BY 1, 2, 3`,
+    rangeParameters(ranges),
   );
 
 /** Counts in the order of the subscriptions and, for each, of the partitions. */

@@ -1,5 +1,7 @@
 import type { DataSource } from 'typeorm';
 
+import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
+import { LOWEST_UID } from '#common/database/all-rows.js';
 import {
   deleteRows,
   keepSubscriptions,
@@ -90,7 +92,31 @@ export class RowSweep {
    * caller may not know all subscriptions yet.
    * @param knownUids all subscriptions that exist
    */
-  findOrphans(knownUids: readonly string[]): Promise<readonly OrphanedRows[]> {
+  async findOrphans(knownUids: readonly string[]): Promise<readonly OrphanedRows[]> {
+    const known = new Set(knownUids);
+    const orphans: OrphanedRows[] = [];
+    let page = await this.uidsAfter(LOWEST_UID);
+    for (; page.length > 0; page = await this.uidsAfter(page.at(-1)!))
+      for (const uid of page) if (!known.has(uid)) orphans.push(...(await this.countRows(uid)));
+    return orphans;
+  }
+
+  /** The next subscriptions that have rows. The indexes lead from one to the next, past their rows. */
+  private async uidsAfter(uid: string): Promise<readonly string[]> {
+    const next = ['lanes', 'pending_records', 'gaps', 'operations'].map(
+      (table) => `(SELECT subscription_uid FROM ${table} WHERE subscription_uid > found.uid
+        ORDER BY subscription_uid LIMIT 1)`,
+    );
+    const rows = await this.dataSource.query<{ uid: string }[]>(
+      `WITH RECURSIVE found (uid) AS (
+         SELECT $1::uuid UNION ALL SELECT least(${next.join()}) FROM found WHERE uid IS NOT NULL)
+       SELECT uid FROM found WHERE uid > $1 LIMIT $2`,
+      [uid, ROWS_PER_STATEMENT],
+    );
+    return rows.map((row) => row.uid);
+  }
+
+  private countRows(uid: string): Promise<readonly OrphanedRows[]> {
     const count = (kind: string, name: string): string =>
       `(count(*) FILTER (WHERE kind = '${kind}'))::int AS "${name}"`;
     return this.dataSource.query<OrphanedRows[]>(
@@ -104,9 +130,8 @@ export class RowSweep {
          UNION ALL SELECT subscription_uid, 'gap' FROM gaps
          UNION ALL SELECT subscription_uid, 'operation' FROM operations
        ) AS stored
-       WHERE NOT EXISTS (SELECT 1 FROM unnest($1::uuid[]) AS known (uid) WHERE known.uid = stored.uid)
-       GROUP BY uid`,
-      [knownUids],
+       WHERE uid = $1 GROUP BY uid`,
+      [uid],
     );
   }
 

@@ -1,6 +1,7 @@
 import type { DataSource, EntityManager } from 'typeorm';
 import type { Gap } from '#kafka/client/position.js';
 
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { byInteger, readPage } from '#common/collections/paging.js';
 import { lockKey } from '#common/database/advisory-lock.js';
 import { columnsOf } from '#common/database/columns-of.js';
@@ -49,6 +50,14 @@ export async function recordGaps(
   for (const gap of met)
     if (gap.reason === 'truncated' && !isAhead)
       await recordCut(manager, { ...gap, offset: gap.from });
+  for (const part of chunksOf(met)) await joinGaps(manager, part, isAhead);
+}
+
+async function joinGaps(
+  manager: EntityManager,
+  met: readonly (Gap & Omit<FoundGaps, 'gaps'> & { readonly subscriptionUid: string })[],
+  isAhead: boolean,
+): Promise<void> {
   await manager.query(
     `WITH met AS (
        SELECT * FROM unnest($3::uuid[], $1::text[], $2::int[], $4::text[], $5::text[],

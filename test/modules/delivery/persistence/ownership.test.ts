@@ -1,6 +1,7 @@
 /** Long because it tests acquisitions, fencing and redriven rows with the same partitions. */
 import { randomUUID } from 'node:crypto';
 
+import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { containsOffset, packOffsets } from '#shared/delivery/persistence/packed-offsets.js';
@@ -41,6 +42,61 @@ describe('an acquisition', () => {
 
   const offsetsOf = (pending: readonly { readonly offset: number }[]) =>
     pending.map(({ offset }) => offset);
+
+  it('loads pages of whole subscriptions, limited by lanes and by pending records', async () => {
+    const uids = Array.from({ length: 6 }, () => randomUUID()).sort();
+    const { partition } = await written({
+      // A resent event may have a row before its subscription has a lane.
+      lanes: uids.slice(0, 5).map((uid) => lane(uid)),
+      writes: [...[1, 2, 3, 4].map((offset) => retry(uids[0]!, offset)), retry(uids[5]!, 9)],
+    });
+    const [first] = await store.acquire([partition], 3);
+    const second = await store.nextPage(first!, 3);
+    const third = await store.nextPage({ ...first!, ...second }, 3);
+    const contents = [first!, second!, third!].map(({ lanes, pending, counts }) => [
+      lanes.map(({ subscriptionUid }) => subscriptionUid),
+      offsetsOf(pending),
+      [...counts],
+    ]);
+    expect(contents).toEqual([
+      [[uids[0]], [1, 2, 3, 4], [[uids[0], 4]]],
+      [uids.slice(1, 4), [], []],
+      [[uids[4]], [9], [[uids[5], 1]]],
+    ]);
+    expect(third!.nextCursor).toBeUndefined();
+  });
+
+  it('gets each letter once that is redriven between its pages, and a former owner none', async () => {
+    const uids = [randomUUID(), randomUUID()].sort();
+    const { partition } = await written({ floor: 9, writes: uids.map((uid, at) => dead(uid, at)) });
+    const [former] = await store.acquire([partition], 1);
+    const [present] = await store.acquire([partition], 1);
+    const redrives = new RedriveStore(schema.dataSource);
+    for (const subscriptionUid of uids)
+      await redrives.redrive({ id: randomUUID(), subscriptionUid, type: 'redrive' }, null);
+    expect(await store.nextPage(former!, 1)).toBeUndefined();
+    const page = await store.nextPage(present!, 1);
+    expect(offsetsOf(page!.pending)).toEqual([1]);
+    expect(await store.nextPage(present!, 1)).toEqual(page);
+    expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([0]);
+  });
+
+  it('finds all of a checkpoint that took several statements, and nothing of a fenced one', async () => {
+    const lanes = Array.from({ length: ROWS_PER_STATEMENT + 1 }, () => lane(randomUUID()));
+    const gap = { reason: 'expired', topicId: TOPIC_ID, from: 0, to: 5 } as const;
+    const { partition, ownerEpoch } = await written({
+      lanes,
+      writes: lanes.map(({ subscriptionUid }) => retry(subscriptionUid, 5)),
+      gaps: lanes.map(({ subscriptionUid }) => ({ subscriptionUid, gap })),
+    });
+    const others = lanes.map(() => lane(randomUUID()));
+    await store.write([checkpoint(partition, ownerEpoch - 1, { lanes: others })]);
+    const [all] = await store.acquire([partition], 3 * lanes.length);
+    const gaps = await schema.dataSource.query(`SELECT FROM gaps WHERE topic = $1`, [
+      partition.topic,
+    ]);
+    for (const rows of [all!.lanes, all!.pending, gaps]) expect(rows.length).toBe(lanes.length);
+  });
 
   it('of a partition without an owner finds nothing, and raises its epoch each time', async () => {
     const [partition] = freshPartitions(1);

@@ -29,8 +29,12 @@ export class WidgetSource implements StateSource<Widget> {
 
   constructor(@Inject(getDataSourceToken(alpha)) private readonly dataSource: DataSource) {}
 
-  async *rows(manager: EntityManager = this.dataSource.manager): AsyncIterable<StateRow<Widget>> {
-    yield* await manager.query<StateRow<Widget>[]>(`SELECT uid, version, state FROM widgets`);
+  async *rows(
+    manager: EntityManager = this.dataSource.manager,
+    uids?: readonly string[],
+  ): AsyncIterable<StateRow<Widget>> {
+    const rows = await manager.query<StateRow<Widget>[]>(`SELECT uid, version, state FROM widgets`);
+    yield* rows.filter(({ uid }) => uids?.includes(uid) ?? true);
   }
 }
 

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 
+import { coalesced } from '#common/async/coalesced.js';
 import { Semaphore } from '#common/async/semaphore.js';
+import { groupBy } from '#common/collections/group-by.js';
 import type {
   EventLog,
   PartitionGroup,
@@ -8,6 +10,7 @@ import type {
   TopicPartition,
 } from '#kafka/client/event-log.js';
 import { isSurelyMember } from '#kafka/client/group/is-surely-member.js';
+import { outsideGroup, type UnservedPartition } from '#shared/subscriptions/domain/unserved.js';
 import type { Destinations } from '../../domain/ports.js';
 import { PartitionWriter } from './partition-writer.js';
 import type { BatchSubscription, WriterServices } from './writer-ports.js';
@@ -53,12 +56,13 @@ class SubscriptionWriters {
 
 /** With more, fetched records live long enough to reach the old generation: two cost 40 MB more. */
 const READERS_PER_SUBSCRIPTION = 1;
+const ACQUIRED_AT_ONCE = 16;
 const NEXT_WARNING_AFTER_MS = 60_000;
 
 /** Dependencies of the engine. */
 export interface FileEngineOptions extends Omit<
   WriterServices,
-  'subscription' | 'decodes' | 'destination' | 'semaphore' | 'isMember'
+  'subscription' | 'decodes' | 'destination' | 'semaphore' | 'acquiring' | 'isMember'
 > {
   readonly groupId: string;
   readonly eventLog: EventLog;
@@ -79,6 +83,8 @@ export class FileEngine implements PartitionGroupListener {
   private readonly subscriptions = new Map<string, SubscriptionWriters>();
   private readonly assigned = new Map<string, Assigned>();
   private readonly group: PartitionGroup;
+  private readonly acquiring = new Semaphore(ACQUIRED_AT_ONCE);
+  private readonly resubscribe = coalesced(() => this.group.subscribe(this.topics));
 
   constructor(private readonly options: FileEngineOptions) {
     this.group = options.eventLog.joinGroup({ groupId: options.groupId, listener: this });
@@ -92,6 +98,23 @@ export class FileEngine implements PartitionGroupListener {
   /** The engine's present problem; undefined: none. */
   get error(): string | undefined {
     return this.group.error?.message;
+  }
+
+  /** The partitions that some of their writers have not acquired. */
+  get unserved(): readonly UnservedPartition[] {
+    const { clock, eventLog } = this.options;
+    if (!isSurelyMember(this.group, clock.monotonicMs()))
+      return outsideGroup(this.topics, eventLog);
+    const byTopic = groupBy(
+      this.subscriptions.values(),
+      (each) => each.services.subscription.topic,
+    );
+    return [...this.assigned.values()].flatMap(({ topic, partition }) => {
+      const writers = byTopic.get(topic)?.flatMap((each) => each.get(partition) ?? []) ?? [];
+      const started = writers.filter(({ floor }) => floor !== undefined).length;
+      const reason = `${started} of ${writers.length} subscriptions started`;
+      return started < writers.length ? [{ topic, partition, reason }] : [];
+    });
   }
 
   /** Active subscriptions whose first partition is here. Their markers are this process's work. */
@@ -119,8 +142,7 @@ export class FileEngine implements PartitionGroupListener {
       for (const { topic, partition } of this.assigned.values())
         if (topic === subscription.topic) writers.start(partition);
     }
-    const topics = [...this.subscriptions.values()].map((each) => each.services.subscription.topic);
-    this.group.subscribe([...new Set(topics)].sort());
+    this.resubscribe();
   }
 
   /** Hands all partitions back and leaves the group. */
@@ -163,6 +185,11 @@ export class FileEngine implements PartitionGroupListener {
     void this.onRevoked(partitions);
   }
 
+  private get topics(): readonly string[] {
+    const all = [...this.subscriptions.values()];
+    return [...new Set(all.map(({ services }) => services.subscription.topic))];
+  }
+
   private on({ topic }: TopicPartition): readonly SubscriptionWriters[] {
     const all = [...this.subscriptions.values()];
     return all.filter(({ services }) => services.subscription.topic === topic);
@@ -177,6 +204,7 @@ export class FileEngine implements PartitionGroupListener {
       decodes: this.options.decodes(subscription),
       destination: destinations.open(subscription, subscription.settings.files),
       semaphore: new Semaphore(READERS_PER_SUBSCRIPTION),
+      acquiring: this.acquiring,
       isMember: () => isSurelyMember(this.group, clock.monotonicMs()),
       // All partitions usually fail together, and again at each retry.
       warn: (message) => {

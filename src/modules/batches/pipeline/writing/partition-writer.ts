@@ -10,10 +10,12 @@ import { checkPosition, rematched, requirePartition } from './check-position.js'
 import { Collector } from './collector.js';
 import { Fenced, OwnedPartition } from './owned-partition.js';
 import { writeAgain } from './sealed-files.js';
-import type { WriterServices } from './writer-ports.js';
+import type { Ownership, WriterServices } from './writer-ports.js';
 
 /** The longest back-off, as a multiple of the first. */
 const MAX_BACK_OFF_FACTOR = 64;
+/** A writer that takes longer to acquire its partition lets the next one begin. */
+const LONGEST_TURN_MS = 1_000;
 
 /**
  * Writes the files of one subscription in one partition. It handles every failure like a crash: it
@@ -82,10 +84,7 @@ export class PartitionWriter {
     const { services, partition } = this;
     const { signal } = this.stopped;
     this.owned = undefined;
-    await requirePartition(services, partition);
-    // Acquiring it this late would fence the next writer.
-    signal.throwIfAborted();
-    const ownership = await services.store.acquire(services.subscription, partition);
+    const ownership = await this.acquire();
     if (ownership === undefined) return this.stopped.abort();
     const owned = new OwnedPartition(services, partition, ownership, signal, this.abandoned.signal);
     this.owned = owned;
@@ -99,6 +98,22 @@ export class PartitionWriter {
       this.doubtsSpool = false;
       this.failures = 0;
     });
+  }
+
+  /** Writers take turns, because thousands at once would all time out in the database's pool. */
+  private async acquire(): Promise<Ownership | undefined> {
+    const { services, partition } = this;
+    const { signal } = this.stopped;
+    const permit = await services.acquiring.acquire(LONGEST_TURN_MS, signal);
+    try {
+      signal.throwIfAborted();
+      await requirePartition(services, partition);
+      // Acquiring it this late would fence the next writer.
+      signal.throwIfAborted();
+      return await services.store.acquire(services.subscription, partition);
+    } finally {
+      permit?.release();
+    }
   }
 
   private async collect(owned: OwnedPartition, onProgress: () => Promise<void>): Promise<void> {

@@ -70,6 +70,8 @@ export interface WriterServices {
   readonly destination: Destination;
   /** Limits the partitions that read a backlog at once, which bounds memory and CPU. */
   readonly semaphore: Semaphore;
+  /** Limits the writers of the process that acquire their partitions at once. */
+  readonly acquiring: Semaphore;
   readonly store: ProgressStore;
   readonly spool: Spool;
   readonly eventLog: Pick<EventLog, 'read'> & {

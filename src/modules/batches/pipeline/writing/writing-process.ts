@@ -11,7 +11,6 @@ import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { HealthRegistry } from '#common/health/health-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
@@ -21,6 +20,7 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { decodesFor } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
+import { PartitionWatch } from '#shared/subscriptions/health/partition-watch.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
@@ -78,7 +78,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     private readonly files: FileStore,
     private readonly markFolders: MarkFolders,
     private readonly tables: StateTables,
-    private readonly health: HealthRegistry,
+    partitions: PartitionWatch,
     private readonly tasks: TaskRunner,
   ) {
     this.engine = new FileEngine({
@@ -98,13 +98,10 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
       awaitChanges: () => directory.caughtUp(),
       warn: (message) => this.logger.warn(message),
     });
+    partitions.watch('batches', this.engine);
   }
 
   onApplicationBootstrap(): void {
-    this.health.register('batches.delivery', async () => {
-      const { error } = this.engine;
-      return error === undefined ? { ok: true } : { ok: false, detail: error };
-    });
     this.begin().catch((error: unknown) => {
       this.logger.error(`Writing files cannot start: ${messageOf(error)}`);
     });

@@ -200,7 +200,7 @@ export class LaneSimulation {
     for (let sent = 0; sent < count; sent += 1) {
       if (this.halted || this.stopsForSeek || (this.open && probe === undefined)) return;
       if (this.ledger.underWay.length >= maxInFlight) return;
-      this.mostHeld = Math.max(this.mostHeld, this.budget.exempt.size);
+      this.mostHeld = Math.max(this.mostHeld, this.budget.exempt());
       const delivery = this.lane.order.next(this.now, probe);
       if (delivery === undefined) return;
       delivery.startedAt = this.now;
@@ -394,7 +394,7 @@ export class LaneSimulation {
   begin(): void {
     if (this.unanswered !== undefined) return;
     const { lane, now } = this;
-    this.mostHeld = Math.max(this.mostHeld, this.budget.exempt.size);
+    this.mostHeld = Math.max(this.mostHeld, this.budget.exempt());
     const readBefore = now - limits.settleWithinMs;
     lane.review(readBefore, this.reads);
     const late = this.ledger.underWay.filter(({ startedAt }) => startedAt <= readBefore);

@@ -72,6 +72,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   announce = ignore;
   owner!: SimulatedProcess<Kind>;
   private readonly appends = new EventEmitter();
+  private starting: Promise<void> | undefined;
   private seeks = 0;
   private spans: SpansByPartition = {};
   /** How many slices were read from the log. */
@@ -105,8 +106,9 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   /** Starts a process that acquires the partition. The former owner does not learn of it. */
   async takeOver(): Promise<void> {
     this.owner = this.startProcess();
+    await this.starting;
     this.owner.engine.onAssigned([PARTITION]);
-    while (this.owner.engine.owned.partitions === 0) await turn();
+    while (this.owner.engine.unserved.length > 0) await turn();
   }
 
   /** Ends a process without saving anything. */
@@ -166,7 +168,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       limits: { ...this.limits, lane: { ...this.limits.lane, askRegistryAgainMs: 1 } },
       lookAhead: this.lookAhead,
     });
-    engine.start();
+    this.starting = engine.start();
     return { engine, subscriber: engine.subscriber(UID) as Kind, save: services.save };
   }
 

@@ -69,6 +69,7 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   seek: CheckpointStore['seek'] = async ({ ownerEpoch, row }) =>
     ownerEpoch === this.ownerEpoch ? this.model.seek(row) : undefined;
 
+  nextPage = () => Promise.reject(new Error('One lane fits into the first page.'));
   hasRequests = async () => this.model.wanted !== undefined;
   takeRedriven = async () => [];
   retryOperations = async () => [];

@@ -104,6 +104,7 @@ export class WriterSimulation {
       decoder: this.registry,
       decodingReports: this.registry,
       destination: this.destination,
+      acquiring: new Semaphore(Infinity),
       semaphore: new Semaphore(1),
       store: { acquire: () => this.call('acquire', () => this.acquire()) },
       spool: { open: (options: DraftOptions) => this.openDraft(options) },

@@ -1,0 +1,51 @@
+/** A new owner loads a partition in pages. A page has all rows of a range of subscriptions. */
+import type { EntityManager } from 'typeorm';
+
+import { LOWEST_UID } from '#common/database/all-rows.js';
+import { columnsOf } from '#common/database/columns-of.js';
+import type { PartitionName } from '../core/checkpoint.js';
+
+const HIGHEST_UID = 'ffffffff-ffff-ffff-ffff-ffffffffffff';
+
+/** The subscriptions of a partition whose uids are above `after`, up to `until`. Both may be open. */
+export interface PageRange extends PartitionName {
+  readonly after?: string | undefined;
+  readonly until?: string | null;
+}
+
+/** SQL for the ranges `p` in the parameters of `rangeParameters`. */
+export const RANGES = `unnest($1::text[], $2::int[], $3::uuid[], $4::uuid[])
+  AS p (topic, partition, after, until)`;
+
+/** The parameters $1 to $4 of `RANGES`. */
+export const rangeParameters = (ranges: readonly PageRange[]): unknown[][] =>
+  columnsOf(ranges, 'topic', 'partition', 'after', 'until');
+
+/** The ORDER BY keeps Postgres from merging this into a join that reads the whole table. */
+const inRange = (table: string, condition: string): string => `
+  SELECT * FROM ${table} WHERE topic = p.topic AND partition = p.partition AND ${condition}
+    AND subscription_uid > coalesce(p.after, '${LOWEST_UID}')
+    AND subscription_uid <= coalesce(p.until, '${HIGHEST_UID}')
+  ORDER BY subscription_uid`;
+
+/** SQL for the lanes in the range `p`. */
+export const LANES_IN_RANGE = inRange('lanes', 'true');
+
+/** SQL for the pending records in the range `p`, without the `delayed` ones. */
+export const PENDING_IN_RANGE = inRange('pending_records', `state <> 'delayed'`);
+
+/** Ends each range with the subscription at which it reaches `rows` lanes or pending records. */
+export function limitRanges(
+  manager: EntityManager,
+  ranges: readonly PageRange[],
+  rows: number,
+): Promise<readonly PageRange[]> {
+  const lastOf = (sql: string): string =>
+    `(SELECT subscription_uid FROM (${sql} OFFSET $5 LIMIT 1) AS last)`;
+  return manager.query(
+    `SELECT topic, partition, after,
+       least(${lastOf(LANES_IN_RANGE)}, ${lastOf(PENDING_IN_RANGE)}) AS until
+     FROM ${RANGES}`,
+    [...rangeParameters(ranges), rows - 1],
+  );
+}
