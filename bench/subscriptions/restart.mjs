@@ -28,18 +28,25 @@ const { values, positionals } = parseArgs({
 const tenants = Number(values.tenants);
 const endings = positionals.length > 0 ? positionals : ['stop', 'kill', 'stop'];
 const say = (text) => process.stdout.write(`${text}\n`);
-const isDown = (tenant) => tenant % 10 === 0;
+let hasRecovered = false;
+const isDown = (number) => !hasRecovered && (number % tenants) % 10 === 0;
+
+function forEachTenant(work) {
+  const limit = pLimit(16);
+  return Promise.all(Array.from({ length: tenants }, (_, tenant) => limit(work, tenant)));
+}
 
 /** When each event arrived first, by its number. */
 const arrivals = new Map();
-/** The acknowledged events of healthy endpoints. */
-const expected = [];
+const acknowledged = [];
+const expected = () => acknowledged.filter(({ number }) => !isDown(number));
+const missing = () => expected().filter(({ number }) => !arrivals.has(number)).length;
 let published = 0;
 
 const receiver = createServer(async (request, response) => {
   // A kill may cut a request off.
   const event = await json(request).catch(() => undefined);
-  if (event === undefined || request.url === '/down') return response.writeHead(503).end();
+  if (event === undefined || isDown(event.data.number)) return response.writeHead(503).end();
   if (!arrivals.has(event.data.number)) arrivals.set(event.data.number, performance.now());
   return response.end();
 });
@@ -53,10 +60,9 @@ async function fill(platform) {
       kind: 'webhook',
       topics: TOPICS,
       tenant: `tenant-${tenant}`,
-      webhook: { url: `${origin}/${isDown(tenant) ? 'down' : 'up'}` },
+      webhook: { url: `${origin}/${tenant}` },
     });
-  const limit = pLimit(16);
-  await Promise.all(Array.from({ length: tenants }, (_, tenant) => limit(subscribe, tenant)));
+  await forEachTenant(subscribe);
 }
 
 /** @returns the call's milliseconds, and whether it succeeded */
@@ -74,8 +80,7 @@ async function publish(platform, topic) {
   const path = `/v1/topics/${topic}/events`;
   const call = platform.call('POST', path, events, 'application/cloudevents-batch+json');
   const ok = (await Promise.allSettled([call]))[0].status === 'fulfilled';
-  for (const number of ok ? numbers : [])
-    if (!isDown(number % tenants)) expected.push({ number, sentAt });
+  for (const number of ok ? numbers : []) acknowledged.push({ number, sentAt });
   return { ok, ms: performance.now() - sentAt };
 }
 
@@ -90,15 +95,27 @@ async function load(platform, ms) {
   return Promise.all(calls);
 }
 
+async function untilAllArrive() {
+  const end = performance.now() + PATIENCE_MS;
+  while (missing() > 0 && performance.now() < end) await pause(200);
+}
+
+/** Ends the outage of the failing endpoints, which must then get all their events. */
+async function recover(platform) {
+  hasRecovered = true;
+  const retry = (tenant) => platform.call('POST', `/v1/subscriptions/hook-${tenant}/retry-now`, {});
+  await forEachTenant((tenant) => tenant % 10 === 0 && retry(tenant));
+  await untilAllArrive();
+}
+
 async function restart(platform, build, ending) {
   await Promise.all([load(platform, 3_000), pause(2_000).then(() => platform[ending]())]);
   const began = performance.now();
   await platform.start();
   const listensAt = performance.now();
   const calls = await load(platform, LOAD_MS);
-  const missing = () => expected.filter(({ number }) => !arrivals.has(number)).length;
-  while (missing() > 0 && performance.now() < listensAt + PATIENCE_MS) await pause(200);
-  const own = expected.filter(({ sentAt }) => sentAt >= listensAt);
+  await untilAllArrive();
+  const own = expected().filter(({ sentAt }) => sentAt >= listensAt);
   const arrivalOf = ({ number }) => arrivals.get(number) ?? Infinity;
   const waits = own.map((each) => arrivalOf(each) - each.sentAt);
   const seconds = (ms) => (Number.isFinite(ms) ? `${(ms / 1000).toFixed(1)} s` : 'never');
@@ -128,8 +145,10 @@ try {
   const rows = former ? [await restart(platform, 'former', 'stop')] : [];
   platform.use();
   for (const ending of endings) rows.push(await restart(platform, 'this', ending));
-  say(`\n${formatTable(rows)}\n${expected.length} events were acknowledged for healthy endpoints.`);
-  if (rows.some(({ build, missing }) => build === 'this' && missing !== '0')) process.exitCode = 1;
+  say(`\n${formatTable(rows)}`);
+  await recover(platform);
+  say(`With all endpoints up, ${missing()} of ${acknowledged.length} events are missing.`);
+  if (missing() > 0) process.exitCode = 1;
 } finally {
   await platform.remove();
   await former?.remove();

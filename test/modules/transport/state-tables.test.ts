@@ -84,7 +84,7 @@ describe('state tables', () => {
       );
     const count = async () => [...ofReader().uids()].length;
     await compareNow();
-    await eventually(count, (found) => found === 250);
+    expect(await eventually(count, (found) => found >= 250)).toBe(250);
     stepsLeft = Infinity;
     await compareNow();
     await eventually(count, (found) => found === 300);
