@@ -90,6 +90,7 @@ const SLOW = [
   'e2e/browser',
   // Other projects' programs.
   'e2e/openapi-tools',
+  'e2e/runtimes',
   'crash/alerts',
   'sources/provider-sdks',
   // Long runs: installs, builds, floods, demos and backups.

@@ -55,8 +55,11 @@ export function connectionFailed(url: string, cause: unknown): MillraceError {
   // `fetch` wraps the error of the socket.
   const inner = ((cause as Error | undefined)?.cause ?? cause) as { code?: unknown } | undefined;
   const code = typeof inner?.code === 'string' ? inner.code : undefined;
-  const mayBeStored = !['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'].includes(code ?? '');
-  const message = `The connection to ${url} failed: ${code ?? messageOf(cause)}.`;
+  // Deno's errors have no code. This text says that no connection was made.
+  const unconnected = /client error \(Connect\): (.+)/.exec(messageOf(inner))?.[1];
+  const mayBeStored =
+    !unconnected && !['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'].includes(code ?? '');
+  const message = `The connection to ${url} failed: ${code ?? unconnected ?? messageOf(cause)}.`;
   return new MillraceError('CLIENT.CONNECTION_FAILED', message, {
     transient: true,
     mayBeStored,

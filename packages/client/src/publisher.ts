@@ -8,6 +8,7 @@ import {
   type Published,
 } from './events.js';
 import type { components } from './openapi.generated.js';
+import { isEdge } from './runtime.js';
 import { onAbort } from './signals.js';
 import { TopicSender, type Pending, type Route } from './topic-sender.js';
 import { withCallersTrace } from './trace.js';
@@ -75,12 +76,17 @@ const bufferFull = () =>
     { transient: true },
   );
 
+/** The calls that share requests, their order, and the memory limit. */
+interface Backlog {
+  readonly senders: Map<string, TopicSender>;
+  bytes: number;
+}
+
 /** Accepts events within a memory limit, and passes them to the sender of their topic. */
 export class Publisher {
   readonly #connection: Connection;
   readonly #maxPendingBytes: number;
-  readonly #senders = new Map<string, TopicSender>();
-  #pendingBytes = 0;
+  #backlog: Backlog | undefined;
   #hasWarned = false;
 
   constructor(connection: Connection, maxPendingBytes = 64 * 1024 * 1024) {
@@ -130,6 +136,7 @@ export class Publisher {
     // With a key, Millrace makes the id. A random one would give a repeated call another body, which
     // Millrace refuses. The key itself would give a later event the old message id.
     const id = event.id ?? (idempotencyKey === undefined ? crypto.randomUUID() : undefined);
+    const backlog = (this.#backlog ??= this.#newBacklog());
     let pending: Pending | undefined;
     let cancel: (() => void) | undefined;
     try {
@@ -137,10 +144,10 @@ export class Publisher {
       refuseList(event);
       const json = encodeEvent(topic, withCallersTrace(event), id, options);
       const bytes = byteLength(json);
-      if (this.#pendingBytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
-      this.#pendingBytes += bytes + CALL_BYTES;
+      if (backlog.bytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
+      backlog.bytes += bytes + CALL_BYTES;
       const result = await new Promise<Result>((resolve, reject) => {
-        const sender = this.#senderOf(route, topic);
+        const sender = this.#senderOf(backlog, route, topic);
         const { tenant } = event;
         pending = {
           json,
@@ -162,7 +169,7 @@ export class Publisher {
       throw new PublishError(error, id, Boolean(pending?.doubts));
     } finally {
       cancel?.();
-      if (pending) this.#pendingBytes -= pending.bytes + CALL_BYTES;
+      if (pending) backlog.bytes -= pending.bytes + CALL_BYTES;
     }
   }
 
@@ -172,13 +179,22 @@ export class Publisher {
     warn(warning);
   }
 
+  /**
+   * An edge runtime drops a request's work without notice, so no other request may wait for it.
+   * Only the calls of one synchronous run are known to belong to one request.
+   */
+  #newBacklog(): Backlog {
+    if (isEdge) queueMicrotask(() => (this.#backlog = undefined));
+    return { senders: new Map(), bytes: 0 };
+  }
+
   /** Each route has its own senders, because one module may be down while the other works. */
-  #senderOf(route: Route, topic: string): TopicSender {
+  #senderOf({ senders }: Backlog, route: Route, topic: string): TopicSender {
     const name = `${route} ${topic}`;
-    let sender = this.#senders.get(name);
+    let sender = senders.get(name);
     if (sender === undefined) {
-      sender = new TopicSender(this.#connection, route, topic, () => this.#senders.delete(name));
-      this.#senders.set(name, sender);
+      sender = new TopicSender(this.#connection, route, topic, () => senders.delete(name));
+      senders.set(name, sender);
     }
     return sender;
   }

@@ -1,3 +1,5 @@
+import { isEdge } from './runtime.js';
+
 const callbacks = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
@@ -37,6 +39,8 @@ const realImmediate = globalThis.setImmediate as typeof setImmediate | undefined
 /** Resolves after the promise callbacks and the input that are due. A timer takes a millisecond. */
 export const nextTurn = (): Promise<void> =>
   new Promise((resolve) => {
+    // The edge runtime of Next.js has a `setImmediate` that throws.
+    if (isEdge) return void setTimeout(resolve);
     (globalThis.setImmediate ?? setTimeout)(resolve);
     if (realImmediate !== globalThis.setImmediate) realImmediate?.(resolve);
   });

@@ -3,6 +3,7 @@
  * (docs/design/node-client.md).
  */
 import type { Message, NewEvent } from './events.js';
+import { hostProcess } from './runtime.js';
 
 type Carrier = Record<string, string>;
 
@@ -51,8 +52,8 @@ export function inTraceOf<Result>({ event }: Message, handle: () => Result): Res
 
 /**
  * Runs work outside the caller's asynchronous context, so that no tracer takes it for the caller's.
- * Browsers have no such context.
+ * Browsers have no such context, and in an edge runtime a batch has only one request's events.
  */
 export const outsideTrace: <Result>(work: () => Result) => Result =
-  globalThis.process?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage.snapshot() ??
+  hostProcess()?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage.snapshot() ??
   ((work) => work());

@@ -4,6 +4,8 @@
  */
 import type { Agent, IncomingMessage } from 'node:http';
 
+import { hostProcess } from './runtime.js';
+
 /** The part of `fetch` that the client uses. */
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -54,7 +56,7 @@ const pools: Record<string, { readonly agent: Agent; usedAt: number }> = {};
 
 function targetOf(url: string) {
   const { protocol, hostname, port, pathname } = new URL(url);
-  const http = process.getBuiltinModule(protocol === 'https:' ? 'https' : 'http');
+  const http = hostProcess()!.getBuiltinModule(protocol === 'https:' ? 'https' : 'http');
   const pool = (pools[protocol] ??= {
     agent: new http.Agent({ keepAlive: true, timeout: IDLE_MS }),
     usedAt: 0,
@@ -108,7 +110,8 @@ const overNodeHttp: Transport = ({ url, path, method, headers, body }, onReply, 
 };
 
 /** Node's own `fetch`. A mock, or the `fetch` of another runtime, does not load Node's undici. */
-const nodeFetch = /internal\/deps\/undici/.test(`${globalThis.fetch}`) ? fetch : null;
+const nodeFetch =
+  hostProcess() && /internal\/deps\/undici/.test(`${globalThis.fetch}`) ? fetch : null;
 const DISPATCHERS = [2, 1].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
 let plainAgent: object | undefined;
 

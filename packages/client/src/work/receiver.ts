@@ -1,5 +1,6 @@
 import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
+import { hostAndPid } from '../runtime.js';
 import { Alarm } from './alarm.js';
 import type { QueueMessage, QueueStall, WorkOptions } from './handler.js';
 import type { WorkQueue } from './queue-list.js';
@@ -16,12 +17,6 @@ const NO_DELAY_MS = 1_000;
 
 const WAIT = { waitSeconds: WAIT_SECONDS };
 const WAIT_WITH_ACKS = { waitSeconds: WAIT_WITH_ACKS_SECONDS, waitAfterAck: true };
-
-/** Browsers and edge runtimes have no host name. */
-function hostAndPid(): string | undefined {
-  const host = globalThis.process?.getBuiltinModule?.('os')?.hostname();
-  return host && `${host.slice(0, 180)}:${process.pid}`;
-}
 
 /** The response to `receive`. */
 export type Received<Data> = {
