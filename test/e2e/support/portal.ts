@@ -379,6 +379,20 @@ export function describePortal(millrace: () => MillraceClient): void {
       expect((await call('GET', 'endpoints')).body['data']).toEqual([]);
     });
 
+    it("keeps the operator's condition on the data, whichever types the customer chooses", async () => {
+      const tenant = uniqueName('cus');
+      const { call } = await openPortal(millrace(), tenant);
+      const own = { data: { exact: { public: true } } };
+      const hook = await subscribe(group, {}, { tenant, filter: own });
+      for (const eventTypes of [null, ['told'], null]) {
+        const { body } = await call('PATCH', `endpoints/${hook.id}`, { eventTypes });
+        expect((await millrace().must('GET', hook.path))['filter']).toEqual(
+          eventTypes ? { all: [{ exact: { type: eventTypes } }, own] } : own,
+        );
+        expect(body).toMatchObject({ eventTypes, customFilter: true });
+      }
+    });
+
     it("refuses other settings, private addresses, more endpoints, and moving the operator's headers", async () => {
       const tenant = uniqueName('cus');
       await millrace().must('PUT', `/v1/tenants/${tenant}`, { json: { limits: { endpoints: 1 } } });

@@ -14,7 +14,8 @@ import { currentFilter, requestedTopics, type Subscription } from '../domain/sub
 import {
   filterOfTypes,
   isUnsupportedPattern,
-  typesOfFilter,
+  splitFilter,
+  withTypes,
 } from '../domain/webhook/event-types.js';
 import type { WebhookDefinitions } from '../kinds/webhook-definitions.js';
 import type { Edit } from '../use-cases/change-subscription.js';
@@ -100,8 +101,7 @@ export function editOfEndpoint(
   return (present) => ({
     ...applyPatch(present, url === undefined ? {} : { webhook: { url } }),
     ...(name !== undefined && { name }),
-    // The event types replace the filter. A patch would merge them into it.
-    ...(filter !== undefined && { filter }),
+    ...(filter !== undefined && { filter: withTypes(present.filter, filter) }),
     // The customer has chosen from the types of all topics.
     ...(filter !== undefined &&
       isLimited(principal, present.topics ?? [present.topic]) && {
@@ -117,7 +117,9 @@ export const endpointSchema = s.named('PortalEndpointView', {
   name: s.nullable(s.string()),
   url: s.string(),
   eventTypes: s.nullable(s.array(s.string()), ALL_TYPES),
-  customFilter: s.boolean('The operator has set a filter that is no list of types.'),
+  customFilter: s.boolean(
+    'The operator has set further conditions. They stay when `eventTypes` changes.',
+  ),
   limited: s.boolean('It was set up for a part of the events. Setting `eventTypes` ends this.'),
   status: s.choice(['active', 'failing', 'paused', 'disabled']),
   statusSince: s.time(),
@@ -169,14 +171,13 @@ export function endpointView(
 ): EndpointView {
   if (subscription.kind !== 'webhook') throw new Error('The portal reaches only webhooks.');
   const { uid, id, name, topic, settings, createdAt } = subscription;
-  const filter = currentFilter(subscription);
-  const types = filter && typesOfFilter(filter);
+  const { types, fixed } = splitFilter(currentFilter(subscription));
   return {
     id,
     name,
     url: webhooks.show(uid, settings).url,
-    eventTypes: types ?? null,
-    customFilter: types === undefined,
+    eventTypes: types,
+    customFilter: fixed.length > 0,
     limited: isLimited(principal, requestedTopics(subscription) ?? [topic]),
     ...statusOf(subscription),
     createdAt: createdAt.toISOString(),

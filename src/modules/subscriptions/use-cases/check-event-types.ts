@@ -5,7 +5,7 @@ import { checkEventTypes } from '#kafka/contracts/catalog.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
-import { typesOfFilter } from '../domain/webhook/event-types.js';
+import { splitFilter } from '../domain/webhook/event-types.js';
 
 /** Refuses a customer's event type or pattern that matches nothing in the portal's catalogue. */
 @Injectable()
@@ -17,8 +17,7 @@ export class CheckEventTypes {
    * @throws RequestInvalid, RequestTimedOut, TransportUnavailable
    */
   async execute(chosen: readonly string[], present?: Subscription): Promise<void> {
-    const filter = present && currentFilter(present);
-    const saved = filter && typesOfFilter(filter);
+    const saved = present && splitFilter(currentFilter(present)).types;
     const types = chosen.filter((type) => !saved?.includes(type));
     if (types.length === 0) return;
     const [unknown] = (await this.client.request(checkEventTypes, { types })).unknown;

@@ -21,12 +21,7 @@ interface Draft {
 const draftOf = (endpoint?: Endpoint): Draft => ({
   url: endpoint?.url ?? '',
   name: endpoint?.name ?? '',
-  events:
-    endpoint?.customFilter || endpoint?.limited
-      ? 'custom'
-      : endpoint?.eventTypes
-        ? 'chosen'
-        : 'all',
+  events: endpoint?.limited ? 'custom' : endpoint?.eventTypes ? 'chosen' : 'all',
   chosen: endpoint?.eventTypes ?? [],
 });
 
@@ -122,6 +117,11 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
         {({ data: types }) => (
           <fieldset className="event-choice">
             <legend>Events to receive</legend>
+            {endpoint?.customFilter && (
+              <p className="muted">
+                This endpoint was set up with further conditions. They apply to each choice.
+              </p>
+            )}
             {opened.events === 'custom' &&
               choice('custom', 'Keep the present selection', 'It covers only some events.')}
             {choice('all', 'All events', 'Includes types that are added later.')}

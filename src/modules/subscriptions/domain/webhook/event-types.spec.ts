@@ -1,4 +1,4 @@
-import { filterOfTypes, isUnsupportedPattern, typesOfFilter } from './event-types.js';
+import { filterOfTypes, isUnsupportedPattern, typesOfFilter, withTypes } from './event-types.js';
 
 describe('a list of event types', () => {
   it('is read back from its filter, and from a single condition', () => {
@@ -49,4 +49,12 @@ describe('an unsupported pattern', () => {
     'Order$Paid',
     'Order+Paid',
   ])('is not found in %s', (type) => expect(isUnsupportedPattern(type)).toBe(false));
+});
+
+it.each([
+  { not: { exact: { type: 'internal' } } },
+  { exact: { type: 'a', source: '/shop' } },
+  { any: [{ exact: { type: 'a' } }, { data: { exists: { a: true } } }] },
+])('a choice of all types keeps the condition %j', (fixed) => {
+  expect(withTypes({ all: [{ all: [fixed, { exact: { type: 'b' } }] }] }, null)).toEqual(fixed);
 });

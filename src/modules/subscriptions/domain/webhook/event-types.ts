@@ -39,6 +39,29 @@ export function typesOfFilter(filter: FilterExpression): readonly string[] | und
   return types.every((type) => typeof type === 'string') ? types : undefined;
 }
 
+/** The conditions of a filter that must all hold. */
+function conditionsOf(filter: FilterExpression | null): FilterExpression[] {
+  if (filter === null) return [];
+  const all = onlyMember(filter, 'all') ?? filter;
+  return Array.isArray(all) ? all.flatMap(conditionsOf) : [filter];
+}
+
+/** Divides an endpoint's filter into the customer's types (null: all) and the operator's conditions. */
+export function splitFilter(filter: FilterExpression | null) {
+  const conditions = conditionsOf(filter);
+  const types = conditions.map(typesOfFilter).find((list) => list !== undefined) ?? null;
+  return { types, fixed: conditions.filter((each) => typesOfFilter(each) === undefined) };
+}
+
+/** Replaces the types in a filter with a result of `filterOfTypes`. All other conditions stay. */
+export function withTypes(
+  filter: FilterExpression | null,
+  chosen: FilterExpression | null,
+): FilterExpression | null {
+  const all = [...conditionsOf(chosen), ...splitFilter(filter).fixed];
+  return all.length > 1 ? { all } : (all[0] ?? null);
+}
+
 /** The wildcards of shells, then those of AMQP, MQTT, NATS and SQL, then regular expressions. */
 const PATTERN = /\*|(?:^|[./])[#+>%](?:[./]|$)|^\^|\$$|\|/;
 
