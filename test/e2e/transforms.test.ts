@@ -6,7 +6,7 @@ import { produce } from '../support/produce.js';
 import { verifySignature } from '../support/receiver.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import { untilMatches } from '../support/until-passes.js';
-import { useMillrace } from '../support/use-millrace.js';
+import { layout, useMillrace } from '../support/use-millrace.js';
 import { QueueWorker } from './support/queue-worker.js';
 import { sqsFrontOf } from './support/sqs-front.js';
 import { webhooksOf, type WebhookSubscription } from './support/webhooks.js';
@@ -106,6 +106,31 @@ describe('a transform', () => {
     ]);
   });
 
+  it('fills in the key and the topic, passes null, and reports a path that never matches', async () => {
+    const transform = { omit: ['Pin'], body: { text: '{{topic}} {{key}} {{total}}' } };
+    const chat = await subscribe({}, { transform });
+    const values = ['null', ...Array.from({ length: 20 }, () => WHOLE)];
+    await produce(
+      millrace().installation.kafka.brokers,
+      topic,
+      values.map((value) => ({ key: 'k', value })),
+    );
+    expect(new Set(await bodiesOf(chat, values.length))).toEqual(
+      new Set([`{"text":"${topic} k "}`, `{"text":"${topic} k 1.10"}`]),
+    );
+    expect(
+      await millrace().must('POST', `/v1/topics/${topic}/try-filter`, { json: { transform } }),
+    ).toMatchObject({ unmatched: ['Pin'] });
+
+    // With several processes, only the one that delivers webhooks has the warning.
+    if (layout === 'split') return;
+    const warnings = async () =>
+      Number(/(\d+) of the transforms/.exec(JSON.stringify(await get('/readyz')))?.[1] ?? 0);
+    const before = await eventually(warnings, (count) => count > 0);
+    await millrace().must('PATCH', chat.path, { json: omitting });
+    await eventually(warnings, (count) => count < before);
+  });
+
   it('shapes streams, queues and files, and marks an event whose data it withholds', async () => {
     const s3 = await S3StandIn.start();
     const deadLetterTopic = await millrace().createTopic({ partitions: 1 });
@@ -165,6 +190,10 @@ describe('a transform', () => {
       await patch({ webhook: { batch: {} } }),
       await patch({ webhook: { payload: 'cloudevents-binary' } }),
       await patch({ transform: { omitt: ['pin'] } }),
+      await patch({ transform: { keep: ['data.id'] } }),
+      await millrace().call('PUT', `/v1/topics/${topic}`, {
+        json: { customerTransform: { omit: ['data.margin'] } },
+      }),
       await millrace().call('POST', '/v1/subscriptions', {
         json: { topic, kind: 'queue', transform },
       }),

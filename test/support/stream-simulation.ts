@@ -98,6 +98,7 @@ export class StreamSimulation {
         goesOn: () => undefined,
         undecodable: () => undefined,
         skipped: () => undefined,
+        transformed: () => undefined,
         unshaped: () => undefined,
       },
       gaps: { record: (met: MetGap) => this.recordGap(met) } as unknown as GapStore,

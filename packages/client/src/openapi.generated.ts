@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 383011a6ca5f518321d99fe9ae223b69849d17ac786e3b374d6be2b005ef9225
+ * Source: 630f7d0a24e29a298ec4424dca598b69333963e313930264254f58203bd6e9ac
  */
 export interface paths {
     "/livez": {
@@ -4622,7 +4622,7 @@ export interface components {
             url: string;
             /** @description Types, or patterns such as `order.*`. Null: all types, also future ones. */
             eventTypes: string[] | null;
-            /** @description The operator has set a filter that is no list of types. */
+            /** @description The operator has set further conditions. They stay when `eventTypes` changes. */
             customFilter: boolean;
             /** @description It was set up for a part of the events. Setting `eventTypes` ends this. */
             limited: boolean;
@@ -4870,6 +4870,8 @@ export interface components {
             events: components["schemas"]["TriedEventView"][];
             /** @description The newest three events of each effect, failures first. */
             samples: components["schemas"]["TransformSampleView"][];
+            /** @description Paths and placeholders without a value in any matching event. */
+            unmatched: string[];
         };
         ListedAttemptView: {
             /** @description The subscription's id. */
@@ -12804,6 +12806,7 @@ export interface operations {
                      *         "failed": 0
                      *       },
                      *       "samples": [],
+                     *       "unmatched": [],
                      *       "events": [
                      *         {
                      *           "partition": 0,

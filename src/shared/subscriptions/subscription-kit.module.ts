@@ -23,6 +23,7 @@ import { EventSampler } from './health/event-sampler.js';
 import { HEALTH_LIMITS } from './health/health-limits.js';
 import { HealthSignals } from './health/health-signals.js';
 import { PartitionWatch } from './health/partition-watch.js';
+import { TransformWatchModule } from './health/transform-watch.js';
 import { subscriptionHandlers } from './kafka/subscription.handlers.js';
 import { KIND_ADAPTER, type KindAdapter, type KindTables } from './kind-adapter.js';
 import { DeliveryMetrics } from './metrics/delivery-metrics.js';
@@ -89,6 +90,7 @@ export class SubscriptionKitModule {
       imports: [
         DatabaseModule.forModule({ module, entities: [], migrations }),
         TransportModule.forModule({ module, sendsRequests }),
+        TransformWatchModule,
         ...imports,
       ],
       controllers: [subscriptionHandlers(module, requests), ...options.controllers],

@@ -78,7 +78,7 @@ export function tryFilterTests(app: () => StreamsApp): void {
         ],
       });
       expect(
-        await rehearse({ omit: ['card'], body: { text: '{{data.price}}{{data.card}}' } }),
+        await rehearse({ omit: ['card'], body: { text: '{{data.price}}{{card}}' } }),
       ).toHaveProperty('samples.1.after', '{"text":"1.10"}');
       expect(await rehearse({ omit: ['a'], keep: ['b'] })).toMatchObject({
         code: 'TRANSFORM.INVALID',

@@ -4,6 +4,7 @@ import { ByteRange } from '../byte-range.js';
 import type { EventData } from '../event-data.js';
 import { arrayIndex } from '../filter/data-path.js';
 import type { DataPath } from '../filter/filter-node.js';
+import type { Selector } from './transform-path.js';
 
 const COMMA = 0x2c;
 const OPEN_BRACKET = 0x5b;
@@ -22,6 +23,14 @@ interface Step {
   /** Undefined: in an array, the step applies inside each element. */
   readonly index: number | undefined;
   readonly next: Step | undefined;
+  /** The texts around the stars, if the name is a pattern. */
+  readonly pieces: readonly string[] | undefined;
+  readonly selector: Selector;
+}
+
+/** An entry of `omit` or `keep`. */
+export interface CutSelector extends Selector {
+  readonly paths: readonly DataPath[];
 }
 
 /** The paths that go on inside a value, or `whole` if one of them ends at it. */
@@ -29,12 +38,29 @@ type Selection = readonly Step[] | 'whole';
 
 const NONE: readonly Step[] = [];
 
-const stepOf = ([name = '', ...rest]: DataPath): Step => ({
+const stepOf = (
+  [name = '', ...rest]: DataPath,
+  selector: Selector,
+  hasPatterns: boolean,
+): Step => ({
   name,
   utf8: Buffer.from(name),
   index: arrayIndex.test(name) ? Number(name) : undefined,
-  next: rest.length > 0 ? stepOf(rest) : undefined,
+  next: rest.length > 0 ? stepOf(rest, selector, hasPatterns) : undefined,
+  pieces: hasPatterns && name.includes('*') ? name.split('*') : undefined,
+  selector,
 });
+
+/** Whether a name fits a pattern. A regular expression could take very long. */
+function fits(name: string, pieces: readonly string[]): boolean {
+  let at = 0;
+  for (const piece of pieces.slice(0, -1)) {
+    at = name.indexOf(piece, at);
+    if (at < 0) return false;
+    at += piece.length;
+  }
+  return name.startsWith(pieces[0]!) && name.slice(at).endsWith(pieces.at(-1)!);
+}
 
 const opens = (byte: number | undefined): boolean => byte === OPEN_BRACE || byte === OPEN_BRACKET;
 
@@ -45,24 +71,39 @@ export function isDocument({ kind, range: { buffer, start, length } }: EventData
   return kind === 'json' || checkJson(buffer, start, end) !== 'invalid';
 }
 
+/** Whether data is JSON's `null`, which has no field to hide. */
+export const isNull = (data: EventData): boolean =>
+  data.kind !== 'bytes' && data.length < 16 && data.bytes.toString().trim() === 'null';
+
 function spells(json: Buffer, start: number, end: number, name: Buffer): boolean {
   if (end - start !== name.length) return false;
   for (let at = start; at < end; at += 1) if (json[at] !== name[at - start]) return false;
   return true;
 }
 
+/** The cut does not enter a whole value, so the longer paths into it count as matched. */
+function whole(covered = NONE): Selection {
+  for (const { selector } of covered) selector.hasMatched = true;
+  return 'whole';
+}
+
 /** Selects in the member whose name, with its quotes, goes from `start` to `end`. */
 function inMember(steps: readonly Step[], json: Buffer, start: number, end: number): Selection {
   let at = start;
   while (at < end && json[at] !== BACKSLASH) at += 1;
-  const unescaped: unknown = at < end ? JSON.parse(json.toString('utf8', start, end)) : undefined;
+  const unescaped =
+    at < end ? (JSON.parse(json.toString('utf8', start, end)) as string) : undefined;
   let inside: Step[] | undefined;
-  for (const { name, utf8, next } of steps) {
-    if (at < end ? name !== unescaped : !spells(json, start + 1, end - 1, utf8)) continue;
-    if (next === undefined) return 'whole';
-    (inside ??= []).push(next);
+  let isWhole = false;
+  for (const step of steps) {
+    const { name, utf8, next, pieces } = step;
+    if (pieces !== undefined) {
+      if (!fits(unescaped ?? json.toString('utf8', start + 1, end - 1), pieces)) continue;
+    } else if (at < end ? name !== unescaped : !spells(json, start + 1, end - 1, utf8)) continue;
+    if (next === undefined) isWhole = step.selector.hasMatched = true;
+    else (inside ??= []).push(next);
   }
-  return inside ?? NONE;
+  return isWhole ? whole(inside) : (inside ?? NONE);
 }
 
 function inElement(steps: readonly Step[], index: number): Selection {
@@ -70,7 +111,7 @@ function inElement(steps: readonly Step[], index: number): Selection {
   for (const step of steps) {
     if (step.index === undefined) inside.push(step);
     else if (step.index !== index) continue;
-    else if (step.next === undefined) return 'whole';
+    else if (step.next === undefined) return whole(steps.filter((each) => each.index === index));
     else inside.push(step.next);
   }
   return inside;
@@ -147,13 +188,16 @@ class Cut {
 
 /**
  * Prepares the removal of these paths, or of all others. A name that repeats counts each time.
+ * A cut marks the selectors that match. Only `omit` reads a star as a wildcard (ADR 259).
  * @returns a function for data that `isDocument`. It returns its argument if there is nothing to
  * remove, and undefined if the data is nested too deep.
  */
 export function compileCut(
   mode: 'omit' | 'keep',
-  paths: readonly DataPath[],
+  selectors: readonly CutSelector[],
 ): (json: ByteRange) => ByteRange | undefined {
-  const steps = paths.map(stepOf);
+  const steps = selectors.flatMap((each) =>
+    each.paths.map((path) => stepOf(path, each, mode === 'omit')),
+  );
   return (json) => new Cut(json, mode === 'keep').run(steps);
 }

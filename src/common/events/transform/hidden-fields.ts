@@ -3,9 +3,9 @@ import type { CloudEvent } from '../cloud-event.js';
 import { arrayIndex } from '../filter/data-path.js';
 import type { DataPath, FilterNode } from '../filter/filter-node.js';
 import { parseFilter } from '../filter/parse-filter.js';
-import { parsePath } from './transform-path.js';
+import { parsePath, startsWith } from './transform-path.js';
 import { TransformInvalid } from './transform.errors.js';
-import { compileTransform, shapeEvent, type Transform } from './transform.js';
+import { compileTransform, requireNoNearMiss, shapeEvent, type Transform } from './transform.js';
 
 const FIELD = 'customerTransform';
 
@@ -25,11 +25,12 @@ export const withoutHidden = (
 /**
  * Checks a topic's `customerTransform`. It may not pick elements of arrays: the others would move
  * up, and a second cut would remove another one.
+ * @param stored see `requireNoNearMiss`
  * @throws TransformInvalid
  */
-export function requireCustomerTransform(transform: Transform): void {
+export function requireCustomerTransform(transform: Transform, stored?: Transform | null): void {
   const invalid = (message: string) => new TransformInvalid(message, { path: FIELD });
-  compileTransform(transform);
+  requireNoNearMiss(transform, stored, FIELD);
   const { omit, keep } = transform;
   if ('body' in transform || !(keep ?? omit?.length))
     throw invalid(`${FIELD} needs paths in omit or keep, and has no body. Null turns it off.`);
@@ -38,12 +39,9 @@ export function requireCustomerTransform(transform: Transform): void {
       throw invalid(`"${path}" has a number as a step. Leave it out, to reach all elements.`);
 }
 
-const startsWith = (path: DataPath, start: DataPath): boolean =>
-  start.every((step, index) => path[index] === step);
-
 /** Whether a valid filter has a condition on a field that a checked `customerTransform` hides. */
-export function testsHiddenField(filter: unknown, { omit, keep }: Transform): boolean {
-  const listed = (keep ?? omit ?? []).map((text) => parsePath(text, FIELD));
+export function testsHiddenField(filter: unknown, hidden: Transform): boolean {
+  const listed = compileTransform(hidden).paths;
   const isHidden = (node: FilterNode, parent: DataPath): boolean => {
     if (node.op === 'attribute') return false;
     if (node.op !== 'data') return [node.of].flat().some((each) => isHidden(each, parent));
@@ -51,7 +49,7 @@ export function testsHiddenField(filter: unknown, { omit, keep }: Transform): bo
     const path = [...parent, ...node.path.filter((step) => !arrayIndex.test(step))];
     if (node.test === 'elemMatch') return node.of.some((each) => isHidden(each, path));
     const isListed = listed.some((each) => startsWith(path, each));
-    if (!keep) return isListed;
+    if (!hidden.keep) return isListed;
     // The objects around a kept field still exist.
     return !isListed && !(node.test === 'exists' && listed.some((each) => startsWith(each, path)));
   };

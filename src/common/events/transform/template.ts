@@ -2,10 +2,10 @@
 import { spaceEnd, valueEnd } from '#common/json/json-check.js';
 import { membersOf } from '#common/json/json-members.js';
 import { JsonWriter } from '#common/json/json-writer.js';
-import { attributeOf, type CloudEvent } from '../cloud-event.js';
+import { attributeOf, isKnownAttribute, type CloudEvent } from '../cloud-event.js';
 import type { DataPath } from '../filter/filter-node.js';
-import { isDocument } from './cut-json.js';
-import { parsePath } from './transform-path.js';
+import { isDocument, isNull } from './cut-json.js';
+import { notationFaultOf, parsePath, type Selector } from './transform-path.js';
 import { TransformInvalid, type TransformFailure } from './transform.errors.js';
 
 const QUOTE = 0x22;
@@ -17,12 +17,14 @@ const MAX_BODY_BYTES = 1024 * 1024;
 const WHERE = 'transform.body';
 
 const PLACEHOLDER = /\{\{([^{}]*)\}\}/;
+/** Half a placeholder, or the notation of another template language. */
+const STRAY_BRACES = /\{\{|\{\s*data[./][^{}]*\}/;
 const JSON_STRING = /("(?:[^"\\]|\\.)*":?)/;
 
-interface Placeholder {
+interface Placeholder extends Selector {
   /** The text between the braces. */
   readonly name: string;
-  /** The name of an attribute, or a path into the data. */
+  /** A bare name, such as an attribute's, or a path into the data. */
   readonly source: string | DataPath;
   /** Whether it shares its string with something else. */
   readonly isInText: boolean;
@@ -49,7 +51,13 @@ function partsOfString(json: string): Part[] {
   const parts = pieces.map((piece, index) =>
     index % 2 === 0
       ? JSON.stringify(piece).slice(1, -1)
-      : { name: piece.trim(), source: sourceOf(piece.trim()), isInText },
+      : {
+          text: `{{${piece}}}`,
+          hasMatched: false,
+          name: piece.trim(),
+          source: sourceOf(piece.trim()),
+          isInText,
+        },
   );
   return isInText ? ['"', ...parts, '"'] : parts;
 }
@@ -76,7 +84,7 @@ const quoted = (text: unknown): Buffer | undefined =>
   text === undefined ? undefined : Buffer.from(JSON.stringify(text));
 
 /** Finds an event's values as JSON text. It reads each object and array at most once. */
-function valuesOf(event: CloudEvent, steps: ReadonlySet<string>) {
+function valuesOf(event: CloudEvent, steps: ReadonlySet<string>, topic: string | undefined) {
   const { data } = event;
   const root = data?.bytes;
   const read = new Map<Buffer, ReadonlyMap<string, Buffer>>();
@@ -85,8 +93,15 @@ function valuesOf(event: CloudEvent, steps: ReadonlySet<string>) {
     if (!read.has(json)) read.set(json, childrenOf(json, steps));
     return read.get(json)!.get(step);
   };
+  const named = (name: string): Buffer | undefined => {
+    const attribute = attributeOf(event, name);
+    if (attribute !== undefined || isKnownAttribute(name)) return quoted(attribute);
+    if (name === 'key') return quoted(event.partitionkey);
+    if (name === 'topic') return quoted(topic);
+    return data && isDocument(data) ? childOf(root, name) : undefined;
+  };
   return ({ source }: Placeholder): Buffer | undefined => {
-    if (typeof source === 'string') return quoted(attributeOf(event, source));
+    if (typeof source === 'string') return named(source);
     if (source.length === 0 && data?.kind === 'text') return quoted(data.value);
     return source.reduce(childOf, root);
   };
@@ -100,29 +115,56 @@ function writeInText(out: JsonWriter, json: Buffer): void {
 }
 
 /** Fills a template. @param namesMissing for a test: a missing value becomes text like `[data.id]` */
-export type Render = (event: CloudEvent, namesMissing?: boolean) => Buffer | TransformFailure;
+export type Render = (
+  event: CloudEvent,
+  topic: string | undefined,
+  namesMissing?: boolean,
+) => Buffer | TransformFailure;
+
+/** A prepared template. `fill` marks the placeholders that find a value. */
+export interface Template {
+  readonly fill: Render;
+  readonly placeholders: readonly Placeholder[];
+  /** The parts that probably do not give what their author meant. */
+  readonly faults: readonly string[];
+}
+
+function faultOf(part: Part): string | undefined {
+  if (typeof part !== 'string') return notationFaultOf(part.name.replace(/^data\.?/, ''));
+  const stray = STRAY_BRACES.exec(part)?.[0];
+  return stray && `"${stray}" is no placeholder. Write one like {{data.id}}.`;
+}
 
 /**
  * Prepares a template. A string that is one placeholder becomes the value, with its type and digits.
  * A missing value counts as null.
  * @throws TransformInvalid
  */
-export function compileTemplate(body: object): Render {
+export function compileTemplate(body: object): Template {
   const parts = JSON.stringify(body)
     .split(JSON_STRING)
     .flatMap((json, index) => (index % 2 === 0 ? [json] : partsOfString(json)));
-  const sources = parts.flatMap((part) => (typeof part === 'string' ? [] : [part.source]));
+  const placeholders = parts.filter((part) => typeof part !== 'string');
+  const sources = placeholders.map(({ source }) => source);
   if (sources.length > MAX_PLACEHOLDERS)
     throw invalid(`A template can have at most ${MAX_PLACEHOLDERS} placeholders.`);
   const paths = sources.filter((source) => typeof source !== 'string');
-  const steps = new Set(paths.flat());
-  return (event, namesMissing) => {
+  const steps = new Set(sources.flat());
+  const hasFields = paths.some(({ length }) => length > 0);
+  const fill: Render = (event, topic, namesMissing) => {
     const { data } = event;
-    if (data && paths.length > 0 && (steps.size > 0 ? !isDocument(data) : data.kind === 'bytes'))
+    if (
+      data &&
+      paths.length > 0 &&
+      (hasFields ? !isDocument(data) && !isNull(data) : data.kind === 'bytes')
+    )
       return 'not-json';
-    const find = valuesOf(event, steps);
-    const valueOf = (part: Placeholder): Buffer =>
-      find(part) ?? (namesMissing ? quoted(`[${part.name}]`)! : NULL);
+    const find = valuesOf(event, steps, topic);
+    const valueOf = (part: Placeholder): Buffer => {
+      const value = find(part);
+      part.hasMatched ||= value !== undefined;
+      return value ?? (namesMissing ? quoted(`[${part.name}]`)! : NULL);
+    };
     const out = new JsonWriter();
     for (const part of parts) {
       if (typeof part === 'string') out.text(part);
@@ -132,4 +174,8 @@ export function compileTemplate(body: object): Render {
     }
     return out.take();
   };
+  const faults = parts.flatMap((part) => faultOf(part) ?? []);
+  if (JSON.stringify(body).includes('{{{'))
+    faults.push('Write a placeholder with two braces on each side, not three.');
+  return { fill, placeholders, faults };
 }

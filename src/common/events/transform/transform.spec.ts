@@ -5,7 +5,13 @@ import type { CloudEvent } from '../cloud-event.js';
 import { EventData } from '../event-data.js';
 import { valueAt } from '../filter/data-path.js';
 import { TransformInvalid } from './transform.errors.js';
-import { compileTransform, shapeEvent, transformFailureOf, type Transform } from './transform.js';
+import {
+  compileTransform,
+  requireNoNearMiss,
+  shapeEvent,
+  transformFailureOf,
+  type Transform,
+} from './transform.js';
 
 /** The data lies between other bytes, as in a record. */
 function eventOf(payload: string | Buffer | undefined, type = 'application/json'): CloudEvent {
@@ -20,7 +26,7 @@ const cut = (transform: Transform, json: string, type?: string) =>
 
 function rendered(transform: Transform, json: string | undefined, type?: string): string {
   const { shape, render } = compileTransform(transform);
-  return render!(shape(eventOf(json, type))).toString();
+  return render!(shape(eventOf(json, type)), 'orders').toString();
 }
 
 const names = fc.constantFrom('a', 'b', 'é"', '0', '1', '__proto__');
@@ -90,6 +96,10 @@ describe('omit and keep', () => {
     expect(event.data?.value).toBe('{"a":1,"b":2}');
   });
 
+  it.each([{ omit: ['a'] }, { keep: ['a'] }])('%j passes null', (transform) => {
+    expect(cut(transform, 'null\n')).toBe('null\n');
+  });
+
   it('withholds all data that is no JSON object or array', () => {
     const payloads = fc.oneof(
       documents(1).map((json) => json.trim().slice(0, -1)),
@@ -144,6 +154,10 @@ describe('a template', () => {
     ['{{data.a}}', 'a', 'text/plain', 'not-json'],
     ['{{data}}', 'a', 'image/png', 'not-json'],
     ['{{type}}', 'a', 'image/png', '{"a":"paid"}'],
+    ['{{data.a}}', 'null', 'application/json', '{"a":null}'],
+    ['{{topic}} {{n}} {{total}}', '{"topic":1,"n":2,"total":1.10}', '', '{"a":"orders 7 1.10"}'],
+    ['{{tenant}}{{key}}', '{"tenant":"forged","key":"secret"}', '', '{"a":""}'],
+    ['{{total}}', '{"total":', 'text/plain', '{"a":null}'],
     ['{{data.a}}', undefined, '', '{"a":null}'],
   ])('fills %s with %s of type %s', (a, data, type, expected) => {
     expect(rendered({ body: { a } }, data, type)).toBe(expected);
@@ -169,4 +183,65 @@ it.each<object>([
   { body: { a: 2 ** 60 } },
 ])('refuses the transform %j', (transform) => {
   expect(() => compileTransform(transform)).toThrow(TransformInvalid);
+});
+
+describe('a near miss', () => {
+  const order = '{"id":1,"margin":"secret"}';
+  const items = '{"id":1,"items":[{"cost":"secret"}]}';
+
+  it.each([
+    ...[
+      'data.margin',
+      'marg*',
+      '/*gin',
+      '*ar*i*',
+      ' margin',
+      '-margin',
+      '{{data.margin}}',
+      "$['margin']",
+      '/a, /margin',
+    ].map((path) => [path, order]),
+    ...['margin,items.cost', 'items/cost', 'items["cost"]', 'items?.cost', 'data.it*.cost'].map(
+      (path) => [path, items],
+    ),
+    ['data.margin', '{"id":1,"data":{"margin":"secret"}}'],
+    ['a\\.b', '{"id":1,"a.b":"secret"}'],
+  ])('%s is refused; a stored one hides its field in %s, and shows no more', (path, json) => {
+    for (const mode of ['omit', 'keep']) {
+      expect(() => requireNoNearMiss({ [mode]: [path] }, { omit: ['b*'] })).toThrow(
+        TransformInvalid,
+      );
+      requireNoNearMiss({ [mode]: [path, 'more'] }, { [mode]: [path] });
+    }
+    expect(cut({ omit: [path!] }, json!)).toMatch(/^\{"id":1(?!.*secret)/);
+    for (const other of [order, items]) expect(cut({ keep: [path!] }, other)).toBe('{}');
+  });
+
+  it.each<Transform>([
+    ...['{{data.a | upcase}}', '{{data.a*}}', '{{type}', '${data.a}', '{{{type}}}'].map((a) => ({
+      body: { a },
+    })),
+    { omit: ['a.b'], body: { a: '{{data.a.0.b.c}}' } },
+    { keep: ['a.b'], body: { a: '{{data.a.c}}' } },
+  ])('in the template of %j is refused, but a stored one runs', (transform) => {
+    expect(() => requireNoNearMiss(transform)).toThrow(TransformInvalid);
+    expect(rendered(transform, '{}')).toContain('"a"');
+  });
+
+  it.each<Transform>([
+    { omit: ['/data/a', '/a,b', 'database', 'a.data', 'first name', '$id', 'user-agent'] },
+    { omit: ['a.0'], body: { a: { b: '${{data.a.0}} {{data.data.b}} {"n":{{data/a,b}}}' } } },
+    { keep: ['a.1.b'], body: { a: '{{data}} {{data.a}} {{data.a.0.b.c}}' } },
+  ])('is not seen in %j', (transform) => {
+    expect(compileTransform(transform).nearMisses).toEqual([]);
+  });
+});
+
+it('names the paths and placeholders that no event has matched', () => {
+  const transform = { omit: ['a', 'a.b', 'c.0', 'c.Cost', 'rare'], body: { a: '{{id}}{{totl}}' } };
+  const { unmatched } = compileTransform(transform);
+  rendered(transform, '{"a":{"b":1},"c":[0,{"cost":1}]}');
+  expect(unmatched(2)).toEqual([]);
+  rendered(transform, '{"rare":null}');
+  expect(unmatched(2)).toEqual(['c.Cost', '{{totl}}']);
 });

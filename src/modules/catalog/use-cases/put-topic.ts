@@ -62,12 +62,13 @@ export class PutTopic {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
     if (principal.tenant !== null) throw new CatalogReadOnly();
-    if (input.customerTransform) requireCustomerTransform(input.customerTransform);
     if (usesRegistry(input) && this.registry.connection === undefined)
       throw new RegistryNotConfigured();
     if (adopt && (await this.kafkaTopics.facts(name)) === undefined) throw new TopicNotFound(name);
     const found = await this.topics.find(name);
     const active = found && (await this.intents.finish(found));
+    if (input.customerTransform)
+      requireCustomerTransform(input.customerTransform, active?.customerTransform);
     if (active === undefined) requireIfMatch(ifMatch, undefined);
     const rehearsed =
       dryRun &&

@@ -17,10 +17,14 @@ export interface Rehearsal {
 }
 
 /** Shapes an event as a delivery would. Missing and binary data have no text. */
-export function rehearse({ shape, render }: CompiledTransform, event: CloudEvent): Rehearsal {
+export function rehearse(
+  { shape, render }: CompiledTransform,
+  event: CloudEvent,
+  topic: string,
+): Rehearsal {
   const shaped = shape(event);
   const bytesOf = ({ data }: CloudEvent) => (data?.kind === 'bytes' ? undefined : data?.bytes);
-  const result = transformFailureOf(shaped) ?? render?.(shaped) ?? bytesOf(shaped);
+  const result = transformFailureOf(shaped) ?? render?.(shaped, topic) ?? bytesOf(shaped);
   const isFailed = typeof result === 'string';
   const [before, after] = [bytesOf(event), isFailed ? undefined : result];
   const isSame = before && after ? before.equals(after) : before === after;

@@ -157,6 +157,7 @@ export const filterTrialSchema = s.named('FilterTrialView', {
     transformSampleSchema,
     'The newest three events of each effect, failures first.',
   ),
+  unmatched: s.array(s.string(), 'Paths and placeholders without a value in any matching event.'),
 });
 export type FilterTrialView = s.Infer<typeof filterTrialSchema>;
 

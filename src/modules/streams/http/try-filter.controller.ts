@@ -43,6 +43,7 @@ export class TryFilterController {
     response: {
       counts: { tried: 1, matched: 1, changed: 0, failed: 0 },
       samples: [],
+      unmatched: [],
       events: [
         {
           partition: 0,
@@ -79,6 +80,7 @@ export class TryFilterController {
       counts,
       events,
       samples: tried.samples.map((each) => s.pick(transformSampleSchema, each)),
+      unmatched: tried.unmatched,
     };
   }
 }

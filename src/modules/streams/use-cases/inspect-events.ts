@@ -4,7 +4,11 @@ import { setImmediate } from 'node:timers/promises';
 import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
-import { compileTransform, type Transform } from '#common/events/transform/transform.js';
+import {
+  compileTransform,
+  requireNoNearMiss,
+  type Transform,
+} from '#common/events/transform/transform.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import { readRecord } from '#kafka/client/read-record.js';
@@ -49,6 +53,8 @@ export interface TrialResult {
   readonly events: readonly TriedEvent[];
   /** The newest events of each effect, failures first. */
   readonly samples: readonly (TriedEvent & Rehearsal)[];
+  /** The transform's paths and placeholders that found no value in any matching event. */
+  readonly unmatched: readonly string[];
 }
 
 const newestFirst = (a: TriedEvent, b: TriedEvent): number =>
@@ -113,6 +119,7 @@ export class InspectEvents {
   async tryFilter(principal: Principal, name: string, trial: FilterTrial): Promise<TrialResult> {
     const tenant = tenantFor(principal, trial.tenant);
     const passes = compileFilter(trial.filter);
+    if (trial.transform) requireNoNearMiss(trial.transform);
     const transform = trial.transform && compileTransform(trial.transform);
     const limit = trial.limit ?? DEFAULT_PAGE_LIMIT;
     const topic = await this.start.requireTopic(principal, name);
@@ -127,7 +134,7 @@ export class InspectEvents {
         const { partition, offset, timestamp: storedAtMs } = record;
         const { type, subject = null } = event;
         const found = { partition, offset, type, subject, storedAtMs, matches: passes(event) };
-        const rehearsal = transform && found.matches ? rehearse(transform, event) : undefined;
+        const rehearsal = transform && found.matches ? rehearse(transform, event, name) : undefined;
         tried.push({ ...found, effect: rehearsal?.effect });
         if (rehearsal === undefined) continue;
         samples = fewOfEach([...samples, { ...found, ...rehearsal }]);
@@ -136,6 +143,10 @@ export class InspectEvents {
       }
     }
     const events = tried.sort(newestFirst).slice(0, limit);
-    return { events, samples: samples.filter((each) => newestFirst(each, events.at(-1)!) <= 0) };
+    return {
+      events,
+      samples: samples.filter((each) => newestFirst(each, events.at(-1)!) <= 0),
+      unmatched: transform?.unmatched(1) ?? [],
+    };
   }
 }

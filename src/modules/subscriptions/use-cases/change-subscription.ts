@@ -202,7 +202,7 @@ export class ChangeSubscription {
     requireAudience({ tenant: present.tenant, ...options }, topic);
     const recordHeaders = requireRecordHeaders(present.kind, input.recordHeaders ?? []);
     requireNoHeadersInBatches(wanted, recordHeaders);
-    requireTransform(wanted, options.transform);
+    requireTransform(wanted, options.transform, present.options.transform);
     requireNoneAdded(principal.tenant, present.recordHeaders, recordHeaders);
     const { name = null, filter = null } = input;
     const changed = { ...present, ...wanted, name, options, recordHeaders };

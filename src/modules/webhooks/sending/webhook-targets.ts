@@ -205,15 +205,23 @@ class PreparedWebhook implements DeliveryTarget {
   }
 
   /** Shapes an event that has a request to itself, and fills the template. */
-  private alone(whole: DeliverableEvent): OutgoingEvent | TransformFailed {
+  private alone(
+    whole: DeliverableEvent,
+    listener?: ShapeListener,
+  ): OutgoingEvent | TransformFailed {
     const { transform } = this.subscription;
-    const shaped = this.shaped(whole);
+    const shaped = this.shaped(whole, listener);
     if (shaped === whole && !transform) return whole;
     const { event, messageId, timestamp } = shaped;
     const isSample = this.listener === undefined && event.type === TEST_EVENT_TYPE;
     const rendered =
       transformFailureOf(event) ??
-      (transform && compileTransform(transform).render?.(event, isSample));
+      (transform &&
+        compileTransform(transform).render?.(
+          event,
+          whole.topic ?? this.subscription.topic,
+          isSample,
+        ));
     if (typeof rendered === 'string') return new TransformFailed(rendered);
     return rendered ? { event, messageId, timestamp, rendered } : shaped;
   }
@@ -224,7 +232,7 @@ class PreparedWebhook implements DeliveryTarget {
     traceparent?: string,
   ): Promise<AttemptResult> {
     if (this.broken !== undefined) return failureOf(this.broken);
-    const event = this.alone(whole);
+    const event = this.alone(whole, this.listener);
     if (event instanceof TransformFailed) {
       this.listener?.unshaped(this.subscription.uid);
       const { code, message } = event;

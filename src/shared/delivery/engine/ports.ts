@@ -99,7 +99,7 @@ export type Decoder = Pick<
 >;
 
 /** Learns what decoding does to subscriptions. */
-export type DecodingListener = Omit<DecodingReports, 'report' | 'unshaped'>;
+export type DecodingListener = Omit<DecodingReports, 'report' | 'transformed' | 'unshaped'>;
 
 /** The engine's log messages for operators. */
 export interface DeliveryLog {

@@ -3,8 +3,9 @@ import { withoutHidden } from '#common/events/transform/hidden-fields.js';
 import { shapeEvent } from '#common/events/transform/transform.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 
-/** Is told when an event of a subscription could not be shaped. */
+/** Is told when a subscription uses its transform, and when an event could not be shaped. */
 export interface ShapeListener {
+  transformed(uid: string): void;
   unshaped(uid: string): void;
 }
 
@@ -21,6 +22,7 @@ export function shapeFor(
   topic = subscription.topic,
 ): CloudEvent {
   const shaped = shapeEvent(subscription.transform, withoutHidden(subscription, event, topic));
+  if (subscription.transform) listener?.transformed(subscription.uid);
   if (shaped !== event && shaped.data === undefined) listener?.unshaped(subscription.uid);
   return shaped;
 }

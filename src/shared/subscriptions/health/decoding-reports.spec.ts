@@ -18,7 +18,13 @@ function reporting() {
     },
   };
   const clock = { now: () => new Date(now), monotonicMs: () => now };
-  const reports = new DecodingReports(healthLimits, clock, store as never, new TaskRunner());
+  const reports = new DecodingReports(
+    healthLimits,
+    clock,
+    store as never,
+    {} as never,
+    new TaskRunner(),
+  );
   void reports['task'].stop();
   const at = async (second: number, report?: 'waits' | 'goesOn' | 'undecodable') => {
     now = second * 1_000;

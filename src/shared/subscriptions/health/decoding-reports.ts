@@ -6,6 +6,7 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { HealthLimits } from '../domain/assess-health.js';
 import { DecodingStore, type UndecodableCounts } from '../persistence/decoding.store.js';
 import { HEALTH_LIMITS } from './health-limits.js';
+import { TransformWatch } from './transform-watch.js';
 
 /** Without another failure in this time, nothing asks the registry for the subscription any more. */
 const FORGET_AFTER_MS = 20_000;
@@ -27,6 +28,7 @@ export class DecodingReports {
     @Inject(HEALTH_LIMITS) private readonly limits: HealthLimits,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly store: DecodingStore,
+    private readonly transforms: TransformWatch,
     tasks: TaskRunner,
   ) {
     this.task = tasks.add({
@@ -63,6 +65,11 @@ export class DecodingReports {
   /** Counts a record that a subscription's filter has skipped, because it could not be decoded. */
   skipped(uid: string): void {
     this.count(uid, 0, 1);
+  }
+
+  /** Notes that a subscription has used its transform. */
+  transformed(uid: string): void {
+    this.transforms.used(uid);
   }
 
   /** Notes that an event of a subscription could not be shaped. */

@@ -34,7 +34,7 @@ describe('a message that cannot be shaped', () => {
     }
     await simulation.takeOver();
     try {
-      const ignoring = { inc() {}, unshaped() {} } as never;
+      const ignoring = { inc() {}, transformed() {}, unshaped() {} } as never;
       const receipts = new Receipts(Buffer.alloc(32));
       const owner = new LocalOwner(
         simulation.owner.subscriber,

@@ -43,7 +43,7 @@ function Payload({ label, text }: { label: string; text: string | null }) {
   );
 }
 
-function Rehearsal({ counts: { matched, changed, failed }, samples }: Trial) {
+function Rehearsal({ counts: { matched, changed, failed }, samples, unmatched }: Trial) {
   const [chosen, choose] = useState(0);
   const index = Math.min(chosen, samples.length - 1);
   const sample = samples[index];
@@ -53,9 +53,9 @@ function Rehearsal({ counts: { matched, changed, failed }, samples }: Trial) {
   );
   return (
     <>
-      <Notice tone={failed > 0 || changed === 0 ? 'warn' : 'info'}>
+      <Notice tone={failed > 0 || changed === 0 || unmatched.length > 0 ? 'warn' : 'info'}>
         It changes {changed} of {plural(matched, 'matching event')}, and fails on {failed || 'none'}
-        .
+        .{unmatched.length > 0 && ` None of them has ${unmatched.join(' or ')}.`}
       </Notice>
       <SelectField
         label="Sample"

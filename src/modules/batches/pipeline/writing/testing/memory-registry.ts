@@ -46,6 +46,8 @@ export class MemoryRegistry implements Decoder {
 
   skipped(): void {}
 
+  transformed(): void {}
+
   unshaped(): void {}
 
   undecodable(_uid: string, events = 1): void {

@@ -1,0 +1,89 @@
+import { Injectable, Logger, Module } from '@nestjs/common';
+
+import { TaskRunner } from '#common/async/task-runner.js';
+import { compileTransform, type Transform } from '#common/events/transform/transform.js';
+import { HealthRegistry, type HealthState } from '#common/health/health-registry.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+
+/** Events may lack a field, so a few without it prove nothing. */
+const MIN_USES = 20;
+const CHECK_EVERY_MS = 2_000;
+
+/** A sentence for each doubtful part of a transform. */
+function doubtsAbout(transform: Transform): string[] {
+  const { nearMisses, unmatched } = compileTransform(transform);
+  return [
+    ...nearMisses.map(({ message }) => message),
+    ...unmatched(MIN_USES).map(
+      (text) => `"${text}" has matched nothing so far. Check its spelling.`,
+    ),
+  ];
+}
+
+/**
+ * Warns the operator of transforms with a near miss, or with a path that never matches (ADR 259).
+ * It does not look at idle subscriptions.
+ */
+@Injectable()
+export class TransformWatch {
+  private readonly logger = new Logger('Transforms');
+  /** The uids of the subscriptions to check next. */
+  private readonly due = new Set<string>();
+  /** The logged doubts, by the uid of a topic or a subscription. */
+  private readonly doubts = new Map<string, readonly string[]>();
+
+  constructor(
+    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    @InjectStateTable(subscriptionsState)
+    private readonly subscriptions: StateTable<SubscriptionState>,
+    health: HealthRegistry,
+    tasks: TaskRunner,
+  ) {
+    topics.onChange((uid, topic) => topic ?? this.doubts.delete(uid));
+    subscriptions.onChange((uid) => this.doubts.has(uid) && this.used(uid));
+    tasks.add({ name: 'Checking transforms', everyMs: CHECK_EVERY_MS, run: () => this.check() });
+    health.register('transforms', async () => this.health());
+  }
+
+  /** Includes a subscription in the next check. */
+  used(uid: string): void {
+    this.due.add(uid);
+  }
+
+  private check(): void {
+    for (const { uid, name, customerTransform } of this.topics.values())
+      this.assess(uid, `The customerTransform of the topic "${name}"`, customerTransform);
+    for (const uid of this.due) {
+      const { id, transform } = this.subscriptions.get(uid) ?? {};
+      this.assess(uid, `The transform of the subscription "${id}"`, transform);
+    }
+    this.due.clear();
+  }
+
+  private assess(uid: string, subject: string, transform: Transform | null | undefined): void {
+    const doubts = transform ? doubtsAbout(transform) : [];
+    if (doubts.some((each) => !this.doubts.get(uid)?.includes(each)))
+      // A tenant can write a path, and must not forge a line of the log.
+      this.logger.warn(`${subject} may not work: ${doubts.join(' ').replaceAll(/\p{Cc}/gu, ' ')}`);
+    if (doubts.length > 0) this.doubts.set(uid, doubts);
+    else this.doubts.delete(uid);
+  }
+
+  /** `/readyz` needs no key, so it names no hidden field. */
+  private health(): HealthState {
+    this.check();
+    if (this.doubts.size === 0) return { ok: true };
+    const detail = `Warning: A path is miswritten or has never matched in ${this.doubts.size} of the transforms. Search the log for "may not work".`;
+    return { ok: true, detail };
+  }
+}
+
+/** Provides the `TransformWatch`, which all delivery kinds of a process share. */
+@Module({ providers: [TransformWatch], exports: [TransformWatch] })
+export class TransformWatchModule {}
