@@ -55,7 +55,6 @@ export interface BrokerOptions {
 
 const HOST = '127.0.0.1';
 const builtProgram = fileURLToPath(import.meta.resolve('millrace-broker/main'));
-const READY_TIMEOUT_MS = 60_000;
 /** How long a broker may take to end after its channel to the parent has closed. */
 const EXIT_MS = 10_000;
 /**
@@ -139,7 +138,6 @@ const brokerLog = ({ dataDir }: BrokerOptions): string => join(dataDir, 'logs/br
 
 const announcementOf = (options: BrokerOptions): Announcement<number> => ({
   name: 'The broker',
-  timeoutMs: READY_TIMEOUT_MS,
   read: (message) =>
     typeof message === 'object' &&
     message !== null &&
@@ -204,7 +202,7 @@ async function portOf(
   log: PlatformLog,
 ): Promise<number> {
   try {
-    const ready = readyMessage(child, announcementOf(options));
+    const ready = readyMessage(child, announcementOf(options), log);
     const [port] = await Promise.all([ready, writePid(options, child, log)]);
     return port;
   } catch (error) {

@@ -20,7 +20,6 @@ export interface ModuleProcess {
   stop(): Promise<void>;
 }
 
-const START_TIMEOUT_MS = 90_000;
 const program = fileURLToPath(new URL('../main.js', import.meta.url));
 
 const HEAP_FLAG = /^--([a-z-]+-space-size|heap-growing-percent)=/;
@@ -91,12 +90,15 @@ export async function startModuleProcess(
         env: environmentOf(settings, module, port),
       });
       try {
-        url = await readyMessage(child, {
-          name: plan.name,
-          timeoutMs: START_TIMEOUT_MS,
-          read: urlIn,
-          lastOutput: async () => '',
-        });
+        url = await readyMessage(
+          child,
+          {
+            name: plan.name,
+            read: urlIn,
+            lastOutput: async () => '',
+          },
+          log,
+        );
       } catch (error) {
         await stopProcess(child);
         throw error;

@@ -1,13 +1,13 @@
 import type { ChildProcess } from 'node:child_process';
-import { within } from '#common/async/wait.js';
 import { StartRefused } from '#common/config/start-refused.js';
-import { ended } from './supervised-process.js';
+import { ended, type PlatformLog } from './supervised-process.js';
+
+const WARN_EVERY_MS = 30_000;
 
 /** How a forked program reports that it is ready. */
 export interface Announcement<T> {
   /** The subject of error messages: `The broker`. */
   readonly name: string;
-  readonly timeoutMs: number;
   /** Parses an IPC message; undefined for other messages. */
   read(message: unknown): T | undefined;
   /** The last output of a program that ended, for the error message. */
@@ -15,11 +15,16 @@ export interface Announcement<T> {
 }
 
 /**
- * Waits until a forked program reports that it is ready.
- * @throws StartRefused if the program ends, or after the timeout; then it may still be running
+ * Waits until a forked program reports that it is ready. It warns instead of giving up, because the
+ * time grows with the data, and the next start would need as long.
+ * @throws StartRefused if the program ends
  */
-export function readyMessage<T>(child: ChildProcess, announcement: Announcement<T>): Promise<T> {
-  const { name, timeoutMs } = announcement;
+export function readyMessage<T>(
+  child: ChildProcess,
+  announcement: Announcement<T>,
+  log: PlatformLog,
+): Promise<T> {
+  const { name } = announcement;
   const said = new Promise<T>((resolve, reject) => {
     child.on('message', (message) => {
       const content = announcement.read(message);
@@ -31,6 +36,6 @@ export function readyMessage<T>(child: ChildProcess, announcement: Announcement<
       .then(() => announcement.lastOutput())
       .then((words) => reject(new StartRefused(`${name} did not start. ${words}`)));
   });
-  const late = () => new StartRefused(`${name} was not ready within ${timeoutMs / 1_000} s.`);
-  return within(timeoutMs, said, late);
+  const timer = setInterval(() => log.warn(`${name} is still starting.`), WARN_EVERY_MS);
+  return said.finally(() => clearInterval(timer));
 }

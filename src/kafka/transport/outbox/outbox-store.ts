@@ -97,14 +97,15 @@ export async function lockOutboxForReconciliation(manager: EntityManager): Promi
   await manager.query(`LOCK TABLE outbox IN SHARE ROW EXCLUSIVE MODE`);
 }
 
-/** Keys of a topic's unsent messages. */
+/** Those of these keys that have unsent messages for a topic. */
 export async function pendingKeys(
   manager: EntityManager,
   topic: string,
+  keys: readonly string[],
 ): Promise<ReadonlySet<string>> {
   const rows = await manager.query<{ key: string }[]>(
-    `SELECT DISTINCT key FROM outbox WHERE topic = $1`,
-    [topic],
+    `SELECT DISTINCT key FROM outbox WHERE topic = $1 AND key = ANY ($2)`,
+    [topic, keys],
   );
   return new Set(rows.map(({ key }) => key));
 }

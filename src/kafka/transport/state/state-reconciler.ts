@@ -115,7 +115,7 @@ export class StateReconciler<State> {
     return dataSource.transaction(async (manager) => {
       await lockOutboxForReconciliation(manager);
       const done = (offset: number) => messages.refresh(contract, { kind: 'done', offset });
-      const pending = await pendingKeys(manager, names.of(contract));
+      const pending = await pendingKeys(manager, names.of(contract), [done(0).key]);
       await this.readToEnd();
       if (pending.has(done(0).key) || !table.refreshIsDue) return 0;
       const outgoing: OutgoingMessage[] = [];
@@ -140,7 +140,7 @@ export class StateReconciler<State> {
   ): Promise<number> {
     const { table, source, names, messages } = this.parts;
     await lockOutboxForReconciliation(manager);
-    const pending = await pendingKeys(manager, names.of(table.contract));
+    const pending = await pendingKeys(manager, names.of(table.contract), uids);
     await this.readToEnd();
     const found = await differences(source.rows(manager, uids), table.table, pending, uids);
     for (const { uid, version } of found.filter(({ raisesRow }) => raisesRow)) {

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { TaskRunner } from '#common/async/task-runner.js';
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -72,12 +73,16 @@ export class EndpointMonitor {
   /** After a failure, the next run saves the unsaved changes. */
   private async check(): Promise<void> {
     if (!this.hasSent) return;
-    const changes = this.seen.take();
+    const unsaved = new Map(this.seen.take());
     try {
-      await this.endpoints.write(changes);
-      await this.reportOverdue(changes);
+      for (const part of chunksOf([...unsaved])) {
+        const changes = new Map(part);
+        await this.endpoints.write(changes);
+        await this.reportOverdue(changes);
+        for (const uid of changes.keys()) unsaved.delete(uid);
+      }
     } catch (error) {
-      this.seen.giveBack(changes);
+      this.seen.giveBack(unsaved);
       throw error;
     }
     this.seen.watch(await this.endpoints.failing());

@@ -67,7 +67,7 @@ const isSmall = (each: Acquisition): boolean => each.pages.length === 1 && isLoa
  * 3. It checks that state against the log, proves by a commit that this process is still in the
  *    group, and stores what the check has changed.
  *
- * Each partition starts when it is ready, and one that fails holds up no other.
+ * Each partition starts when it is ready. One that fails is tried again after the others.
  */
 export class Acquisitions {
   private readonly wanted = new Map<string, Acquisition>();
@@ -212,7 +212,7 @@ export class Acquisitions {
 function fenced(each: Acquisition): void {
   each.acquired = undefined;
   each.pages = [];
-  each.error = 'Another owner has come between.';
+  each.error = 'Its stored state has changed meanwhile.';
 }
 
 const joinPages = ({ acquired, pages }: Acquisition): AcquiredPartition => ({

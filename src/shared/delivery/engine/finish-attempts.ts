@@ -9,6 +9,7 @@ type HeldLane = Pick<OwnedLane, 'inFlight' | 'isHeld' | 'isIdle' | 'progressed'>
 /** A partition that moves to another process. */
 interface MovingPartition {
   readonly allLanes: readonly HeldLane[];
+  cancelStart(): void;
   stopTaking(): void;
 }
 
@@ -35,6 +36,8 @@ export async function finishAttempts(
       await new Promise((resolve) => void setTimeout(resolve, POLL_MS));
   };
 
+  // A lane that appeared later would not be held, and nobody would wait for its attempts.
+  for (const partition of partitions) partition.cancelStart();
   const held = allLanes();
   for (const lane of held) lane.isHeld = true;
   await untilIdle(held, Math.min(SLOW_AFTER_MS, withinMs));

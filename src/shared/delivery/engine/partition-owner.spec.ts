@@ -9,6 +9,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { OF_LANE, type PartitionCheckpoint } from '../core/checkpoint.js';
 import { defaultLaneLimits } from '../core/lane-options.js';
 import { BulkPace } from './bulk-pace.js';
+import { finishAttempts } from './finish-attempts.js';
 import { PartitionOwner } from './partition-owner.js';
 import { Subscriber, type SubscriberLane, type SubscriberServices } from './subscriber.js';
 import { SimulatedRegistry } from './testing/simulated-registry.js';
@@ -154,6 +155,17 @@ describe('a partition with idle lanes', () => {
         undefined,
         undefined,
       ]);
+    });
+
+    it('creates no more of them while a handover waits for attempts', async () => {
+      const [busy] = ['a', 'b'].map((uid) => know(uid));
+      const starting = owner.start();
+      busy!.owned.attemptStarted();
+      const finishing = finishAttempts([owner], clock, 1);
+      await starting;
+      busy!.owned.attemptEnded();
+      await finishing;
+      expect([owner.allLanes.length, lanesAtRead]).toEqual([1, undefined]);
     });
 
     it('creates no more of them once it is lost', async () => {

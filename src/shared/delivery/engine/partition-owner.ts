@@ -68,7 +68,7 @@ export interface PartitionServices extends LaneServices {
 /** The stored state of a subscription in a partition. */
 interface StoredLane {
   readonly row?: LaneRow | undefined;
-  readonly pending: readonly PendingRecord[];
+  readonly pending: PendingRecord[];
 }
 
 function storedLanesOf({ reconciled }: Ownership): Map<string, StoredLane> {
@@ -106,6 +106,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   private sequence = FIRST_SEQUENCE;
   private storedFloor: number;
   private hasAllLanes = false;
+  private isStartCancelled = false;
   /** Why the live reader's last read has failed. */
   private readError: string | undefined;
   private ending = false;
@@ -202,9 +203,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     await forEachYielding(
       subscribers,
       (each) => this.add(each),
-      () => this.ending,
+      () => this.isStartCancelled,
     );
-    this.hasAllLanes = !this.ending;
+    this.hasAllLanes = !this.isStartCancelled;
     if (this.hasAllLanes) void this.live.run();
   }
 
@@ -218,7 +219,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   remove(uid: string): void {
-    // If the subscription returns, the floor no longer covers the row that was loaded for it.
+    // If the subscription returns, it must read from its start, because the floor moves on meanwhile.
     this.unattached.delete(uid);
     const lane = this.lanes.get(uid);
     if (lane === undefined) return;
@@ -412,8 +413,14 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     for (const [lane, changes] of parts) lane.lane.journal.restore(changes);
   }
 
+  /** Ends a `start` that is under way. */
+  cancelStart(): void {
+    this.isStartCancelled = true;
+  }
+
   /** Stops reading and sending. Running attempts continue. */
   stopTaking(): void {
+    this.cancelStart();
     this.ending = true;
     this.live.close();
   }
@@ -446,8 +453,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   private keepUnattached(one: PendingRecord): void {
-    const { row, pending } = this.unattached.get(one.subscriptionUid) ?? { pending: [] };
-    this.unattached.set(one.subscriptionUid, { row, pending: [...pending, one] });
+    const stored: StoredLane = this.unattached.get(one.subscriptionUid) ?? { pending: [] };
+    stored.pending.push(one);
+    this.unattached.set(one.subscriptionUid, stored);
   }
 
   private addLane(

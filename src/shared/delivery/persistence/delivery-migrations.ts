@@ -1,10 +1,14 @@
 import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { CreateDelivery1798588800002 } from './migrations/1798588800002-create-delivery.js';
-import { IndexLanePages1798588800020 } from './migrations/1798588800020-index-lane-pages.js';
+import {
+  IndexLanePages1798588800020,
+  IndexPendingPages1798588800021,
+} from './migrations/1798588800020-index-lane-pages.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
   CreateDelivery1798588800002,
   CreateTenantFence1798588800004,
   IndexLanePages1798588800020,
+  IndexPendingPages1798588800021,
 ];

@@ -2,6 +2,7 @@ import type { EntityManager } from 'typeorm';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
+import { forEachRow } from '#common/database/for-each-row.js';
 import {
   KEEP_SUBSCRIPTIONS,
   OF_KNOWN_SUBSCRIPTION,
@@ -134,32 +135,55 @@ export async function lanesOf(
       batches: StoredBatch[] | null;
       putEpoch: number | null;
       floods: string | null;
+      hasKeySlots: boolean;
     })[]
   >(
     `SELECT p.topic, p.partition, batches, floods, put_epoch AS "putEpoch",
+       EXISTS (${KEY_SLOTS}) AS "hasKeySlots",
        json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
        'leases', leases::json,
-       'keySlots', (SELECT json_agg(json_build_array(key_slot, count)) FROM (
-         SELECT key_slot, count(*) FROM pending_records e
-         WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
-           AND e.topic = lanes.topic AND key_slot IS NOT NULL GROUP BY 1) AS slots),
        'settled', CASE WHEN settled_until IS NOT NULL
          THEN json_build_object('until', settled_until, 'except', unsettled) END) AS lane
      FROM ${RANGES}, LATERAL (${LANES_IN_RANGE}) AS lanes`,
     rangeParameters(ranges),
   );
-  return rows.map(({ batches, putEpoch, floods, lane, ...name }) => ({
-    ...name,
-    lane: {
-      ...lane,
-      settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
-      floods: floods === null ? undefined : unpackFloods(floods),
-      keySlots: lane.keySlots ?? undefined,
-      leases: lane.leases ?? undefined,
-      batches: batches ?? undefined,
-      putEpoch: putEpoch ?? undefined,
-    },
-  }));
+  const stored: StoredLane[] = [];
+  for (const { batches, putEpoch, floods, hasKeySlots, lane, ...name } of rows) {
+    stored.push({
+      ...name,
+      lane: {
+        ...lane,
+        settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
+        floods: floods === null ? undefined : unpackFloods(floods),
+        keySlots: hasKeySlots ? await countKeySlots(manager, { ...name, lane }) : undefined,
+        leases: lane.leases ?? undefined,
+        batches: batches ?? undefined,
+        putEpoch: putEpoch ?? undefined,
+      },
+    });
+  }
+  return stored;
+}
+
+/** Only queues have key slots, and a queue has one topic. The OFFSET keeps it a lookup for each lane. */
+const KEY_SLOTS = `SELECT key_slot AS slot FROM pending_records e
+  WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
+    AND key_slot IS NOT NULL OFFSET 0`;
+
+/** No limit bounds these rows, so a GROUP BY could time out at each try. */
+async function countKeySlots(
+  manager: EntityManager,
+  { partition, lane }: StoredLane,
+): Promise<LaneRow['keySlots']> {
+  const counts = new Map<number, number>();
+  await forEachRow<{ slot: number }>(
+    manager,
+    `SELECT slot FROM (VALUES ($1::uuid, $2::int)) AS lanes (subscription_uid, partition),
+       LATERAL (${KEY_SLOTS}) AS slots`,
+    [lane.subscriptionUid, partition],
+    ({ slot }) => counts.set(slot, (counts.get(slot) ?? 0) + 1),
+  );
+  return [...counts];
 }

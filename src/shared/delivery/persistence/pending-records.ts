@@ -1,6 +1,8 @@
 import type { EntityManager } from 'typeorm';
 
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
+import { forEachRow } from '#common/database/for-each-row.js';
 import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
   recordedAt,
@@ -43,20 +45,18 @@ export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topi
 /**
  * Returns the pending records that a new owner needs: all except `dead` and `delayed` ones that are
  * not read again. These lie below the floor and their lane's offset, or in a former incarnation of the
- * topic. Rows that wait to be taken count as taken.
+ * topic. Rows that wait to be taken count as taken. The caller's lock on the floors keeps
+ * redrives out meanwhile.
  */
 export async function takePending(
   manager: EntityManager,
   ranges: readonly PageRange[],
 ): Promise<readonly PendingRecord[]> {
-  const rows = await manager.query<PendingRow[]>(
+  const found: PendingRecord[] = [];
+  await forEachRow<PendingRow>(
+    manager,
     `WITH p AS MATERIALIZED (
-       SELECT p.*, topic_id, floor FROM partition_floors JOIN ${RANGES} USING (topic, partition)
-     ), taken AS (
-       UPDATE pending_records SET taken = true WHERE id = ANY (ARRAY(
-         SELECT e.id FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
-         WHERE e.state = 'redrive' AND NOT e.taken FOR UPDATE OF e SKIP LOCKED))
-     ), found AS (
+       SELECT p.*, topic_id, floor FROM partition_floors JOIN ${RANGES} USING (topic, partition))
        SELECT ${COLUMNS} FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
        WHERE e.state <> 'dead'
          OR (e."offset" >= coalesce(p.floor, 0) AND e.topic_id = coalesce(p.topic_id, e.topic_id))
@@ -66,12 +66,19 @@ export async function takePending(
          WHERE subscription_uid = l.subscription_uid AND topic_id = p.topic_id
            AND partition = p.partition AND "offset" >= least(l.from_offset, p.floor)
          ORDER BY "offset") AS e
-       WHERE e.state = 'delayed' OR (e.state = 'dead' AND e."offset" < p.floor)
-     )
-     SELECT * FROM found ORDER BY topic, partition, "offset"`,
+       WHERE e.state = 'delayed' OR (e.state = 'dead' AND e."offset" < p.floor)`,
     rangeParameters(ranges),
+    (row) => found.push(pendingRecordOf(row)),
   );
-  return rows.map(pendingRecordOf);
+  if (found.some(({ state }) => state === 'redrive')) {
+    await manager.query(
+      `UPDATE pending_records SET taken = true WHERE id = ANY (ARRAY(
+         SELECT e.id FROM ${RANGES}, LATERAL (${PENDING_IN_RANGE}) AS e
+         WHERE e.state = 'redrive' AND NOT e.taken FOR UPDATE OF e SKIP LOCKED))`,
+      rangeParameters(ranges),
+    );
+  }
+  return found.sort((one, other) => one.offset - other.offset);
 }
 
 /** Whether any redriven pending record waits to be taken, or any retry or seek is requested. */
@@ -300,8 +307,10 @@ export async function endPending(
   );
   const covered = ends.filter((end) => end.covered);
   const settled = ends.filter((end) => !end.covered);
-  await endRows(manager, `DELETE FROM pending_records e USING ${NAMED}`, covered);
-  await endRows(manager, `UPDATE pending_records e SET ${SETTLED} FROM ${NAMED}`, settled);
+  for (const part of chunksOf(covered))
+    await endRows(manager, `DELETE FROM pending_records e USING ${NAMED}`, part);
+  for (const part of chunksOf(settled))
+    await endRows(manager, `UPDATE pending_records e SET ${SETTLED} FROM ${NAMED}`, part);
 }
 
 /**
@@ -313,7 +322,6 @@ async function endRows(
   change: string,
   ends: readonly PartitionEnd[],
 ): Promise<void> {
-  if (ends.length === 0) return;
   const succeeded = await manager.query<SubscriptionOffset[]>(
     `WITH ended AS (${change} RETURNING e.id, n.*)
      SELECT e.subscription_uid AS "subscriptionUid", history.topic_id AS "topicId", e.partition,

@@ -98,6 +98,18 @@ describe('an acquisition', () => {
     for (const rows of [all!.lanes, all!.pending, gaps]) expect(rows.length).toBe(lanes.length);
   });
 
+  it('reads and counts more delayed rows of one lane than one statement returns', async () => {
+    const uid = randomUUID();
+    const delayed = { state: 'delayed', record: null, orderKey: Buffer.from('k') } as const;
+    const writes = Array.from({ length: 5_002 }, (_, at) =>
+      retry(uid, at, { ...delayed, keySlot: at % 2 }),
+    );
+    const { partition } = await written({ floor: 1, lanes: [lane(uid)], writes });
+    const { lanes, pending } = await acquireOne(store, partition);
+    expect(Object.fromEntries(lanes[0]!.keySlots!)).toEqual({ 0: 2_501, 1: 2_501 });
+    expect(offsetsOf(pending)).toEqual(offsetsOf(writes.slice(1)));
+  });
+
   it('of a partition without an owner finds nothing, and raises its epoch each time', async () => {
     const [partition] = freshPartitions(1);
     const first = await acquireOne(store, partition!);

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { coalesced } from '#common/async/coalesced.js';
+import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { Semaphore } from '#common/async/semaphore.js';
 import { groupBy } from '#common/collections/group-by.js';
 import type {
@@ -83,6 +84,7 @@ export class FileEngine implements PartitionGroupListener {
   private readonly subscriptions = new Map<string, SubscriptionWriters>();
   private readonly assigned = new Map<string, Assigned>();
   private readonly group: PartitionGroup;
+  private stopped = false;
   private readonly acquiring = new Semaphore(ACQUIRED_AT_ONCE);
   private readonly resubscribe = coalesced(() => this.group.subscribe(this.topics));
 
@@ -100,7 +102,7 @@ export class FileEngine implements PartitionGroupListener {
     return this.group.error?.message;
   }
 
-  /** The partitions that some of their writers have not acquired. */
+  /** The partitions that some of their writers have not acquired, or cannot read. */
   get unserved(): readonly UnservedPartition[] {
     const { clock, eventLog } = this.options;
     if (!isSurelyMember(this.group, clock.monotonicMs()))
@@ -111,6 +113,8 @@ export class FileEngine implements PartitionGroupListener {
     );
     return [...this.assigned.values()].flatMap(({ topic, partition }) => {
       const writers = byTopic.get(topic)?.flatMap((each) => each.get(partition) ?? []) ?? [];
+      const error = writers.find(({ readError }) => readError)?.readError;
+      if (error) return [{ topic, partition, reason: `reading fails: ${error}` }];
       const started = writers.filter(({ floor }) => floor !== undefined).length;
       const reason = `${started} of ${writers.length} subscriptions started`;
       return started < writers.length ? [{ topic, partition, reason }] : [];
@@ -147,6 +151,7 @@ export class FileEngine implements PartitionGroupListener {
 
   /** Hands all partitions back and leaves the group. */
   async stop(): Promise<void> {
+    this.stopped = true;
     await Promise.all([...this.subscriptions.values()].map((each) => each.stopAll()));
     this.subscriptions.clear();
     await this.group.leave();
@@ -167,11 +172,15 @@ export class FileEngine implements PartitionGroupListener {
     for (const { assigned, offset } of moved) assigned.mirrored = offset;
   }
 
-  onAssigned(partitions: readonly TopicPartition[]): void {
-    for (const given of partitions) {
-      this.assigned.set(nameOf(given), { ...given });
-      for (const writers of this.on(given)) writers.start(given.partition);
-    }
+  onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
+    return forEachYielding(
+      partitions,
+      (given) => {
+        this.assigned.set(nameOf(given), { ...given });
+        for (const writers of this.on(given)) writers.start(given.partition);
+      },
+      () => this.stopped,
+    );
   }
 
   async onRevoked(partitions: readonly TopicPartition[]): Promise<void> {

@@ -1,3 +1,5 @@
+import { Semaphore } from '#common/async/semaphore.js';
+import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { headerOf } from '../../../../../test/support/foreign-record.js';
 import { folderOf, HOUR_MS, hourOf } from '../../domain/layout.js';
 import { floorOf } from '../../domain/progress.js';
@@ -29,6 +31,34 @@ describe('a partition writer', () => {
     expect(simulation.files[0]!.url).toMatch(
       /^date=2026-10-25\/hour=09\/p0-0{16}-0{15}2-[0-9a-f]{12}\.ndjson\.gz$/,
     );
+  });
+
+  it('waits for its turn to acquire, and fences nobody if it has left the group by then', async () => {
+    simulation = new WriterSimulation();
+    const turns = new Semaphore(1);
+    const takeTurn = () => turns.acquire(60_000, new AbortController().signal);
+    const other = await takeTurn();
+    const late = simulation.startWriter(turns);
+    await until(() => turns.hasWaiters);
+    simulation.startWriter();
+    other!.release();
+    (await takeTurn())!.release();
+    await late.stop();
+    expect(late.floor).toBeUndefined();
+  });
+
+  it("shows Kafka's error until it reads again", async () => {
+    simulation = new WriterSimulation();
+    const { log } = simulation;
+    const read = log.read.bind(log);
+    log.read = () => {
+      throw new LogUnavailable('no leader');
+    };
+    const writer = simulation.startWriter();
+    await until(() => writer.readError !== undefined);
+    expect(writer.readError).toContain('no leader');
+    log.read = read;
+    await until(() => writer.readError === undefined);
   });
 
   describe('that decodes', () => {

@@ -15,7 +15,7 @@ import type { Ownership, WriterServices } from './writer-ports.js';
 /** The longest back-off, as a multiple of the first. */
 const MAX_BACK_OFF_FACTOR = 64;
 /** A writer that takes longer to acquire its partition lets the next one begin. */
-const LONGEST_TURN_MS = 1_000;
+const LONGEST_TURN_MS = 5_000;
 
 /**
  * Writes the files of one subscription in one partition. It handles every failure like a crash: it
@@ -28,6 +28,8 @@ export class PartitionWriter {
   private owned: OwnedPartition | undefined;
   private collector: Collector | undefined;
   private failures = 0;
+  /** Kafka's error, if that was the last failure and the writer has made no progress since. */
+  readError: string | undefined;
   /** A probe says nothing about the spool. Only collecting shows that it works again. */
   private doubtsSpool = false;
 
@@ -97,6 +99,7 @@ export class PartitionWriter {
       if (this.doubtsSpool) await owned.save({}, { health });
       this.doubtsSpool = false;
       this.failures = 0;
+      this.readError = undefined;
     });
   }
 
@@ -110,6 +113,7 @@ export class PartitionWriter {
       await requirePartition(services, partition);
       // Acquiring it this late would fence the next writer.
       signal.throwIfAborted();
+      if (!services.isMember()) throw new Fenced();
       return await services.store.acquire(services.subscription, partition);
     } finally {
       permit?.release();
@@ -133,6 +137,7 @@ export class PartitionWriter {
   private async recordFailure(error: unknown): Promise<void> {
     const { owned, services } = this;
     this.failures += 1;
+    this.readError = error instanceof LogError ? error.message : undefined;
     this.doubtsSpool ||= error instanceof SpoolFailed;
     services.warn(`Writing files will be retried: ${messageOf(error)}`);
     if (!owned?.canSave || error instanceof LogError) return;

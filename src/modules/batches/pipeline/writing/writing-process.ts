@@ -7,6 +7,7 @@ import {
 } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
+import { forEachYielding } from '#common/async/for-each-yielding.js';
 import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
@@ -30,7 +31,7 @@ import { PostgresProgressStore } from '../../persistence/progress.store.js';
 import { RequestStore } from '../../persistence/request.store.js';
 import { MarkFolders } from '../../use-cases/mark-folders.js';
 import { FileEngine } from './file-engine.js';
-import type { WriterTimes } from './writer-ports.js';
+import type { BatchSubscription, WriterTimes } from './writer-ports.js';
 
 const times: WriterTimes = {
   lingerMs: 50,
@@ -122,14 +123,12 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     const { engine, directory } = this;
     await this.tables.complete();
     if (this.ended.signal.aborted) return;
-    const putAll = (): void => {
-      for (const subscription of directory.values()) engine.put(subscription.uid, subscription);
-    };
-    putAll();
+    const put = (each: BatchSubscription): void => engine.put(each.uid, each);
     this.listeners = [
       directory.onChange((uid, subscription) => engine.put(uid, subscription)),
-      this.decoder.onChange(putAll),
+      this.decoder.onChange(() => [...directory.values()].forEach(put)),
     ];
+    await forEachYielding(directory.values(), put, () => this.ended.signal.aborted);
     for (const task of this.allTasks) task.wake();
   }
 

@@ -108,7 +108,7 @@ export class PullSubscriber extends Subscriber {
   private readingAhead = 0;
   private readonly delayed: DelayedMessages;
   private readonly topicEnd: TopicEnd;
-  /** Undefined: no other process leases its messages. */
+  /** Undefined: it knows all leases of the queue. */
   private cap: LeaseCap | undefined;
   /** Unix milliseconds: since when it holds messages back, and has handed out none. */
   private heldSince: number | undefined;
@@ -478,7 +478,9 @@ export class PullSubscriber extends Subscriber {
   }
 
   private useCap(): void {
-    if (!this.readsOn || this.needsOneOwner || !this.isShared) return void (this.cap = undefined);
+    // A partition that is still being acquired may have stored leases, like one of another owner.
+    if (!this.readsOn || this.needsOneOwner || (!this.isShared && this.isComplete))
+      return void (this.cap = undefined);
     const partitionCount = this.totalPartitions;
     const { maxOutstanding } = this.policy;
     if (this.cap?.maxOutstanding !== maxOutstanding || this.cap.partitionCount !== partitionCount)

@@ -28,6 +28,17 @@ describe('a queue with partitions in other processes', () => {
     expect([await received(), await received()]).toEqual([[2, 3], []]);
   });
 
+  it('counts the leases of a partition that its only owner is still acquiring', async () => {
+    await start();
+    const { simulation } = run;
+    simulation.partitionCount = 2;
+    simulation.leasesElsewhere = [19_998];
+    simulation.store.acquire = () => new Promise(() => {});
+    await queue().counts();
+    simulation.owner.engine.onAssigned([{ topic: queue().state.topic, partition: 1 }]);
+    expect(await received()).toEqual([0, 1]);
+  });
+
   it('stores its own surplus before other processes get partitions', async () => {
     await start();
     run.simulation.partitionCount = 1;

@@ -1,23 +1,33 @@
+/**
+ * These indexes let a new owner load a partition in pages, in the order of its subscriptions. Each
+ * migration locks only one table, so it cannot deadlock with the checkpoints of a running process.
+ */
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** Lets a new owner load a partition in pages, in the order of its subscriptions. */
+/** `lanes_by_partition` stays, because dropping it would stop all checkpoints during a backup. */
 export class IndexLanePages1798588800020 implements MigrationInterface {
   readonly name = 'IndexLanePages1798588800020';
 
   async up(runner: QueryRunner): Promise<void> {
-    await runner.query(`
-      -- A running process locks its floors before it writes these tables. The same order here
-      -- prevents a deadlock with its checkpoints.
-      LOCK TABLE deleted_subscriptions, partition_floors IN EXCLUSIVE MODE;
-      CREATE INDEX lanes_in_pages ON lanes (topic, partition, subscription_uid);
-      CREATE INDEX pending_records_in_pages ON pending_records (topic, partition, subscription_uid)
-      WHERE state <> 'delayed';
-      DROP INDEX lanes_by_partition`);
+    await runner.query(`CREATE INDEX lanes_in_pages ON lanes (topic, partition, subscription_uid)`);
   }
 
   async down(runner: QueryRunner): Promise<void> {
+    await runner.query(`DROP INDEX lanes_in_pages`);
+  }
+}
+
+/** A queue may have millions of `delayed` rows, and a new owner needs few of them. */
+export class IndexPendingPages1798588800021 implements MigrationInterface {
+  readonly name = 'IndexPendingPages1798588800021';
+
+  async up(runner: QueryRunner): Promise<void> {
     await runner.query(`
-      DROP INDEX lanes_in_pages, pending_records_in_pages;
-      CREATE INDEX lanes_by_partition ON lanes (topic, partition)`);
+      CREATE INDEX pending_records_in_pages ON pending_records (topic, partition, subscription_uid)
+      WHERE state <> 'delayed'`);
+  }
+
+  async down(runner: QueryRunner): Promise<void> {
+    await runner.query(`DROP INDEX pending_records_in_pages`);
   }
 }

@@ -97,14 +97,14 @@ export class WriterSimulation {
   }
 
   /** Starts another owner. Former ones go on until they are fenced. */
-  startWriter(): void {
+  startWriter(acquiring = new Semaphore(Infinity)): PartitionWriter {
     const services = {
       subscription: this.subscription,
       decodes: this.decodes,
       decoder: this.registry,
       decodingReports: this.registry,
       destination: this.destination,
-      acquiring: new Semaphore(Infinity),
+      acquiring,
       semaphore: new Semaphore(1),
       store: { acquire: () => this.call('acquire', () => this.acquire()) },
       spool: { open: (options: DraftOptions) => this.openDraft(options) },
@@ -120,6 +120,7 @@ export class WriterSimulation {
     };
     const writer = new PartitionWriter(services, 0);
     this.writers.push(writer);
+    return writer;
   }
 
   seek(offset: number): void {
