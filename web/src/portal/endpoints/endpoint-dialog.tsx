@@ -118,7 +118,7 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
           <fieldset className="event-choice">
             <legend>Events to receive</legend>
             {endpoint?.customFilter && (
-              <p className="muted">
+              <p className="field-hint">
                 This endpoint was set up with further conditions. They apply to each choice.
               </p>
             )}

@@ -58,3 +58,10 @@ it.each([
 ])('a choice of all types keeps the condition %j', (fixed) => {
   expect(withTypes({ all: [{ all: [fixed, { exact: { type: 'b' } }] }] }, null)).toEqual(fixed);
 });
+
+it('no series of choices removes one of several lists of types', () => {
+  const both = { all: [{ prefix: { type: 'order.' } }, { exact: { type: ['order.paid', 'a'] } }] };
+  const chosen = withTypes(both, filterOfTypes(['a']));
+  expect(chosen).toEqual({ all: [{ exact: { type: ['a'] } }, { any: [both] }] });
+  expect(withTypes(withTypes(chosen, null), null)).toEqual({ any: [both] });
+});

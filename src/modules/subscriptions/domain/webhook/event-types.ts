@@ -49,8 +49,11 @@ function conditionsOf(filter: FilterExpression | null): FilterExpression[] {
 /** Divides an endpoint's filter into the customer's types (null: all) and the operator's conditions. */
 export function splitFilter(filter: FilterExpression | null) {
   const conditions = conditionsOf(filter);
-  const types = conditions.map(typesOfFilter).find((list) => list !== undefined) ?? null;
-  return { types, fixed: conditions.filter((each) => typesOfFilter(each) === undefined) };
+  const lists = conditions.filter(typesOfFilter);
+  const fixed = conditions.filter((each) => !lists.includes(each));
+  // Only the operator writes several lists. Inside `any`, no later edit takes one for the customer's.
+  if (lists.length > 1) fixed.push({ any: [{ all: lists }] });
+  return { types: lists.length === 1 ? typesOfFilter(lists[0]!)! : null, fixed };
 }
 
 /** Replaces the types in a filter with a result of `filterOfTypes`. All other conditions stay. */
