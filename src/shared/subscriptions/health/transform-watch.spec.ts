@@ -37,3 +37,27 @@ it("warns once of a topic's stored near miss, and of an unmatched path until it 
     expect.stringMatching(/"orders".*"margin" has matched nothing/),
   ]);
 });
+
+it("logs a tenant's unmatched paths once, and counts only its stored near misses", async () => {
+  const warn = jest.spyOn(Logger.prototype, 'warn').mockReturnValue();
+  const subscriptions = Object.assign(new Map(), { onChange() {} });
+  let check!: () => Promise<HealthState>;
+  const watch = new TransformWatch(
+    { values: () => [], onChange() {} } as never,
+    subscriptions as never,
+    { register: (_: string, given: typeof check) => (check = given) } as never,
+    new TaskRunner(),
+  );
+  const use = (tenant: string, id: string) => {
+    const transform = { omit: [id] };
+    subscriptions.set(id, { id, tenant, transform });
+    for (let count = 0; count < 20; count += 1) shapeEvent(transform, {} as never);
+    watch.used(id);
+    return check();
+  };
+
+  for (const id of ['a', 'b', 'c']) expect(await use('acme', id)).toEqual({ ok: true });
+  await use('other', 'd');
+  expect(warn).toHaveBeenCalledTimes(2);
+  expect(await use('acme', 'data.margin')).toHaveProperty('detail');
+});

@@ -15,17 +15,6 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 const MIN_USES = 20;
 const CHECK_EVERY_MS = 2_000;
 
-/** A sentence for each doubtful part of a transform. */
-function doubtsAbout(transform: Transform): string[] {
-  const { nearMisses, unmatched } = compileTransform(transform);
-  return [
-    ...nearMisses.map(({ message }) => message),
-    ...unmatched(MIN_USES).map(
-      (text) => `"${text}" has matched nothing so far. Check its spelling.`,
-    ),
-  ];
-}
-
 /**
  * Warns the operator of transforms with a near miss, or with a path that never matches (ADR 259).
  * It does not look at idle subscriptions.
@@ -37,6 +26,7 @@ export class TransformWatch {
   private readonly due = new Set<string>();
   /** The logged doubts, by the uid of a topic or a subscription. */
   private readonly doubts = new Map<string, readonly string[]>();
+  private readonly loggedTenants = new Set<string>();
 
   constructor(
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
@@ -60,17 +50,33 @@ export class TransformWatch {
     for (const { uid, name, customerTransform } of this.topics.values())
       this.assess(uid, `The customerTransform of the topic "${name}"`, customerTransform);
     for (const uid of this.due) {
-      const { id, transform } = this.subscriptions.get(uid) ?? {};
-      this.assess(uid, `The transform of the subscription "${id}"`, transform);
+      const { id, transform, tenant } = this.subscriptions.get(uid) ?? {};
+      this.assess(uid, `The transform of the subscription "${id}"`, transform, tenant);
     }
     this.due.clear();
   }
 
-  private assess(uid: string, subject: string, transform: Transform | null | undefined): void {
-    const doubts = transform ? doubtsAbout(transform) : [];
-    if (doubts.some((each) => !this.doubts.get(uid)?.includes(each)))
-      // A tenant can write a path, and must not forge a line of the log.
-      this.logger.warn(`${subject} may not work: ${doubts.join(' ').replaceAll(/\p{Cc}/gu, ' ')}`);
+  private assess(
+    uid: string,
+    subject: string,
+    transform?: Transform | null,
+    tenant?: string | null,
+  ): void {
+    if (!transform) return void this.doubts.delete(uid);
+    const { nearMisses, unmatched } = compileTransform(transform);
+    const faults = nearMisses.map(({ message }) => message);
+    const all = faults.concat(
+      unmatched(MIN_USES).map(
+        (text) => `"${text}" has matched nothing so far. Check its spelling.`,
+      ),
+    );
+    // A tenant can write unmatched paths at will. They get one line, and no warning in `/readyz`.
+    const doubts = tenant ? faults : all;
+    const isFirst = tenant && all.length > faults.length && !this.loggedTenants.has(tenant);
+    if (isFirst) this.loggedTenants.add(tenant);
+    if (isFirst || doubts.some((each) => !this.doubts.get(uid)?.includes(each)))
+      // A path must not forge a line of the log.
+      this.logger.warn(`${subject} may not work: ${all.join(' ').replaceAll(/\p{Cc}/gu, ' ')}`);
     if (doubts.length > 0) this.doubts.set(uid, doubts);
     else this.doubts.delete(uid);
   }
