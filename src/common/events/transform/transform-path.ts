@@ -23,7 +23,7 @@ export function parsePath(text: string, where: string): DataPath {
 
 const FROM_THE_EVENT = /^data(?:\.|$)/;
 /** Lists, quotes, operators and stray spaces. Few names have them, and a JSON Pointer reaches those. */
-const STRAY_IN_DOTS = /[,;|/\\[\]{}'"`?]|->|(?:^|\.)[\s!-]|\s(?:\.|$)/;
+const STRAY_IN_DOTS = /[,;|/\\[\]{}'"`?“”‘’\p{Cc}\u200b]|->|^@\.|\.#\.|(?:^|\.)[\s!-]|\s(?:\.|$)/u;
 const STRAY_IN_POINTER = /[,;|]\s*\/|\/$/;
 
 /** Why a valid path probably does not select what its author meant; undefined: it looks right. */
@@ -44,12 +44,12 @@ export const cutFaultOf = (text: string): string | undefined =>
 export function intendedPaths(text: string): DataPath[] {
   if (cutFaultOf(text) === undefined) return [];
   return text
-    .split(/[,;|]/)
+    .split(/[,;|\p{Cc}]/u)
     .map((one) =>
       one
-        .split(/(?<!\\)\.|[/[\]{}'"`?]|->/)
-        .map((step) => step.replaceAll(/\\|^\s*[!-]/g, '').trim())
-        .filter((step) => !/^[$#]?$/.test(step)),
+        .split(/(?<!\\)\.|[/[\]{}'"`?“”‘’]|->/)
+        .map((step) => step.replaceAll(/[\\\u200b]|^\s*[!-]/g, '').trim())
+        .filter((step) => !/^[$#@]?$/.test(step)),
     )
     .flatMap((path) => (path[0] === 'data' ? [path, path.slice(1)] : [path]))
     .filter(({ length }) => length > 0 && length <= MAX_STEPS);

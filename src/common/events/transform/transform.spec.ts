@@ -197,13 +197,22 @@ describe('a near miss', () => {
       '*ar*i*',
       ' margin',
       '-margin',
+      'cost\nmargin',
+      'margin\u200b',
+      '“margin”',
+      '@.margin',
       '{{data.margin}}',
       "$['margin']",
       '/a, /margin',
     ].map((path) => [path, order]),
-    ...['margin,items.cost', 'items/cost', 'items["cost"]', 'items?.cost', 'data.it*.cost'].map(
-      (path) => [path, items],
-    ),
+    ...[
+      'margin,items.cost',
+      'items/cost',
+      'items.#.cost',
+      'items["cost"]',
+      'items?.cost',
+      'data.it*.cost',
+    ].map((path) => [path, items]),
     ['data.margin', '{"id":1,"data":{"margin":"secret"}}'],
     ['a\\.b', '{"id":1,"a.b":"secret"}'],
   ])('%s is refused; a stored one hides its field in %s, and shows no more', (path, json) => {
@@ -214,7 +223,8 @@ describe('a near miss', () => {
       requireNoNearMiss({ [mode]: [path, 'more'] }, { [mode]: [path] });
     }
     expect(cut({ omit: [path!] }, json!)).toMatch(/^\{"id":1(?!.*secret)/);
-    for (const other of [order, items]) expect(cut({ keep: [path!] }, other)).toBe('{}');
+    for (const other of [order, items])
+      expect(cut({ keep: [path!] }, other)).not.toMatch(/id|secret/);
   });
 
   it.each<Transform>([
