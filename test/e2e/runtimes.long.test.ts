@@ -6,6 +6,8 @@ import { createServer, type AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { build } from 'rolldown';
+
 import { npmPackages } from '../kafka/cached-tools.mjs';
 import { eventually } from '../support/eventually.js';
 import { useMillrace } from '../support/use-millrace.js';
@@ -13,6 +15,7 @@ import { useMillrace } from '../support/use-millrace.js';
 const millrace = useMillrace();
 
 const ROUND = { worked: [1, 2, 3], read: [1, 2, 3] };
+const VERIFIED = ['é', 401];
 const env = {
   ...process.env,
   NODE_ENV: 'production',
@@ -51,6 +54,12 @@ async function createProject(...packages: string[]): Promise<void> {
     recursive: true,
   });
   cpSync(join(import.meta.dirname, 'runtimes'), cwd, { recursive: true });
+  await build({
+    input: join(import.meta.dirname, 'runtimes/verify.mjs'),
+    external: /^node:/,
+    tsconfig: false,
+    output: { file: join(cwd, 'verify.mjs') },
+  });
   const { installation } = millrace();
   const url = new URL(installation.url('GET', '/v1/topics')).origin;
   const topic = await millrace().createTopic({ partitions: 1 });
@@ -106,11 +115,13 @@ describe('the client', () => {
     write(
       'main.mjs',
       `import { round, refused } from './round.mjs';
-       console.log(JSON.stringify([await round(), await refused()]));`,
+       import { verify } from './verify.mjs';
+       console.log(JSON.stringify([await round(), verify(), await refused()]));`,
     );
     const { stdout } = await run(programIn(scope, path), 'run', ...flags, 'main.mjs');
     expect(JSON.parse(stdout)).toEqual([
       ROUND,
+      VERIFIED,
       { code: 'CLIENT.CONNECTION_FAILED', mayBeStored: false },
     ]);
   });
@@ -121,11 +132,14 @@ describe('the client', () => {
   ])('runs on workerd as of %s with the flags %s', async (date, flags) => {
     await createProject('workerd@1.20261211.1');
     const port = await freePort();
-    write('main.mjs', `${handlerFor('./round.mjs')} export default { fetch: handle };`);
+    const steps = flags === '[]' ? ['round.mjs'] : ['round.mjs', 'verify.mjs'];
+    write('steps.mjs', steps.map((name) => `export * from './${name}';`).join(''));
+    write('main.mjs', `${handlerFor('./steps.mjs')} export default { fetch: handle };`);
     const client = readdirSync(join(cwd, 'client')).filter((name) => name.endsWith('.js'));
     const modules = [
       'main.mjs',
-      'round.mjs',
+      'steps.mjs',
+      ...steps,
       'settings.mjs',
       ...client.map((name) => `client/${name}`),
     ];
@@ -141,6 +155,8 @@ describe('the client', () => {
              modules = [${modules.map((name) => `(name = "${name}", esModule = embed "${name}")`).join()}]))]);`,
     );
     await expectToServe(port, programIn('@cloudflare', 'bin/workerd'), 'serve', 'config.capnp');
+    if (flags === '[]') return;
+    expect(await (await fetch(`http://127.0.0.1:${port}/?step=verify`)).json()).toEqual(VERIFIED);
   });
 
   it('builds without a warning, and runs in an edge route of Next.js', async () => {
