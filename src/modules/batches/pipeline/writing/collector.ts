@@ -21,6 +21,8 @@ const LONGEST_OPEN_WAIT_MS = 5_000;
 
 /** Follows a partition from its stored position. It reads nothing while it writes a file. */
 export class Collector implements LoopOwner {
+  /** Why the last read has failed. */
+  readError: string | undefined;
   private readonly loop: PartitionLoop;
   private readonly builder: BatchBuilder;
   private readonly timers: WriterTimers;
@@ -76,7 +78,7 @@ export class Collector implements LoopOwner {
     const { topicId, offset } = this.builder.position;
     const waitMs = Math.min(this.dueInMs, this.builder.isOpen ? LONGEST_OPEN_WAIT_MS : Infinity);
     // An empty slice shows that the end is reached, so the permit can go to another partition.
-    const limits = { maxBytes: SLICE_BYTES, maxWaitMs: this.atEnd ? waitMs : 0 };
+    const limits = { maxBytes: SLICE_BYTES, maxWaitMs: this.atEnd && !this.readError ? waitMs : 0 };
     return { topic: services.subscription.topic, partition, topicId, offset, ...limits };
   }
 
@@ -100,6 +102,7 @@ export class Collector implements LoopOwner {
   }
 
   take(slice: LogSlice): void {
+    this.readError = undefined;
     this.slice = slice;
     this.atEnd = slice.nextOffset >= slice.endOffset;
     if (this.atEnd) this.permit?.release();
@@ -113,7 +116,8 @@ export class Collector implements LoopOwner {
 
   onFailure(error: unknown, failures: number): void {
     this.permit?.release();
-    if (failures === 1) this.owned.services.warn(`Reading will be retried: ${messageOf(error)}`);
+    this.readError = messageOf(error);
+    if (failures === 1) this.owned.services.warn(`Reading will be retried: ${this.readError}`);
   }
 
   private get dueInMs(): number {

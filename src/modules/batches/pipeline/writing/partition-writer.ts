@@ -28,8 +28,8 @@ export class PartitionWriter {
   private owned: OwnedPartition | undefined;
   private collector: Collector | undefined;
   private failures = 0;
-  /** Kafka's error, if that was the last failure and the writer has made no progress since. */
-  readError: string | undefined;
+  /** Kafka's error, if that has ended the last acquisition. */
+  private logError: string | undefined;
   /** A probe says nothing about the spool. Only collecting shows that it works again. */
   private doubtsSpool = false;
 
@@ -45,6 +45,11 @@ export class PartitionWriter {
   /** The stored floor; undefined before the partition is first acquired. */
   get floor(): number | undefined {
     return this.owned && floorOf(this.owned.progress);
+  }
+
+  /** Why it cannot read the partition; undefined: it can. */
+  get readError(): string | undefined {
+    return this.collector?.readError ?? this.logError;
   }
 
   /** Passes on what users have requested. A seek has raised the epoch. */
@@ -95,11 +100,11 @@ export class PartitionWriter {
     if (owned.progress.seal !== null) await writeAgain(owned, owned.progress.seal);
     await checkPosition(owned);
     await owned.save(rematched(owned), this.doubtsSpool ? {} : { health });
+    this.logError = undefined;
     await this.collect(owned, async () => {
       if (this.doubtsSpool) await owned.save({}, { health });
       this.doubtsSpool = false;
       this.failures = 0;
-      this.readError = undefined;
     });
   }
 
@@ -137,7 +142,7 @@ export class PartitionWriter {
   private async recordFailure(error: unknown): Promise<void> {
     const { owned, services } = this;
     this.failures += 1;
-    this.readError = error instanceof LogError ? error.message : undefined;
+    this.logError = error instanceof LogError ? error.message : undefined;
     this.doubtsSpool ||= error instanceof SpoolFailed;
     services.warn(`Writing files will be retried: ${messageOf(error)}`);
     if (!owned?.canSave || error instanceof LogError) return;
