@@ -126,7 +126,7 @@ const answers = (port) =>
   });
 
 /** Waits until the port answers; rejects when the process ends first or after a minute. */
-async function untilListening(child, port) {
+export async function untilListening(child, port) {
   const deadline = Date.now() + 60_000;
   while (!(await answers(port))) {
     if (child.exitCode !== null) throw new Error(`Apache Kafka ended with ${child.exitCode}`);

@@ -70,6 +70,8 @@ describe('An Apache Kafka of three brokers', () => {
             rack: `rack-${at + 1}`,
             disks,
           })),
+          metadataStore: 'kraft',
+          controller: expect.any(Number),
           quorum: { nodes: [1, 2, 3].map((id) => ({ id, isBehind: false })) },
           partitions: { underReplicated: 0, offline: 0 },
           warnings: [],

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 630f7d0a24e29a298ec4424dca598b69333963e313930264254f58203bd6e9ac
+ * Source: 6b287b61bd48fb1b9afdb5a057da91926b1dad98d43a50917fb3fd0f3c3a0238
  */
 export interface paths {
     "/livez": {
@@ -14384,6 +14384,13 @@ export interface operations {
                      */
                     "application/json": {
                         id: string | null;
+                        /**
+                         * @description With ZooKeeper, Kafka has no quorum.
+                         * @enum {string|null}
+                         */
+                        metadataStore: "kraft" | "zookeeper" | null;
+                        /** @description The active controller. Null if none is known. */
+                        controller: number | null;
                         brokers: {
                             id: number;
                             /**

@@ -28,6 +28,9 @@ export class LogForbidden extends LogUnavailable {
   }
 }
 
+/** Kafka lacks a part of the protocol that Millrace needs. That lasts until somebody upgrades it. */
+export class LogTooOld extends LogUnavailable {}
+
 /** The public words for trouble with Kafka's credentials. */
 export const SIGN_IN_TROUBLE = "Millrace's credentials for Kafka fail. Its log has the reason.";
 

@@ -4,7 +4,7 @@ import type { ClusterEpochs } from '#common/config/kafka.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
-import { LogTopicGone } from '#kafka/client/log.errors.js';
+import { LogTooOld, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
 import { wireIdOf } from '#kafka/client/protocol/fetch.js';
 import { allContracts } from '#kafka/contracts/index.js';
@@ -63,6 +63,11 @@ export class InstallationTopic {
       onChange,
       onUnreadable: (end) => log.warn(`${topic} is unreadable before offset ${end}.`),
     });
+  }
+
+  /** Refuses a Kafka that is too old. Call it first: such a broker drops other requests. */
+  requireVersion(): Promise<void> {
+    return this.patiently(() => this.kafka.requireVersion());
   }
 
   exists(): Promise<boolean> {
@@ -135,6 +140,7 @@ export class InstallationTopic {
         result = await work();
       },
       (error, failures) => {
+        if (error instanceof LogTooOld) throw new StartRefused(error.message);
         if (error instanceof KafkaRefused) throw error;
         if (error instanceof InternalTopicMisshapen) throw new StartRefused(error.message);
         reason = ` (${messageOf(error)})`;

@@ -16,7 +16,7 @@ export function addCluster(program: Command, session: () => Session): void {
     .command('cluster')
     .summary("show Kafka's brokers, quorum, partitions and groups")
     .description(
-      'Brokers store the partitions. One broker leads each partition, and followers copy it. The quorum of controllers chooses the leaders. These commands need a key with the scope admin.',
+      'Brokers store the partitions. One broker leads each partition, and followers copy it. The active controller chooses the leaders. These commands need a key with the scope admin.',
     )
     .addHelpText(
       'after',
@@ -30,7 +30,7 @@ export function addCluster(program: Command, session: () => Session): void {
       .option('--order <direction>', 'asc or desc');
   cluster
     .command('show', { isDefault: true })
-    .description('show the brokers, their disks, and the quorum')
+    .description('show the brokers, their disks, the controller and the quorum')
     .action(() => show(session()));
   sorted('topics', "list all of Kafka's topics", 'such as state, replicationFactor or sizeBytes')
     .option('--owner <owner>', 'catalog, millrace, kafka or other')
@@ -62,6 +62,8 @@ function omissionReporter(session: Session) {
   };
 }
 
+const STORES = { kraft: 'the quorum (KRaft)', zookeeper: 'ZooKeeper' };
+
 const brokerRow = ({ id, disks, ...broker }: Cluster['brokers'][number]) => ({
   broker: id,
   ...broker,
@@ -74,6 +76,8 @@ async function show(session: Session) {
   const { healthy, underReplicated, belowMinimum, offline } = cluster.partitions;
   const summary = {
     cluster: cluster.id,
+    metadata: cluster.metadataStore && `kept by ${STORES[cluster.metadataStore]}`,
+    controller: cluster.controller,
     topics: cluster.topicCount,
     partitions: `${healthy} healthy, ${underReplicated} under-replicated, ${belowMinimum} below minimum, ${offline} offline`,
   };

@@ -134,7 +134,11 @@ export class KafkaAdmin implements LogAdmin {
   }
 
   async deleteTopic(name: string): Promise<void> {
-    const answer = await this.change(deleteTopicsV6.api, [[{ name }], REQUEST_TIMEOUT_MS]);
+    const answer = await this.change(
+      deleteTopicsV6.api,
+      [[{ name }], REQUEST_TIMEOUT_MS],
+      ({ responses }) => responses,
+    );
     assertSuccess(name, 'Delete', answer.responses);
     await this.gone(name);
   }
@@ -163,11 +167,11 @@ export class KafkaAdmin implements LogAdmin {
     // Null lets Kafka place the replicas. The driver supports it, but its type does not.
     const assignments = null as unknown as [];
     const request = { name, count: total, assignments };
-    const answer = await this.change(createPartitionsV1.api, [
-      [request],
-      REQUEST_TIMEOUT_MS,
-      validateOnly,
-    ]);
+    const answer = await this.change(
+      createPartitionsV1.api,
+      [[request], REQUEST_TIMEOUT_MS, validateOnly],
+      ({ results }) => results,
+    );
     assertSuccess(name, 'Alter', answer.results);
     if (!validateOnly) await this.seen(name, (topic) => (topic?.partitions.length ?? 0) >= total);
   }
@@ -194,7 +198,11 @@ export class KafkaAdmin implements LogAdmin {
         value,
       })),
     } as incrementalAlterConfigsV1.IncrementalAlterConfigsRequestResource;
-    const answer = await this.change(incrementalAlterConfigsV1.api, [[request], validateOnly]);
+    const answer = await this.change(
+      incrementalAlterConfigsV1.api,
+      [[request], validateOnly],
+      ({ responses }) => responses,
+    );
     assertSuccess(name, 'AlterConfigs', answer.responses);
   }
 
@@ -247,11 +255,14 @@ export class KafkaAdmin implements LogAdmin {
       assignments: [],
       configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
     };
-    const answer = await this.change(createTopicsV7.api, [
-      [request],
-      REQUEST_TIMEOUT_MS,
-      validateOnly,
-    ]);
+    const answer = await this.change(
+      createTopicsV7.api,
+      [[request], REQUEST_TIMEOUT_MS, validateOnly],
+      ({ topics }) => topics,
+    );
+    // Another process may have created it a moment ago, and the caller will ask about it next.
+    if (!validateOnly && answer.topics[0]?.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
+      await this.seen(name, (topic) => topic !== undefined);
     assertSuccess(name, 'Create', answer.topics);
     return answer.topics[0]!;
   }
@@ -259,6 +270,8 @@ export class KafkaAdmin implements LogAdmin {
   private async fetchTopicConfigs(name: string): Promise<TopicConfigs> {
     return retrying(async () => {
       const answer = await fetchTopicConfigs(this.cluster, name, REQUEST_TIMEOUT_MS);
+      if (answer.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && (await this.hasTopic(name)))
+        throw new LogUnavailable(`A Kafka broker has not loaded topic ${name} yet.`);
       assertSuccess(name, 'DescribeConfigs', [answer]);
       return answer;
     }, RETRY_WITHIN_MS);
@@ -267,8 +280,9 @@ export class KafkaAdmin implements LogAdmin {
   private async change<Arguments extends unknown[], Answer>(
     api: API<Arguments, Answer>,
     args: Arguments,
+    resultsOf: (answer: Answer) => readonly { readonly errorCode: number }[],
   ): Promise<Answer> {
-    return this.cluster.change(api, args, REQUEST_TIMEOUT_MS);
+    return this.cluster.change(api, args, REQUEST_TIMEOUT_MS, resultsOf);
   }
 
   private async seen(
@@ -277,7 +291,10 @@ export class KafkaAdmin implements LogAdmin {
   ): Promise<TopicDescription> {
     return retrying(async () => {
       const topic = await this.directory.refresh(name);
-      if (topic === undefined || complete(topic) !== true) {
+      // Other processes ask other brokers.
+      const isKnown =
+        complete(topic) && (await this.cluster.holdsEverywhere(name, complete, REQUEST_TIMEOUT_MS));
+      if (topic === undefined || !isKnown) {
         throw new LogUnavailable(`Kafka's brokers do not know the change of topic ${name} yet.`);
       }
       return topic;

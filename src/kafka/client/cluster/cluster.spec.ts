@@ -45,7 +45,7 @@ describe('a cluster on a busy machine', () => {
   const nextRequest = () => once(broker, 'request') as Promise<[Socket, Buffer]>;
 
   it('finishes a slow change although a question times out, and then disconnects', async () => {
-    const change = cluster.change(ping, [], LONG_MS);
+    const change = cluster.change(ping, [], LONG_MS, () => []);
     const [socket, request] = await nextRequest();
     await expect(cluster.ask(ping, [], 20)).rejects.toBeInstanceOf(LogUnavailable);
     const closed = once(socket, 'close');

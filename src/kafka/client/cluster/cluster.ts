@@ -1,24 +1,30 @@
-import { apiVersionsV3, metadataV12, type API } from '@platformatic/kafka';
+import { createTopicsV7, metadataV12, type API } from '@platformatic/kafka';
 
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
+import { waitAtMost } from '#common/async/wait.js';
 import type { TopicDescription } from '../event-log.js';
-import { LogForbidden, LogRequestInvalid, LogUnavailable } from '../log.errors.js';
+import { LogForbidden, LogRequestInvalid, LogTooOld, LogUnavailable } from '../log.errors.js';
 import {
   BrokerConnection,
   type ApiVersion,
   type BrokerAddress,
 } from '../network/broker-connection.js';
 import {
-  CLIENT_ID,
   credentialsOf,
   type ClusterOptions,
   type Credentials,
 } from '../network/connection-options.js';
+import { askVersions, assertSupported } from './api-versions.js';
 import { LogHistory } from './log-history.js';
+import { retrying } from './retrying.js';
+import { SeenTopics } from './seen-topics.js';
 
 const DEFAULT_PORT = 9092;
+const NO_TOPIC_ID = '00000000-0000-0000-0000-000000000000';
+/** A silent broker delays a change of a topic by this time. */
+const EACH_WITHIN_MS = 500;
 
 /**
  * Parses `host`, `host:port` or `[ipv6]:port`. The default port is 9092.
@@ -81,8 +87,23 @@ const topicsOfMetadata = (
     // A topic without partitions is still being created.
     if (topic.partitions.length > 0) topics.set(name, describe(topic, name, history));
   }
+  if (topics.size > 0 && answer.topics.every(({ topicId }) => topicId === NO_TOPIC_ID))
+    throw new LogTooOld(
+      "Kafka's topics have no ids, so its inter.broker.protocol.version is 2.7 or older. Millrace needs Kafka 3.1 or newer. Raise that setting to the brokers' version.",
+    );
   return topics;
 };
+
+async function askMetadata(
+  broker: BrokerConnection,
+  names: readonly string[] | null,
+  timeoutMs: number,
+) {
+  const answer = await broker.call(metadataV12.api, [names && [...names], false, false], timeoutMs);
+  // With ZooKeeper, a broker answers before it has heard from the controller, and denies every topic.
+  if (answer.brokers.length === 0) throw new LogUnavailable('A Kafka broker has no metadata yet.');
+  return answer;
+}
 
 /**
  * The purpose of a connection. A broker answers the requests of one connection in order. So slow
@@ -112,6 +133,8 @@ export class Cluster {
   private readonly brokers = new Map<number, BrokerAddress>();
   private readonly connections = new Map<string, BrokerConnection>();
   private readonly fetchVersions = new Map<string, Promise<number>>();
+  private readonly seen = new SeenTopics(this);
+  private running: readonly number[] = [];
   private preferred = 0;
   private activeChanges = 0;
   private closed = false;
@@ -155,22 +178,60 @@ export class Cluster {
   }
 
   /**
-   * Like `ask`, for a request that changes a topic. On a shared connection, a question behind a slow
-   * change would time out and close the connection, and both would fail.
+   * Like `ask`, for a request that changes a topic. With KRaft, each broker forwards it. With
+   * ZooKeeper, only the controller takes it, so this follows the controller after a refusal.
+   * On a shared connection, a question behind a slow change would time out, and both would fail.
+   * @param resultsOf finds the error codes in the answer
+   * @throws LogUnavailable also if Kafka has no controller for `timeoutMs`
    */
   async change<Arguments extends unknown[], Answer>(
     api: API<Arguments, Answer>,
     args: Arguments,
     timeoutMs: number,
+    resultsOf: (answer: Answer) => readonly { readonly errorCode: number }[],
   ): Promise<Answer> {
+    const send = (connection: BrokerConnection) => connection.call(api, args, timeoutMs);
+    const isTaken = (answer: Answer) =>
+      resultsOf(answer).every(({ errorCode }) => errorCode !== ErrorCode.NOT_CONTROLLER);
+    const sendToController = async () => {
+      const { controllerId } = await this.metadata([], timeoutMs);
+      const answer = controllerId >= 0 && (await send(this.connection(controllerId, 'change')));
+      if (answer && isTaken(answer)) return answer;
+      throw new LogUnavailable('Kafka has no active controller now: NOT_CONTROLLER.');
+    };
     this.activeChanges += 1;
     try {
-      return await this.anyOf((connection) => connection.call(api, args, timeoutMs), 'change');
+      const answer = await this.anyOf(send, 'change');
+      return isTaken(answer) ? answer : await retrying(sendToController, timeoutMs);
     } finally {
       this.activeChanges -= 1;
       // Changes are rare, and a firewall may drop an idle connection without a word.
       if (this.activeChanges === 0) this.disconnect('change');
     }
+  }
+
+  /** The controller's answer to the creation of a topic. It only validates. @throws LogUnavailable */
+  async tryToCreate(
+    name: string,
+    timeoutMs: number,
+  ): Promise<createTopicsV7.CreateTopicsResponseTopic> {
+    const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
+    const answer = await this.change(
+      createTopicsV7.api,
+      [[topic], timeoutMs, true],
+      timeoutMs,
+      ({ topics }) => topics,
+    );
+    return answer.topics[0]!;
+  }
+
+  /** Checks the version of a broker that responds, and that topics have ids. @throws LogTooOld, LogUnavailable */
+  async requireVersion(timeoutMs: number): Promise<void> {
+    const [versions, { host, port }] = await this.anyOf(
+      async (broker) => [await askVersions(broker, timeoutMs), broker.address] as const,
+    );
+    assertSupported(versions, `${host}:${port}`);
+    await this.topics(null, timeoutMs);
   }
 
   /** The broker that `ask` tries first. @throws LogUnavailable if none is known */
@@ -195,10 +256,26 @@ export class Cluster {
     names: readonly string[] | null,
     timeoutMs: number,
   ): Promise<ReadonlyMap<string, TopicDescription>> {
-    const wanted = names === null ? null : [...names];
-    const answer = await this.ask(metadataV12.api, [wanted, false, false], timeoutMs);
-    for (const { nodeId, host, port } of answer.brokers) this.learn(nodeId, { host, port });
-    return topicsOfMetadata(answer, this.history);
+    const topics = topicsOfMetadata(await this.metadata(names, timeoutMs), this.history);
+    for (const name of names ?? []) await this.seen.check(name, topics.get(name), timeoutMs);
+    return topics;
+  }
+
+  /** Whether a topic meets a condition at each broker that responds soon. @throws LogUnavailable */
+  async holdsEverywhere(
+    name: string,
+    holds: (topic: TopicDescription | undefined) => boolean | undefined,
+    timeoutMs: number,
+  ): Promise<boolean> {
+    if (this.running.length < 2) return true;
+    const answers = await Promise.allSettled(
+      this.running.map((broker) =>
+        waitAtMost(EACH_WITHIN_MS, askMetadata(this.connection(broker, 'ask'), [name], timeoutMs)),
+      ),
+    );
+    return answers
+      .flatMap((answer) => (answer.status === 'fulfilled' && answer.value) || [])
+      .every((answer) => holds(topicsOfMetadata(answer, this.history).get(name)));
   }
 
   /** The highest version of Fetch that the broker supports. Asks each broker once. */
@@ -208,7 +285,7 @@ export class Cluster {
     const hostAndPort = `${host}:${port}`;
     let version = this.fetchVersions.get(hostAndPort);
     if (version === undefined) {
-      version = this.askFetchVersion(connection, timeoutMs);
+      version = askVersions(connection, timeoutMs).then((all) => all.get(FETCH_KEY) ?? 0);
       this.fetchVersions.set(hostAndPort, version);
       // After a failure, the next caller asks again.
       version.catch(() => this.fetchVersions.delete(hostAndPort));
@@ -219,6 +296,13 @@ export class Cluster {
   close(): void {
     this.closed = true;
     for (const connection of this.connections.values()) connection.close();
+  }
+
+  private async metadata(names: readonly string[] | null, timeoutMs: number) {
+    const answer = await this.anyOf((broker) => askMetadata(broker, names, timeoutMs));
+    for (const { nodeId, host, port } of answer.brokers) this.learn(nodeId, { host, port });
+    this.running = answer.brokers.map(({ nodeId }) => nodeId);
+    return answer;
   }
 
   private disconnect(purpose: Purpose): void {
@@ -234,9 +318,11 @@ export class Cluster {
     purpose: Purpose = 'ask',
   ): Promise<Answer> {
     const addresses = this.addresses();
+    // Another request may change the preference meanwhile, and this one would skip a broker.
+    const first = this.preferred;
     let failure: unknown = new LogUnavailable('No Kafka broker is known.');
     for (let tried = 0; tried < addresses.length; tried += 1) {
-      const index = (this.preferred + tried) % addresses.length;
+      const index = (first + tried) % addresses.length;
       const address = addresses[index];
       if (address === undefined) continue;
       try {
@@ -260,11 +346,6 @@ export class Cluster {
   private addresses(): readonly BrokerAddress[] {
     const all = [...this.seeds, ...this.brokers.values()];
     return [...new Map(all.map((one) => [`${one.host}:${one.port}`, one])).values()];
-  }
-
-  private async askFetchVersion(connection: BrokerConnection, timeoutMs: number): Promise<number> {
-    const { apiKeys } = await connection.call(apiVersionsV3.api, [CLIENT_ID, '1'], timeoutMs);
-    return apiKeys.find(({ apiKey }) => apiKey === FETCH_KEY)?.maxVersion ?? 0;
   }
 
   private connectionTo(address: BrokerAddress, purpose: Purpose): BrokerConnection {

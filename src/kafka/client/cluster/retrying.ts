@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { backOffMs } from '#common/async/back-off.js';
-import { LogForbidden, LogPartitionOffline, LogUnavailable } from '../log.errors.js';
+import { LogForbidden, LogPartitionOffline, LogTooOld, LogUnavailable } from '../log.errors.js';
 
 const BACK_OFF = { firstMs: 25, longestMs: 500 };
 /** Short enough that the reason reaches another module before its request times out. */
@@ -17,6 +17,7 @@ export const retrying = async <T>(attempt: () => Promise<T>, withinMs: number): 
     try {
       return await attempt();
     } catch (error) {
+      if (error instanceof LogTooOld) throw error;
       const pause = pauseBeforeAttempt(count);
       const isLasting = error instanceof LogPartitionOffline || error instanceof LogForbidden;
       const end = start + (isLasting ? Math.min(withinMs, LASTING_WITHIN_MS) : withinMs);

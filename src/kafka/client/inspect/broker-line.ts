@@ -1,18 +1,16 @@
-import { apiVersionsV3 } from '@platformatic/kafka';
-
 import type { ApiGrammar } from '@millrace/kafka-protocol/grammar/api-grammar.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
+import { askVersions, type ApiVersions } from '../cluster/api-versions.js';
 import type { Cluster, Purpose } from '../cluster/cluster.js';
 import { LogUnavailable } from '../log.errors.js';
 import type { ApiVersion } from '../network/broker-connection.js';
-import { CLIENT_ID } from '../network/connection-options.js';
 
 /** How long a broker may take to accept a connection, and for one response. */
 export const RESPONSE_TIMEOUT_MS = 3_000;
 
 /** Sends requests to single brokers, and remembers which of them respond, and in which versions. */
 export class BrokerLine {
-  private readonly versions = new Map<number, ReadonlyMap<number, number>>();
+  private readonly versions = new Map<number, ApiVersions>();
 
   constructor(private readonly cluster: Cluster) {}
 
@@ -20,12 +18,7 @@ export class BrokerLine {
   async probe(broker: number): Promise<boolean> {
     try {
       const connection = this.cluster.connection(broker, 'ask');
-      const { apiKeys } = await connection.call(
-        apiVersionsV3.api,
-        [CLIENT_ID, '1'],
-        RESPONSE_TIMEOUT_MS,
-      );
-      this.versions.set(broker, new Map(apiKeys.map((api) => [api.apiKey, api.maxVersion])));
+      this.versions.set(broker, await askVersions(connection, RESPONSE_TIMEOUT_MS));
       return true;
     } catch (error) {
       if (!(error instanceof LogUnavailable)) throw error;

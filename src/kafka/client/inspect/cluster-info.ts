@@ -56,9 +56,16 @@ export interface TopicInfo {
   readonly partitions: readonly PartitionInfo[];
 }
 
+/** The systems that can keep a cluster's metadata. */
+export const metadataStores = ['kraft', 'zookeeper'] as const;
+
 /** Brokers and topics. The other questions build on it. */
 export interface Layout extends Observed {
   readonly id: string | null;
+  /** Null if the brokers reveal neither. */
+  readonly metadataStore: (typeof metadataStores)[number] | null;
+  /** Only with ZooKeeper. With KRaft, the metadata names a random broker. */
+  readonly controller: number | null;
   readonly brokers: readonly BrokerInfo[];
   readonly topics: readonly TopicInfo[];
 }

@@ -29,7 +29,11 @@ const QUORUM = { part: 'quorum', api: describeQuorumApi, versions: '0-1' } as co
 const REQUEST = { topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }] };
 
 /** Asks a broker, which passes the question to the quorum's leader and waits if there is none. */
-export async function readQuorum(survey: Survey, { brokers }: Layout): Promise<QuorumInfo> {
+export async function readQuorum(
+  survey: Survey,
+  { brokers, metadataStore }: Layout,
+): Promise<QuorumInfo> {
+  if (metadataStore === 'zookeeper') return { quorum: null, ...survey.observed };
   const answer = await survey.ask(anyOf(brokers), QUORUM, REQUEST);
   const log = answer && survey.accepts('quorum', answer) && answer.topics[0]?.partitions[0];
   if (!log || !survey.accepts('quorum', log)) return { quorum: null, ...survey.observed };
@@ -147,6 +151,8 @@ export class ClusterInspector {
       this.cluster.send([metadataApi, 12], ALL_TOPICS, RESPONSE_TIMEOUT_MS),
       () => new LogUnavailable('No Kafka broker responded in time.'),
     );
+    if (metadata.brokers.length === 0)
+      throw new LogUnavailable('A Kafka broker has no metadata yet.');
     for (const { nodeId, host, port } of metadata.brokers)
       this.cluster.learn(nodeId, { host, port });
     return metadata;

@@ -3,6 +3,7 @@ import type { Decoded } from '@millrace/kafka-protocol/grammar/field.js';
 import { ResourceType } from '@millrace/kafka-protocol/messages/constants.js';
 import { describeClusterApi } from '@millrace/kafka-protocol/messages/describe-cluster.js';
 import { describeConfigsApi } from '@millrace/kafka-protocol/messages/describe-configs.js';
+import { describeQuorumApi } from '@millrace/kafka-protocol/messages/describe-quorum.js';
 import type { metadataApi } from '@millrace/kafka-protocol/messages/metadata.js';
 import type { BrokerAddress } from '../network/broker-connection.js';
 import { ifKnown, type BrokerInfo, type Layout, type TopicInfo } from './cluster-info.js';
@@ -13,6 +14,8 @@ export type Metadata = Decoded<typeof metadataApi.response>;
 
 const REGISTERED = { part: 'brokers', api: describeClusterApi, versions: '0-2' } as const;
 const CONFIGS = { part: 'configs', api: describeConfigsApi, versions: '1-4' } as const;
+/** Only a broker of a cluster with ZooKeeper takes this request of its controller. */
+const LEADER_AND_ISR = { key: 4, name: 'LeaderAndIsr' };
 const MIN_IN_SYNC = 'min.insync.replicas';
 
 const locationOf = ({ host, port, rack }: BrokerAddress & Pick<BrokerInfo, 'rack'>) => ({
@@ -32,6 +35,8 @@ export async function readLayout(
       return { id: broker.nodeId, state, ...locationOf(broker) };
     }),
   );
+  const metadataStore = storeOf(survey, running);
+  const controller = metadataStore === 'zookeeper' ? ifKnown(metadata.controllerId) : null;
   const [fenced, topics] = await Promise.all([
     readFenced(survey, anyOf(running)),
     readTopics(survey, anyOf(running), metadata),
@@ -39,7 +44,13 @@ export async function readLayout(
   // A later entry knows more about the same broker.
   const byId = new Map([...holdersOf(topics), ...fenced, ...running].map((one) => [one.id, one]));
   const brokers = [...byId.values()].sort((a, b) => a.id - b.id);
-  return { id: metadata.clusterId, brokers, topics, ...survey.observed };
+  return { id: metadata.clusterId, metadataStore, controller, brokers, topics, ...survey.observed };
+}
+
+function storeOf(survey: Survey, brokers: readonly BrokerInfo[]): Layout['metadataStore'] {
+  const up = brokers.filter(({ state }) => state === 'up');
+  if (up.some(({ id }) => survey.supports(id, describeQuorumApi))) return 'kraft';
+  return up.some(({ id }) => survey.supports(id, LEADER_AND_ISR)) ? 'zookeeper' : null;
 }
 
 /** Before Kafka 4.0, only its replicas reveal a broker that is down. */

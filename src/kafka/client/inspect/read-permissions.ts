@@ -1,6 +1,4 @@
 /** Finds the ACLs that Millrace's Kafka user lacks, by its authorized operations (KIP-430). */
-import { createTopicsV7 } from '@platformatic/kafka';
-
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { ZERO_UUID } from '@millrace/kafka-protocol/grammar/types.js';
 import { describeGroupsApi } from '@millrace/kafka-protocol/messages/describe-groups.js';
@@ -92,13 +90,8 @@ async function allowedOnGroup(cluster: Cluster, group: string): Promise<Allowed>
 
 /** Create on the cluster also allows it, and a topic's bits do not show that. This only validates. */
 async function mayCreate(cluster: Cluster, name: string): Promise<boolean> {
-  const topic = { name, numPartitions: 1, replicationFactor: -1, assignments: [], configs: [] };
-  const { topics } = await cluster.ask(
-    createTopicsV7.api,
-    [[topic], RESPONSE_TIMEOUT_MS, true],
-    RESPONSE_TIMEOUT_MS,
-  );
-  return topics[0]?.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  const { errorCode } = await cluster.tryToCreate(name, RESPONSE_TIMEOUT_MS);
+  return errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 }
 
 /**

@@ -58,6 +58,11 @@ export class Survey {
     return { observedAt: this.observedAt, omissions: [...this.omissions.values()] };
   }
 
+  /** Whether a broker that is up knows an API. */
+  supports(broker: number, api: Pick<ApiGrammar, 'key' | 'name'>): boolean {
+    return this.line.newestVersion(broker, api) >= 0;
+  }
+
   /** Asks in the newest version that both sides know. @returns undefined after an omission */
   async ask<Req extends Fields, Res extends Fields>(
     broker: number,

@@ -1,7 +1,12 @@
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { SortedQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import { brokerStates, clusterParts, omissionReasons } from '#kafka/client/inspect/cluster-info.js';
+import {
+  brokerStates,
+  clusterParts,
+  metadataStores,
+  omissionReasons,
+} from '#kafka/client/inspect/cluster-info.js';
 import { aclOperations } from '#kafka/client/inspect/read-permissions.js';
 import { groupOwners } from '../domain/groups.js';
 import { groupList, partitionList, positionList, topicList } from '../domain/lists.js';
@@ -78,6 +83,8 @@ const quorum = s.object({
 /** The response of `GET /v1/cluster`. */
 export const clusterSchema = s.object({
   id: s.nullable(s.string()),
+  metadataStore: s.nullable(s.choice(metadataStores, 'With ZooKeeper, Kafka has no quorum.')),
+  controller: s.nullable(s.integer('The active controller. Null if none is known.')),
   brokers: s.array(broker),
   quorum: s.nullable(quorum),
   topicCount: s.integer(),

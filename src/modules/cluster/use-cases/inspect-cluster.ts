@@ -51,6 +51,8 @@ export class InspectCluster {
     const topics = readings.topicsOf(layout);
     return {
       id: layout.id,
+      metadataStore: layout.metadataStore,
+      controller: quorum.quorum?.leader ?? layout.controller,
       brokers: brokersOf(layout, disks),
       quorum: quorumOf(quorum),
       topicCount: topics.length,

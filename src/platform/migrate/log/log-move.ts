@@ -1,8 +1,6 @@
 import { createHash } from 'node:crypto';
-import { apiVersionsV3 } from '@platformatic/kafka';
 import pLimit from 'p-limit';
 
-import { metadataApi } from '@millrace/kafka-protocol/messages/metadata.js';
 import { sleep } from '#common/async/wait.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
 import {
@@ -12,11 +10,12 @@ import {
 } from '#kafka/client/inspect/read-permissions.js';
 import {
   LogError,
+  LogTooOld,
   LogTopicExists,
   LogTopicGone,
   LogUnavailable,
 } from '#kafka/client/log.errors.js';
-import { CLIENT_ID, type ClusterOptions } from '#kafka/client/network/connection-options.js';
+import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
 import { MigrationFailed } from '../migrate.errors.js';
 import { FillerTransaction, TIMEOUT_ADVICE } from './filler-transaction.js';
 import { commit, hasMembers, readGroups, type GroupOffsets } from './group-offsets.js';
@@ -28,8 +27,6 @@ import { canResume, endOfCopy, hasHoles, summaryOf, survey, type Survey } from '
 const TOPICS_AT_ONCE = 4;
 const PARTITIONS_AT_ONCE = 4;
 const ATTEMPTS = 5;
-/** Kafka 3.1 has added this version, the newest of all that the client needs. */
-const METADATA_VERSION = 12;
 const TOPIC_RIGHTS = ['Create', 'Read', 'Write', 'Delete', 'AlterConfigs'] as const;
 
 interface Note {
@@ -141,11 +138,11 @@ export class LogMove {
 
   private async checkAccess(topics: readonly TopicDescription[]): Promise<void> {
     const { cluster } = this.target;
-    const { apiKeys } = await cluster.ask(apiVersionsV3.api, [CLIENT_ID, '1'], PATIENCE_MS);
-    if (
-      !apiKeys.some((api) => api.apiKey === metadataApi.key && api.maxVersion >= METADATA_VERSION)
-    ) {
-      this.problems.push('The new Kafka is too old. Millrace needs the protocol of Kafka 3.1.');
+    try {
+      await cluster.requireVersion(PATIENCE_MS);
+    } catch (error) {
+      if (!(error instanceof LogTooOld)) throw error;
+      this.problems.push(error.message);
       return;
     }
     const { prefix } = this.options;

@@ -19,8 +19,8 @@ export function UnreachableNotice() {
     .map(({ id }) => (
       <Notice key={id} tone="warn" title={`Broker ${id} does not respond.`}>
         Kafka still lists it as running, so its partitions may look healthy while publishing to them
-        waits. After a crash, followers take over within seconds. If this lasts, check the quorum
-        and the network.
+        waits. After a crash, followers take over within seconds. If this lasts, check the
+        controller and the network.
       </Notice>
     ));
 }

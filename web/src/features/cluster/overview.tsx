@@ -4,7 +4,7 @@ import { Loaded, Notice, Stat, Stats, Time } from '../../components';
 import { formatCount, plural } from '../../lib/format';
 import { Brokers } from './brokers';
 import { clusterQuery, type Cluster } from './queries';
-import { Quorum } from './quorum';
+import { Controller, Quorum } from './quorum';
 
 const COUNTS = [
   {
@@ -87,7 +87,11 @@ export function Overview() {
         <>
           <Health {...cluster} />
           <Brokers {...cluster} />
-          <Quorum {...cluster} />
+          {cluster.metadataStore === 'zookeeper' ? (
+            <Controller {...cluster} />
+          ) : (
+            <Quorum {...cluster} />
+          )}
           <p className="muted small">
             {plural(cluster.topicCount, 'topic')}, as of <Time value={cluster.observedAt} />
           </p>

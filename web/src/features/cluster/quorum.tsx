@@ -21,6 +21,22 @@ const columns: Column<QuorumNode>[] = [
   { header: 'Records behind', sort: 'lag', numeric: true, cell: ({ lag }) => count(lag) },
 ];
 
+/** Replaces the quorum in a cluster with ZooKeeper. */
+export function Controller({ controller }: Cluster) {
+  return (
+    <Panel
+      title="Controller"
+      description="ZooKeeper keeps the metadata of this cluster. One broker is the controller, and chooses the leader of each partition. Millrace does not monitor ZooKeeper."
+    >
+      <p>
+        {controller === null
+          ? 'Kafka names no controller now.'
+          : `Broker ${controller} is the controller.`}
+      </p>
+    </Panel>
+  );
+}
+
 /** The controllers: who leads, and who lags. */
 export function Quorum({ quorum, omissions }: Cluster) {
   const [sort = 'id'] = useParam('quorumSort');
