@@ -19,7 +19,9 @@ export class ZooKeeperCluster {
   #ports;
 
   async start(version, count, settings = []) {
-    this.#jars = await mavenJars(`kafka-server-${version}`, [`org.apache.kafka:kafka_2.13:${version}`]);
+    this.#jars = await mavenJars(`kafka-server-${version}`, [
+      `org.apache.kafka:kafka_2.13:${version}`,
+    ]);
     this.#directory = await mkdtemp(join(tmpdir(), 'millrace-zookeeper-'));
     this.#ports = await freePorts(count + 1);
     this.addresses = this.#ports.slice(1).map((port) => `127.0.0.1:${port}`);
@@ -50,7 +52,8 @@ export class ZooKeeperCluster {
   }
 
   async startNode(id) {
-    const main = id === ZOOKEEPER ? 'org.apache.zookeeper.server.ZooKeeperServerMain' : 'kafka.Kafka';
+    const main =
+      id === ZOOKEEPER ? 'org.apache.zookeeper.server.ZooKeeperServerMain' : 'kafka.Kafka';
     const args = [...JVM, '-cp', `${this.#jars}/*`, main, this.#configOf(id)];
     const child = spawn('java', args, { stdio: 'ignore' });
     this.#running.set(id, child);

@@ -39,7 +39,8 @@ describe(`Three brokers of Apache Kafka ${VERSION} with ZooKeeper`, () => {
   describe('with Millrace', () => {
     const harness = useConsole();
     const view = () => harness.millrace.must('GET', '/v1/cluster');
-    const put = (path: string, json: object) => harness.millrace.must('PUT', `/v1/${path}`, { json });
+    const put = (path: string, json: object) =>
+      harness.millrace.must('PUT', `/v1/${path}`, { json });
     const target = () => {
       const { installation } = harness.millrace;
       return { url: installation.url('GET', ''), adminKey: installation.adminKey };
@@ -48,9 +49,11 @@ describe(`Three brokers of Apache Kafka ${VERSION} with ZooKeeper`, () => {
     async function changeTopic(name: string): Promise<void> {
       await put(`topics/${name}`, { partitions: 1, replicationFactor: 2 });
       const change = { partitions: 2, retentionSeconds: 7_200 };
-      expect(await put(`topics/${name}?allowReorder=true`, change)).toMatchObject(change);
-      await harness.millrace.must('DELETE', `/v1/topics/${name}?deleteData=true`);
-      await untilMatches(() => harness.millrace.must('GET', `/v1/cluster/topics?q=${name}`), { total: 0 });
+      expect(await put(`topics/${name}`, { ...change, allowReorder: true })).toMatchObject(change);
+      await harness.millrace.must('DELETE', `/v1/topics/${name}?data=delete`);
+      await untilMatches(() => harness.millrace.must('GET', `/v1/cluster/topics?q=${name}`), {
+        total: 0,
+      });
     }
 
     it('shows the controller in REST, the command line and the console', async () => {
@@ -65,35 +68,47 @@ describe(`Three brokers of Apache Kafka ${VERSION} with ZooKeeper`, () => {
       await expectGoodLooks(page, 'zookeeper');
     });
 
-    it('loses and reorders no event when the controller dies, and follows the next one', async () => {
-      await changeTopic('earlier');
-      await put('topics/orders', { partitions: 6 });
-      await put('subscriptions/live', { topic: 'orders', kind: 'stream', start: 'earliest' });
-      const audience = await Audience.invite(target(), 'orders', [characters.ordered, characters.failing]);
-      const reader = new LiveReader(target(), 'live');
-      const load = new Load(target(), { topic: 'orders', keys: 12, pauseMs: 200 });
-      const moreEvents = (from = load.count) => eventually(() => load.count > from + 200, Boolean, 120);
-      try {
-        await moreEvents();
-        const killed = await findController();
-        const disturbance = await audience.during(async () => {
-          await cluster.kill(killed);
-          await untilPasses(async () => expect([killed, null]).not.toContain((await view()).controller));
-          await untilMatches(view, { partitions: { offline: 0, healthy: 0 } });
+    it(
+      'loses and reorders no event when the controller dies, and follows the next one',
+      async () => {
+        await changeTopic('earlier');
+        await put('topics/orders', { partitions: 6 });
+        await put('subscriptions/live', { topic: 'orders', kind: 'stream', start: 'earliest' });
+        const audience = await Audience.invite(target(), 'orders', [
+          characters.ordered,
+          characters.failing,
+        ]);
+        const reader = new LiveReader(target(), 'live');
+        const load = new Load(target(), { topic: 'orders', keys: 12, pauseMs: 200 });
+        const moreEvents = (from = load.count) =>
+          eventually(() => load.count > from + 200, Boolean, 120);
+        try {
           await moreEvents();
-          await changeTopic('later');
-          await cluster.startNode(killed);
-          await untilMatches(view, { partitions: { underReplicated: 0 } });
-          await moreEvents();
-        });
-        const acknowledged = await load.stop();
-        expect(checkDelivery(acknowledged, await reader.readUntil(acknowledged)).faults).toEqual([]);
-        await audience.drain(120);
-        expect((await audience.check(acknowledged, [disturbance])).faults).toEqual([]);
-      } finally {
-        void load.stop();
-        await audience.leave();
-      }
-    }, LIMIT_MS);
+          const killed = await findController();
+          const disturbance = await audience.during(async () => {
+            await cluster.kill(killed);
+            await untilPasses(async () =>
+              expect([killed, null]).not.toContain((await view()).controller),
+            );
+            await untilMatches(view, { partitions: { offline: 0, healthy: 0 } });
+            await moreEvents();
+            await changeTopic('later');
+            await cluster.startNode(killed);
+            await untilMatches(view, { partitions: { underReplicated: 0 } });
+            await moreEvents();
+          });
+          const acknowledged = await load.stop();
+          expect(checkDelivery(acknowledged, await reader.readUntil(acknowledged)).faults).toEqual(
+            [],
+          );
+          await audience.drain(120);
+          expect((await audience.check(acknowledged, [disturbance])).faults).toEqual([]);
+        } finally {
+          void load.stop();
+          await audience.leave();
+        }
+      },
+      LIMIT_MS,
+    );
   });
 });

@@ -74,11 +74,6 @@ export class KafkaEventLog implements EventLog {
     return [...(await this.cluster.topics(null, DESCRIBE_TIMEOUT_MS)).values()];
   }
 
-  /** Asks once whether this Kafka is new enough. @throws LogTooOld, LogUnavailable */
-  requireVersion(): Promise<void> {
-    return this.cluster.requireVersion(DESCRIBE_TIMEOUT_MS);
-  }
-
   joinGroup(options: JoinGroupOptions): PartitionGroup {
     const times = groupTimes(options);
     const coordinator = new CoordinatorClient(this.cluster, options.groupId, times);

@@ -65,11 +65,6 @@ export class InstallationTopic {
     });
   }
 
-  /** Refuses a Kafka that is too old. Call it first: such a broker drops other requests. */
-  requireVersion(): Promise<void> {
-    return this.patiently(() => this.kafka.requireVersion());
-  }
-
   exists(): Promise<boolean> {
     return this.patiently(() => this.kafka.admin.hasTopic(this.names.installation()));
   }

@@ -3,7 +3,7 @@ import { array, int16 } from '@millrace/kafka-protocol/grammar/types.js';
 import { listOffsetsApi } from '@millrace/kafka-protocol/messages/list-offsets.js';
 import { metadataApi } from '@millrace/kafka-protocol/messages/metadata.js';
 import { LogTooOld, LogUnavailable } from '../log.errors.js';
-import type { BrokerConnection } from '../network/broker-connection.js';
+import type { BrokerAddress, BrokerConnection } from '../network/broker-connection.js';
 
 /** The newest version of each API that a broker supports, by the API's key. */
 export type ApiVersions = ReadonlyMap<number, number>;
@@ -33,12 +33,15 @@ export async function askVersions(
  * the message derives it from the versions.
  * @throws LogTooOld
  */
-export function assertSupported(versions: ApiVersions, address: string): void {
+export function requireSupported(
+  versions: ApiVersions,
+  { host, port }: BrokerAddress,
+): ApiVersions {
   const metadata = versions.get(metadataApi.key) ?? 0;
-  if (metadata >= 12) return;
+  if (metadata >= 12) return versions;
   let release = '2.7 or older';
   if (metadata === 11) release = (versions.get(listOffsetsApi.key) ?? 0) >= 7 ? '3.0' : '2.8';
   throw new LogTooOld(
-    `The broker at ${address} has the protocol of Kafka ${release}, and Millrace needs Kafka 3.1 or newer. Upgrade the brokers.`,
+    `The broker at ${host}:${port} has the protocol of Kafka ${release}, and Millrace needs Kafka 3.1 or newer. Upgrade the brokers.`,
   );
 }

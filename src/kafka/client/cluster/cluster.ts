@@ -16,7 +16,7 @@ import {
   type ClusterOptions,
   type Credentials,
 } from '../network/connection-options.js';
-import { askVersions, assertSupported } from './api-versions.js';
+import { askVersions, requireSupported, type ApiVersions } from './api-versions.js';
 import { LogHistory } from './log-history.js';
 import { retrying } from './retrying.js';
 import { SeenTopics } from './seen-topics.js';
@@ -132,7 +132,7 @@ export class Cluster {
   private readonly reachedAt: (advertised: BrokerAddress) => BrokerAddress;
   private readonly brokers = new Map<number, BrokerAddress>();
   private readonly connections = new Map<string, BrokerConnection>();
-  private readonly fetchVersions = new Map<string, Promise<number>>();
+  private readonly versions = new Map<BrokerConnection, Promise<ApiVersions>>();
   private readonly seen = new SeenTopics(this);
   private running: readonly number[] = [];
   private preferred = 0;
@@ -225,15 +225,6 @@ export class Cluster {
     return answer.topics[0]!;
   }
 
-  /** Checks the version of a broker that responds, and that topics have ids. @throws LogTooOld, LogUnavailable */
-  async requireVersion(timeoutMs: number): Promise<void> {
-    const [versions, { host, port }] = await this.anyOf(
-      async (broker) => [await askVersions(broker, timeoutMs), broker.address] as const,
-    );
-    assertSupported(versions, `${host}:${port}`);
-    await this.topics(null, timeoutMs);
-  }
-
   /** The broker that `ask` tries first. @throws LogUnavailable if none is known */
   responding(): BrokerAddress {
     const addresses = this.addresses();
@@ -251,7 +242,10 @@ export class Cluster {
     return this.anyOf((connection) => connection.send(api, request, timeoutMs));
   }
 
-  /** Describes all topics (null), or those of `names` that exist. Also updates the brokers. */
+  /**
+   * Describes all topics (null), or those of `names` that exist. Also updates the brokers.
+   * @throws LogTooOld, LogUnavailable
+   */
   async topics(
     names: readonly string[] | null,
     timeoutMs: number,
@@ -280,17 +274,7 @@ export class Cluster {
 
   /** The highest version of Fetch that the broker supports. Asks each broker once. */
   async fetchVersion(broker: number, timeoutMs: number): Promise<number> {
-    const connection = this.connection(broker, 'ask');
-    const { host, port } = connection.address;
-    const hostAndPort = `${host}:${port}`;
-    let version = this.fetchVersions.get(hostAndPort);
-    if (version === undefined) {
-      version = askVersions(connection, timeoutMs).then((all) => all.get(FETCH_KEY) ?? 0);
-      this.fetchVersions.set(hostAndPort, version);
-      // After a failure, the next caller asks again.
-      version.catch(() => this.fetchVersions.delete(hostAndPort));
-    }
-    return version;
+    return (await this.versionsOf(this.connection(broker, 'ask'), timeoutMs)).get(FETCH_KEY) ?? 0;
   }
 
   close(): void {
@@ -299,10 +283,27 @@ export class Cluster {
   }
 
   private async metadata(names: readonly string[] | null, timeoutMs: number) {
-    const answer = await this.anyOf((broker) => askMetadata(broker, names, timeoutMs));
+    const answer = await this.anyOf(async (broker) => {
+      // An old broker would close the connection, and give no reason.
+      await this.versionsOf(broker, timeoutMs);
+      return askMetadata(broker, names, timeoutMs);
+    });
     for (const { nodeId, host, port } of answer.brokers) this.learn(nodeId, { host, port });
     this.running = answer.brokers.map(({ nodeId }) => nodeId);
     return answer;
+  }
+
+  private versionsOf(broker: BrokerConnection, timeoutMs: number): Promise<ApiVersions> {
+    let versions = this.versions.get(broker);
+    if (versions === undefined) {
+      versions = askVersions(broker, timeoutMs).then((all) =>
+        requireSupported(all, broker.address),
+      );
+      this.versions.set(broker, versions);
+      // After a failure, the next caller asks again.
+      versions.catch(() => this.versions.delete(broker));
+    }
+    return versions;
   }
 
   private disconnect(purpose: Purpose): void {
@@ -330,6 +331,7 @@ export class Cluster {
         this.preferred = index;
         return answer;
       } catch (error) {
+        if (error instanceof LogTooOld) throw error;
         failure = error;
       }
     }

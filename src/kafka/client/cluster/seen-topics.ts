@@ -6,7 +6,10 @@ import type { Cluster } from './cluster.js';
 /** Only a restore removes partitions. A broker that is behind catches up sooner than this. */
 const BELIEVE_FEWER_AFTER_MS = 30_000;
 /** The controller returns these before it looks for the topic. */
-const INCONCLUSIVE: ReadonlySet<number> = new Set([ErrorCode.TOPIC_AUTHORIZATION_FAILED, ErrorCode.INVALID_REPLICATION_FACTOR]);
+const INCONCLUSIVE: ReadonlySet<number> = new Set([
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.INVALID_REPLICATION_FACTOR,
+]);
 
 /**
  * Detects a broker whose metadata is behind, as after its start. Readers skip the events of a topic

@@ -10,7 +10,6 @@ import {
 } from '#kafka/client/inspect/read-permissions.js';
 import {
   LogError,
-  LogTooOld,
   LogTopicExists,
   LogTopicGone,
   LogUnavailable,
@@ -138,13 +137,6 @@ export class LogMove {
 
   private async checkAccess(topics: readonly TopicDescription[]): Promise<void> {
     const { cluster } = this.target;
-    try {
-      await cluster.requireVersion(PATIENCE_MS);
-    } catch (error) {
-      if (!(error instanceof LogTooOld)) throw error;
-      this.problems.push(error.message);
-      return;
-    }
     const { prefix } = this.options;
     const needed = (resource: 'topic' | 'group', names: readonly string[]) =>
       [prefix, ...names.filter((name) => !name.startsWith(prefix))].map((name): Permission => ({

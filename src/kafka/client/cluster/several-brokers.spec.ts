@@ -1,0 +1,124 @@
+import { jest } from '@jest/globals';
+import { metadataV12 } from '@platformatic/kafka';
+
+import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import { KafkaAdmin } from '../admin/kafka-admin.js';
+import { LogUnavailable } from '../log.errors.js';
+import { BrokerConnection } from '../network/broker-connection.js';
+import { Cluster } from './cluster.js';
+import { TopicDirectory } from './topic-directory.js';
+
+const LONG_MS = 60_000;
+const brokers = [1, 2, 3].map((nodeId) => ({ nodeId, host: 'kafka', port: nodeId }));
+
+/** The topic `orders` with this many partitions. */
+const orders = (length: number) => ({
+  name: 'orders',
+  topicId: 'id',
+  errorCode: ErrorCode.NONE,
+  partitions: Array.from({ length }, (_, partitionIndex) => ({ partitionIndex, leaderId: 1 })),
+});
+
+describe('a client of several brokers', () => {
+  let cluster: Cluster;
+  let metadataAt: (broker: number) => object;
+  let creationAt: (broker: number) => object;
+  let newestByKey: Record<number, number>;
+  const describeOrders = async () => (await cluster.topics(['orders'], LONG_MS)).get('orders');
+
+  beforeEach(() => {
+    cluster = new Cluster({ brokers: ['kafka:1'], ssl: false });
+    metadataAt = () => ({});
+    creationAt = () => ({ errorCode: ErrorCode.NONE });
+    newestByKey = { 3: 12 };
+    jest.spyOn(BrokerConnection.prototype, 'send').mockImplementation(async () => {
+      const apis = Object.entries(newestByKey).map(([key, newest]) => ({
+        key: Number(key),
+        newest,
+      }));
+      return { errorCode: ErrorCode.NONE, apis } as never;
+    });
+    jest.spyOn(BrokerConnection.prototype, 'call').mockImplementation(async function (
+      this: BrokerConnection,
+      api: unknown,
+    ) {
+      const { port } = this.address;
+      if (api !== metadataV12.api) return { topics: [creationAt(port)] } as never;
+      return { brokers, controllerId: 1, topics: [orders(2)], ...metadataAt(port) } as never;
+    });
+  });
+  afterEach(() => jest.restoreAllMocks());
+
+  it('follows the controller past a dead one, an election and a former one', async () => {
+    const named = [2, -1, 1, 3];
+    metadataAt = () => ({ controllerId: named.shift() });
+    creationAt = (broker) => {
+      if (broker === 2) throw new LogUnavailable('It is dead.');
+      return { errorCode: broker === 3 ? ErrorCode.NONE : ErrorCode.NOT_CONTROLLER };
+    };
+    expect(await cluster.tryToCreate('orders', LONG_MS)).toEqual({ errorCode: ErrorCode.NONE });
+  });
+
+  it('gives up if no broker is the controller', async () => {
+    creationAt = () => ({ errorCode: ErrorCode.NOT_CONTROLLER });
+    await expect(cluster.tryToCreate('orders', 1)).rejects.toThrow('no active controller');
+  });
+
+  it('finishes a creation when each running broker knows the topic', async () => {
+    const lagging = [[], [], [orders(2)]];
+    metadataAt = (broker) => {
+      if (broker === 2) throw new LogUnavailable('It is dead.');
+      return broker === 3 ? { topics: lagging.shift() } : {};
+    };
+    await new KafkaAdmin(cluster, new TopicDirectory(cluster)).createTopic({ name: 'orders' });
+    expect(lagging).toEqual([]);
+  });
+
+  it.each([
+    ['3.0', { 2: 7, 3: 11 }],
+    ['2.8', { 2: 6, 3: 11 }],
+    ['2.7 or older', { 2: 5, 3: 9 }],
+  ])('refuses Kafka %s until its upgrade', async (release, versions) => {
+    newestByKey = versions;
+    await expect(describeOrders()).rejects.toThrow(`${release}, and Millrace needs Kafka 3.1`);
+    newestByKey = { 3: 12 };
+    expect(await describeOrders()).toBeDefined();
+  });
+
+  describe('that has seen a topic', () => {
+    beforeEach(describeOrders);
+
+    it('passes over a broker without metadata', async () => {
+      metadataAt = (broker) => (broker === 1 ? { brokers: [], topics: [] } : {});
+      expect(await describeOrders()).toBeDefined();
+    });
+
+    it('doubts that it has lost a partition', async () => {
+      metadataAt = () => ({ topics: [orders(1)] });
+      await expect(describeOrders()).rejects.toThrow('has not loaded');
+    });
+
+    it.each(['TOPIC_ALREADY_EXISTS', 'TOPIC_AUTHORIZATION_FAILED', 'REQUEST_TIMED_OUT'] as const)(
+      'doubts a broker without topics if the controller answers %s',
+      async (name) => {
+        metadataAt = () => ({ topics: [] });
+        creationAt = () => ({ errorCode: ErrorCode[name] });
+        await expect(describeOrders()).rejects.toThrow('has not loaded');
+      },
+    );
+
+    it.each([
+      ['NONE', null],
+      ['POLICY_VIOLATION', null],
+      ['TOPIC_AUTHORIZATION_FAILED', null],
+      ['TOPIC_ALREADY_EXISTS', "Topic 'orders' is marked for deletion."],
+    ] as const)(
+      'believes its deletion if the controller answers %s (%s)',
+      async (name, errorMessage) => {
+        metadataAt = () => ({ topics: [{ ...orders(1), name: 'other' }] });
+        creationAt = () => ({ errorCode: ErrorCode[name], errorMessage });
+        expect(await describeOrders()).toBeUndefined();
+      },
+    );
+  });
+});
