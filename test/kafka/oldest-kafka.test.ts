@@ -26,6 +26,7 @@ describe('The oldest Kafka', () => {
       const variables = {
         KAFKA_BROKERS: cluster.addresses.join(),
         MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
+        MILLRACE_FILES_DIR: '.millrace/files',
       };
       await expect(runPage([instead, ...steps], variables)).resolves.toBeUndefined();
     },

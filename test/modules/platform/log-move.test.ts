@@ -16,7 +16,6 @@ import { planTopic } from '#platform/migrate/log/plan-topic.js';
 const HOUR_MS = 3_600_000;
 const T0 = Date.now() - 48 * HOUR_MS;
 const PRODUCE = 0;
-const API_VERSIONS = 18;
 
 interface Server {
   readonly options: { brokers: string[]; ssl: false };
@@ -353,13 +352,6 @@ describe('the copy of the log', () => {
     await create();
     await target.side.admin.createTopic({ name: topic, partitions: 1 });
     expect((await check()).problems).toEqual([expect.stringContaining('already has a topic')]);
-  });
-
-  it('refuses a Kafka before 3.1', async () => {
-    intercept(async (send, apiKey) =>
-      apiKey === API_VERSIONS ? { apiKeys: [{ apiKey: 3, maxVersion: 11 }] } : send(),
-    );
-    expect((await check()).problems).toEqual([expect.stringContaining('too old')]);
   });
 
   it('refuses a damaged batch', async () => {

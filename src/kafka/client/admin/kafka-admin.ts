@@ -12,6 +12,7 @@ import { ConfigOperation, ResourceType } from '@millrace/kafka-protocol/messages
 import { offsetForLeaderEpochApi } from '@millrace/kafka-protocol/messages/offset-for-leader-epoch.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { retrying } from '../cluster/retrying.js';
+import { isBeingDeleted } from '../cluster/seen-topics.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
 import type {
   ChangeOptions,
@@ -255,11 +256,21 @@ export class KafkaAdmin implements LogAdmin {
       assignments: [],
       configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
     };
-    const answer = await this.change(
-      createTopicsV7.api,
-      [[request], REQUEST_TIMEOUT_MS, validateOnly],
-      ({ topics }) => topics,
-    );
+    const send = () =>
+      this.change(
+        createTopicsV7.api,
+        [[request], REQUEST_TIMEOUT_MS, validateOnly],
+        ({ topics }) => topics,
+      );
+    let answer = await send();
+    if (isBeingDeleted(answer.topics[0]?.errorMessage))
+      await retrying(async () => {
+        answer = await send();
+        if (isBeingDeleted(answer.topics[0]?.errorMessage))
+          throw new LogUnavailable(
+            `Kafka is still deleting topic ${name}. That needs all brokers with its replicas.`,
+          );
+      }, SEEN_WITHIN_MS);
     // Another process may have created it a moment ago, and the caller will ask about it next.
     if (!validateOnly && answer.topics[0]?.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
       await this.seen(name, (topic) => topic !== undefined);

@@ -11,6 +11,10 @@ const INCONCLUSIVE: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_REPLICATION_FACTOR,
 ]);
 
+/** ZooKeeper keeps a deleted topic's name until its last replica is gone. Only the message shows that. */
+export const isBeingDeleted = (refusalOfCreation?: string | null): boolean =>
+  refusalOfCreation?.includes('marked for deletion') === true;
+
 /**
  * Detects a broker whose metadata is behind, as after its start. Readers skip the events of a topic
  * that seems deleted, and keys move if a topic seems to have fewer partitions. See ADR 257.
@@ -39,9 +43,7 @@ export class SeenTopics {
   private async isDeleted(name: string, timeoutMs: number): Promise<boolean> {
     const { errorCode, errorMessage } = await this.cluster.tryToCreate(name, timeoutMs);
     if (errorCode === ErrorCode.REQUEST_TIMED_OUT) return false;
-    // ZooKeeper keeps a deleted topic's name until the last replica is gone.
-    if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
-      return errorMessage?.includes('marked for deletion') === true;
+    if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return isBeingDeleted(errorMessage);
     if (!INCONCLUSIVE.has(errorCode)) return true;
     // A broker that has loaded its metadata lists at least Millrace's own topics.
     const all = await this.cluster.topics(null, timeoutMs);

@@ -74,6 +74,17 @@ describe('a client of several brokers', () => {
     expect(lagging).toEqual([]);
   });
 
+  it('creates a topic again once ZooKeeper has released its name', async () => {
+    const taken = {
+      errorCode: ErrorCode.TOPIC_ALREADY_EXISTS,
+      errorMessage: 'marked for deletion',
+    };
+    const answers = [taken, taken, { errorCode: ErrorCode.NONE }];
+    creationAt = () => answers.shift()!;
+    await new KafkaAdmin(cluster, new TopicDirectory(cluster)).createTopic({ name: 'orders' });
+    expect(answers).toEqual([]);
+  });
+
   it.each([
     ['3.0', { 2: 7, 3: 11 }],
     ['2.8', { 2: 6, 3: 11 }],
