@@ -1,7 +1,15 @@
 import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { TopicDescription } from '../event-log.js';
 import { LogUnavailable } from '../log.errors.js';
-import type { Cluster } from './cluster.js';
+
+/** See `Cluster`. */
+interface Brokers {
+  tryToCreate(
+    name: string,
+    timeoutMs: number,
+  ): Promise<{ errorCode: number; errorMessage?: string | null }>;
+  topics(names: null, timeoutMs: number): Promise<ReadonlyMap<string, unknown>>;
+}
 
 /** Only a restore removes partitions. A broker that is behind catches up sooner than this. */
 const BELIEVE_FEWER_AFTER_MS = 30_000;
@@ -22,7 +30,7 @@ export const isBeingDeleted = (refusalOfCreation?: string | null): boolean =>
 export class SeenTopics {
   private readonly seen = new Map<string, { id: string; count: number; fewerSince?: number }>();
 
-  constructor(private readonly cluster: Pick<Cluster, 'tryToCreate' | 'topics'>) {}
+  constructor(private readonly cluster: Brokers) {}
 
   /** Compares a broker's answer with the earlier ones. @throws LogUnavailable if it is behind */
   async check(name: string, topic: TopicDescription | undefined, timeoutMs: number): Promise<void> {
