@@ -199,6 +199,10 @@ export interface LogAdmin {
   topicConfigs(name: string): Promise<Readonly<Record<string, string>>>;
   /** Only the configs that are set on the topic itself. */
   ownTopicConfigs(name: string): Promise<Readonly<Record<string, string>>>;
+  /** The results of `topicConfigs` and `ownTopicConfigs`, with one request. */
+  fetchTopicConfigs(
+    name: string,
+  ): Promise<Record<'configs' | 'own', Readonly<Record<string, string>>>>;
   setTopicConfigs(
     name: string,
     configs: Readonly<Record<string, string>>,

@@ -69,6 +69,9 @@ export class LogTopicExists extends logErrorClass('LOG.TOPIC_EXISTS', 'conflict'
 /** Kafka rejects the request, for example because of an invalid topic name or config. */
 export class LogRequestInvalid extends logErrorClass('LOG.REQUEST_INVALID', 'invalid') {}
 
+/** Kafka has fewer brokers than a topic needs replicas. That passes if others are still starting. */
+export class LogTooFewBrokers extends LogRequestInvalid {}
+
 /** The offset is before the log's start or after its end. */
 export class LogOffsetOutOfRange extends logErrorClass('LOG.OFFSET_OUT_OF_RANGE', 'conflict') {
   /** @param leaderEpoch the leader epoch for a position within the bounds; undefined: unknown */

@@ -1,7 +1,8 @@
 import type { INestApplication } from '@nestjs/common';
-import { within } from '#common/async/wait.js';
+import { waitAtMost, within } from '#common/async/wait.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { StateTables } from './state/state-tables.js';
+import { TransportCore } from './transport-core.js';
 import { TransportRegistry } from './transport-registry.js';
 import { InternalTopicMisshapen } from './transport.errors.js';
 
@@ -17,23 +18,24 @@ export function connectTransports(app: INestApplication): void {
   }
 }
 
+function refuseStart(error: unknown): never {
+  throw error instanceof InternalTopicMisshapen ? new StartRefused(error.message) : error;
+}
+
 /**
  * Starts the servers, and waits until the process's state tables are complete. Call it after
  * `app.init()` and before HTTP listens: incomplete tables would reject valid keys.
  * @throws StartRefused if the tables are incomplete after a minute, or an internal topic is
- * unusable
+ * unusable or refused
  */
 export async function startTransports(app: INestApplication): Promise<void> {
   await app.startAllMicroservices();
-  const complete = app
-    .get(StateTables, { strict: false })
-    .complete()
-    .catch((error: unknown) => {
-      throw error instanceof InternalTopicMisshapen ? new StartRefused(error.message) : error;
-    });
+  const complete = app.get(StateTables, { strict: false }).complete().catch(refuseStart);
   await within(COMPLETE_WITHIN_MS, complete, () => {
     return new StartRefused(
-      `Kafka did not return the topics, keys and subscriptions within ${COMPLETE_WITHIN_MS / 1_000} s. Check KAFKA_BROKERS, KAFKA_SSL and the KAFKA_SASL_ variables.`,
+      `Kafka did not return the topics, keys and subscriptions within ${COMPLETE_WITHIN_MS / 1_000} s. Check the warnings above, the brokers' logs, and that each state topic has a leader.`,
     );
   });
+  const { topics } = app.get(TransportCore, { strict: false });
+  await waitAtMost(COMPLETE_WITHIN_MS, topics.assertNoneRefused()).catch(refuseStart);
 }

@@ -88,6 +88,9 @@ export class MessageUnreadable extends errorClass('TRANSPORT.UNREADABLE', 'inter
 /** Somebody else created or changed an internal topic of Millrace, which is unusable now. */
 export class InternalTopicMisshapen extends errorClass('TRANSPORT.TOPIC_MISSHAPEN', 'internal') {}
 
+/** Kafka refuses to create an internal topic, even with only its required configs. */
+export class InternalTopicRefused extends InternalTopicMisshapen {}
+
 /** An internal message lacks the signature with the installation's key. */
 export class MessageNotAuthentic extends errorClass('TRANSPORT.NOT_AUTHENTIC', 'unauthenticated') {
   constructor(fault: string) {

@@ -47,6 +47,7 @@ export class InstallationTopic {
   readonly gate: Gate;
   private readonly kafka: KafkaEventLog;
   private readonly names: TopicNames;
+  private hasAnswered = false;
 
   /** @param stopping ends all waiting */
   constructor(
@@ -59,7 +60,9 @@ export class InstallationTopic {
     this.names = new TopicNames(options.prefix);
     this.gate = kafkaGate(this.kafka.admin, options.prefix);
     const topic = this.names.installation();
-    this.records = new InstallationLog(this.kafka, new InternalTopics(this.kafka.admin), topic, {
+    // The state topics have the same configs, and the application warns of those.
+    const topics = new InternalTopics(this.kafka.admin, { warn: () => undefined });
+    this.records = new InstallationLog(this.kafka, topics, topic, {
       onChange,
       onUnreadable: (end) => log.warn(`${topic} is unreadable before offset ${end}.`),
     });
@@ -128,11 +131,12 @@ export class InstallationTopic {
     const ended = new AbortController();
     const signal = AbortSignal.any([ended.signal, this.stopping]);
     let result!: T;
-    let reason = '';
+    let reason = ' (a request is still unanswered)';
     const attempts = retryUntilAborted(
       signal,
       async () => {
         result = await work();
+        this.hasAnswered = true;
       },
       (error, failures) => {
         if (error instanceof LogTooOld) throw new StartRefused(error.message);
@@ -145,8 +149,11 @@ export class InstallationTopic {
     );
     // A silent broker can hold one attempt for longer than a process may take to stop.
     await within(RESPONSE_WITHIN_MS, unlessAborted(attempts, this.stopping), () => {
+      const advice = this.hasAnswered
+        ? 'Kafka has answered earlier requests, so check its brokers and their logs.'
+        : 'Check KAFKA_BROKERS, KAFKA_SSL and the KAFKA_SASL_ variables.';
       return new StartRefused(
-        `Kafka did not serve ${this.names.installation()} within ${RESPONSE_WITHIN_MS / 1_000} s${reason}. Check KAFKA_BROKERS, KAFKA_SSL and the KAFKA_SASL_ variables.`,
+        `Kafka did not serve ${this.names.installation()} within ${RESPONSE_WITHIN_MS / 1_000} s${reason}. ${advice}`,
       );
     }).finally(() => ended.abort());
     this.stopping.throwIfAborted();

@@ -278,7 +278,7 @@ export class KafkaAdmin implements LogAdmin {
     return answer.topics[0]!;
   }
 
-  private async fetchTopicConfigs(name: string): Promise<TopicConfigs> {
+  async fetchTopicConfigs(name: string): Promise<TopicConfigs> {
     return retrying(async () => {
       const answer = await fetchTopicConfigs(this.cluster, name, REQUEST_TIMEOUT_MS);
       if (answer.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && (await this.hasTopic(name)))

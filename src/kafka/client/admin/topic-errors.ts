@@ -3,6 +3,7 @@ import type { AclOperation } from '../inspect/read-permissions.js';
 import {
   LogForbidden,
   LogRequestInvalid,
+  LogTooFewBrokers,
   LogTopicExists,
   LogTopicGone,
   LogUnavailable,
@@ -12,7 +13,6 @@ import {
 const invalid: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TOPIC_EXCEPTION,
   ErrorCode.INVALID_PARTITIONS,
-  ErrorCode.INVALID_REPLICATION_FACTOR,
   ErrorCode.INVALID_REPLICA_ASSIGNMENT,
   ErrorCode.INVALID_CONFIG,
   ErrorCode.INVALID_REQUEST,
@@ -32,9 +32,15 @@ export const topicErrorOf = (
   if (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.UNKNOWN_TOPIC_ID) {
     return new LogTopicGone(`Topic ${topic} does not exist.`);
   }
-  const reason = detail ?? errorName(code);
+  // A broker may send an empty text.
+  const reason = `${errorName(code)}${detail ? ` (${detail})` : ''}.`;
+  const rejection = `Kafka rejected the request for topic ${topic}: ${reason}`;
+  if (code === ErrorCode.INVALID_REPLICATION_FACTOR)
+    return new LogTooFewBrokers(
+      `${rejection} Start all brokers, or change the replication factor.`,
+    );
   return invalid.has(code)
-    ? new LogRequestInvalid(`Kafka rejected the request for topic ${topic}: ${reason}`)
+    ? new LogRequestInvalid(rejection)
     : new LogUnavailable(`Kafka cannot serve the request for topic ${topic} now: ${reason}`);
 };
 

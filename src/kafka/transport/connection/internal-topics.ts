@@ -1,9 +1,16 @@
 import { Logger } from '@nestjs/common';
 
+import { ConfigFallback, type ConfigRules } from '#kafka/client/admin/config-fallback.js';
+import { retrying } from '#kafka/client/cluster/retrying.js';
 import type { LogAdmin } from '#kafka/client/event-log.js';
-import { LogRequestInvalid, LogTopicExists } from '#kafka/client/log.errors.js';
+import {
+  LogForbidden,
+  LogRequestInvalid,
+  LogTooFewBrokers,
+  LogTopicExists,
+} from '#kafka/client/log.errors.js';
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
-import { InternalTopicMisshapen } from '../transport.errors.js';
+import { InternalTopicMisshapen, InternalTopicRefused } from '../transport.errors.js';
 import { sharesTopic } from '../wire/topic-names.js';
 import pLimit from 'p-limit';
 
@@ -41,6 +48,10 @@ const MIB = 1024 * 1024;
 const USUAL_BYTES = 1_048_588;
 /** The size limit of a partition of requests or replies. Its readers are seldom a second behind. */
 const PASSING_BYTES = 64 * MIB;
+/** A broker answers changes one by one, so more of them would wait until they time out. */
+const TOPICS_AT_ONCE = 16;
+/** For this long, a start repeats a creation that Kafka cannot serve yet. */
+const RETRY_WITHIN_MS = 10_000;
 
 /**
  * Millrace sets these on all its topics, because a broker's defaults may differ. The broker's clock
@@ -79,14 +90,35 @@ const compacted: Configs = {
   'max.message.bytes': String(USUAL_BYTES),
 };
 
-/**
- * Removes superseded state soon (KIP-354), together with `Reconciliation.rollSegments`. It is set
- * apart from the other configs, because a hosted Kafka may refuse so short a time.
- */
-const COMPACTION_LAG = { name: 'max.compaction.lag.ms', ms: HOUR_MS / 4 };
+/** Only `cleanup.policy` and records of the usual size are required. */
+const rules: ConfigRules = {
+  least: { 'max.message.bytes': String(USUAL_BYTES) },
+  preferred: {
+    // First, because a policy may refuse each topic that lacks a retention.
+    'retention.ms':
+      "Kafka's default retention applies: commands with their API keys can stay longer, and domain events and the modules' dead letters can expire sooner.",
+    'retention.bytes':
+      "Kafka's default size limit applies: requests and replies can take more disk, and unread commands and domain events can be deleted for size.",
+    'segment.ms':
+      'Commands with their API keys, and replies with their events, can stay in Kafka much longer than an hour.',
+    'segment.bytes':
+      "Requests, replies and attempts can exceed their size limit by a segment of Kafka's default size.",
+    'delete.retention.ms':
+      "If Kafka's default is short, a process that reads state slowly is not ready until the owning module has published that state again.",
+    'max.compaction.lag.ms':
+      'The former state of a changed or deleted entity can stay in Kafka longer than an hour.',
+    'max.message.bytes':
+      'Messages between modules can be limited to 1 MiB, and with them scheduled events and those of sources and SQS clients.',
+    'message.timestamp.type':
+      "A sender's wrong clock can make its commands expire early, or stay in Kafka longer than an hour.",
+    'compression.type':
+      'If Kafka compresses by default, your programs need that codec to read replies and domain events.',
+  },
+};
 
 const configsOf: Readonly<Record<TopicPurpose, Configs>> = {
-  state: compacted,
+  // The lag removes superseded state soon (KIP-354), together with `Reconciliation.rollSegments`.
+  state: { ...compacted, 'max.compaction.lag.ms': String(HOUR_MS / 4) },
   installation: compacted,
   events: keptFor(7 * DAY_MS, USUAL_BYTES),
   requests: passing(USUAL_BYTES),
@@ -116,6 +148,9 @@ const partitionsOf: Readonly<Partial<Record<TopicPurpose, number>>> = {
   'management-commands': 1,
 };
 
+/** The number of partitions of a new topic. */
+export const partitionsFor = (purpose: TopicPurpose): number => partitionsOf[purpose] ?? 1;
+
 /** Millrace reads only the first partition, even if somebody else created the topic. */
 async function assertOnePartition(admin: LogAdmin, topic: string): Promise<void> {
   const count = (await admin.describeTopic(topic))?.partitions.length ?? 1;
@@ -133,6 +168,14 @@ function assertCompacted(topic: string, policy: string): void {
   );
 }
 
+/** How `InternalTopics` works. */
+export interface InternalTopicsOptions {
+  /** Gets the warnings about configs. Default: the log. */
+  readonly warn?: (text: string) => void;
+  /** Whether Kafka only checks what `ensure` would do. */
+  readonly validateOnly?: boolean;
+}
+
 /**
  * Creates missing topics of the installation, with the broker's default replication. An existing
  * topic must be usable. It keeps the configs that are set on it, and gets the missing ones.
@@ -142,16 +185,40 @@ export class InternalTopics {
   private readonly known = new Set<string>();
   /** Modules often need the same topics at once: one creates them, the others find them. */
   private readonly serially = pLimit(1);
+  private readonly needed = new Map<string, TopicPurpose>();
+  private readonly fallback: ConfigFallback;
+  private readonly warn: (text: string) => void;
+  private readonly validateOnly: boolean;
 
-  constructor(private readonly admin: LogAdmin) {}
+  constructor(
+    private readonly admin: LogAdmin,
+    options: InternalTopicsOptions = {},
+  ) {
+    this.warn = options.warn ?? ((text) => this.logger.warn(text));
+    this.validateOnly = options.validateOnly ?? false;
+    this.fallback = new ConfigFallback(admin, rules, this.warn);
+  }
 
   /**
    * Resolves when all topics exist. It asks Kafka only about unknown ones. @throws
-   * InternalTopicMisshapen
+   * InternalTopicMisshapen, InternalTopicRefused
    */
   ensure(topics: ReadonlyMap<string, TopicPurpose>): Promise<void> {
     if ([...topics.keys()].every((topic) => this.known.has(topic))) return Promise.resolve();
+    // A full quota and one failing event must not prevent every later start.
+    for (const [topic, purpose] of topics)
+      if (purpose !== 'dead-letters') this.needed.set(topic, purpose);
     return this.serially(() => this.ensureNow(topics));
+  }
+
+  /** Waits for the topics that `ensure` was called with so far. @throws InternalTopicRefused */
+  async assertNoneRefused(): Promise<void> {
+    try {
+      await retrying(() => this.ensure(this.needed), RETRY_WITHIN_MS);
+    } catch (error) {
+      // The callers of `ensure` retry after other errors, and /readyz reports those.
+      if (error instanceof InternalTopicRefused) throw error;
+    }
   }
 
   /**
@@ -162,11 +229,14 @@ export class InternalTopics {
     const missing = [...topics].filter(([topic]) => !this.known.has(topic));
     if (missing.length === 0) return;
     const existing = new Set(await this.admin.listTopics());
+    const limit = pLimit(TOPICS_AT_ONCE);
     await Promise.all(
       missing.map(([topic, purpose]) =>
-        existing.has(topic) ? this.check(topic, purpose) : this.create(topic, purpose),
+        limit(() =>
+          existing.has(topic) ? this.check(topic, purpose) : this.create(topic, purpose),
+        ),
       ),
-    );
+    ).finally(() => limit.clearQueue());
     for (const [topic] of missing) this.known.add(topic);
   }
 
@@ -192,7 +262,7 @@ export class InternalTopics {
       const limits = Object.entries(replies).filter(
         ([name]) => /^(retention|segment)\./.test(name) && own[name] === undefined,
       );
-      if (limits.length > 0) await this.admin.setTopicConfigs(topic, Object.fromEntries(limits));
+      await this.fallback.setTopicConfigs(topic, Object.fromEntries(limits));
     } catch (error) {
       this.logger.warn(`${topic} may keep replies for long. Set its retention: ${String(error)}`);
     }
@@ -203,46 +273,38 @@ export class InternalTopics {
     for (const topic of topics) this.known.delete(topic);
   }
 
-  private async create(topic: string, purpose: TopicPurpose): Promise<void> {
+  private async create(name: string, purpose: TopicPurpose): Promise<void> {
+    const topic = { name, partitions: partitionsFor(purpose), configs: configsOf[purpose] };
     try {
-      await this.admin.createTopic({
-        name: topic,
-        partitions: partitionsOf[purpose] ?? 1,
-        configs: configsOf[purpose],
-      });
-      if (purpose === 'state') await this.limitCompactionLag(topic);
+      await (this.validateOnly
+        ? this.fallback.validateTopic(topic)
+        : this.fallback.createTopic(topic));
     } catch (error) {
-      if (error instanceof LogRequestInvalid && purpose === 'requests-with-events') {
-        // A hosted Kafka may not allow large records. Then no event topic has them either.
-        this.logger.warn(`${topic} is limited to records of 1 MiB: ${String(error)}`);
-        return this.create(topic, 'requests');
-      }
-      if (!(error instanceof LogTopicExists)) throw error;
-      await this.check(topic, purpose);
+      if (error instanceof LogTopicExists) return this.check(name, purpose);
+      if (!(error instanceof LogRequestInvalid) || error instanceof LogTooFewBrokers) throw error;
+      throw new InternalTopicRefused(
+        `${error.message} Change Kafka's topic policy, or raise its quota. Millrace needs up to 70 topics with 100 partitions, and this one with cleanup.policy=${topic.configs['cleanup.policy']} and max.message.bytes=${USUAL_BYTES}. See "Hosted Kafka" in docs/own-servers.md.`,
+      );
     }
   }
 
   private async check(topic: string, purpose: TopicPurpose): Promise<void> {
-    if (partitionsOf[purpose] === undefined) await assertOnePartition(this.admin, topic);
+    const { admin, validateOnly } = this;
+    if (partitionsOf[purpose] === undefined) await assertOnePartition(admin, topic);
     const wanted = configsOf[purpose];
-    const own = await this.admin.ownTopicConfigs(topic);
-    if (wanted === compacted) assertCompacted(topic, own['cleanup.policy'] ?? 'compact');
-    const open = Object.entries(wanted).filter(([name]) => own[name] === undefined);
-    if (open.length > 0) await this.set(topic, Object.fromEntries(open));
-    if (purpose === 'state' && own[COMPACTION_LAG.name] === undefined)
-      await this.limitCompactionLag(topic);
-  }
-
-  private limitCompactionLag(topic: string): Promise<void> {
-    return this.set(topic, { [COMPACTION_LAG.name]: String(COMPACTION_LAG.ms) });
-  }
-
-  /** Most brokers' defaults work too, so missing permissions are no error. */
-  private async set(topic: string, configs: Configs): Promise<void> {
+    const isCompacted = wanted['cleanup.policy'] === 'compact';
+    const own = await admin.ownTopicConfigs(topic);
+    if (isCompacted) assertCompacted(topic, own['cleanup.policy'] ?? 'compact');
+    const open = Object.fromEntries(Object.entries(wanted).filter(([name]) => !(name in own)));
     try {
-      await this.admin.setTopicConfigs(topic, configs);
+      await this.fallback.setTopicConfigs(topic, open, { validateOnly });
     } catch (error) {
-      this.logger.warn(`${topic} does not get ${JSON.stringify(configs)}: ${String(error)}`);
+      // Apart from compaction, most brokers' defaults work too. So missing permissions are no error.
+      if (isCompacted && 'cleanup.policy' in open) {
+        if (!(error instanceof LogRequestInvalid || error instanceof LogForbidden)) throw error;
+        assertCompacted(topic, (await admin.topicConfigs(topic))['cleanup.policy'] ?? 'delete');
+      }
+      this.warn(`${topic} does not get ${JSON.stringify(open)}: ${String(error)}`);
     }
   }
 }

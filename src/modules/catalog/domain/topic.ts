@@ -27,6 +27,8 @@ export interface KafkaFacts {
   readonly retentionBytes: number;
   readonly maxMessageBytes: number;
   readonly segmentMs: number;
+  /** Whether `segmentMs` is the broker's default, which a hosted Kafka may have changed. */
+  readonly inheritsSegmentMs?: boolean;
   readonly segmentBytes: number;
 }
 
@@ -80,6 +82,7 @@ export const topicStateOf = (topic: Topic): TopicState =>
  */
 const isOwnReplacement = (topic: Topic, facts: KafkaFacts): boolean =>
   facts.partitions === topic.partitions &&
+  !facts.inheritsSegmentMs &&
   facts.segmentMs === segmentMsFor(facts.retentionSeconds) &&
   facts.segmentMs !== segmentMsFor(-1);
 

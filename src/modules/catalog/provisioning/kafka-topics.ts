@@ -1,5 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
+import { ConfigFallback } from '#kafka/client/admin/config-fallback.js';
 import {
   EVENT_LOG,
   type EventLog,
@@ -7,12 +8,7 @@ import {
   type CreateTopicOptions,
   type ValidatedTopic,
 } from '#kafka/client/event-log.js';
-import {
-  LogError,
-  LogTopicExists,
-  LogTopicGone,
-  LogUnavailable,
-} from '#kafka/client/log.errors.js';
+import { LogTopicExists, LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
 import { segmentConfigs } from '../domain/segments.js';
 import { configsOfNew, type KafkaChange } from '../domain/topic-change.js';
 import type { KafkaFacts, Topic } from '../domain/topic.js';
@@ -34,37 +30,44 @@ function factsOf(kafkaTopicId: string, { configs, ...layout }: ValidatedTopic): 
   };
 }
 
-const creationOf = (
-  { name, partitions, replicationFactor }: Topic,
-  configs: KafkaChange['configs'],
-): CreateTopicOptions => ({
-  name,
-  partitions,
-  replicationFactor: replicationFactor ?? undefined,
-  configs,
+const creationOf = (topic: Topic): CreateTopicOptions => ({
+  name: topic.name,
+  partitions: topic.partitions,
+  replicationFactor: topic.replicationFactor ?? undefined,
+  configs: configsOfNew(topic),
 });
 
-const withoutSegments = (configs: KafkaChange['configs']): KafkaChange['configs'] =>
-  Object.fromEntries(Object.entries(configs).filter(([key]) => !key.startsWith('segment.')));
+/** The other configs are required: the caller has asked for them, or publishing depends on them. */
+const preferred = {
+  'segment.ms':
+    "Events can outlast their topic's retention by a whole segment. A lost topic counts as adopted if Millrace crashes while it creates the topic again.",
+  'segment.bytes': 'An event topic can exceed its retentionBytes by a whole segment.',
+};
 
 /** Reads and changes topics in Kafka. */
 @Injectable()
 export class KafkaTopics {
   private readonly logger = new Logger('Catalog');
   private readonly admin: LogAdmin;
+  private readonly fallback: ConfigFallback;
 
   constructor(@Inject(EVENT_LOG) log: EventLog) {
     this.admin = log.admin;
+    this.fallback = new ConfigFallback(log.admin, { preferred }, (text) => this.logger.warn(text));
   }
 
   /** The current facts of a topic; undefined if Kafka does not have it. */
   async facts(name: string): Promise<KafkaFacts | undefined> {
     const topic = await this.admin.describeTopic(name);
     if (topic === undefined) return undefined;
-    const configs = await this.configs(name);
-    if (configs === undefined) return undefined;
+    const found = await this.configs(name);
+    if (found === undefined) return undefined;
+    const { configs, own } = found;
     const replicationFactor = topic.partitions[0]?.replicas.length ?? 1;
-    return factsOf(topic.id, { partitions: topic.partitions.length, replicationFactor, configs });
+    return {
+      ...factsOf(topic.id, { partitions: topic.partitions.length, replicationFactor, configs }),
+      inheritsSegmentMs: !('segment.ms' in own),
+    };
   }
 
   /** @throws LogUnavailable if Kafka does not return the facts of a new topic yet */
@@ -77,23 +80,19 @@ export class KafkaTopics {
 
   /** Creates a topic. @returns false if it already exists */
   async make(topic: Topic): Promise<boolean> {
-    let isNew = false;
-    await this.withSegmentsIfAllowed(topic.name, configsOfNew(topic), async (configs) => {
-      try {
-        await this.admin.createTopic(creationOf(topic, configs));
-        isNew = true;
-      } catch (error) {
-        if (!(error instanceof LogTopicExists)) throw error;
-      }
-    });
-    return isNew;
+    try {
+      await this.fallback.createTopic(creationOf(topic));
+      return true;
+    } catch (error) {
+      if (error instanceof LogTopicExists) return false;
+      throw error;
+    }
   }
 
   /** Lets Kafka check `make`. @returns the facts that the topic would have, with an empty id */
   async tryToMake(topic: Topic): Promise<KafkaFacts> {
-    const creation = creationOf(topic, withoutSegments(configsOfNew(topic)));
     try {
-      return factsOf('', await this.admin.validateTopic(creation));
+      return factsOf('', await this.fallback.validateTopic(creationOf(topic)));
     } catch (error) {
       if (error instanceof LogTopicExists) return this.factsOfExisting(topic.name);
       throw error;
@@ -102,8 +101,8 @@ export class KafkaTopics {
 
   /** Lets Kafka check `change`. */
   async tryToChange(name: string, { configs, partitions }: KafkaChange): Promise<void> {
-    const [needed, options] = [withoutSegments(configs), { validateOnly: true }];
-    if (Object.keys(needed).length > 0) await this.admin.setTopicConfigs(name, needed, options);
+    const options = { validateOnly: true };
+    await this.fallback.setTopicConfigs(name, configs, options);
     if (partitions !== undefined) await this.admin.addPartitions(name, partitions, options);
   }
 
@@ -114,9 +113,7 @@ export class KafkaTopics {
 
   /** Adds partitions last, so that a failed change can be repeated as a whole. */
   async change(name: string, { configs, partitions }: KafkaChange): Promise<void> {
-    await this.withSegmentsIfAllowed(name, configs, async (allowed) => {
-      if (Object.keys(allowed).length > 0) await this.admin.setTopicConfigs(name, allowed);
-    });
+    await this.fallback.setTopicConfigs(name, configs);
     if (partitions !== undefined) await this.admin.addPartitions(name, partitions);
   }
 
@@ -131,28 +128,9 @@ export class KafkaTopics {
     }
   }
 
-  /** Hosted clusters forbid small segments, or these configs altogether. Topics work without them. */
-  private async withSegmentsIfAllowed(
-    name: string,
-    configs: KafkaChange['configs'],
-    apply: (configs: KafkaChange['configs']) => Promise<void>,
-  ): Promise<void> {
-    const others = withoutSegments(configs);
+  private async configs(name: string) {
     try {
-      await apply(configs);
-    } catch (error) {
-      const isRefusal = error instanceof LogError && !(error instanceof LogUnavailable);
-      if (!isRefusal || Object.keys(others).length === Object.keys(configs).length) throw error;
-      await apply(others);
-      this.logger.warn(
-        `Topic ${name} can exceed its retention by a whole segment: ${error.message}`,
-      );
-    }
-  }
-
-  private async configs(name: string): Promise<Readonly<Record<string, string>> | undefined> {
-    try {
-      return await this.admin.topicConfigs(name);
+      return await this.admin.fetchTopicConfigs(name);
     } catch (error) {
       if (error instanceof LogTopicGone) return undefined;
       throw error;
