@@ -7,6 +7,9 @@ import { PartitionFollower, type TopicLog } from './partition-follower.js';
 /** A topic in memory. `remake` deletes and recreates it. */
 class FakeTopic implements TopicLog {
   missing = false;
+  deletionsKeptMs = 0;
+  /** The offset that compaction has removed. */
+  removed = -1;
   /** The end that Kafka reports. */
   end = 0;
   /** The end of the records that arrive. */
@@ -32,6 +35,7 @@ class FakeTopic implements TopicLog {
       if (this.missing) throw new LogTopicGone('deleted');
       return new Map([[0, at === 'latest' ? this.end : 0]]);
     },
+    topicConfigs: async () => ({ 'delete.retention.ms': String(this.deletionsKeptMs) }),
     epochEnd: async () => undefined,
   };
 
@@ -48,7 +52,7 @@ class FakeTopic implements TopicLog {
       if (incarnation !== this.incarnation) throw new LogTopicGone('recreated');
       const records = Array.from({ length: this.readable - position }, (_, n) =>
         recordAt(position + n),
-      );
+      ).filter((record) => record.offset !== this.removed);
       position = this.readable;
       return { records, leaderEpoch: 0, nextOffset: position, endOffset: this.end, startOffset: 0 };
     };
@@ -61,16 +65,19 @@ describe('a follower of a partition', () => {
   let follower: PartitionFollower;
   let seen: number[];
   let resets: number;
+  let overtaken: number[];
 
   beforeEach(() => {
     topic = new FakeTopic();
     seen = [];
     resets = 0;
+    overtaken = [];
     follower = new PartitionFollower(topic, {
       topic: 't',
       partition: 0,
       from: 'earliest',
       onRecord: ({ offset }) => void seen.push(offset),
+      onOvertaken: (offset) => void overtaken.push(offset),
       onReset: () => void (resets += 1),
     });
     topic.append(3);
@@ -78,6 +85,17 @@ describe('a follower of a partition', () => {
   });
 
   afterEach(() => follower.stop());
+
+  it.each([
+    [{ removed: 3, deletionsKeptMs: 0 }, [5]],
+    [{ removed: 3, deletionsKeptMs: 86_400_000 }, []],
+    [{ deletionsKeptMs: 0 }, []],
+  ])('reports skipped offsets if Kafka can have dropped a deletion (%j)', async (facts, ends) => {
+    await follower.caughtUp();
+    Object.assign(topic, facts).append(2);
+    await follower.caughtUp();
+    expect(overtaken).toEqual(ends);
+  });
 
   it('has caught up with an empty topic at once', async () => {
     const onRecord = () => undefined;

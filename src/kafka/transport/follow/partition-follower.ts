@@ -14,7 +14,7 @@ import { TransportUnavailable } from '../transport.errors.js';
 
 /** The log as the transport uses it: to read its own topics without a group. */
 export interface TopicLog extends Pick<EventLog, 'read'> {
-  readonly admin: Pick<LogAdmin, 'offsets' | 'epochEnd'>;
+  readonly admin: Pick<LogAdmin, 'offsets' | 'epochEnd' | 'topicConfigs'>;
 }
 
 /** An empty slice after this time shows that the log responds again. */
@@ -39,6 +39,8 @@ export interface FollowOptions {
   readonly onReset?: () => void;
   /** Nobody can read the records before this offset. The follower continues there. */
   readonly onUnreadable?: (toOffset: number) => void;
+  /** Compaction may have removed a deletion before this offset, which the follower has not read. */
+  readonly onOvertaken?: (toOffset: number) => void;
 }
 
 interface Waiter {
@@ -55,6 +57,9 @@ export class PartitionFollower implements LoopOwner {
   private from: FollowOptions['from'];
   private readonly loop: PartitionLoop;
   private readonly firstPosition = pDefer<void>();
+  /** By the wall clock, which also counts while the machine sleeps. */
+  private readonly createdAt = Date.now();
+  private isOvertaken = false;
 
   /** The present problem; undefined: none. */
   problem: string | undefined;
@@ -127,13 +132,26 @@ export class PartitionFollower implements LoopOwner {
     return true;
   }
 
-  async beforeTake({ records }: LogSlice): Promise<void> {
+  async beforeTake({ records, nextOffset }: LogSlice): Promise<void> {
     if (records.length > 0) await this.options.beforeRecords?.();
+    if (this.options.onOvertaken === undefined) return;
+    const skipsOffsets = records.length < nextOffset - this.nextOffset;
+    this.isOvertaken = skipsOffsets && (await this.outlivesDeletions());
+  }
+
+  /**
+   * Kafka keeps a deletion for `delete.retention.ms` after it has removed the deleted value. So a
+   * younger follower cannot have read the value and missed the deletion. Half the time is a margin.
+   */
+  private async outlivesDeletions(): Promise<boolean> {
+    const configs = await this.log.admin.topicConfigs(this.options.topic);
+    return Date.now() - this.createdAt >= Number(configs['delete.retention.ms'] ?? 0) / 2;
   }
 
   take(slice: LogSlice): void {
     this.problem = undefined;
     for (const record of slice.records) this.deliver(record);
+    if (this.isOvertaken) this.options.onOvertaken?.(slice.nextOffset);
     this.arrive(slice.nextOffset);
   }
 

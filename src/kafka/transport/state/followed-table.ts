@@ -120,6 +120,7 @@ export class FollowedTable<State> {
       onRecord: (record) => this.take(record),
       onReset: () => this.distrustTopic(),
       onUnreadable: (toOffset) => this.lose(toOffset),
+      onOvertaken: (toOffset) => this.lose(toOffset),
     });
     this.shared = new SharedCatchUp(() => this.completeNow());
     this.table = new StateTable<State>(() => this.shared.wait());
