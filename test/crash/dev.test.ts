@@ -83,7 +83,10 @@ describe('millrace dev', () => {
   });
 
   it('follows a file that appears later, and deletes nothing for a save', async () => {
+    await writeFile(join(cwd, 'millrace.yml'), 'topics: { short: {}, suffix: {} }');
+    await printed('+ topic suffix');
     await save('topics: {');
+    await printed('millrace.yml is ignored');
     await printed('millrace.yaml:1: This is not valid YAML');
     await save('topics: { orders: { retentionSeconds: 600 } }');
     await printed('A lower retentionSeconds can delete events');

@@ -10,6 +10,6 @@ export const lowerRetentions = (changes: readonly Change[]): Fault[] =>
       .filter(({ field, from, to }) => field.startsWith('retention') && limitOf(to) < limitOf(from))
       .map(({ field }) => ({
         path: ['topics', name, field],
-        message: `A lower ${field} can delete events. To confirm it, run: millrace apply -f millrace.yaml`,
+        message: `A lower ${field} can delete events. To confirm it, run millrace apply -f with this file.`,
       })),
   );

@@ -1,3 +1,4 @@
+import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -53,6 +54,22 @@ export const isInUse = (port: number): Promise<boolean> =>
   });
 
 /**
+ * Reserves a port among all `millrace dev`, whose servers listen only seconds later. The UDP port
+ * of the same number is the lock: only one process gets it, and it ends with that process.
+ * @returns false if another process has it
+ */
+const reserve = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = createSocket('udp4').unref();
+    socket.on('error', (error) => {
+      socket.close();
+      // A sandbox may forbid UDP. The port is still usable then.
+      resolve(codeOf(error) !== 'EADDRINUSE');
+    });
+    socket.bind(port, '127.0.0.1', () => resolve(true));
+  });
+
+/**
  * The port that the user has chosen, or else the first free one from `usual` on.
  * @throws Failure if the chosen one is invalid or in use
  */
@@ -61,9 +78,16 @@ export async function portFor(
   chosen: string | undefined,
   usual: number,
 ): Promise<string> {
-  if (!chosen) return (await isInUse(usual)) ? portFor(option, chosen, usual + 1) : String(usual);
+  if (!chosen) {
+    const isOurs = !(await isInUse(usual)) && (await reserve(usual));
+    return isOurs ? String(usual) : portFor(option, chosen, usual + 1);
+  }
   const isValid = /^\d+$/.test(chosen) && Number(chosen) < 2 ** 16;
-  if (isValid && !(await isInUse(Number(chosen)))) return chosen;
+  if (isValid && !(await isInUse(Number(chosen)))) {
+    // The user's choice holds even if another program uses the UDP port.
+    await reserve(Number(chosen));
+    return chosen;
+  }
   const fault = isValid ? 'is taken by another program' : 'does not exist';
   throw new Failure('usage', `Port ${chosen} ${fault}. Choose another one with ${option}.`);
 }
