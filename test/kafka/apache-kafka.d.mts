@@ -12,6 +12,7 @@ export function startApacheKafka(
   stop(): Promise<void>;
 }>;
 
+export function kafkaJars(): Promise<string>;
 export function canCompileJava(): Promise<boolean>;
 export const version: string;
 export const saslUser: { readonly name: string; readonly password: string };

@@ -169,11 +169,11 @@ async function untilServing(address) {
 }
 
 /** Arguments of a JVM that runs Kafka on a fresh directory, which it makes ready. */
-async function prepare(directory, settings) {
+async function prepare(directory, settings, jvm) {
   const libs = await kafkaJars();
   const config = join(directory, 'server.properties');
   await writeFile(config, properties({ directory, ...settings }));
-  const java = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=error', '-cp', `${libs}/*`];
+  const java = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=error', '-cp', `${libs}/*`, ...jvm];
   const tool = [...java, 'kafka.tools.StorageTool'];
   const { stdout: id } = await run('java', [...tool, 'random-uuid']);
   const format = [...tool, 'format', '--standalone', '-t', id.trim(), '-c', config];
@@ -183,7 +183,7 @@ async function prepare(directory, settings) {
 
 /**
  * Starts a fresh Apache Kafka. Leaves nothing behind where that fails.
- * @param heap options of its JVM; small by default, as nothing is measured
+ * @param heap options of its JVM; small by default, as nothing is measured. A `-cp` replaces the jars
  * @param defaults properties of the broker that differ from its own, as `name=value`
  * @param parent the folder in which it keeps its data
  * @param hasSignIn whether it also has the listeners of sign-in/listeners.mjs
@@ -207,11 +207,11 @@ export async function startApacheKafka(
     const lines = [...(signIn?.properties ?? []), ...defaults];
     const kafka = [
       ...(signIn?.jvm ?? []),
-      ...(await prepare(directory, { ...settings, defaults: lines })),
+      ...(await prepare(directory, { ...settings, defaults: lines }, heap)),
     ];
     const since = performance.now();
     const start = async () => {
-      const child = spawn('java', [...heap, '-XX:+UseG1GC', ...kafka], { stdio: 'ignore' });
+      const child = spawn('java', ['-XX:+UseG1GC', ...kafka], { stdio: 'ignore' });
       const ended = new Promise((resolve) => child.once('exit', resolve));
       end = () => {
         child.kill('SIGTERM');

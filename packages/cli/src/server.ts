@@ -47,6 +47,7 @@ export interface MigrateOptions {
 
 /** The export `commands` of the server's program `backup`. */
 export interface DataCommands extends BackupCommands {
+  tryKafka(): Promise<readonly { name: string; ok: boolean; detail: string }[]>;
   migrate(
     request: MigrateOptions & {
       readonly signal: AbortSignal;

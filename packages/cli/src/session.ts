@@ -19,7 +19,7 @@ export interface Host {
   readonly signal: AbortSignal;
   /** Starts the server in this process, with these variables added to the environment. */
   readonly serve: (variables: Readonly<Record<string, string>>) => Promise<void>;
-  /** Loads the server's code for backups and moves. */
+  /** Loads the server's code for backups, moves and the check of a Kafka. */
   readonly backups: () => Promise<DataCommands>;
 }
 

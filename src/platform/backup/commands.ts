@@ -1,4 +1,4 @@
-/** What `millrace backup`, `restore` and `migrate` call. They read the settings as a start does. */
+/** What `millrace backup`, `restore`, `migrate` and `doctor` call. They read the settings as a start does. */
 import 'reflect-metadata';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -104,5 +104,10 @@ export const commands = {
     // A backup needs neither the Kafka client nor the modules.
     const { migrate } = await import('../migrate/migrate.js');
     return { dataDir, targets: await migrate(dataDir, request, process.env) };
+  },
+
+  async tryKafka() {
+    await loadEnvFile();
+    return (await import('../kafka-trial.js')).tryKafka(process.env);
   },
 };

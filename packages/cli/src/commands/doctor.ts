@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MillraceError } from '@millrace/client';
 import type { Command } from 'commander';
 
+import { envFile } from '../dev/environment.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples } from '../text.js';
@@ -39,8 +40,17 @@ export function addDoctor(program: Command, session: () => Session): void {
     .description(
       "Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. With an admin key, it also names the permissions that Millrace lacks in Kafka. It changes nothing.",
     )
-    .addHelpText('after', examples('doctor', 'doctor --url https://example.com/millrace --json'))
-    .action(() => doctor(session()));
+    .option('--kafka', 'only check that Millrace could start on the Kafka in KAFKA_BROKERS')
+    .addHelpText(
+      'after',
+      examples('doctor', 'doctor --kafka', 'doctor --url https://example.com/millrace --json'),
+    )
+    .action(({ kafka }) => (kafka ? checkKafka : doctor)(session()));
+}
+
+/** Runs the server's code here, because a Millrace that cannot start cannot be asked. */
+async function checkKafka(session: Session): Promise<void> {
+  await report(session, await (await session.host.backups()).tryKafka());
 }
 
 async function doctor(session: Session) {
@@ -52,6 +62,10 @@ async function doctor(session: Session) {
   const isKafkaUp = parts.every(({ name, ok }) => ok || name !== 'kafka');
   const permissions = refusal || !isKafkaUp ? [] : await checkPermissions(session);
   const checks: readonly Check[] = [address, ...parts.map(assessed), clock, key, ...permissions];
+  await report(session, checks, refusal);
+}
+
+async function report(session: Session, checks: readonly Check[], refusal?: Failure) {
   for (const check of checks) {
     const { name, ok, detail = ok ? 'ready' : 'not ready' } = check;
     await session.show(check, `${ok ? 'ok    ' : 'FAILED'}  ${name}: ${detail}`);
@@ -95,6 +109,12 @@ async function readiness(session: Session): Promise<readonly Check[]> {
     session.note(
       'Start Millrace with `millrace serve` or `npm start`, or set MILLRACE_URL to its address.',
     );
+    const { env } = session.host;
+    if (!session.signal.aborted && { ...envFile(env), ...env }['KAFKA_BROKERS']) {
+      session.patience.stop();
+      session.note('Checking whether it could start on the Kafka in KAFKA_BROKERS.');
+      await checkKafka(session).catch((cause: unknown) => session.note(failureOf(cause).message));
+    }
     throw error;
   }
 }

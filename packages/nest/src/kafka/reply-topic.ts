@@ -8,10 +8,9 @@ const HOUR_MS = 3_600_000;
 const TRIES = 50;
 
 const configEntries = Object.entries({
-  // Replies may hold secrets. Kafka deletes only whole segments.
+  // Replies may hold secrets. Millrace adds small segments at its first reply, if Kafka allows them.
   'cleanup.policy': 'delete',
   'retention.ms': HOUR_MS,
-  'segment.ms': HOUR_MS,
   'max.message.bytes': 2 * 1024 * 1024,
   // By itself kafkajs reads only gzip, whatever codec the broker prefers.
   'compression.type': 'producer',

@@ -15,8 +15,8 @@ export type ConfigAdmin = Pick<LogAdmin, 'createTopic' | 'validateTopic' | 'setT
 export interface ConfigRules {
   /** For each preferred config, a sentence on what weakens without it. All others are required. */
   readonly preferred: Readonly<Record<string, string>>;
-  /** Required values that replace refused ones. */
-  readonly least?: Configs;
+  /** A topic's required values, which replace refused ones. */
+  readonly least?: (topic: string, wanted: Configs) => Configs;
 }
 
 /**
@@ -58,11 +58,12 @@ export class ConfigFallback {
   }
 
   private async withAllowed<Result>(
-    { configs: wanted = {} }: CreateTopicOptions,
+    { name: topic, configs: wanted = {} }: CreateTopicOptions,
     apply: (configs: Configs) => Promise<Result>,
     validate: (configs: Configs) => Promise<unknown>,
   ): Promise<Result> {
-    const { preferred, least = {} } = this.rules;
+    const { preferred } = this.rules;
+    const least = this.rules.least?.(topic, wanted) ?? {};
     const optional = Object.keys(preferred).filter(
       (name) => name in wanted && wanted[name] !== least[name],
     );

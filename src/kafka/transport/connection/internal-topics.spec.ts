@@ -1,7 +1,7 @@
-import { jest } from '@jest/globals';
-import { Logger } from '@nestjs/common';
+import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import { topicErrorOf } from '#kafka/client/admin/topic-errors.js';
 import type { LogAdmin } from '#kafka/client/event-log.js';
-import { LogRequestInvalid, LogUnavailable } from '#kafka/client/log.errors.js';
+import { LogForbidden } from '#kafka/client/log.errors.js';
 import { allContracts } from '#kafka/contracts/index.js';
 import { InternalTopics, purposeOf, type TopicPurpose } from './internal-topics.js';
 
@@ -11,17 +11,28 @@ type Configs = Readonly<Record<string, string>>;
 class FakeAdmin {
   mayChange = true;
   partitions = 1;
+  defaults: Configs = {};
+  policy = (_: Configs): number => ErrorCode.NONE;
 
   constructor(readonly topics: Map<string, Configs>) {}
 
   listTopics = async () => [...this.topics.keys()];
   describeTopic = async () => ({ partitions: Array.from({ length: this.partitions }) });
   ownTopicConfigs = async (name: string) => this.topics.get(name)!;
-  createTopic = async ({ name, configs }: { name: string; configs: Configs }) =>
-    void this.topics.set(name, configs);
+  topicConfigs = async (name: string) => ({ ...this.defaults, ...this.topics.get(name) });
+
+  async validateTopic({ name, configs }: { name: string; configs: Configs }): Promise<void> {
+    const error = topicErrorOf(name, this.policy(configs), '');
+    if (error) throw error;
+  }
+
+  async createTopic(topic: { name: string; configs: Configs }): Promise<void> {
+    await this.validateTopic(topic);
+    this.topics.set(topic.name, topic.configs);
+  }
 
   async setTopicConfigs(name: string, configs: Configs): Promise<void> {
-    if (!this.mayChange) throw new LogUnavailable('Not allowed.');
+    if (!this.mayChange) throw new LogForbidden('AlterConfigs', name);
     this.topics.set(name, { ...this.topics.get(name), ...configs });
   }
 }
@@ -56,10 +67,15 @@ describe('topics between modules', () => {
     });
   });
 
-  it('are used as they are if they cannot be changed', async () => {
+  it('are used as they are if they cannot be changed, unless state would expire', async () => {
     const admin = new FakeAdmin(new Map([['t', {}]]));
     admin.mayChange = false;
     const topics = new InternalTopics(admin as unknown as LogAdmin);
+    admin.defaults = { 'cleanup.policy': 'delete' };
+    await expect(topics.ensure(new Map([['t', 'state']]))).rejects.toThrow(
+      'cleanup.policy=compact',
+    );
+    admin.defaults = { 'cleanup.policy': 'compact' };
     await expect(topics.ensure(new Map([['t', 'state']]))).resolves.toBeUndefined();
   });
 
@@ -116,13 +132,24 @@ describe('topics between modules', () => {
 
   it('for requests with events take usual records if Kafka allows no large ones', async () => {
     const admin = new FakeAdmin(new Map());
-    jest.spyOn(admin, 'createTopic').mockRejectedValueOnce(new LogRequestInvalid('At most 8 MB.'));
-    const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation(() => undefined);
+    admin.policy = (configs) =>
+      Number(configs['max.message.bytes']) > 8e6 ? ErrorCode.INVALID_CONFIG : ErrorCode.NONE;
     await new InternalTopics(admin as unknown as LogAdmin).ensure(
       new Map([['t', 'requests-with-events']]),
     );
-    warn.mockRestore();
     expect(admin.topics.get('t')).toEqual(await ensured('requests'));
+  });
+
+  it.each<[TopicPurpose, keyof typeof ErrorCode, string]>([
+    ['events', 'POLICY_VIOLATION', 'rejected'],
+    ['events', 'INVALID_REPLICATION_FACTOR', 'fulfilled'],
+    ['dead-letters', 'POLICY_VIOLATION', 'fulfilled'],
+  ])('end a start only if it cannot succeed (%s, %s)', async (purpose, code, status) => {
+    const admin = new FakeAdmin(new Map());
+    admin.policy = () => ErrorCode[code];
+    const topics = new InternalTopics(admin as unknown as LogAdmin);
+    await expect(topics.ensure(new Map([['t', purpose]]))).rejects.toThrow(code);
+    expect(await Promise.allSettled([topics.assertNoneRefused()])).toMatchObject([{ status }]);
   });
 
   it('may have more partitions only if a group reads them', async () => {

@@ -92,7 +92,7 @@ const compacted: Configs = {
 
 /** Only `cleanup.policy` and records of the usual size are required. */
 const rules: ConfigRules = {
-  least: { 'max.message.bytes': String(USUAL_BYTES) },
+  least: () => ({ 'max.message.bytes': String(USUAL_BYTES) }),
   preferred: {
     // First, because a policy may refuse each topic that lacks a retention.
     'retention.ms':

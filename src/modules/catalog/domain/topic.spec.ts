@@ -152,6 +152,17 @@ describe('facts from Kafka', () => {
     expect(differs(topic, { ...topic, version: 9 })).toBe(false);
   });
 
+  it.each([true, false])('mark a replacement as ours only by its own segments (%s)', (managed) => {
+    const segments = {
+      retentionSeconds: 36_000,
+      segmentMs: 3_600_000,
+      inheritsSegmentMs: !managed,
+    };
+    expect(withFacts(topic, { ...facts, ...segments, kafkaTopicId: 'id-2' })).toMatchObject({
+      managed,
+    });
+  });
+
   it('show that a topic was deleted or created again', () => {
     expect(withFacts(topic, undefined)).toEqual({ ...topic, missing: true });
     const again = withFacts({ ...topic, missing: true }, { ...facts, kafkaTopicId: 'id-2' });

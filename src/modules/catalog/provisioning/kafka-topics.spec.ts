@@ -14,7 +14,9 @@ function forbidding(prefix: string) {
   };
   const createTopic = ({ configs }: { configs: Record<string, string> }) =>
     setTopicConfigs('t', configs);
-  const log = { admin: { setTopicConfigs, createTopic } } as unknown as EventLog;
+  const log = {
+    admin: { setTopicConfigs, createTopic, validateTopic: createTopic },
+  } as unknown as EventLog;
   return { topics: new KafkaTopics(log), stored };
 }
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 
 import { sleep } from '#common/async/wait.js';
+import { ConfigFallback } from '#kafka/client/admin/config-fallback.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
 import {
   describePermission,
@@ -20,7 +21,7 @@ import { FillerTransaction, TIMEOUT_ADVICE } from './filler-transaction.js';
 import { commit, hasMembers, readGroups, type GroupOffsets } from './group-offsets.js';
 import { KafkaSide, nameOf, PATIENCE_MS } from './kafka-side.js';
 import { CopyDiffers, PartitionWriter } from './partition-writer.js';
-import { planTopic, type TopicPlan } from './plan-topic.js';
+import { copyRules, planTopic, type TopicPlan } from './plan-topic.js';
 import { canResume, endOfCopy, hasHoles, summaryOf, survey, type Survey } from './survey.js';
 
 const TOPICS_AT_ONCE = 4;
@@ -76,6 +77,7 @@ export class LogMove {
   private readonly ending = new AbortController();
   private readonly source: KafkaSide;
   private readonly target: KafkaSide;
+  private readonly fallback: ConfigFallback;
   private readonly notes: Map<string, Note>;
   private readonly saving = pLimit(1);
   private readonly copying = pLimit(PARTITIONS_AT_ONCE);
@@ -89,6 +91,9 @@ export class LogMove {
     const signal = AbortSignal.any([this.ending.signal, options.signal ?? []].flat());
     this.source = new KafkaSide(options.source, signal);
     this.target = new KafkaSide(options.target, signal);
+    this.fallback = new ConfigFallback(this.target.admin, copyRules(options.prefix), (text) =>
+      this.warnings.add(text),
+    );
     this.notes = new Map(Object.entries(options.notes));
   }
 
@@ -165,8 +170,8 @@ export class LogMove {
         `The copy of "${name}" gets aborted records at unused offsets. Set isolation.level=read_committed in Kafka consumers that read its old records.`,
       );
     if (fresh === undefined) return;
-    await admin.validateTopic({ ...shape, configs: plan.whileCopying });
-    const { configs } = await admin.validateTopic({ ...shape, configs: plan.afterwards });
+    await this.fallback.validateTopic({ ...shape, configs: plan.whileCopying });
+    const { configs } = await this.fallback.validateTopic({ ...shape, configs: plan.afterwards });
     if (Number(configs['min.insync.replicas']) > fresh.replicationFactor)
       this.problems.push(
         `The topic "${name}" would have fewer replicas than its min.insync.replicas. Raise Kafka's default.replication.factor.`,
@@ -228,7 +233,7 @@ export class LogMove {
     if (copy === undefined || note?.fingerprint !== fingerprint || !isUsable) {
       if (copy !== undefined) await this.discard(copy, partitions);
       await this.note(name, {});
-      copy = await admin.createTopic({
+      copy = await this.fallback.createTopic({
         name,
         partitions: partitions.length,
         configs: whileCopying,
@@ -244,7 +249,7 @@ export class LogMove {
     for (const plan of partitions) this.report(nameOf(plan.address), plan.bytes);
     // The note comes first: with its final configs, Kafka may remove records from the copy.
     await this.note(name, { id, fingerprint, isVerified: true });
-    await admin.setTopicConfigs(name, afterwards);
+    await this.fallback.setTopicConfigs(name, afterwards);
     return (await admin.describeTopic(name)) ?? copy;
   }
 

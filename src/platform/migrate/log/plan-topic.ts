@@ -1,4 +1,5 @@
 import { RecordsError } from '@millrace/kafka-protocol/records/records.errors.js';
+import type { ConfigRules } from '#kafka/client/admin/config-fallback.js';
 import { retrying } from '#kafka/client/cluster/retrying.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
@@ -30,6 +31,28 @@ const ANY_TIME: Configs = {
   // Before Kafka 3.6.
   'message.timestamp.difference.max.ms': UNLIMITED,
 };
+
+const sameFor = (names: readonly string[], text: string) =>
+  Object.fromEntries(names.map((name) => [name, text]));
+
+/** The configs that a copy can do without. @param prefix that of the internal topics */
+export const copyRules = (prefix: string): ConfigRules => ({
+  // An event topic keeps its limit, because its publishers depend on it.
+  least: (topic, { 'max.message.bytes': bytes = '' }) => ({
+    'max.message.bytes': topic.startsWith(prefix) ? String(USUAL_BYTES) : bytes,
+  }),
+  preferred: {
+    'max.message.bytes':
+      'Messages between modules are limited to 1 MiB, and the move stops at a larger one.',
+    ...sameFor(
+      ['segment.ms', 'segment.bytes', 'max.compaction.lag.ms'],
+      'Old records can stay longer in the copies.',
+    ),
+    ...sameFor(Object.keys(ANY_TIME), 'The move stops at a record whose time Kafka rejects.'),
+    'delete.retention.ms':
+      "Your consumers of compacted topics must read a deletion within Kafka's default time.",
+  },
+});
 
 /** A topic of the source, and the configs of its copy. */
 export interface TopicPlan {
