@@ -25,6 +25,8 @@ public class FilePolicy implements CreateTopicPolicy, AlterConfigPolicy {
   }
 
   public void validate(CreateTopicPolicy.RequestMetadata request) {
+    // Kafka also asks about its own topics, and sets segment.bytes on them.
+    if (request.topic().startsWith("__")) return;
     var values = new HashMap<>(request.configs());
     int place = places.computeIfAbsent(
         request.topic(), topic -> counts.merge(topic.split("\\.")[0], 1, Integer::sum));
@@ -34,7 +36,7 @@ public class FilePolicy implements CreateTopicPolicy, AlterConfigPolicy {
   }
 
   public void validate(AlterConfigPolicy.RequestMetadata request) {
-    check(request.configs());
+    if (!request.resource().name().startsWith("__")) check(request.configs());
   }
 
   public void close() {}

@@ -12,7 +12,7 @@ class FakeAdmin {
   mayChange = true;
   partitions = 1;
   defaults: Configs = {};
-  policy = (_: Configs): number => ErrorCode.NONE;
+  policy: (configs: Configs) => number = () => ErrorCode.NONE;
 
   constructor(readonly topics: Map<string, Configs>) {}
 
