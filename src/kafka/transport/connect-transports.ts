@@ -1,12 +1,12 @@
-import type { INestApplication } from '@nestjs/common';
-import { waitAtMost, within } from '#common/async/wait.js';
+import { Logger, type INestApplication } from '@nestjs/common';
+import { waitAtMost } from '#common/async/wait.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { StateTables } from './state/state-tables.js';
 import { TransportCore } from './transport-core.js';
 import { TransportRegistry } from './transport-registry.js';
 import { InternalTopicMisshapen } from './transport.errors.js';
 
-const COMPLETE_WITHIN_MS = 60_000;
+const PATIENCE_MS = 60_000;
 
 /**
  * Connects the servers of the modules in this application, each with its own transport id. Call it
@@ -23,19 +23,35 @@ function refuseStart(error: unknown): never {
 }
 
 /**
+ * Waits for as long as the tables advance. A fixed limit would refuse each start of a large installation.
+ * @throws StartRefused, InternalTopicMisshapen
+ */
+export async function untilComplete(
+  tables: Pick<StateTables, 'complete' | 'progress'>,
+): Promise<void> {
+  const complete = tables.complete().then(() => true);
+  for (
+    let before = tables.progress;
+    !(await waitAtMost(PATIENCE_MS, complete));
+    before = tables.progress
+  ) {
+    if (tables.progress === before)
+      throw new StartRefused(
+        `Kafka has returned nothing for ${PATIENCE_MS / 1_000} s: ${before}. Check the warnings above, the brokers' logs, and that each state topic has a leader.`,
+      );
+    new Logger(StateTables.name).warn(`Still loading: ${tables.progress}.`);
+  }
+}
+
+/**
  * Starts the servers, and waits until the process's state tables are complete. Call it after
  * `app.init()` and before HTTP listens: incomplete tables would reject valid keys.
- * @throws StartRefused if the tables are incomplete after a minute, or an internal topic is
+ * @throws StartRefused if the incomplete tables get no record for a minute, or an internal topic is
  * unusable or refused
  */
 export async function startTransports(app: INestApplication): Promise<void> {
   await app.startAllMicroservices();
-  const complete = app.get(StateTables, { strict: false }).complete().catch(refuseStart);
-  await within(COMPLETE_WITHIN_MS, complete, () => {
-    return new StartRefused(
-      `Kafka did not return the topics, keys and subscriptions within ${COMPLETE_WITHIN_MS / 1_000} s. Check the warnings above, the brokers' logs, and that each state topic has a leader.`,
-    );
-  });
+  await untilComplete(app.get(StateTables, { strict: false })).catch(refuseStart);
   const { topics } = app.get(TransportCore, { strict: false });
-  await waitAtMost(COMPLETE_WITHIN_MS, topics.assertNoneRefused()).catch(refuseStart);
+  await waitAtMost(PATIENCE_MS, topics.assertNoneRefused()).catch(refuseStart);
 }

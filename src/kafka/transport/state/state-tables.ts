@@ -62,6 +62,12 @@ export class StateTables implements OnApplicationBootstrap, OnApplicationShutdow
     return this.start();
   }
 
+  /** Names the incomplete tables, each with its offset. */
+  get progress(): string {
+    const incomplete = [...this.tables].filter(([, table]) => !table.health().ok);
+    return incomplete.map(([name, { nextOffset }]) => `${name} at offset ${nextOffset}`).join(', ');
+  }
+
   async onApplicationShutdown(): Promise<void> {
     this.stopping.abort();
     await Promise.all([...this.tables.values()].map((table) => table.stop()));
