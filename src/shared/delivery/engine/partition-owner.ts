@@ -1,3 +1,4 @@
+/** Long because starting, reading and checkpointing share the partition's lanes and its floor. */
 import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { WakeUp } from '#common/async/wake-up.js';
 import { groupBy } from '#common/collections/group-by.js';

@@ -58,8 +58,9 @@ export async function takePending(
     `WITH p AS MATERIALIZED (
        SELECT p.*, topic_id, floor FROM partition_floors JOIN ${RANGES} USING (topic, partition))
        SELECT ${COLUMNS} FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
-       WHERE e.state <> 'dead'
-         OR (e."offset" >= coalesce(p.floor, 0) AND e.topic_id = coalesce(p.topic_id, e.topic_id))
+       WHERE e.state IN ('retry', 'parked', 'redrive', 'done')
+         OR (e.state = 'dead' AND e."offset" >= coalesce(p.floor, 0)
+           AND e.topic_id = coalesce(p.topic_id, e.topic_id))
        UNION ALL
        SELECT ${COLUMNS} FROM p, LATERAL (${LANES_IN_RANGE}) AS l, LATERAL (
          SELECT * FROM pending_records
