@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 6b287b61bd48fb1b9afdb5a057da91926b1dad98d43a50917fb3fd0f3c3a0238
+ * Source: 2ad445c08299fcfb08f66c57386cb00fd4746b0486ca9a01c91d8507c2f89e5a
  */
 export interface paths {
     "/livez": {
@@ -14336,6 +14336,8 @@ export interface operations {
                     /**
                      * @example {
                      *       "id": "MkU3OEVBNTcwNTJENDM2Qg",
+                     *       "metadataStore": "kraft",
+                     *       "controller": 1,
                      *       "brokers": [
                      *         {
                      *           "id": 1,

@@ -65,6 +65,8 @@ export class ClusterController {
       'Returns the brokers with their disks, the quorum of controllers, and the number of partitions in each state. `omissions` names the facts that Kafka did not return.',
     response: {
       id: 'MkU3OEVBNTcwNTJENDM2Qg',
+      metadataStore: 'kraft',
+      controller: 1,
       brokers: [{ ...broker, leaders: 4, replicas: 4, disks: [disk] }],
       quorum: { leader: 1, epoch: 3, highWatermark: 812, nodes: [node] },
       topicCount: 1,
