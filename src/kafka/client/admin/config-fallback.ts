@@ -4,9 +4,13 @@ import type {
   TopicDescription,
   ValidatedTopic,
 } from '../event-log.js';
-import { LogRequestInvalid } from '../log.errors.js';
+import { LogRequestInvalid, LogTooFewBrokers } from '../log.errors.js';
 
 type Configs = Readonly<Record<string, string>>;
+
+/** Whether Kafka would refuse the request again. Missing brokers may be starting. */
+export const isRefusal = (error: unknown): error is LogRequestInvalid =>
+  error instanceof LogRequestInvalid && !(error instanceof LogTooFewBrokers);
 
 /** The calls that take configs. */
 export type ConfigAdmin = Pick<LogAdmin, 'createTopic' | 'validateTopic' | 'setTopicConfigs'>;
@@ -70,7 +74,7 @@ export class ConfigFallback {
     try {
       return await apply(wanted);
     } catch (error) {
-      if (!(error instanceof LogRequestInvalid) || optional.length === 0) throw error;
+      if (!isRefusal(error) || optional.length === 0) throw error;
     }
     const allowed = Object.fromEntries(
       Object.entries(wanted)
@@ -84,7 +88,7 @@ export class ConfigFallback {
         await validate({ ...allowed, [name]: wanted[name]! });
         allowed[name] = wanted[name]!;
       } catch (error) {
-        if (!(error instanceof LogRequestInvalid)) throw error;
+        if (!isRefusal(error)) throw error;
         refusals.set(name, error.message);
       }
     }

@@ -140,6 +140,17 @@ describe('topics between modules', () => {
     expect(admin.topics.get('t')).toEqual(await ensured('requests'));
   });
 
+  it('lose no config because a broker starts late', async () => {
+    const admin = new FakeAdmin(new Map());
+    const codes = [ErrorCode.POLICY_VIOLATION, ErrorCode.INVALID_REPLICATION_FACTOR];
+    admin.policy = () => codes.shift() ?? ErrorCode.NONE;
+    const topics = new InternalTopics(admin as unknown as LogAdmin);
+    const ensure = () => topics.ensure(new Map([['t', 'replies']]));
+    await expect(ensure()).rejects.toThrow('Start all brokers');
+    await ensure();
+    expect(admin.topics.get('t')).toEqual(await ensured('replies'));
+  });
+
   it.each<[TopicPurpose, keyof typeof ErrorCode, string]>([
     ['events', 'POLICY_VIOLATION', 'rejected'],
     ['events', 'INVALID_REPLICATION_FACTOR', 'fulfilled'],

@@ -1,14 +1,13 @@
 import { Logger } from '@nestjs/common';
 
-import { ConfigFallback, type ConfigRules } from '#kafka/client/admin/config-fallback.js';
+import {
+  ConfigFallback,
+  isRefusal,
+  type ConfigRules,
+} from '#kafka/client/admin/config-fallback.js';
 import { retrying } from '#kafka/client/cluster/retrying.js';
 import type { LogAdmin } from '#kafka/client/event-log.js';
-import {
-  LogForbidden,
-  LogRequestInvalid,
-  LogTooFewBrokers,
-  LogTopicExists,
-} from '#kafka/client/log.errors.js';
+import { LogForbidden, LogRequestInvalid, LogTopicExists } from '#kafka/client/log.errors.js';
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
 import { InternalTopicMisshapen, InternalTopicRefused } from '../transport.errors.js';
 import { sharesTopic } from '../wire/topic-names.js';
@@ -281,7 +280,7 @@ export class InternalTopics {
         : this.fallback.createTopic(topic));
     } catch (error) {
       if (error instanceof LogTopicExists) return this.check(name, purpose);
-      if (!(error instanceof LogRequestInvalid) || error instanceof LogTooFewBrokers) throw error;
+      if (!isRefusal(error)) throw error;
       throw new InternalTopicRefused(
         `${error.message} Change Kafka's topic policy, or raise its quota. Millrace needs up to 70 topics with 100 partitions, and this one with cleanup.policy=${topic.configs['cleanup.policy']} and max.message.bytes=${USUAL_BYTES}. See "Hosted Kafka" in docs/own-servers.md.`,
       );
