@@ -83,7 +83,9 @@ class LogLifecycle implements OnApplicationBootstrap, OnApplicationShutdown {
         metrics: MetricsRegistry,
         unreadable: UnreadableRanges,
       ): EventLog => {
-        const log = new KafkaEventLog(kafka, undefined, unreadable);
+        // Each start creates this topic before the application.
+        const witness = `${kafka.prefix}installation`;
+        const log = new KafkaEventLog({ ...kafka, witness }, undefined, unreadable);
         showLog(metrics, log);
         return log;
       },

@@ -133,7 +133,7 @@ export class Cluster {
   private readonly brokers = new Map<number, BrokerAddress>();
   private readonly connections = new Map<string, BrokerConnection>();
   private readonly versions = new Map<BrokerConnection, Promise<ApiVersions>>();
-  private readonly seen = new SeenTopics(this);
+  private readonly seen: SeenTopics;
   private running: readonly number[] = [];
   private preferred = 0;
   private activeChanges = 0;
@@ -145,6 +145,7 @@ export class Cluster {
     this.isolation =
       options.readsUncommitted === true ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED;
     this.history = new LogHistory(options.restores, options.moved);
+    this.seen = new SeenTopics(this, options.witness);
     this.credentials = credentialsOf(options);
     this.seeds = options.brokers.map(parseAddress);
     this.reachedAt = options.reachedAt ?? ((advertised) => advertised);
@@ -251,6 +252,12 @@ export class Cluster {
     timeoutMs: number,
   ): Promise<ReadonlyMap<string, TopicDescription>> {
     const topics = topicsOfMetadata(await this.metadata(names, timeoutMs), this.history);
+    const witness = names?.length && topics.size === 0 && this.seen.witnessFor(names);
+    if (witness) {
+      // Both go in one request, because the broker may catch up between two.
+      const again = await this.topics([...names, witness], timeoutMs);
+      return new Map([...again].filter(([name]) => name !== witness));
+    }
     for (const name of names ?? []) await this.seen.check(name, topics.get(name), timeoutMs);
     return topics;
   }

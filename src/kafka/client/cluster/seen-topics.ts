@@ -30,7 +30,17 @@ export const isBeingDeleted = (refusalOfCreation?: string | null): boolean =>
 export class SeenTopics {
   private readonly seen = new Map<string, { id: string; count: number; fewerSince?: number }>();
 
-  constructor(private readonly cluster: Brokers) {}
+  constructor(
+    private readonly cluster: Brokers,
+    witness?: string,
+  ) {
+    if (witness !== undefined) this.seen.set(witness, { id: '', count: 0 });
+  }
+
+  /** A topic that shows whether a broker is behind; undefined if one of `names` does, or none. */
+  witnessFor(names: readonly string[]): string | undefined {
+    return names.every((name) => !this.seen.has(name)) ? this.seen.keys().next().value : undefined;
+  }
 
   /** Compares a broker's answer with the earlier ones. @throws LogUnavailable if it is behind */
   async check(name: string, topic: TopicDescription | undefined, timeoutMs: number): Promise<void> {

@@ -96,12 +96,27 @@ describe('a client of several brokers', () => {
     expect(await describeOrders()).toBeDefined();
   });
 
+  it('doubts even the first answer if the broker denies the witness', async () => {
+    cluster = new Cluster({ brokers: ['kafka:1'], ssl: false, witness: 'installation' });
+    metadataAt = () => ({ topics: [] });
+    creationAt = () => ({ errorCode: ErrorCode.TOPIC_ALREADY_EXISTS });
+    await expect(describeOrders()).rejects.toThrow('has not loaded');
+  });
+
   describe('that has seen a topic', () => {
     beforeEach(describeOrders);
 
     it('passes over a broker without metadata', async () => {
       metadataAt = (broker) => (broker === 1 ? { brokers: [], topics: [] } : {});
       expect(await describeOrders()).toBeDefined();
+    });
+
+    it('believes that another one is unknown only if the broker knows the first', async () => {
+      creationAt = () => ({ errorCode: ErrorCode.TOPIC_ALREADY_EXISTS });
+      const answers = [[], [], [], [orders(2)]];
+      metadataAt = () => ({ topics: answers.shift() });
+      await expect(cluster.topics(['other'], LONG_MS)).rejects.toThrow('has not loaded');
+      expect(await cluster.topics(['other'], LONG_MS)).toEqual(new Map());
     });
 
     it('doubts that it has lost a partition', async () => {

@@ -18,6 +18,8 @@ export interface ClusterOptions extends SignInSettings {
   readonly restores?: readonly KafkaRestore[];
   /** See `LogHistory`. Default: none. */
   readonly moved?: readonly MovedPartition[];
+  /** A topic that should exist. A broker that denies it may be behind (ADR 257). */
+  readonly witness?: string;
   /** Also reads records of open and aborted transactions. */
   readonly readsUncommitted?: boolean;
   /** Replaces the address that a broker advertises; for tunnels and tests. */
