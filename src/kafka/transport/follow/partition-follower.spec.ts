@@ -86,6 +86,21 @@ describe('a follower of a partition', () => {
 
   afterEach(() => follower.stop());
 
+  it('is not overtaken before it has read a record', async () => {
+    const compacted = Object.assign(new FakeTopic(), { removed: 1 });
+    compacted.append(3);
+    const fresh = new PartitionFollower(compacted, {
+      topic: 't',
+      partition: 0,
+      from: 'earliest',
+      onRecord: () => undefined,
+      onOvertaken: (offset) => void overtaken.push(offset),
+    });
+    fresh.start();
+    await fresh.caughtUp().finally(() => fresh.stop());
+    expect(overtaken).toEqual([]);
+  });
+
   it.each([
     [{ removed: 3, deletionsKeptMs: 0 }, [5]],
     [{ removed: 3, deletionsKeptMs: 86_400_000 }, []],

@@ -60,6 +60,7 @@ export class PartitionFollower implements LoopOwner {
   /** By the wall clock, which also counts while the machine sleeps. */
   private readonly createdAt = Date.now();
   private isOvertaken = false;
+  private hasRead = false;
 
   /** The present problem; undefined: none. */
   problem: string | undefined;
@@ -134,7 +135,7 @@ export class PartitionFollower implements LoopOwner {
 
   async beforeTake({ records, nextOffset }: LogSlice): Promise<void> {
     if (records.length > 0) await this.options.beforeRecords?.();
-    if (this.options.onOvertaken === undefined) return;
+    if (this.options.onOvertaken === undefined || !this.hasRead) return;
     const skipsOffsets = records.length < nextOffset - this.nextOffset;
     this.isOvertaken = skipsOffsets && (await this.outlivesDeletions());
   }
@@ -150,6 +151,7 @@ export class PartitionFollower implements LoopOwner {
 
   take(slice: LogSlice): void {
     this.problem = undefined;
+    this.hasRead ||= slice.records.length > 0;
     for (const record of slice.records) this.deliver(record);
     if (this.isOvertaken) this.options.onOvertaken?.(slice.nextOffset);
     this.arrive(slice.nextOffset);
