@@ -4,9 +4,10 @@ import { jest } from '@jest/globals';
 import kafkajs, { type Admin, type Kafka, type Producer } from 'kafkajs';
 import { startBroker, type RunningBroker } from 'millrace-broker';
 
+import { KafkaAdmin } from '#kafka/client/admin/kafka-admin.js';
 import { decodeFetched } from '#kafka/client/read/fetched.js';
 import { BrokerConnection } from '#kafka/client/network/broker-connection.js';
-import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { LogRequestInvalid, LogUnavailable } from '#kafka/client/log.errors.js';
 import { Fetcher } from '#kafka/client/read/fetcher.js';
 import { commit } from '#platform/migrate/log/group-offsets.js';
 import { KafkaSide } from '#platform/migrate/log/kafka-side.js';
@@ -346,6 +347,16 @@ describe('the copy of the log', () => {
     const plan = await planTopic(source.side, await create(), {}, () => {});
     expect(plan.whileCopying['retention.ms']).toBe('-1');
     expect(plan.afterwards['retention.ms']).toBe('604800000');
+  });
+
+  it('copies no record if a policy forbids the final configs', async () => {
+    await create({ 'cleanup.policy': 'compact' });
+    await source.producer.send(batch('ab'));
+    jest
+      .spyOn(KafkaAdmin.prototype, 'setTopicConfigs')
+      .mockRejectedValue(new LogRequestInvalid('POLICY_VIOLATION.'));
+    await expect(run()).rejects.toThrow(/POLICY_VIOLATION.*cleanup.policy/);
+    expect(await endOf(target)).toBe(0);
   });
 
   it('refuses a name that is taken', async () => {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 
 import { sleep } from '#common/async/wait.js';
-import { ConfigFallback } from '#kafka/client/admin/config-fallback.js';
+import { ConfigFallback, isRefusal } from '#kafka/client/admin/config-fallback.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
 import {
   describePermission,
@@ -127,6 +127,9 @@ export class LogMove {
   async copy(): Promise<MovedTopic[]> {
     if (this.problems.length > 0) throw new MigrationFailed(this.problems.join('\n'));
     this.report = this.meter('Copying and comparing the topics', this.total('bytes'));
+    // Compacted topics go first, because a policy most likely refuses their final configs.
+    const rank = (plan: TopicPlan) => Number(plan.afterwards['cleanup.policy'] === 'delete');
+    this.plans.sort((one, other) => rank(one) - rank(other));
     const moved = await this.each(this.plans, (plan) => this.moveWithRetries(plan));
     await this.each(this.groups, (group) =>
       this.target.patiently(() => commit(this.target, group)),
@@ -240,6 +243,7 @@ export class LogMove {
       });
       await this.note(name, { id: copy.id, fingerprint });
     }
+    await this.requireChangeable(name, afterwards);
     const { id } = copy;
     const left = this.notes.get(name)?.isVerified ? [] : partitions;
     const copies = left.map((plan) => this.copying(() => this.movePartition(plan, id)));
@@ -251,6 +255,18 @@ export class LogMove {
     await this.note(name, { id, fingerprint, isVerified: true });
     await this.fallback.setTopicConfigs(name, afterwards);
     return (await admin.describeTopic(name)) ?? copy;
+  }
+
+  /** Kafka validates a change only for an existing topic, so `check` cannot ask this. */
+  private async requireChangeable(name: string, configs: TopicPlan['afterwards']): Promise<void> {
+    try {
+      await this.fallback.setTopicConfigs(name, configs, { validateOnly: true });
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      throw new MigrationFailed(
+        `${error.message} A move must change each copy's configs, such as cleanup.policy and retention.ms. Allow that in Kafka's policy, or see docs/own-servers.md#go-back.`,
+      );
+    }
   }
 
   /** Deletes a copy, unless a producer that has moved too early would lose records. */
