@@ -22,6 +22,7 @@ import { topicsOfStart } from '#platform/kafka-trial.js';
 import { LogMove } from '#platform/migrate/log/log-move.js';
 import { MillraceProcess, withDataDir } from '../crash/millrace-process.js';
 import { widgets } from '../modules/transport/support/toy-contracts.js';
+import { ALL_WELL, startDemo } from '../support/demo.js';
 import { untilPasses } from '../support/until-passes.js';
 import { canCompileJava, kafkaJars, startApacheKafka } from './apache-kafka.mjs';
 
@@ -88,6 +89,22 @@ describeWithJdk('an Apache Kafka with a topic policy', () => {
     await kafka?.stop();
     await rm(folder, { recursive: true, force: true });
   }, TIME_LIMIT_MS);
+
+  it(
+    'runs the shop',
+    async () => {
+      await forbid(...HOSTED);
+      const demo = startDemo(['shop', '--kafka', kafka.address]);
+      try {
+        expect(await demo.outputUpTo(ALL_WELL)).toContain(ALL_WELL);
+        expect(await log.admin.listTopics()).toContain('orders');
+      } finally {
+        await demo.stop();
+        await log.admin.deleteTopic('orders');
+      }
+    },
+    TIME_LIMIT_MS,
+  );
 
   it.each([...HOSTED, ...OTHERS])('against %s costs only that, and one warning', async (rule) => {
     await forbid(rule);

@@ -1,5 +1,6 @@
-/** `npm run demo -- shop [--stay]`: see ../README.md. */
+/** `npm run demo -- shop [--stay] [--kafka BROKERS]`: see ../README.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
 import { buildInBackground } from '../../../scripts/console-state.mjs';
 import { getReadyToRun } from '../../../scripts/ready-to-run.mjs';
@@ -8,6 +9,12 @@ import { compilePayments } from './compile.js';
 import { Customers } from './customers.js';
 import { badDay } from './scenario.js';
 
+const { values: options } = parseArgs({
+  args: process.argv.slice(3),
+  options: { stay: { type: 'boolean' }, kafka: { type: 'string' } },
+});
+if (process.env.KAFKA_BROKERS && !options.kafka)
+  console.log('The demo ignores KAFKA_BROKERS. To run it on a Kafka, add --kafka HOST:PORT.');
 console.log('Starting Millrace, a Postgres for the shop, and six services.');
 console.log('   … building, which takes longer the first time');
 await getReadyToRun();
@@ -21,7 +28,7 @@ const run = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => run.abort(INTERRUPTED));
 // A stray failure ends the demo like any other, so that the programs stop.
 process.on('unhandledRejection', (error) => run.abort(error));
-const shop = new Shop(run);
+const shop = new Shop(run, options.kafka);
 const customers = new Customers(shop);
 
 async function stayOpen() {
@@ -41,7 +48,7 @@ try {
   console.log(`Watch the orders at ${shop.url('live')}\n`);
   await badDay(shop, customers);
   process.exitCode = 0;
-  if (process.argv.includes('--stay')) await stayOpen();
+  if (options.stay) await stayOpen();
   console.log('To watch the page for longer: npm run demo -- shop --stay');
 } catch (error) {
   run.abort(error);

@@ -22,8 +22,12 @@ export class Shop {
   #ports;
   #postgresUrl;
 
-  /** @param run an AbortController that ends the demo */
-  constructor(run) {
+  /**
+   * @param run an AbortController that ends the demo
+   * @param brokers the addresses of a Kafka; default: the embedded broker
+   */
+  constructor(run, brokers) {
+    this.brokers = brokers;
     this.run = run;
   }
 
@@ -84,7 +88,9 @@ export class Shop {
       MILLRACE_DATA_DIR: join(this.#folder, 'millrace'),
       MILLRACE_FILES_DIR: join(this.#folder, 'files'),
       MILLRACE_HTTP_PORT: this.#ports.millrace,
-      MILLRACE_KAFKA_PORT: this.#ports.kafka,
+      ...(this.brokers
+        ? { KAFKA_BROKERS: this.brokers, MILLRACE_KAFKA_PREFIX: `shop-${Date.now()}.` }
+        : { MILLRACE_KAFKA_PORT: this.#ports.kafka }),
       MILLRACE_HTTP_ALLOW_ORIGINS: `${this.url('live')},http://localhost:${this.#ports.live}`,
       MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_LOG_LEVEL: 'warn',
@@ -101,7 +107,7 @@ export class Shop {
       env: {
         PORT: this.#ports[name],
         MILLRACE_URL: this.url('millrace'),
-        KAFKA_BROKERS: `127.0.0.1:${this.#ports.kafka}`,
+        KAFKA_BROKERS: this.brokers ?? `127.0.0.1:${this.#ports.kafka}`,
         DATABASE_URL: this.#databaseUrl(name),
         SALES_DIR: join(this.#folder, 'files/sales/reports'),
         ...secrets,

@@ -21,7 +21,8 @@ const subscriptions = (mailUrl) => ({
  * @returns the secrets of each service, as environment variables
  */
 export async function wire(millrace, mailUrl, signal) {
-  await millrace.topics.put('orders', {}, { signal });
+  // The demo's orders must never reach a real topic of this name.
+  await millrace.topics.put('orders', {}, { signal, adopt: false });
   for (const [id, definition] of Object.entries(subscriptions(mailUrl))) {
     await millrace.subscriptions.put(id, { topic: 'orders', ...definition }, { signal });
   }

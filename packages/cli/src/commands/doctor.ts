@@ -87,7 +87,10 @@ async function readinessAfterJoining(session: Session): Promise<readonly Check[]
       (each) => each.name.startsWith('transport.') || isUnserved(each),
     );
     if (failing.length === 0 || !isJoining || tried === JOINING.tries) return checks;
-    if (tried === 1) session.note('Waiting for the modules to join their consumer groups.');
+    if (tried === 1)
+      session.note(
+        'Waiting for the modules to join their consumer groups, and to serve their partitions.',
+      );
     await sleep(JOINING.pauseMs, undefined, { signal: session.signal });
   }
 }

@@ -346,6 +346,7 @@ export class Cluster {
   }
 
   private addressOf(broker: number): BrokerAddress {
+    if (broker < 0) throw new LogUnavailable('Kafka names no leader. Check that all brokers run.');
     const address = this.brokers.get(broker);
     if (address === undefined) throw new LogUnavailable(`Kafka's broker ${broker} is unknown.`);
     return address;

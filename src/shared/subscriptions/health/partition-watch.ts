@@ -35,7 +35,7 @@ export class PartitionWatch {
       if (error !== undefined) return { ok: false, detail: error };
       if (unserved.length === 0) return { ok: true };
       // /readyz needs no key, so it names no topic.
-      const advice = 'Events wait in Kafka meanwhile. The log shows the progress.';
+      const advice = 'The log names the topics, with the progress or the error.';
       return { ok: true, detail: `Warning: ${countUnserved(unserved)}. ${advice}` };
     });
     this.metrics.addCollector(() => [
