@@ -1,10 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /** A request needs several turns of the event loop, and waits this long in each. */
-const TURN_MS = 20;
+const TURN_MS = 10;
 
 /**
- * Calls `work` for each item, and lets the event loop run every 20 ms. Use it for loops that grow
+ * Calls `work` for each item, and lets the event loop run every 10 ms. Use it for loops that grow
  * with the data: a process that misses its heartbeats loses its partitions. It begins synchronously.
  * @param isCancelled checked before each item; true ends the loop
  */

@@ -24,7 +24,7 @@ export interface RowSelection<Row> {
 export async function* allRows<Row extends { readonly uid: string }>(
   manager: EntityManager,
   entity: new () => Row,
-  { where, uids, pageSize = 500 }: RowSelection<Row> = {},
+  { where, uids, pageSize = 100 }: RowSelection<Row> = {},
 ): AsyncIterable<Row> {
   const order = { uid: 'ASC' } as FindOptionsOrder<Row>;
   let after = LOWEST_UID;

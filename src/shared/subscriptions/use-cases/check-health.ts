@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog, type TopicOffsets } from '#kafka/client/event-log.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
@@ -21,7 +22,7 @@ import { SubscriptionGauges } from '../metrics/subscription-gauges.js';
 import { HealthStore, type NewGap, type StoredHealth } from '../persistence/health.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { CountUndelivered, isHeldUp, type OwnCount } from './count-undelivered.js';
-import { PAGE_SIZE, partsOf, ReadBacklogs, type BacklogReading } from './read-backlogs.js';
+import { partsOf, ReadBacklogs, type BacklogReading } from './read-backlogs.js';
 
 /** Nest injection token of the domain event that reports the health of a kind's subscriptions. */
 export const HEALTH_REPORTED = Symbol('HealthReported');
@@ -32,6 +33,8 @@ const PAUSE_PER_WORK = 5;
 const LONGEST_PAUSE_MS = 30_000;
 /** A subscription at rest waits this many shortest pauses: as long as a failure takes to count. */
 const PAUSES_AT_REST = 5;
+/** Requests wait while a page is assessed. */
+const PAGE_SIZE = 250;
 
 interface Change extends StoredHealth {
   readonly state: SubscriptionState;
@@ -98,9 +101,9 @@ export class CheckHealth {
     await this.wakeQueues(all.filter((state) => this.emptyAt.has(state)));
     const due = all.filter((state) => !this.resting.has(state) && !this.emptyAt.has(state));
     const failures: unknown[] = [];
-    for (let from = 0; from < due.length; from += PAGE_SIZE) {
+    for (const page of chunksOf(due, PAGE_SIZE)) {
       try {
-        await this.checkPage(due.slice(from, from + PAGE_SIZE), stopped);
+        await this.checkPage(page, stopped);
       } catch (error) {
         failures.push(error);
       }
