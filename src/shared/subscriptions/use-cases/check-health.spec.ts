@@ -1,8 +1,8 @@
 import { TaskRunner } from '#common/async/task-runner.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { healthLimits } from '../domain/assess-health.js';
-import { CheckHealth } from './check-health.js';
-import { PAGE_SIZE, type BacklogReading } from './read-backlogs.js';
+import { CHECKED_AT_ONCE, CheckHealth } from './check-health.js';
+import type { BacklogReading } from './read-backlogs.js';
 
 const offsets = (offset: number) => ({ topicId: 'log', offsets: new Map([[0, offset]]) });
 
@@ -82,7 +82,7 @@ describe('the check of health', () => {
   });
 
   it('goes on with the next page after a failure, and pauses longer', async () => {
-    const page = Array.from({ length: PAGE_SIZE }, () => subscription('unreadable'));
+    const page = Array.from({ length: CHECKED_AT_ONCE }, () => subscription('unreadable'));
     const at = checksOf([...page, subscription('later')]);
     await expect(at(0)).rejects.toThrow('No answer in time.');
     expect([at.seen, at.pauseMs()]).toEqual([{ read: ['later'], completed: 0 }, 20_000]);

@@ -34,7 +34,7 @@ const LONGEST_PAUSE_MS = 30_000;
 /** A subscription at rest waits this many shortest pauses: as long as a failure takes to count. */
 const PAUSES_AT_REST = 5;
 /** Requests wait while a page is assessed. */
-const PAGE_SIZE = 250;
+export const CHECKED_AT_ONCE = 250;
 
 interface Change extends StoredHealth {
   readonly state: SubscriptionState;
@@ -101,7 +101,7 @@ export class CheckHealth {
     await this.wakeQueues(all.filter((state) => this.emptyAt.has(state)));
     const due = all.filter((state) => !this.resting.has(state) && !this.emptyAt.has(state));
     const failures: unknown[] = [];
-    for (const page of chunksOf(due, PAGE_SIZE)) {
+    for (const page of chunksOf(due, CHECKED_AT_ONCE)) {
       try {
         await this.checkPage(page, stopped);
       } catch (error) {
