@@ -18,7 +18,7 @@ import { oneOwnerStats } from '#shared/subscriptions/domain/one-owner.js';
 import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
-import { waitsIn, type StoredFloods } from './core/flood.js';
+import { waitsIn, type StoredFloods } from './core/floods/flood.js';
 import {
   DELIVERY_LIMITS,
   DELIVERY_OPTIONS,

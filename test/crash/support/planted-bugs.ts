@@ -52,7 +52,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'parked events that do not wait for their key after a restart',
     plant: {
-      file: 'shared/delivery/core/lane-contents.js',
+      file: 'shared/delivery/core/lane/lane-contents.js',
       text: '&& wantsOrder;',
       becomes: '&& false;',
     },
@@ -62,7 +62,7 @@ export const webhookBugs: readonly Bug[] = [
   {
     name: 'dead letters that are dropped',
     plant: {
-      file: 'shared/delivery/core/lane-outcomes.js',
+      file: 'shared/delivery/core/lane/lane-outcomes.js',
       text: `delivery.state = 'dead-lettering';`,
       becomes: 'return this.contents.close(delivery);',
     },

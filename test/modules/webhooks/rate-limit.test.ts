@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
 import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
-import { LaneReading } from '#shared/delivery/core/lane-reading.js';
+import { LaneReading } from '#shared/delivery/core/lane/lane-reading.js';
 import { eventually } from '../../support/eventually.js';
 import { inOrderByKey, labels, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { StoredRows } from './stored-rows.js';

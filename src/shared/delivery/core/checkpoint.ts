@@ -12,7 +12,7 @@ import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import type { StoredBatch } from './batch.js';
-import type { StoredFloods } from './flood.js';
+import type { StoredFloods } from './floods/flood.js';
 import type { RetryPause } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
 

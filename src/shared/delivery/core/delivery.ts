@@ -1,8 +1,8 @@
 import type { AttemptFault, DebugInfo, EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { Batch } from './batch.js';
 import type { Burst, EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.js';
-import type { Keyed } from './key-table.js';
-import type { Claim, Group } from './limit-group.js';
+import type { Keyed } from './lane/key-table.js';
+import type { Claim, Group } from './limits/limit-group.js';
 import type { RetryPause } from './retry-schedule.js';
 
 /** The states of a delivery. docs/design/engine.md draws them, and a test compares the names. */

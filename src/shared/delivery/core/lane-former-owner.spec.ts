@@ -1,6 +1,6 @@
-import { defaultLaneLimits } from './lane-options.js';
+import { defaultLaneLimits } from './lane/lane-options.js';
 import { Lane } from './lane.js';
-import { PendingBudget } from './pending-budget.js';
+import { PendingBudget } from './lane/pending-budget.js';
 
 describe('a lane whose former owner had settled events beyond its position', () => {
   const settled = { until: 9, except: [4] };

@@ -1,16 +1,16 @@
 import type { PendingRecord } from './checkpoint.js';
 import type { Delivery } from './delivery.js';
-import { LaneCheckpoints } from './lane-checkpoints.js';
-import { LaneContents } from './lane-contents.js';
-import { LaneDebounce } from './lane-debounce.js';
-import { LaneFloods } from './lane-floods.js';
-import { LaneJournal } from './lane-journal.js';
-import type { LaneOptions, LaneKind, Offer } from './lane-options.js';
-import { LaneOrder } from './lane-order.js';
-import { LaneOutcomes } from './lane-outcomes.js';
-import { LanePosition } from './lane-position.js';
-import { LaneReading } from './lane-reading.js';
-import { LaneRows } from './pending-budget.js';
+import { LaneCheckpoints } from './lane/lane-checkpoints.js';
+import { LaneContents } from './lane/lane-contents.js';
+import { LaneDebounce } from './debounce/lane-debounce.js';
+import { LaneFloods } from './floods/lane-floods.js';
+import { LaneJournal } from './lane/lane-journal.js';
+import type { LaneOptions, LaneKind, Offer } from './lane/lane-options.js';
+import { LaneOrder } from './lane/lane-order.js';
+import { LaneOutcomes } from './lane/lane-outcomes.js';
+import { LanePosition } from './lane/lane-position.js';
+import { LaneReading } from './lane/lane-reading.js';
+import { LaneRows } from './lane/pending-budget.js';
 import { FormerlySettled } from './settled-offsets.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
 import type { AcquiredPartition, LaneGap, LaneRow, PendingRecord } from './checkpoint.js';
-import { floodsBefore, rangeOf } from './flood.js';
+import { floodsBefore, rangeOf } from './floods/flood.js';
 import { settledBefore } from './settled-offsets.js';
 
 /** The bounds of a partition's log, as Kafka reports them during the acquisition. */

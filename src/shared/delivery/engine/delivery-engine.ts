@@ -23,7 +23,7 @@ import {
   type PendingRecord,
   type StoredSeek,
 } from '../core/checkpoint.js';
-import { defaultLaneLimits, type LaneLimits } from '../core/lane-options.js';
+import { defaultLaneLimits, type LaneLimits } from '../core/lane/lane-options.js';
 import type { WindowLimits } from '../core/read-window.js';
 import { Acquisitions, type AcquireLimits } from './acquisitions.js';
 import { Assignment, topicsTogether } from './assignment.js';

@@ -7,8 +7,8 @@ import {
 } from '#kafka/client/partition-loop.js';
 import { skippedAfter } from '#kafka/client/position.js';
 import { nameOf } from '../core/checkpoint.js';
-import { rangeOf } from '../core/flood.js';
-import type { Offer } from '../core/lane-options.js';
+import { rangeOf } from '../core/floods/flood.js';
+import type { Offer } from '../core/lane/lane-options.js';
 import { BULK_RECORDS, sliceAt, type CatchUpLane } from './catch-up.js';
 import { LaneDecoding } from './lane-decoding.js';
 import type { ReadEvent } from './read-event.js';

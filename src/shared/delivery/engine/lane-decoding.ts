@@ -1,7 +1,7 @@
 import { sleep } from '#common/async/wait.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
-import type { LaneLimits } from '../core/lane-options.js';
+import type { LaneLimits } from '../core/lane/lane-options.js';
 import { BRIEFLY_MS, PATIENTLY_MS, succeeds, tryToResolve } from './decoding.js';
 import type { Decoder } from './ports.js';
 import { ReadEvent } from './read-event.js';

@@ -2,7 +2,7 @@ import type { Quota } from '#common/quota/quota.js';
 import type { Clock } from '#common/time/clock.js';
 import type { EventLog } from '#kafka/client/event-log.js';
 import type { PartitionName } from '../core/checkpoint.js';
-import type { LaneLimits } from '../core/lane-options.js';
+import type { LaneLimits } from '../core/lane/lane-options.js';
 import type { BulkPace } from './bulk-pace.js';
 import type { DeliveryLog } from './ports.js';
 import type { RecentEvents } from './recent-events.js';

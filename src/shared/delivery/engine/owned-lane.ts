@@ -7,10 +7,10 @@ import {
 } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { nameOf, type LaneRow, type StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
-import { rangeOf } from '../core/flood.js';
-import type { Offer } from '../core/lane-options.js';
+import { rangeOf } from '../core/floods/flood.js';
+import type { Offer } from '../core/lane/lane-options.js';
 import type { Lane } from '../core/lane.js';
-import type { PendingShare } from '../core/pending-budget.js';
+import type { PendingShare } from '../core/lane/pending-budget.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { SubscriptionDecoding } from './decoding.js';
 import { FloodReader } from './flood-reader.js';

@@ -7,7 +7,7 @@ import type { EventLog, LogRecord, LogSlice } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { OF_LANE, type PartitionCheckpoint } from '../core/checkpoint.js';
-import { defaultLaneLimits } from '../core/lane-options.js';
+import { defaultLaneLimits } from '../core/lane/lane-options.js';
 import { BulkPace } from './bulk-pace.js';
 import { finishAttempts } from './finish-attempts.js';
 import { PartitionOwner } from './partition-owner.js';

@@ -22,7 +22,7 @@ import {
   type StoredRetry,
   type StoredSeek,
 } from '../core/checkpoint.js';
-import type { LaneChanges } from '../core/lane-journal.js';
+import type { LaneChanges } from '../core/lane/lane-journal.js';
 import { ReadWindow, type WindowLimits } from '../core/read-window.js';
 import type { ReconciledState } from '../core/reconcile.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';

@@ -1,6 +1,6 @@
 import { GroupCommit } from '#common/async/group-commit.js';
 import type { Clock } from '#common/time/clock.js';
-import { BURST_MS } from '../core/rate-limit.js';
+import { BURST_MS } from '../core/limits/rate-limit.js';
 import type { DeliveryLog } from './ports.js';
 
 /** Asks the bucket of a subscription for tokens. */

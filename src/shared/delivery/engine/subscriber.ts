@@ -4,11 +4,11 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
-import { GroupLimits } from '../core/group-limits.js';
-import type { LaneOptions } from '../core/lane-options.js';
+import { GroupLimits } from '../core/limits/group-limits.js';
+import type { LaneOptions } from '../core/lane/lane-options.js';
 import { Lane } from '../core/lane.js';
-import { PendingBudget } from '../core/pending-budget.js';
-import { RateLimit } from '../core/rate-limit.js';
+import { PendingBudget } from '../core/lane/pending-budget.js';
+import { RateLimit } from '../core/limits/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 import type { BulkPace } from './bulk-pace.js';
 import type { DecodingServices } from './decoding.js';

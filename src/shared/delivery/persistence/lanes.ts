@@ -9,7 +9,7 @@ import {
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import type { StoredBatch } from '../core/batch.js';
 import type { LaneRow, PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
-import { rangeOf, type StoredFloods } from '../core/flood.js';
+import { rangeOf, type StoredFloods } from '../core/floods/flood.js';
 import { rowsOfArrays, storeFloors, type Statement, type StoredBefore } from './floors.js';
 import { LANES_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';
 import { packOffsets, unpackOffsets } from './packed-offsets.js';

@@ -1,7 +1,7 @@
 /** Finds out who waits for which limit. Pure. */
 import type { LimitedGroup, LimitSetting } from '#kafka/contracts/limit-stats.js';
 import type { Delivery } from '../core/delivery.js';
-import { groupOf, type GroupedEvent } from '../core/flood.js';
+import { groupOf, type GroupedEvent } from '../core/floods/flood.js';
 import type { Lane } from '../core/lane.js';
 import { keyOf, tenantOf } from '../core/order-key.js';
 

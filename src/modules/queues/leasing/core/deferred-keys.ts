@@ -1,8 +1,8 @@
 import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
-import type { LaneOptions } from '#shared/delivery/core/lane-options.js';
-import { isWaiting } from '#shared/delivery/core/lane-order.js';
+import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
+import type { LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
+import { isWaiting } from '#shared/delivery/core/lane/lane-order.js';
 import type { Lane } from '#shared/delivery/core/lane.js';
 import { slotOf, storedOrderKey } from '#shared/delivery/core/order-key.js';
 

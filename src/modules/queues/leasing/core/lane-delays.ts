@@ -1,6 +1,6 @@
 import type { PendingState } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneOptions } from '#shared/delivery/core/lane-options.js';
+import type { LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
 import type { Lane } from '#shared/delivery/core/lane.js';
 import { DeferredKeys } from './deferred-keys.js';
 

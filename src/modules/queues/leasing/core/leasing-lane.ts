@@ -1,9 +1,9 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import { Delivery } from '#shared/delivery/core/delivery.js';
-import type { GroupedEvent } from '#shared/delivery/core/flood.js';
-import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
-import type { LaneKind, LaneOptions, Offer } from '#shared/delivery/core/lane-options.js';
+import type { GroupedEvent } from '#shared/delivery/core/floods/flood.js';
+import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
+import type { LaneKind, LaneOptions, Offer } from '#shared/delivery/core/lane/lane-options.js';
 import { Lane } from '#shared/delivery/core/lane.js';
 import { postpone } from '#shared/delivery/core/retry-schedule.js';
 import { LaneDelays, type DelayKeeper } from './lane-delays.js';

@@ -1,6 +1,6 @@
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
-import type { LaneOptions, Offer } from '#shared/delivery/core/lane-options.js';
+import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
+import type { LaneOptions, Offer } from '#shared/delivery/core/lane/lane-options.js';
 import type { Lane } from '#shared/delivery/core/lane.js';
 import { packLeases } from '#shared/delivery/core/packed-leases.js';
 import type { LeaseEnds } from './lease-ends.js';

@@ -1,7 +1,7 @@
 import type { Cancellation, CancelResult } from '#kafka/contracts/lease-shapes.js';
 import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import { topicIdOf, type Delivery } from '#shared/delivery/core/delivery.js';
-import type { GroupedEvent } from '#shared/delivery/core/flood.js';
+import type { GroupedEvent } from '#shared/delivery/core/floods/flood.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import type { DelayedMessages, DelayedQueue } from './delayed-messages.js';

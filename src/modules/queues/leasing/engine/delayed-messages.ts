@@ -1,7 +1,7 @@
 import type { AckResult, LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
-import type { GroupLimits } from '#shared/delivery/core/group-limits.js';
+import type { GroupLimits } from '#shared/delivery/core/limits/group-limits.js';
 import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
-import type { PendingBudget } from '#shared/delivery/core/pending-budget.js';
+import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
 import type { DelayedCounts, DelayedRows, SkippedGroups } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import type { DelayKeeper } from '../core/lane-delays.js';

@@ -11,7 +11,7 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { GroupedEvent } from '#shared/delivery/core/flood.js';
+import type { GroupedEvent } from '#shared/delivery/core/floods/flood.js';
 import { AttemptEntry, countDelivered } from '#shared/delivery/engine/attempt-entry.js';
 import type { DeliverableEvent, LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';

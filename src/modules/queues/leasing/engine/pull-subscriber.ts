@@ -13,7 +13,7 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneOptions } from '#shared/delivery/core/lane-options.js';
+import type { LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
 import type { Lane } from '#shared/delivery/core/lane.js';
 import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 import type {

@@ -1,7 +1,7 @@
 /** Counts and lists the messages of a queue, and leaves them where they are. */
 import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { PendingBudget } from '#shared/delivery/core/pending-budget.js';
+import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import { limitWaitsOf } from '#shared/delivery/status/limit-waits.js';

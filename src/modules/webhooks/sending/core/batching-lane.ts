@@ -1,8 +1,8 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { Batch, type StoredBatch } from '#shared/delivery/core/batch.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneChanges, LaneJournal } from '#shared/delivery/core/lane-journal.js';
-import type { LaneKind, LaneOptions } from '#shared/delivery/core/lane-options.js';
+import type { LaneChanges, LaneJournal } from '#shared/delivery/core/lane/lane-journal.js';
+import type { LaneKind, LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
 import { Lane } from '#shared/delivery/core/lane.js';
 import { dueUnder, type PauseWithEnd } from '#shared/delivery/core/retry-schedule.js';
 import { BatchFill, nextPauseOf, type BatchLimits } from './batch-rules.js';

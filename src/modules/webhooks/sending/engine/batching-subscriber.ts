@@ -1,6 +1,6 @@
 import type { Batch } from '#shared/delivery/core/batch.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneOptions } from '#shared/delivery/core/lane-options.js';
+import type { LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
 import type { Lane } from '#shared/delivery/core/lane.js';
 import {
   notBeforeOf,

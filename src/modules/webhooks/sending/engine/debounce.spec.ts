@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import type { LaneLimits } from '#shared/delivery/core/lane-options.js';
+import type { LaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { BatchSimulation, range } from './testing/batch-simulation.js';
 

@@ -2,10 +2,10 @@
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { LaneRow, PartitionCheckpoint, PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
-import type { LaneChanges } from '../lane-journal.js';
-import type { LaneLimits } from '../lane-options.js';
+import type { LaneChanges } from '../lane/lane-journal.js';
+import type { LaneLimits } from '../lane/lane-options.js';
 import { Lane } from '../lane.js';
-import { PendingBudget, type PendingShare } from '../pending-budget.js';
+import { PendingBudget, type PendingShare } from '../lane/pending-budget.js';
 import { reconcileWithLog } from '../reconcile.js';
 import { notBeforeOf, pauseAfter, type RetrySchedule } from '../retry-schedule.js';
 import { FilterModel } from './filter-model.js';

@@ -2,7 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { LaneLimits } from '#shared/delivery/core/lane-options.js';
+import type { LaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { defaultDeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
 import type { DeliverableEvent } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';

@@ -1,4 +1,4 @@
-import type { Delivery } from './delivery.js';
+import type { Delivery } from '../delivery.js';
 
 /**
  * Deliveries that stay out of the key table, because the lane may yet read an earlier event of

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { Delivery } from './delivery.js';
+import { Delivery } from '../delivery.js';
 import { TenantTurns } from './tenant-turns.js';
 
 const deliveryOf = (offset: number, tenant: string | undefined): Delivery => {

@@ -1,4 +1,4 @@
-import { Delivery } from './delivery.js';
+import { Delivery } from '../delivery.js';
 import { LaneJournal, type LaneChanges } from './lane-journal.js';
 
 const SUMMARY = { messageId: 'm', eventId: 'e', source: 's', type: 't', key: null };

@@ -1,10 +1,10 @@
-import { Bursts, type BurstOptions } from './bursts.js';
-import type { Delivery } from './delivery.js';
-import { DueHeap } from './due-heap.js';
-import type { GroupLimits } from './group-limits.js';
+import { Bursts, type BurstOptions } from '../debounce/bursts.js';
+import type { Delivery } from '../delivery.js';
+import { DueHeap } from '../due-heap.js';
+import type { GroupLimits } from '../limits/group-limits.js';
 import { HeldKeys } from './held-keys.js';
 import { KeyTable } from './key-table.js';
-import { LaneLimiter } from './lane-limiter.js';
+import { LaneLimiter } from '../limits/lane-limiter.js';
 import { TenantTurns } from './tenant-turns.js';
 
 /** Unix milliseconds: earlier than every scheduled time. */

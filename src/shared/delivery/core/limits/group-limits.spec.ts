@@ -1,7 +1,7 @@
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import { Delivery } from './delivery.js';
+import { Delivery } from '../delivery.js';
 import { GroupLimits } from './group-limits.js';
-import { LaneOrder } from './lane-order.js';
+import { LaneOrder } from '../lane/lane-order.js';
 
 const atOnce = (concurrency: number) => ({ concurrency, maxPerSecond: null });
 const perSecond = (maxPerSecond: number) => ({ concurrency: null, maxPerSecond });

@@ -1,4 +1,4 @@
-import type { Delivery } from './delivery.js';
+import type { Delivery } from '../delivery.js';
 import type { LaneJournal } from './lane-journal.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
 

@@ -1,5 +1,5 @@
-import type { PendingRecord } from './checkpoint.js';
-import type { Delivery } from './delivery.js';
+import type { PendingRecord } from '../checkpoint.js';
+import type { Delivery } from '../delivery.js';
 import {
   floodsBefore,
   groupOf,
@@ -9,13 +9,13 @@ import {
   type GroupedEvent,
   type StoredFloods,
 } from './flood.js';
-import type { LaneContents } from './lane-contents.js';
-import type { LaneJournal } from './lane-journal.js';
-import type { LaneKind, LaneOptions, Offer } from './lane-options.js';
-import type { LaneOrder } from './lane-order.js';
-import type { LanePosition } from './lane-position.js';
-import type { Scope } from './limit-group.js';
-import type { LaneRows } from './pending-budget.js';
+import type { LaneContents } from '../lane/lane-contents.js';
+import type { LaneJournal } from '../lane/lane-journal.js';
+import type { LaneKind, LaneOptions, Offer } from '../lane/lane-options.js';
+import type { LaneOrder } from '../lane/lane-order.js';
+import type { LanePosition } from '../lane/lane-position.js';
+import type { Scope } from '../limits/limit-group.js';
+import type { LaneRows } from '../lane/pending-budget.js';
 
 /** The lane's row lists all floods, so their number has a limit. */
 const MOST_FLOODS = 1_000;

@@ -1,14 +1,14 @@
-import type { PendingRecord } from './checkpoint.js';
-import { Delivery, textBytesOf } from './delivery.js';
-import { GroupSizes } from './flood.js';
+import type { PendingRecord } from '../checkpoint.js';
+import { Delivery, textBytesOf } from '../delivery.js';
+import { GroupSizes } from '../floods/flood.js';
 import { DeliveryList, LaneDeliveries } from './lane-deliveries.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneOptions, LaneKind, Offer } from './lane-options.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
-import { tenantOf } from './order-key.js';
+import { tenantOf } from '../order-key.js';
 import type { LaneRows } from './pending-budget.js';
-import { dueUnder } from './retry-schedule.js';
+import { dueUnder } from '../retry-schedule.js';
 
 /** The unfinished deliveries of a lane: how each enters it, holds the floor, and leaves. Pure. */
 export class LaneContents {

@@ -1,6 +1,6 @@
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import { Floor } from './floor.js';
-import type { FormerlySettled, SettledOffsets } from './settled-offsets.js';
+import { Floor } from '../floor.js';
+import type { FormerlySettled, SettledOffsets } from '../settled-offsets.js';
 
 /** The lane and its window already limit the offsets in memory. */
 const UNBOUNDED = Number.MAX_SAFE_INTEGER;

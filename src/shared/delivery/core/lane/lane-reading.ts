@@ -1,13 +1,13 @@
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { Delivery } from './delivery.js';
+import type { Delivery } from '../delivery.js';
 import type { LaneContents } from './lane-contents.js';
-import type { LaneFloods } from './lane-floods.js';
+import type { LaneFloods } from '../floods/lane-floods.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneOptions } from './lane-options.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneRows } from './pending-budget.js';
-import { FormerlySettled } from './settled-offsets.js';
+import { FormerlySettled } from '../settled-offsets.js';
 
 /** An estimate of the memory of a delivery, without its record and texts. */
 const DELIVERY_BYTES = 1024;

@@ -13,10 +13,10 @@ import type {
   RetryShift,
   FailedRetry,
   FreedKey,
-} from './checkpoint.js';
-import type { Delivery } from './delivery.js';
+} from '../checkpoint.js';
+import type { Delivery } from '../delivery.js';
 import { isWaiting } from './lane-order.js';
-import { slotOf, storedOrderKey } from './order-key.js';
+import { slotOf, storedOrderKey } from '../order-key.js';
 
 /** One lane's part of a checkpoint. */
 export interface LaneChanges {

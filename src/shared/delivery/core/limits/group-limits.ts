@@ -1,5 +1,5 @@
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import { DueHeap } from './due-heap.js';
+import { DueHeap } from '../due-heap.js';
 import { Group, type Claim, type Scope } from './limit-group.js';
 
 /** Of each scope, this many groups without deliveries remember that their bucket is empty. */

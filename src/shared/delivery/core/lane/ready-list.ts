@@ -1,4 +1,4 @@
-import type { Delivery } from './delivery.js';
+import type { Delivery } from '../delivery.js';
 
 /** Deliveries that may be sent, first in, first out. Pure. */
 export class ReadyList {

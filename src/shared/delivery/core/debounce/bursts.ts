@@ -1,6 +1,6 @@
 import type { Debounce } from '#kafka/contracts/flow-settings.js';
-import type { Delivery } from './delivery.js';
-import { DueHeap } from './due-heap.js';
+import type { Delivery } from '../delivery.js';
+import { DueHeap } from '../due-heap.js';
 
 /** A lane debounces at most this many times its `lookAhead` in deliveries. */
 const MOST_WINDOWS = 5;

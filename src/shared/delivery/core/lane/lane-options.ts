@@ -1,12 +1,12 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { DebounceOptions } from './bursts.js';
-import type { KeptRecord, LaneRow, PendingRecord } from './checkpoint.js';
-import type { Delivery } from './delivery.js';
-import type { GroupLimits } from './group-limits.js';
+import type { DebounceOptions } from '../debounce/bursts.js';
+import type { KeptRecord, LaneRow, PendingRecord } from '../checkpoint.js';
+import type { Delivery } from '../delivery.js';
+import type { GroupLimits } from '../limits/group-limits.js';
 import type { LaneChanges, Summarise } from './lane-journal.js';
 import type { PendingShare } from './pending-budget.js';
-import type { RetrySchedule } from './retry-schedule.js';
+import type { RetrySchedule } from '../retry-schedule.js';
 
 /** Limits of one lane. */
 export interface LaneLimits {

@@ -1,4 +1,4 @@
-import type { Delivery } from './delivery.js';
+import type { Delivery } from '../delivery.js';
 import type { GroupLimits } from './group-limits.js';
 import { Claim } from './limit-group.js';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { Delivery } from './delivery.js';
+import { Delivery } from '../delivery.js';
 import { LaneOrder } from './lane-order.js';
 
 const deliveryOf = (offset: number, recordKey: string | null): Delivery => {

@@ -1,4 +1,4 @@
-import type { Delivery } from './delivery.js';
+import type { Delivery } from '../delivery.js';
 
 const FIRST_BUCKETS = 16;
 /** Average number of deliveries per bucket at which the table grows. */

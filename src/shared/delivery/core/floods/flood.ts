@@ -1,5 +1,5 @@
 /** A flood is the waiting events of one tenant or key, stored as one range of offsets. Pure. */
-import type { Scope } from './limit-group.js';
+import type { Scope } from '../limits/limit-group.js';
 
 /** The group's events from `from` on and before `until` wait in the log, without a delivery. */
 export interface Flood {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 
-import { cases } from '../../../../test/support/property-cases.js';
-import { Delivery } from './delivery.js';
+import { cases } from '../../../../../test/support/property-cases.js';
+import { Delivery } from '../delivery.js';
 import { DeliveryList, OffsetTable } from './lane-deliveries.js';
 
 const deliveryAt = (offset: number): Delivery =>

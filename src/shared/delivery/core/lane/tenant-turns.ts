@@ -1,4 +1,4 @@
-import type { Delivery } from './delivery.js';
+import type { Delivery } from '../delivery.js';
 import { ReadyList } from './ready-list.js';
 
 /** The ready deliveries of one tenant, and the tenant whose turn follows. */

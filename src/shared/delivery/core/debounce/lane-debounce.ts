@@ -1,12 +1,12 @@
 import type { Bursts } from './bursts.js';
-import type { Delivery } from './delivery.js';
-import type { LaneContents } from './lane-contents.js';
-import type { LaneJournal } from './lane-journal.js';
-import type { LaneKind, LaneOptions, Offer } from './lane-options.js';
-import { isWaiting, type LaneOrder } from './lane-order.js';
-import type { LaneOutcomes } from './lane-outcomes.js';
-import type { LanePosition } from './lane-position.js';
-import type { LaneRows } from './pending-budget.js';
+import type { Delivery } from '../delivery.js';
+import type { LaneContents } from '../lane/lane-contents.js';
+import type { LaneJournal } from '../lane/lane-journal.js';
+import type { LaneKind, LaneOptions, Offer } from '../lane/lane-options.js';
+import { isWaiting, type LaneOrder } from '../lane/lane-order.js';
+import type { LaneOutcomes } from '../lane/lane-outcomes.js';
+import type { LanePosition } from '../lane/lane-position.js';
+import type { LaneRows } from '../lane/pending-budget.js';
 
 /** A due key waits for the readers, and they wake nobody for events that do not match. */
 const CHECK_AGAIN_MS = 50;

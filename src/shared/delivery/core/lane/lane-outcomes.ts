@@ -1,6 +1,6 @@
 import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
-import { OF_LANE, type EarlyCause } from './checkpoint.js';
-import { topicIdOf, type Delivery } from './delivery.js';
+import { OF_LANE, type EarlyCause } from '../checkpoint.js';
+import { topicIdOf, type Delivery } from '../delivery.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneKind } from './lane-options.js';
@@ -8,7 +8,7 @@ import type { LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneReading } from './lane-reading.js';
 import type { LaneRows } from './pending-budget.js';
-import { postpone, type PauseWithEnd } from './retry-schedule.js';
+import { postpone, type PauseWithEnd } from '../retry-schedule.js';
 
 /** Applies the results of attempts to a lane's deliveries, and schedules their retries. Pure. */
 export class LaneOutcomes {

@@ -1,13 +1,13 @@
-import type { LaneRow } from './checkpoint.js';
-import type { Delivery } from './delivery.js';
+import type { LaneRow } from '../checkpoint.js';
+import type { Delivery } from '../delivery.js';
 import type { LaneContents } from './lane-contents.js';
-import type { LaneFloods } from './lane-floods.js';
+import type { LaneFloods } from '../floods/lane-floods.js';
 import type { LaneJournal, CheckpointMoment, LaneChanges } from './lane-journal.js';
 import type { LaneOptions, LaneKind } from './lane-options.js';
 import { isWaiting, type LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneReading } from './lane-reading.js';
-import type { SettledOffsets } from './settled-offsets.js';
+import type { SettledOffsets } from '../settled-offsets.js';
 
 const DETACH_EVERY_MS = 500;
 
