@@ -45,6 +45,19 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     to: { path: [FRAMEWORKS, '^src/(shared/delivery|modules)/'], pathNot: `${ENGINE}/core/` },
   },
   {
+    name: 'plain-lane-knows-no-rule',
+    comment: "A lane's parts and its rules meet in LaneRule. Only the class Lane names a rule.",
+    severity: 'error',
+    from: {
+      path: '^src/shared/delivery/core/(delivery|lane/|limits/|floods/|debounce/)',
+      pathNot: SPEC,
+    },
+    to: {
+      path: '^src/shared/delivery/core/(floods|debounce)/',
+      pathNot: '^src/shared/delivery/core/$1',
+    },
+  },
+  {
     name: 'only-webhooks-and-queues-use-the-engine',
     comment: 'What other code needs of delivery belongs in the kit, src/shared/subscriptions.',
     severity: 'error',

@@ -63,7 +63,7 @@ export const webhookBugs: readonly Bug[] = [
     name: 'dead letters that are dropped',
     plant: {
       file: 'shared/delivery/core/lane/lane-outcomes.js',
-      text: `delivery.state = 'dead-lettering';`,
+      text: 'delivery.deadLetter(error);',
       becomes: 'return this.contents.close(delivery);',
     },
     fault: /^hopeless-.*: lost.*tried [1-9]/m,
@@ -73,7 +73,7 @@ export const webhookBugs: readonly Bug[] = [
 
 /** A queue that answers an ack before the ack is stored. */
 export const answerBeforeCommit: Plant = {
-  file: 'modules/queues/leasing/engine/pull-subscriber.js',
+  file: 'modules/queues/leasing/engine/settling.js',
   text: 'await this.services.save()',
   becomes: '(void this.services.save(), true)',
 };

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 
 import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
-import { LaneReading } from '#shared/delivery/core/lane/lane-reading.js';
+import { LanePosition } from '#shared/delivery/core/lane/lane-position.js';
 import { eventually } from '../../support/eventually.js';
 import { inOrderByKey, labels, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { StoredRows } from './stored-rows.js';
@@ -75,8 +75,8 @@ describe('the rate limit of a webhook', () => {
 
   it('lets the subscription fall behind once, until nothing waits any more', async () => {
     const { app, topic } = await subscribed(1, { maxPerSecond: 1 });
-    const leaves = jest.spyOn(LaneReading.prototype, 'goBehind');
-    const returns = jest.spyOn(LaneReading.prototype, 'rejoin');
+    const leaves = jest.spyOn(LanePosition.prototype, 'goBehind');
+    const returns = jest.spyOn(LanePosition.prototype, 'rejoin');
     await app.publish(topic.name, labels('a', 6));
     await receiver.takes(6);
     await rows.followed(topic.name, 1);

@@ -11,7 +11,6 @@ import type {
 import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
-import type { StoredBatch } from './batch.js';
 import type { StoredFloods } from './floods/flood.js';
 import type { RetryPause } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
@@ -93,6 +92,15 @@ export interface PackedLeases {
   readonly since: number;
   readonly until: number;
   readonly events: [offset: number, orderKey: string | null, tenant?: string][];
+}
+
+/** A batch in its lane's row. */
+export interface StoredBatch {
+  readonly topicId: string;
+  /** Its offsets as ascending runs, each with its first and its last offset. */
+  readonly runs: readonly (readonly [number, number])[];
+  readonly failures: number;
+  readonly suspected: boolean;
 }
 
 /** The events of a key for which one debounced delivery stands. */

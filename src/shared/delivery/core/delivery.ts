@@ -1,33 +1,8 @@
-import type { AttemptFault, DebugInfo, EventSummary } from '#kafka/contracts/delivery-shapes.js';
-import type { Batch } from './batch.js';
-import type { Burst, EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.js';
-import type { Keyed } from './lane/key-table.js';
-import type { Claim, Group } from './limits/limit-group.js';
+import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { KeptRecord, PendingName, PendingRecord } from './checkpoint.js';
+import type { DeliveryState } from './delivery-state.js';
+import { ListLinks } from './list-links.js';
 import type { RetryPause } from './retry-schedule.js';
-
-/** The states of a delivery. docs/design/engine.md draws them, and a test compares the names. */
-export const deliveryStates = [
-  // It may be sent, and waits for room under the subscription's limits.
-  'ready',
-  // It waits for an earlier delivery of its key.
-  'blocked',
-  // An attempt is running, or a worker has a lease.
-  'in-flight',
-  // It waits until `due`: for its next attempt, or for the end of a queue's delay.
-  'retrying',
-  // It gets no further attempt, and waits for the checkpoint that stores its dead letter.
-  'dead-lettering',
-  // Queues only: a worker acknowledged it before this owner read it. It waits for a checkpoint.
-  'acknowledged',
-  // Queues only: it must wait long, for a time or its key. It waits for the checkpoint that stores it as `delayed`.
-  'deferring',
-  // Queues only: its `delayed` row is nearly due. It waits for the checkpoint that stores it as `retry`.
-  'recalling',
-  // The lane has let go of it: delivered, dead-lettered, deferred, skipped as a gap, or to be read again.
-  'finished',
-] as const;
-
-export type DeliveryState = (typeof deliveryStates)[number];
 
 /**
  * The states of a delivery's pending record. `writing`: a checkpoint with the row was sent but is
@@ -44,15 +19,6 @@ export const requestedRetryStates = ['requested', 'running', 'finished'] as cons
 export interface RequestedRetry {
   readonly operationId: string;
   readonly state: (typeof requestedRetryStates)[number];
-}
-
-/** The leases of a lane that end at one time. */
-export interface LeaseGroup {
-  /** Unix milliseconds. */
-  readonly until: number;
-  /** A lease that has ended leaves a hole, so a slow worker keeps no other record in memory. */
-  readonly members: (Delivery | undefined)[];
-  size: number;
 }
 
 /** The initial properties of a delivery. */
@@ -77,10 +43,13 @@ export interface DeliveryOrigin {
 /**
  * One event for one subscription, from reading until it is settled and its row is deleted. Three
  * states change independently: `state` says what happens next, `rowState` whether Postgres knows of
- * the delivery, and `requestedRetry` whether a user hurries it. The object is flat because a
- * process creates tens of thousands a second.
+ * the delivery, and `requestedRetry` whether a user hurries it. Queues and webhooks add their own
+ * fields in subclasses. test/architecture/engine.test.ts lists which file may write which field.
  */
-export class Delivery implements Keyed {
+export class Delivery extends ListLinks<Delivery> {
+  /** The simulations set this, to check each transition against the table. */
+  static onTransition: ((from: DeliveryState, to: DeliveryState) => void) | undefined;
+
   // The event.
   readonly topicId: string;
   readonly offset: number;
@@ -91,17 +60,19 @@ export class Delivery implements Keyed {
   readonly sharesTurn: boolean;
   readonly readAt: number;
   readonly ofFormerTopic: boolean;
+
+  // Its record.
   /** Undefined: the record is only in the row or in the log. */
   record: KeptRecord | undefined;
-  /** Size of the record, if the lane has read it and kept only its offset; otherwise 0. */
-  unloadedBytes = 0;
-  /** Metrics need the record's size and time, even after the record has left memory. */
-  formerRecord: { readonly bytes: number; readonly timestamp: number } | undefined;
+  /** Responses and metrics need these facts even after the record has left memory. */
+  unloaded: Readonly<Record<'bytes' | 'bytesInKafka' | 'timestamp', number>> | null = null;
+  /** The summary for the delivery's first row, if the record leaves memory before that. */
+  summary: EventSummary | null = null;
   /** When its record was read, or its last load began, in monotonic milliseconds. */
   loadedAt: number;
 
   // Attempts.
-  state: DeliveryState = 'ready';
+  #state: DeliveryState = 'new';
   /** When its last attempt started, in monotonic milliseconds. */
   startedAt = -Infinity;
   /** Failed attempts. */
@@ -117,25 +88,11 @@ export class Delivery implements Keyed {
   pause: RetryPause | null = null;
   /** Why the last attempt failed. */
   error: AttemptFault | null = null;
-  /** Set while it is debounced: until it fails or ends. */
-  burst: Burst | null = null;
-  /** Maintained by ProbeSearch: how many events were accepted before its first failure. */
-  acceptedBefore = 0;
-  /** Maintained by LaneLimiter: its places under `perTenant` and `perKey`. */
-  claim: Claim<Delivery> | undefined;
 
   // What survives a crash: the floor waits for the event, or a pending record stores it.
   holdsFloor = false;
   rowState: RowState = 'none';
   rowHasRecord = false;
-  /** Whether it has a row only because its lane has floods. See `LaneRows.pin`. */
-  isPinned = false;
-  /** Maintained by GroupSizes: a bit for each scope in which it counts. */
-  countedIn = 0;
-  /** Keeps the summary for the delivery's first row, if the record leaves memory before that. */
-  summary: EventSummary | null = null;
-  /** Size of its texts, if it entered the lane without its record. Their length has no limit. */
-  summaryBytes = 0;
 
   // Requests of users.
   /** The redrive or resend that it belongs to. */
@@ -143,38 +100,8 @@ export class Delivery implements Keyed {
   /** The newest requested retry. */
   requestedRetry: RequestedRetry | null = null;
 
-  // Queues only, maintained by LeasingLane.
-  /** The lease under which a worker has it; null: none has. */
-  lease: LeaseId | null = null;
-  /** Acks of leases before this one do not count; null: all do. */
-  lastLease: LeaseId | null = null;
-  /** The `lastLease` that a release brings back, because a released lease does not count. */
-  leaseBefore: LeaseId | null = null;
-  /** Null: it is leased, was released, or no worker has had it. */
-  endedLease: EndedLease | null = null;
-  /** How many of its failed attempts ended without a word from the worker. */
-  expiredLeases = 0;
-  /** When the first lease that counts began, in Unix milliseconds; null: unknown. */
-  firstDeliveredAt: number | null = null;
-  /** The worker and the stack of the attempt that made it a dead letter. */
-  debug: DebugInfo | undefined;
-  /** Maintained by LeaseEnds. */
-  leaseGroup: LeaseGroup | undefined;
-  indexInGroup = 0;
-
-  // Webhooks with batches only.
-  /** Maintained by LaneBatches: the batch that it is sent in. */
-  batch: Batch<Delivery> | undefined;
-  /** Its size in a batch; 0: not measured yet. */
-  batchBytes = 0;
-
-  // Links of DeliveryList and OffsetTable, which allocate nothing per delivery.
-  list: object | undefined;
-  previousInList: Delivery | undefined;
-  nextInList: Delivery | undefined;
-  nextInBucket: Delivery | undefined;
-
   constructor(origin: DeliveryOrigin) {
+    super();
     const { topicId, offset, recordKey, ordered, readAt, ofFormerTopic = false, record } = origin;
     this.topicId = topicId;
     this.offset = offset;
@@ -186,6 +113,25 @@ export class Delivery implements Keyed {
     this.loadedAt = readAt;
     this.ofFormerTopic = ofFormerTopic;
     this.record = record;
+  }
+
+  get state(): DeliveryState {
+    return this.#state;
+  }
+
+  /** Whether it waits for an attempt. */
+  get isWaiting(): boolean {
+    return this.#state === 'ready' || this.#state === 'blocked' || this.#state === 'retrying';
+  }
+
+  /** Whether it waits for an attempt, or has one running. */
+  get isActive(): boolean {
+    return this.isWaiting || this.#state === 'in-flight';
+  }
+
+  /** Whether a queue's worker has it, has had it, or neither. */
+  get leased(): 'now' | 'before' | 'never' {
+    return 'never';
   }
 
   /** Bytes of its record in memory. */
@@ -219,13 +165,75 @@ export class Delivery implements Keyed {
     return this.orderKey !== null && this.operationId === null && !this.ofFormerTopic;
   }
 
-  /** The limit that it waits for, although it is `ready` or due; undefined: none. */
-  get waitsFor(): Pick<Group, 'scope' | 'name' | 'limit'> | undefined {
-    return this.claim?.waitsIn;
+  protected get hasFailed(): boolean {
+    return this.attempts > 0;
   }
 
-  private get hasFailed(): boolean {
-    return this.attempts > 0 || (this.pause !== null && this.batch !== undefined);
+  // The transitions. `LaneOrder` calls the first five, because its lists must change with them.
+
+  makeReady(): void {
+    this.moveTo('ready');
+  }
+
+  block(): void {
+    this.moveTo('blocked');
+  }
+
+  waitUntil(due: number): void {
+    this.due = due;
+    this.moveTo('retrying');
+  }
+
+  start(): void {
+    this.moveTo('in-flight');
+  }
+
+  withdraw(): void {
+    this.moveTo('withdrawn');
+  }
+
+  deadLetter(error: AttemptFault): void {
+    this.error = error;
+    this.due = null;
+    this.moveTo('dead-lettering');
+  }
+
+  finish(): void {
+    this.moveTo('finished');
+  }
+
+  protected moveTo(state: DeliveryState): void {
+    Delivery.onTransition?.(this.#state, state);
+    this.#state = state;
+  }
+
+  /** Takes the attempts and times of its pending record. */
+  restore(stored: PendingRecord, rowHasRecord: boolean): void {
+    this.rowState = 'stored';
+    this.rowHasRecord = rowHasRecord;
+    this.attempts = stored.attempts;
+    this.due = stored.state === 'retry' || stored.state === 'delayed' ? stored.due : null;
+    this.pause = stored.pause;
+    this.operationId = stored.operationId;
+  }
+
+  /** Gives it all its attempts again, for a redrive. */
+  resetAttempts(): void {
+    this.attempts = 0;
+    this.operationId = null;
+  }
+
+  /** Sets its record. It must not be waiting, because `LaneOrder` counts the bytes of those. */
+  load(record: KeptRecord): void {
+    this.record = record;
+  }
+
+  /** Removes its record from memory. For a waiting delivery, call `LaneOrder.unload`. */
+  unload(summary = this.summary): void {
+    const { record, bytes, bytesInKafka } = this;
+    if (record !== undefined) this.unloaded = { bytes, bytesInKafka, timestamp: record.timestamp };
+    this.record = undefined;
+    this.summary = summary;
   }
 
   /** Whether an attempt at this time is an early retry, whose failure uses up no attempt. */
@@ -242,13 +250,6 @@ export class Delivery implements Keyed {
   nameFor(subscriptionUid: string): PendingName {
     return { subscriptionUid, topicId: this.topicId, offset: this.offset };
   }
-}
-
-/** The size of the texts that a publisher chooses and a delivery keeps, at two bytes per character. */
-export function textBytesOf({ summary, recordKey, tenant }: Delivery): number {
-  const key = summary?.key ?? summary?.keyBase64;
-  const texts = [summary?.eventId, summary?.source, summary?.type, key, recordKey, tenant];
-  return texts.reduce((bytes, text) => bytes + 2 * (text?.length ?? 0), 0);
 }
 
 /** A seek renames the topic id of dead letters, but their offsets still name the same events. */

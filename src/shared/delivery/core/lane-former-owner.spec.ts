@@ -1,5 +1,5 @@
-import { defaultLaneLimits } from './lane/lane-options.js';
 import { Lane } from './lane.js';
+import { defaultLaneLimits } from './lane/lane-options.js';
 import { PendingBudget } from './lane/pending-budget.js';
 
 describe('a lane whose former owner had settled events beyond its position', () => {
@@ -34,7 +34,7 @@ describe('a lane whose former owner had settled events beyond its position', () 
     for (let offset = 2; offset < 11; offset += 1)
       lane.offer({ offset, recordKey: null, record }, 0);
     const offsets: number[] = [];
-    for (let next = lane.order.next(0); next !== undefined; next = lane.order.next(0))
+    for (let next = lane.next(0); next !== undefined; next = lane.next(0))
       offsets.push(next.offset);
     return offsets;
   };
@@ -44,6 +44,6 @@ describe('a lane whose former owner had settled events beyond its position', () 
   });
 
   it('delivers again what an older filter had matched', () => {
-    expect(delivered((lane) => lane.reading.useFilter(2, 7, 0))).toEqual([4, 7, 8, 9, 10]);
+    expect(delivered((lane) => lane.useFilter(2, 7, 0))).toEqual([4, 7, 8, 9, 10]);
   });
 });

@@ -1,122 +1,207 @@
+import type { Gap } from '#kafka/client/position.js';
+import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { PendingRecord } from './checkpoint.js';
+import type { DebounceOptions } from './debounce/bursts.js';
+import { LaneDebounce } from './debounce/lane-debounce.js';
 import type { Delivery } from './delivery.js';
+import { LaneFloods } from './floods/lane-floods.js';
 import { LaneCheckpoints } from './lane/lane-checkpoints.js';
 import { LaneContents } from './lane/lane-contents.js';
-import { LaneDebounce } from './debounce/lane-debounce.js';
-import { LaneFloods } from './floods/lane-floods.js';
 import { LaneJournal } from './lane/lane-journal.js';
-import type { LaneOptions, LaneKind, Offer } from './lane/lane-options.js';
+import { pushKind, type LaneKind, type LaneOptions, type Offer } from './lane/lane-options.js';
 import { LaneOrder } from './lane/lane-order.js';
 import { LaneOutcomes } from './lane/lane-outcomes.js';
+import type { LaneParts } from './lane/lane-parts.js';
 import { LanePosition } from './lane/lane-position.js';
 import { LaneReading } from './lane/lane-reading.js';
-import { LaneRows } from './lane/pending-budget.js';
+import { LaneRows } from './lane/lane-rows.js';
+import { LaneRules } from './lane/lane-rules.js';
+import type { LaneLimiter } from './limits/lane-limiter.js';
 import { FormerlySettled } from './settled-offsets.js';
 
+/** The options of a lane and of its rules. */
+export type LaneSetup = LaneOptions & DebounceOptions;
+
 /**
- * A lane holds the unfinished events of one subscription in one partition. This class creates the
- * lane's parts. Queues and webhooks can replace some steps through a `LaneKind`, so call a method
- * here rather than the part's method of the same name (docs/design/engine.md).
+ * A lane holds the unfinished events of one subscription in one partition. This class joins the
+ * lane's parts and rules (docs/design/engine.md). Queues and batched webhooks extend it. The parts
+ * that must change together are protected, so the engine cannot change one and forget another.
  *
  * A lane is pure: the caller passes the times, and sends and stores what the lane returns. `readAt`
  * and `readBefore` are monotonic milliseconds. `now` and due times are Unix milliseconds.
+ * `liveOffset` is the next offset of the partition's live reader.
  */
 export class Lane {
   readonly subscriptionUid: string;
   readonly position: LanePosition;
-  readonly order: LaneOrder;
-  readonly journal: LaneJournal;
-  readonly rows: LaneRows;
-  readonly contents: LaneContents;
-  readonly floods: LaneFloods;
-  readonly reading: LaneReading;
   readonly outcomes: LaneOutcomes;
   readonly checkpoints: LaneCheckpoints;
-  readonly debounce: LaneDebounce;
+  readonly limits: LaneLimiter;
+  readonly floods: LaneFloods;
+  protected readonly debounce: LaneDebounce;
+  protected readonly rules = new LaneRules();
+  protected readonly journal: LaneJournal;
+  protected readonly order: LaneOrder;
+  protected readonly rows: LaneRows;
+  protected readonly contents: LaneContents;
+  protected readonly reading: LaneReading;
+  protected readonly parts: LaneParts;
 
   constructor(
-    options: LaneOptions,
-    readonly kind: LaneKind = {},
+    protected readonly options: LaneSetup,
+    kind: LaneKind = pushKind,
   ) {
-    const { subscriptionUid, summarise, budget, row, startOffset, liveOffset } = options;
-    const from = row === undefined ? startOffset : row.fromOffset;
-    const putEpoch = row === undefined ? options.startEpoch : row.putEpoch;
+    const { subscriptionUid, summarise, budget, row } = options;
+    const { rules } = this;
+    const { pinned } = budget;
     const keepsRecords = !kind.reliesOnLog;
     this.subscriptionUid = subscriptionUid;
-    this.position = new LanePosition(from, row?.reason ?? 'start', liveOffset, putEpoch);
-    if (row?.settled != null) this.position.formerlySettled = new FormerlySettled(row.settled);
-    this.order = new LaneOrder(budget, this.position, kind, options.groups, options);
-    this.journal = new LaneJournal({ subscriptionUid, summarise, keepsRecords });
+    this.position = positionOf(options);
+    this.journal = new LaneJournal({ subscriptionUid, summarise, keepsRecords, pinned });
+    this.order = new LaneOrder(budget, this.position, rules, options.groups);
+    this.limits = this.order.limits;
     this.rows = new LaneRows(this.journal, this.order, budget);
-    const basics = [this.position, this.order, this.journal] as const;
-    this.contents = new LaneContents(options, kind, ...basics, this.rows);
-    this.floods = new LaneFloods(options, kind, ...basics, this.rows, this.contents);
-    this.reading = new LaneReading(options, ...basics, this.rows, this.contents, this.floods);
-    this.outcomes = new LaneOutcomes(kind, ...basics, this.rows, this.contents, this.reading);
-    this.checkpoints = new LaneCheckpoints(
-      options,
-      kind,
-      ...basics,
-      this.contents,
-      this.reading,
-      this.floods,
-    );
-    this.debounce = new LaneDebounce(options, this);
-    this.order.beforeChoice = (now) => this.debounce.advance(now);
-    if (row === undefined) this.journal.rowMoved();
+    const basics = [rules, this.position, this.order, this.journal, this.rows] as const;
+    this.contents = new LaneContents(options, kind, ...basics);
+    this.reading = new LaneReading(options, ...basics, this.contents);
+    this.outcomes = new LaneOutcomes(...basics, this.contents, this.reading);
+    this.checkpoints = new LaneCheckpoints(options, kind, ...basics, this.contents, this.reading);
+
+    const { position, journal, order, rows, contents, outcomes } = this;
+    this.parts = { kind, position, journal, rules, order, rows, contents, outcomes };
+    this.floods = new LaneFloods(options, this.parts, {
+      admit: (offer, readAt) => this.admit(offer, readAt),
+      needsEachEvent: () => this.debounce.bursts.isOn,
+      isFull: () => this.debounce.stopsReading,
+      waitsForDelay: (delivery) => this.waitsForDelay(delivery),
+    });
+    this.debounce = new LaneDebounce(options, this.parts, {
+      catchesUp: () => this.wantsMore,
+      feeds: (before) => this.floods.wantsFeeding(before),
+    });
+    rules.all.push(this.floods, this.debounce);
+    budget.exempt = () => order.held.withRow.size + this.debounce.bursts.rows;
+    if (row === undefined) journal.rowMoved();
   }
 
-  /** When the next retry or debounced key is due, Unix milliseconds. */
-  get nextDue(): number | undefined {
-    const due = this.kind.nextDue ?? this.order.nextDue;
-    const quietAt = this.debounce.nextDue;
-    return quietAt === undefined ? due : Math.min(quietAt, due ?? Infinity);
+  /** The unfinished deliveries, in any order. */
+  get deliveries(): Iterable<Delivery> {
+    return this.contents.deliveries;
   }
+
+  // Reading
 
   /** Whether catching up may continue. */
   get wantsMore(): boolean {
-    return this.kind.wantsMore ?? (!this.reading.halted && this.reading.hasRoomToCatchUp);
+    return !this.reading.halted && this.reading.hasRoomToCatchUp;
+  }
+
+  /** Whether the lane holds too much to follow the live reader. */
+  get overflows(): boolean {
+    return this.reading.overflows;
+  }
+
+  /** The memory that counts against the quota `look_ahead_bytes`. */
+  get lookAheadBytes(): number {
+    return Math.max(this.reading.lookAheadBytes, this.debounce.bursts.lookAheadBytes);
   }
 
   /** Takes an event from the live or the catch-up reader. */
   offer(offer: Offer, readAt: number): void {
-    if (!this.floods.isOn) this.admit(offer, readAt);
-    else if (!this.floods.takes(offer)) this.admitTracked(offer, readAt);
-  }
-
-  /** Takes the events that the reader of floods has found in a range of offsets. */
-  feed(from: number, until: number, offers: Iterable<Offer>, readAt: number): void {
-    this.floods.feed(from, until, offers, (offer) => this.admitTracked(offer, readAt));
-  }
-
-  /**
-   * Floods may be fed up to this offset now. A fed event must not overtake one that the lane has
-   * yet to read again, or that a newer filter may still match.
-   */
-  feedsUntil(liveOffset: number): number {
-    if (this.kind.isSearching || !this.reading.hasRowsFor('feeding')) return 0;
-    if (this.order.bursts.isFull || this.order.bursts.awaitsCheckpoint) return 0;
-    return Math.min(liveOffset, this.position.followsLive ? Infinity : this.position.nextOffset);
-  }
-
-  /** Whether a flood has room for further events. */
-  wantsFeeding(liveOffset: number): boolean {
-    const { floods } = this;
-    return !floods.isEmpty && floods.nextOffset(this.feedsUntil(liveOffset)) !== undefined;
+    if (this.floods.isOn) this.floods.offer(offer, readAt);
+    else this.admit(offer, readAt);
   }
 
   /** Takes a pending record from Postgres: one that was stored earlier, or a user's redrive. */
   restore(stored: PendingRecord, readAt: number): void {
-    if (this.kind.restore) this.kind.restore(stored, readAt);
-    else this.contents.restore(stored, readAt);
+    this.contents.restore(stored, readAt);
     this.floods.restored(stored);
   }
 
-  /** Lets a delivery skip its pause, because a user requested a retry. */
-  retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
-    if (this.kind.retryNow) this.kind.retryNow(position, operationId);
-    else this.outcomes.retryNow(position, operationId);
-    this.debounce.hurry(this.contents.deliveries.find(position));
+  /** Holds the rows that a former owner may have held. Call it once all rows are restored. */
+  restored(liveOffset: number): void {
+    const { row } = this.options;
+    if (row?.reason === 'filter' && row.fromOffset !== null)
+      this.reading.holdAfter(row.fromOffset, liveOffset);
+  }
+
+  /** Records events that were gone before the lane could read them. */
+  recordGap(gap: Gap): void {
+    this.journal.gap(gap);
+  }
+
+  /** Leaves the live reader. Waiting events without rows are dropped, and read again later. */
+  goBehind(reason: BehindReason, liveOffset: number): void {
+    this.reading.goBehind(reason, liveOffset);
+  }
+
+  /** Whether the lane may follow the live reader again. */
+  canRejoin(liveOffset: number, readBefore: number): boolean {
+    return this.reading.canRejoin(liveOffset, readBefore);
+  }
+
+  rejoin(liveOffset: number): void {
+    this.position.rejoin(liveOffset);
+    this.journal.rowMoved();
+  }
+
+  /** Reads again from an offset. @param settledBefore what is settled before this offset stays so */
+  jump(offset: number, reason: BehindReason, settledBefore: number): void {
+    this.floods.cut(settledBefore);
+    this.reading.jump(offset, reason, settledBefore);
+  }
+
+  /** Applies a newer filter that begins at `from`. The caller jumps back if the lane is past that. */
+  useFilter(filterRevision: number, from: number, liveOffset: number): void {
+    if (filterRevision === this.position.filterRevision) return;
+    this.position.filterRevision = filterRevision;
+    this.floods.cut(from);
+    this.position.formerlySettled = this.position.formerlySettled?.before(from);
+    this.journal.rowMoved();
+    this.reading.holdAfter(from, liveOffset);
+  }
+
+  // Delivering
+
+  /** When the next delivery that waits for a time is due. */
+  get nextDue(): number | undefined {
+    const quietAt = this.debounce.nextDue;
+    const due = this.order.nextDue;
+    return quietAt === undefined ? due : Math.min(quietAt, due ?? Infinity);
+  }
+
+  /** Whether a delivery is ready or due. */
+  hasReady(now: number): boolean {
+    return this.order.size > 0 || (this.order.nextDue ?? Infinity) <= now;
+  }
+
+  /** Lets held and debounced deliveries go on if their wait is over. Taking a delivery does this too. */
+  advance(now: number): void {
+    this.order.releaseHeld();
+    this.debounce.advance(now);
+  }
+
+  /** Takes the next delivery to send. @param probe see `LaneOrder.next` */
+  next(now: number, probe?: number): Delivery | undefined {
+    this.advance(now);
+    return this.order.next(now, probe);
+  }
+
+  /** The offset of the delivery that `takeNewest` would take. */
+  get newestOffset(): number | undefined {
+    return this.order.newest?.offset;
+  }
+
+  /** Takes the delivery that became ready last, to probe a receiver. */
+  takeNewest(): Delivery | undefined {
+    const { newest } = this.order;
+    if (newest !== undefined) this.order.takeAll([newest]);
+    return newest;
+  }
+
+  /** Gives a row to a running delivery if the lane is full, so that it can read further. */
+  setAside(delivery: Delivery): void {
+    if (this.overflows) this.rows.setAside(delivery);
   }
 
   /**
@@ -126,21 +211,40 @@ export class Lane {
   review(readBefore: number, liveOffset: number): void {
     const before = readBefore - this.debounce.rowDelayMs;
     this.debounce.review(before);
-    if (this.kind.review) this.kind.review(before, liveOffset);
-    else this.reading.review(before, liveOffset);
+    this.reviewWaiting(before, liveOffset);
   }
 
-  /** Whether the lane may follow the live reader again. */
-  canRejoin(liveOffset: number, readBefore: number): boolean {
-    if (this.kind.canRejoin) return this.kind.canRejoin(liveOffset, readBefore);
-    return this.reading.canRejoin(liveOffset, readBefore);
+  /** Sets how many rows count against the subscription's limit. @param stored as Postgres counts */
+  recount(stored: number): void {
+    this.options.budget.rows = stored + this.journal.newRows;
+  }
+
+  // Requests of users
+
+  /** Lets a delivery skip its pause, because a user requested a retry. */
+  retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
+    this.outcomes.retryNow(position, operationId);
+    this.debounce.hurry(this.contents.deliveries.find(position));
+  }
+
+  /** Counts the deliveries against a `perTenant` or `perKey` that was just switched on. */
+  applyLimits(): void {
+    this.order.applyLimits(this.deliveries);
+  }
+
+  /** Applies the subscription's present settings to the deliveries that the lane has already. */
+  applySettings(liveOffset: number): void {
+    if (this.debounce.switchOn()) this.goBehind(this.position.reason ?? 'full', liveOffset);
+    this.outcomes.reschedule();
+    this.debounce.reschedule();
+    this.floods.trackAll();
   }
 
   /** Stops sending and the retry clocks, because the subscription is paused or disabled. */
   halt(now: number, liveOffset: number): void {
     if (this.reading.haltedAt !== null) return;
     this.reading.haltedAt = now;
-    this.reading.goBehind('halted', liveOffset);
+    this.goBehind('halted', liveOffset);
   }
 
   resume(now: number): void {
@@ -148,18 +252,49 @@ export class Lane {
     const byMs = Math.max(0, now - this.reading.haltedAt);
     this.reading.haltedAt = null;
     this.journal.rowMoved();
-    if (this.kind.postponeRetries) this.kind.postponeRetries(byMs);
-    else this.outcomes.postponeRetries(byMs);
+    this.postponeRetries(byMs);
+  }
+
+  // Steps that a subclass may replace
+
+  /** Creates the delivery of an event, unless the lane knows it. */
+  protected add(offer: Offer, readAt: number): void {
+    this.contents.offer(offer, readAt);
+  }
+
+  protected reviewWaiting(readBefore: number, liveOffset: number): void {
+    this.reading.review(readBefore, liveOffset);
+  }
+
+  protected postponeRetries(byMs: number): void {
+    this.outcomes.postponeRetries(byMs);
+  }
+
+  /** Whether a delivery waits for a long delay: its own, or that of the first one of its key. */
+  protected waitsForDelay(_delivery: Delivery): boolean {
+    return false;
   }
 
   private admit(offer: Offer, readAt: number): void {
-    if (this.kind.offer) this.kind.offer(offer, readAt);
-    else this.contents.offer(offer, readAt);
+    this.add(offer, readAt);
     this.debounce.offered(offer);
   }
+}
 
-  private admitTracked(offer: Offer, readAt: number): void {
-    this.admit(offer, readAt);
-    this.floods.track(this.contents.deliveries.at(offer.offset));
-  }
+/** Where a lane begins: at its stored row, or else at the subscription's start. */
+function positionOf(options: LaneSetup): LanePosition {
+  const { row, startOffset, startEpoch, liveOffset } = options;
+  const from = row === undefined ? startOffset : row.fromOffset;
+  const { putEpoch, putAt, seek } = row ?? { putEpoch: startEpoch, putAt: startOffset, seek: 0 };
+  const position = new LanePosition(
+    from,
+    row?.reason ?? 'start',
+    liveOffset,
+    putEpoch,
+    putAt,
+    seek,
+  );
+  position.filterRevision = row?.filterRevision ?? options.filterRevision;
+  if (row?.settled != null) position.formerlySettled = new FormerlySettled(row.settled);
+  return position;
 }

@@ -49,3 +49,10 @@ export function slotOf(orderKey: string): number {
   if (!orderKey.startsWith(MARK)) return hash;
   return hashOf(`${hash % SLOTS_OF_A_TENANT}${orderKey.slice(0, orderKey.indexOf(END))}`);
 }
+
+/** An event with the tenant and the key that limits apply to. */
+export interface GroupedEvent {
+  readonly offset: number;
+  readonly tenant?: string | undefined;
+  readonly recordKey: string | null;
+}

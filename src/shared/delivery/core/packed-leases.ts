@@ -3,22 +3,8 @@
  * two writes per message, so the lane's row lists the young leases instead. Pure.
  */
 import { groupBy } from '#common/collections/group-by.js';
-import type { AcquiredPartition, PackedLeases, PendingRecord } from './checkpoint.js';
-import type { Delivery } from './delivery.js';
+import type { AcquiredPartition, PendingRecord } from './checkpoint.js';
 import { storedOrderKey, tenantOf } from './order-key.js';
-
-/** Packs leased deliveries. Neighbours that were leased together share an entry. */
-export function packLeases(deliveries: Iterable<Delivery>): PackedLeases[] {
-  const packed: PackedLeases[] = [];
-  let run: PackedLeases | undefined;
-  for (const { lease, due, firstDeliveredAt, offset, recordKey, tenant } of deliveries) {
-    if (run?.lease !== lease || run.until !== due)
-      packed.push((run = { lease: lease!, until: due!, since: firstDeliveredAt!, events: [] }));
-    const needsTenant = recordKey === null && tenant !== undefined;
-    run.events.push(needsTenant ? [offset, null, tenant] : [offset, recordKey]);
-  }
-  return packed;
-}
 
 /** Turns the packed leases of a former owner into pending records. The caller must store them. */
 export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {

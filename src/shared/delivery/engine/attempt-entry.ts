@@ -94,7 +94,7 @@ export class AttemptEntry {
  * @param now Unix milliseconds
  */
 export function countDelivered(counts: DeliveryCounts, delivery: Delivery, now: number): void {
-  const { record, formerRecord } = delivery;
+  const { record, unloaded } = delivery;
   if (record !== undefined) counts.delivered(1, delivery.bytesInKafka, record.timestamp, now);
-  else counts.delivered(1, formerRecord?.bytes ?? 0, formerRecord?.timestamp ?? -1, now);
+  else counts.delivered(1, unloaded?.bytesInKafka ?? 0, unloaded?.timestamp ?? -1, now);
 }

@@ -147,7 +147,7 @@ export class CatchUp implements LoopOwner {
     const gap = skippedAfter(error, { topicId: owner.topicId, offset: lane.position.nextOffset });
     if (gap === undefined) return false;
     const to = Math.min(gap.to, owner.liveOffset);
-    lane.journal.gap({ ...gap, to });
+    lane.recordGap({ ...gap, to });
     lane.position.passTo(to);
     owner.laneChanged(lane.subscriptionUid);
     // Held deliveries may have waited for these offsets.
@@ -170,7 +170,7 @@ export class CatchUp implements LoopOwner {
   private async checkPut(leaderEpoch: number): Promise<void> {
     const { lane, owner } = this.owned;
     const { topic, partition } = owner.name;
-    const to = lane.reading.putAt;
+    const to = lane.position.putAt;
     const ended =
       to === 0
         ? undefined
@@ -178,13 +178,9 @@ export class CatchUp implements LoopOwner {
     this.isPutChecked = true;
     if (this.closed || ended === undefined || ended.endOffset >= to) return;
     const from = ended.endOffset;
-    lane.journal.gap({ reason: 'truncated', topicId: owner.topicId, from, to });
+    lane.recordGap({ reason: 'truncated', topicId: owner.topicId, from, to });
     lane.position.forgetPut();
-    lane.reading.jump(
-      Math.min(from, lane.position.nextOffset),
-      lane.position.reason ?? 'start',
-      from,
-    );
+    lane.jump(Math.min(from, lane.position.nextOffset), lane.position.reason ?? 'start', from);
     owner.laneChanged(lane.subscriptionUid);
   }
 
@@ -215,7 +211,7 @@ export class CatchUp implements LoopOwner {
     const { lane, owner } = this.owned;
     if (lane.position.followsLive) return true;
     if (!this.mayRejoin()) return false;
-    lane.reading.rejoin(owner.liveOffset);
+    lane.rejoin(owner.liveOffset);
     owner.laneChanged(lane.subscriptionUid);
     return true;
   }

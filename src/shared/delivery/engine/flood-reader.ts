@@ -75,7 +75,7 @@ export class FloodReader implements LoopOwner {
     const gap = skippedAfter(error, { topicId: owner.topicId, offset: this.offset });
     if (gap === undefined) return false;
     const lost = lane.floods.all.filter(({ from }) => from >= gap.from && from < gap.to);
-    if (lost.length > 0) lane.journal.gap({ ...gap, to: Math.min(gap.to, rangeOf(lost).until) });
+    if (lost.length > 0) lane.recordGap({ ...gap, to: Math.min(gap.to, rangeOf(lost).until) });
     this.feed(gap.to, []);
     return true;
   }
@@ -88,7 +88,7 @@ export class FloodReader implements LoopOwner {
   }
 
   private get end(): number {
-    return this.owned.lane.feedsUntil(this.owned.owner.liveOffset);
+    return this.owned.lane.floods.feedsUntil(this.owned.owner.liveOffset);
   }
 
   private beforeEnd(records: readonly LogRecord[]): readonly LogRecord[] {
@@ -112,7 +112,7 @@ export class FloodReader implements LoopOwner {
 
   private feed(until: number, offers: Iterable<Offer>): void {
     const { lane, owner, subscriber } = this.owned;
-    lane.feed(this.offset, until, offers, owner.services.clock.monotonicMs());
+    lane.floods.feed(this.offset, until, offers, owner.services.clock.monotonicMs());
     this.offset = until;
     owner.laneChanged(lane.subscriptionUid);
     subscriber.pump();

@@ -47,9 +47,7 @@ export class LimitWatch {
     const { state, busy } = this.subscriber;
     const { tenant, key } = this.lacked;
     const lanes = [...this.lanes];
-    const keepsUp = !lanes.some(
-      ({ lane }) => lane.order.size > 0 || (lane.order.nextDue ?? Infinity) <= now,
-    );
+    const keepsUp = !lanes.some(({ lane }) => lane.hasReady(now));
     return lanes.map(({ lane, owner }) => {
       const waits = limitWaitsOf(lane);
       const isHeld = waits.limited > 0 || !lane.floods.isEmpty;

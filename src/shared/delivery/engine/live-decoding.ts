@@ -76,7 +76,7 @@ export class LiveDecoding {
     for (const { state } of subscribers) {
       const owned = this.lanes.get(state.uid);
       if (owned?.followsLive !== true) continue;
-      owned.lane.reading.goBehind(reason, offset);
+      owned.lane.goBehind(reason, offset);
       owned.owner.laneChanged(state.uid);
     }
   }

@@ -8,8 +8,8 @@ import {
 import { nameOf, type LaneRow, type StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import { rangeOf } from '../core/floods/flood.js';
-import type { Offer } from '../core/lane/lane-options.js';
 import type { Lane } from '../core/lane.js';
+import type { Offer } from '../core/lane/lane-options.js';
 import type { PendingShare } from '../core/lane/pending-budget.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { SubscriptionDecoding } from './decoding.js';
@@ -34,7 +34,6 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private floodReader: FloodReader | undefined;
   private missedEvents: { close(): void } | undefined;
   private closed = false;
-  private debounces = true;
   /** The amount that it has of the quota `look_ahead_bytes`. */
   private lookAheadBytes = 0;
   /** It changes only where the catch-up reader notices, because requests wait for that reader. */
@@ -64,7 +63,6 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
           owner.laneChanged(state.uid);
         },
       },
-      floodLimits: () => subscriber.floodLimits,
       schedule: () => subscriber.schedule,
       budget: this.budget,
       groups: subscriber.groups,
@@ -84,7 +82,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   /** Starts catching up. Call it once all rows are restored. */
   start(): void {
     this.subscriber.restored?.(this);
-    this.lane.reading.restored(this.owner.liveOffset);
+    this.lane.restored(this.owner.liveOffset);
     this.subscriptionChanged();
   }
 
@@ -120,10 +118,10 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   get passed(): PassedOffsets {
     const { state } = this;
     const { topicId, name } = this.owner;
-    const { position, reading, floods } = this.lane;
+    const { position, floods } = this.lane;
     const { until, except } = position.settledOffsets();
     const offset = Math.max(until, position.fromOffset ?? 0);
-    const matched = { topicId, offset, filterRevision: reading.filterRevision };
+    const matched = { topicId, offset, filterRevision: position.filterRevision };
     const start = startOffsetOf(state, { ...name, topicId });
     const mixed = floods.isEmpty ? undefined : rangeOf(floods.all);
     return { start, until: rematchOffset(state, name.partition, matched), except, mixed };
@@ -131,15 +129,14 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Adds the end of an event to the next checkpoint. @returns false if there is none to store */
   savesEnd(offset: number): boolean {
-    if (!this.lane.journal.hasUnsavedEnd(offset)) return false;
-    this.lane.journal.rowMoved();
+    if (!this.lane.checkpoints.savesEnd(offset)) return false;
     this.owner.laneChanged(this.lane.subscriptionUid);
     return true;
   }
 
   /** Sets how many rows count against the subscription's limit. @param stored as Postgres counts */
   recount(stored: number): void {
-    this.budget.rows = stored + this.lane.journal.newRows;
+    this.lane.recount(stored);
     this.progressed();
   }
 
@@ -154,7 +151,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Counts the lane's look-ahead against its share, and decides whether it may grow. */
   countLookAhead(): void {
-    const held = this.closed ? 0 : this.lane.reading.lookAheadBytes;
+    const held = this.closed ? 0 : this.lane.lookAheadBytes;
     if (held === 0 && this.lookAheadBytes === 0) return;
     const { name, services } = this.owner;
     const holder = [`subscription ${this.subscriber.state.id}`, `partition ${nameOf(name)}`];
@@ -172,11 +169,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void {
-    if (hasStaleRecord(delivery, now, alsoFailed)) {
-      delivery.summary = this.eventOf(delivery).summary;
-      delivery.unloadedBytes = delivery.bytes;
-      delivery.record = undefined;
-    }
+    if (hasStaleRecord(delivery, now, alsoFailed)) delivery.unload(this.eventOf(delivery).summary);
     // Under a rate limit, an attempt goes back after a slow load. The next one must not load again.
     if (delivery.record === undefined) delivery.loadedAt = now;
   }
@@ -236,7 +229,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   goBehind(reason: BehindReason): void {
-    this.lane.reading.goBehind(reason, this.owner.liveOffset);
+    this.lane.goBehind(reason, this.owner.liveOffset);
     this.progressed();
   }
 
@@ -244,18 +237,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   subscriptionChanged(): void {
     const { state, halted } = this.subscriber;
     const since = Date.parse(state.since);
-    const { isOn } = this.lane.order.bursts;
-    if (isOn && !this.debounces) {
-      this.lane.order.lineUp(this.lane.contents.deliveries);
-      // Waiting events are read again, so that a backlog from before collapses too.
-      this.goBehind(this.lane.position.reason ?? 'full');
-    }
-    this.debounces = isOn;
     if (halted) this.lane.halt(since, this.owner.liveOffset);
     else this.lane.resume(since);
-    this.lane.outcomes.reschedule();
-    this.lane.debounce.reschedule();
-    this.lane.floods.trackAll();
+    this.lane.applySettings(this.owner.liveOffset);
     this.rematch();
     this.progressed();
   }
@@ -290,11 +274,11 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private rematch(): void {
     const { state } = this;
     const { position } = this.lane;
-    const { filterRevision } = this.lane.reading;
+    const { filterRevision, matchedUntil } = position;
     const newest = newestRevision(state);
     if (newest === filterRevision) return;
     const reads = position.followsLive ? this.owner.liveOffset : position.readUntil;
-    const offset = Math.max(reads, this.lane.reading.matchedUntil);
+    const offset = Math.max(reads, matchedUntil);
     const matched = { topicId: this.owner.topicId, offset, filterRevision };
     const from = rematchOffset(state, this.owner.name.partition, matched);
     if (this.subscriber.findMissed !== undefined && from < offset) {
@@ -302,8 +286,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       this.missedEvents = this.subscriber.findMissed(this, from);
       return this.catchUp.restart();
     }
-    this.lane.reading.useFilter(newest, from, this.owner.liveOffset);
+    this.lane.useFilter(newest, from, this.owner.liveOffset);
     if (from >= reads) return;
-    this.lane.reading.jump(Math.min(from, position.lowestUnsettled ?? from), 'filter', from);
+    this.lane.jump(Math.min(from, position.lowestUnsettled ?? from), 'filter', from);
   }
 }

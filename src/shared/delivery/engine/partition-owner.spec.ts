@@ -41,7 +41,7 @@ class ManualSubscriber extends Subscriber {
 
   deliver(): void {
     this.owned.attemptStarted();
-    this.owned.lane.outcomes.delivered(this.owned.lane.order.next(0)!);
+    this.owned.lane.outcomes.delivered(this.owned.lane.next(0)!);
     this.owned.attemptEnded();
   }
 }

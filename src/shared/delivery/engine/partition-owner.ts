@@ -359,7 +359,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     }
     for (const lane of this.lanes.values()) {
       if (!lane.followsLive) continue;
-      lane.lane.journal.gap(gap);
+      lane.lane.recordGap(gap);
       this.active.add(lane);
     }
     this.nextOffset = gap.to;
@@ -389,9 +389,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.reviewRecentEvents();
     this.recentEvents?.forgetIfUnusedSince(readBefore);
     const moved = floor !== this.storedFloor;
-    const changed = [...this.active].filter(
-      ({ lane }) => lane.checkpoints.hasChanges || (moved && lane.journal.hasDone),
-    );
+    const changed = [...this.active].filter(({ lane }) => lane.checkpoints.hasPart(moved));
     if (!moved && changed.length === 0) return undefined;
     this.collectedAttempts += this.endedAttempts;
     this.endedAttempts = 0;
@@ -411,7 +409,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   notStored({ parts }: OwnedCheckpoint): void {
-    for (const [lane, changes] of parts) lane.lane.journal.restore(changes);
+    for (const [lane, changes] of parts) lane.lane.checkpoints.notStored(changes);
   }
 
   /** Ends a `start` that is under way. */
@@ -434,8 +432,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     for (const { lane } of this.active) {
       lane.review(Infinity, this.nextOffset);
       const { followsLive, lowestUnsettled } = lane.position;
-      if (followsLive && lowestUnsettled !== undefined)
-        lane.reading.goBehind('full', this.nextOffset);
+      if (followsLive && lowestUnsettled !== undefined) lane.goBehind('full', this.nextOffset);
     }
     this.changed();
   }
@@ -505,7 +502,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
         parts.push([lane, lane.lane.checkpoints.collect({ floor, sequence, inFlightDue })]);
       }
     } catch (error) {
-      for (const [lane, collected] of parts) lane.lane.journal.restore(collected);
+      for (const [lane, collected] of parts) lane.lane.checkpoints.notStored(collected);
       throw error;
     }
     const changes = parts.map(([, part]) => part);

@@ -6,8 +6,7 @@ import type { LogRecord, RecordHeader } from '#kafka/client/event-log.js';
 import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { EventToMatch } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { KeptRecord } from '../core/checkpoint.js';
-import type { GroupedEvent } from '../core/floods/flood.js';
-import { orderKeyOf } from '../core/order-key.js';
+import { type GroupedEvent, orderKeyOf } from '../core/order-key.js';
 import type { Decoder, DeliverableEvent } from './ports.js';
 
 type PositionedRecord = Omit<LogRecord, 'detach'> & Partial<Pick<LogRecord, 'detach'>> & ReadRecord;

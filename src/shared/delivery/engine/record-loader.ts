@@ -63,7 +63,7 @@ export class RecordLoader {
   /** Like `load`, for a row. That stores bytes, and needs the registry only for the key in its summary. */
   async loadToStore(lane: LoadingLane, delivery: Delivery): Promise<void> {
     const record = await this.read(lane, delivery);
-    if (!(await succeeds(this.set(lane, delivery, record)))) delivery.record = record;
+    if (!(await succeeds(this.set(lane, delivery, record)))) delivery.load(record);
   }
 
   /**
@@ -82,11 +82,8 @@ export class RecordLoader {
   private async set(lane: LoadingLane, delivery: Delivery, record: KeptRecord): Promise<void> {
     const { topicId, offset } = delivery;
     const read = ReadEvent.at(record, { ...lane.owner.name, topicId, offset });
-    delivery.record = lane.decoding.isLoaded({ record })
-      ? record
-      : await lane.decoding.of(read, delivery);
-    // Decoding may have been switched on or off, so a batch must measure the record again.
-    delivery.batchBytes = 0;
+    const isLoaded = lane.decoding.isLoaded({ record });
+    delivery.load(isLoaded ? record : await lane.decoding.of(read, delivery));
   }
 
   /** Returns the record without decoding or keeping it. @throws like `load` */

@@ -4,10 +4,9 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
-import { GroupLimits } from '../core/limits/group-limits.js';
-import type { LaneOptions } from '../core/lane/lane-options.js';
-import { Lane } from '../core/lane.js';
+import { Lane, type LaneSetup } from '../core/lane.js';
 import { PendingBudget } from '../core/lane/pending-budget.js';
+import { GroupLimits } from '../core/limits/group-limits.js';
 import { RateLimit } from '../core/limits/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 import type { BulkPace } from './bulk-pace.js';
@@ -167,12 +166,6 @@ export abstract class Subscriber {
     return this.current.tenant === null;
   }
 
-  /** The limits under which floods start. Debouncing allows none, because it must see each event. */
-  get floodLimits(): DeliveryPolicy | undefined {
-    const { policy } = this;
-    return (policy.perTenant ?? policy.perKey) && !policy.debounce ? policy : undefined;
-  }
-
   get schedule(): RetrySchedule {
     return this.policy.schedule;
   }
@@ -199,7 +192,7 @@ export abstract class Subscriber {
     if (this.services.countsOf) this.services.countsOf(topic).superseded += 1;
   }
 
-  createLane(options: LaneOptions): Lane {
+  createLane(options: LaneSetup): Lane {
     return new Lane(options);
   }
 
@@ -212,7 +205,7 @@ export abstract class Subscriber {
   detach(lane: SubscriberLane): void {
     this.lanes.delete(lane);
     this.isGathered = false;
-    lane.lane.order.limits.close(lane.lane.contents.deliveries);
+    lane.lane.limits.close();
   }
 
   /** Applies a change of the subscription. */
@@ -232,12 +225,9 @@ export abstract class Subscriber {
 
   /** Applies the policy's `perTenant` and `perKey`. */
   protected useLimits(): void {
-    const { isOn, storesLeases } = this.groups;
+    const { isOn } = this.groups;
     this.groups.configure(this.policy);
-    for (const { lane } of this.lanes) {
-      if (this.groups.isOn && !isOn) lane.order.applyLimits(lane.contents.deliveries);
-      if (this.groups.storesLeases !== storesLeases) lane.journal.rowMoved();
-    }
+    if (this.groups.isOn && !isOn) for (const { lane } of this.lanes) lane.applyLimits();
   }
 
   private useTopics(): void {

@@ -7,8 +7,12 @@ import {
   KEEP_SUBSCRIPTIONS,
   OF_KNOWN_SUBSCRIPTION,
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
-import type { StoredBatch } from '../core/batch.js';
-import type { LaneRow, PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
+import type {
+  StoredBatch,
+  LaneRow,
+  PartitionCheckpoint,
+  PartitionName,
+} from '../core/checkpoint.js';
 import { rangeOf, type StoredFloods } from '../core/floods/flood.js';
 import { rowsOfArrays, storeFloors, type Statement, type StoredBefore } from './floors.js';
 import { LANES_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';

@@ -1,16 +1,14 @@
 /** Finds out who waits for which limit. Pure. */
 import type { LimitedGroup, LimitSetting } from '#kafka/contracts/limit-stats.js';
-import type { Delivery } from '../core/delivery.js';
-import { groupOf, type GroupedEvent } from '../core/floods/flood.js';
+import { groupOf } from '../core/floods/flood.js';
 import type { Lane } from '../core/lane.js';
-import { keyOf, tenantOf } from '../core/order-key.js';
+import type { Group } from '../core/limits/limit-group.js';
+import { type GroupedEvent, keyOf, tenantOf } from '../core/order-key.js';
 
 /** A tenant's events are in many partitions, so each of them names more groups than stats show. */
 const GROUPS_OF_A_LANE = 50;
 const SHOWN_GROUPS = 20;
 const SHOWN_KEY_BYTES = 200;
-
-type Line = NonNullable<Delivery['waitsFor']>;
 
 /** The events of one lane that wait for `perTenant` or `perKey`. */
 export interface LimitWaits {
@@ -24,7 +22,7 @@ export interface LimitWaits {
 const shownKeyOf = (orderKey: string): string =>
   Buffer.from(keyOf(orderKey).slice(0, SHOWN_KEY_BYTES), 'latin1').toString();
 
-function shownGroupOf([{ scope, name, limit }, waiting]: [Line, number]): LimitedGroup {
+function shownGroupOf([{ scope, name, limit }, waiting]: [Group, number]): LimitedGroup {
   if (scope === 'perTenant')
     return { limit: `${scope}.${limit}`, tenant: name, key: null, waiting };
   const key = shownKeyOf(name);
@@ -33,13 +31,13 @@ function shownGroupOf([{ scope, name, limit }, waiting]: [Line, number]): Limite
 
 /** Takes one step for each delivery of the lane, unless none waits for a limit. */
 export function limitWaitsOf(lane: Lane): LimitWaits {
-  const lines = new Map<Line, number>();
+  const lines = new Map<Group, number>();
   const offsets: LimitWaits['offsets'] = {};
   const flooded = { perTenant: new Map<unknown, number>(), perKey: new Map<unknown, number>() };
   for (const { scope, name, count } of lane.floods.all) flooded[scope].set(name, count);
   let limited = 0;
-  for (const delivery of lane.order.limits.size > 0 ? lane.contents.deliveries : []) {
-    const { waitsFor, offset } = delivery;
+  for (const delivery of lane.limits.size > 0 ? lane.deliveries : []) {
+    const waitsFor = lane.limits.waitsFor(delivery);
     if (waitsFor === undefined) continue;
     let count = 1;
     // A flood waits for the same limit as the first waiting delivery of its group.
@@ -50,7 +48,7 @@ export function limitWaitsOf(lane: Lane): LimitWaits {
     }
     limited += count;
     lines.set(waitsFor, (lines.get(waitsFor) ?? 0) + count);
-    (offsets[`${waitsFor.scope}.${waitsFor.limit}`] ??= []).push(offset);
+    (offsets[`${waitsFor.scope}.${waitsFor.limit}`] ??= []).push(delivery.offset);
   }
   const longest = [...lines].sort((a, b) => b[1] - a[1]).slice(0, GROUPS_OF_A_LANE);
   return { limited, groups: longest.map(shownGroupOf), offsets };

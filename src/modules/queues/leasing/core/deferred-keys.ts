@@ -2,25 +2,14 @@ import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
 import type { LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
-import { isWaiting } from '#shared/delivery/core/lane/lane-order.js';
-import type { Lane } from '#shared/delivery/core/lane.js';
+import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
 import { slotOf, storedOrderKey } from '#shared/delivery/core/order-key.js';
-
-const isUnfinished = (delivery: Delivery): boolean =>
-  isWaiting(delivery) || delivery.state === 'in-flight';
-
-const isUntouched = ({
-  keepsOrder,
-  attempts,
-  lastLease,
-  requestedRetry,
-  burst,
-}: Delivery): boolean =>
-  keepsOrder && attempts === 0 && lastLease === null && requestedRetry === null && burst === null;
+import { ofQueue } from './queue-delivery.js';
 
 /**
  * Keeps the order of keys whose last messages are only `delayed` rows. The messages that such a key
- * has in memory come before those rows, and all have rows themselves. Each that ends frees the key,
+ * has in memory come before those rows, and all have rows themselves: without one, the lane could
+ * drop a message, and a recalled one would overtake it. Each that ends frees the key,
  * so that its next row can be recalled (docs/design/engine.md). Pure.
  */
 export class DeferredKeys {
@@ -34,10 +23,10 @@ export class DeferredKeys {
   private unseenFrom = Infinity;
 
   constructor(
-    private readonly lane: Lane,
-    { row }: Pick<LaneOptions, 'row'>,
+    private readonly parts: LaneParts,
+    private readonly options: Pick<LaneOptions, 'row' | 'subscriptionUid'>,
   ) {
-    this.slots = new Map(row?.keySlots);
+    this.slots = new Map(options.row?.keySlots);
   }
 
   get isEmpty(): boolean {
@@ -63,22 +52,22 @@ export class DeferredKeys {
    * @returns whether the caller must defer it
    */
   takeFollower(delivery: Delivery): boolean {
-    const { order, rows } = this.lane;
+    const { order, rows } = this.parts;
     const key = delivery.orderKey;
     if (key === null || !this.mayHave(key)) return false;
     const isHeld = order.held.hasKey(key);
     let last = -1;
     for (const other of order.lastFirst(key)) {
-      if (other === delivery || !other.keepsOrder || !isUnfinished(other)) continue;
+      if (other === delivery || !other.keepsOrder || !other.isActive) continue;
       // A message without a row proves that the slot's rows belong to other keys.
       if (last < 0 && !isHeld && !rows.has(other)) return false;
       last = Math.max(last, other.offset);
       if (other.rowState !== 'none' && !isHeld) break;
-      this.pin(other);
+      rows.ensure(other);
     }
     if (last > delivery.offset) {
       // A changed filter has found it late. It comes before all deferred messages of its key.
-      this.pin(delivery);
+      rows.ensure(delivery);
       return false;
     }
     order.withdraw(delivery);
@@ -92,7 +81,7 @@ export class DeferredKeys {
    * their keys. @returns those that the caller must defer
    */
   takeTails(candidates: Iterable<Delivery>): ReadonlySet<Delivery> {
-    const { order, rows } = this.lane;
+    const { order, rows } = this.parts;
     const taken = new Set<Delivery>();
     const seen = new Set<string>();
     for (const first of candidates) {
@@ -100,17 +89,22 @@ export class DeferredKeys {
       if (key === null || seen.has(key)) continue;
       seen.add(key);
       if (order.held.hasKey(key) || this.recalling.has(key)) continue;
-      const line = [...order.lastFirst(key)].filter(isUnfinished);
+      const line = [...order.lastFirst(key)].filter(({ isActive }) => isActive);
       const tail = line.splice(0, line.indexOf(first) + 1);
       const isNext = first.state === 'blocked' && line.length === 0;
-      if (isNext || !line.every((each) => rows.has(each)) || !tail.every(isUntouched)) continue;
-      for (const delivery of line) this.pin(delivery);
+      if (
+        isNext ||
+        !line.every((each) => rows.has(each)) ||
+        !tail.every((each) => this.isUntouched(each))
+      )
+        continue;
+      for (const delivery of line) rows.ensure(delivery);
       for (const delivery of tail) {
         this.add(delivery, line.length === 0 && delivery === first);
         taken.add(delivery);
       }
     }
-    if (taken.size > 0) order.drop(taken);
+    if (taken.size > 0) order.withdrawAll(taken);
     return taken;
   }
 
@@ -145,7 +139,7 @@ export class DeferredKeys {
   collect(changes: LaneChanges): LaneChanges {
     for (const each of changes.written) if (each.state === 'dead-lettering') this.free(each);
     if (this.freed.length === 0) return changes;
-    const { subscriptionUid } = this.lane;
+    const { subscriptionUid } = this.options;
     const freedKeys = this.freed.map((key) => ({
       subscriptionUid,
       orderKey: storedOrderKey(key)!,
@@ -177,10 +171,10 @@ export class DeferredKeys {
     else this.slots.delete(slot);
   }
 
-  /** Gives a delivery a row. Otherwise the lane could drop it, and a recalled one would overtake. */
-  private pin(delivery: Delivery): void {
-    const { order, rows } = this.lane;
-    if (delivery.rowState === 'none') rows.renew(delivery);
-    if (order.held.has(delivery)) order.held.add(delivery, true);
+  /** Whether a `delayed` row can store all that is known of a delivery. */
+  private isUntouched(delivery: Delivery): boolean {
+    const { keepsOrder, attempts, lastLease, requestedRetry } = ofQueue(delivery);
+    const isUntried = attempts === 0 && lastLease === null && requestedRetry === null;
+    return keepsOrder && isUntried && !this.parts.rules.schedules(delivery);
   }
 }

@@ -1,8 +1,10 @@
-import type { PendingState } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
 import type { LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
-import type { Lane } from '#shared/delivery/core/lane.js';
+import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
+import type { LaneRule } from '#shared/delivery/core/lane/lane-rules.js';
 import { DeferredKeys } from './deferred-keys.js';
+import { ofQueue } from './queue-delivery.js';
 
 /** A queue, as its lane uses it to handle delays. Times are Unix milliseconds. */
 export interface DelayKeeper {
@@ -18,7 +20,7 @@ export interface DelayKeeper {
  * keep the order of a key are deferred only if many wait, also if they wait only for their key.
  * None of them counts as outstanding, and a `delayed` row counts against no limit. Pure.
  */
-export class LaneDelays {
+export class LaneDelays implements LaneRule {
   readonly keys: DeferredKeys;
   /** Deliveries in memory that keep a key's order and are due much later. */
   private readonly distant = new Set<Delivery>();
@@ -26,14 +28,16 @@ export class LaneDelays {
   private readonly kept = new Set<Delivery>();
   private readonly recalled = new Set<Delivery>();
   /** Recalled deliveries that have had to wait for a limit. */
-  private readonly limited = new Set<Delivery>();
+  private readonly overLimit = new Set<Delivery>();
+  /** The newest deferred offset at the last `keepOvertaken`, and how many were deferred since. */
+  private overtaking = { from: 0, count: 0 };
 
   constructor(
-    private readonly lane: Lane,
+    private readonly parts: LaneParts,
     private readonly options: LaneOptions,
     private readonly keeper: DelayKeeper,
   ) {
-    this.keys = new DeferredKeys(lane, options);
+    this.keys = new DeferredKeys(parts, options);
   }
 
   /** How many of the lane's scheduled deliveries no worker has had. */
@@ -43,12 +47,12 @@ export class LaneDelays {
 
   /** How many recalled deliveries wait for a worker. */
   get recalledCount(): number {
-    return this.recalled.size + this.limited.size;
+    return this.recalled.size + this.overLimit.size;
   }
 
   /** The deliveries that `recalledCount` counts. */
   get allRecalled(): readonly Delivery[] {
-    return [...this.recalled, ...this.limited];
+    return [...this.recalled, ...this.overLimit];
   }
 
   /** Whether a delivery is in memory although it is due much later. */
@@ -60,13 +64,13 @@ export class LaneDelays {
   admit(delivery: Delivery): void {
     const { state, orderKey, attempts, operationId, due } = delivery;
     if (attempts > 0 || operationId !== null || this.recalled.has(delivery)) return;
-    // Its successor could not find it outside memory.
-    if (delivery.burst !== null) return;
+    // A rule that keeps it back needs it in memory, for example to replace it with a newer event.
+    if (this.parts.rules.schedules(delivery)) return;
     const isDistant = (due ?? 0) > this.keeper.nearUntil;
     if (isDistant && orderKey !== null) this.distant.add(delivery);
-    if (state !== 'retrying' || delivery.waitsFor) return;
+    if (state !== 'retrying' || this.parts.order.limits.waitsFor(delivery)) return;
     if (!isDistant || orderKey !== null) return void this.kept.add(delivery);
-    this.lane.order.withdraw(delivery);
+    this.parts.order.withdraw(delivery);
     this.defer(delivery);
   }
 
@@ -86,7 +90,7 @@ export class LaneDelays {
         if (isCrowded) candidates.push(delivery);
       }
     }
-    for (const delivery of ordered() && !budget.mayPark ? this.lane.contents.withoutRow : []) {
+    for (const delivery of ordered() && !budget.mayPark ? this.parts.contents.withoutRow : []) {
       if (delivery.readAt > readBefore) break;
       if (delivery.state === 'blocked') candidates.push(delivery);
     }
@@ -96,10 +100,9 @@ export class LaneDelays {
   /** Stores a delivery as `delayed` with the next checkpoint. It has left the lane's order. */
   defer(delivery: Delivery): void {
     this.dismiss(delivery);
-    if (this.lane.rows.has(delivery)) this.lane.rows.count(-1);
-    delivery.state = 'deferring';
-    this.lane.order.bursts.delete(delivery);
-    this.lane.journal.write(delivery);
+    if (this.parts.rows.has(delivery)) this.parts.rows.count(-1);
+    ofQueue(delivery).defer();
+    this.parts.journal.write(delivery);
   }
 
   /**
@@ -107,48 +110,79 @@ export class LaneDelays {
    * does not load `delayed` rows, so it would accept an ack and deliver the event again.
    */
   recall(delivery: Delivery): void {
-    delivery.state = 'recalling';
-    this.lane.rows.count(1);
-    this.lane.journal.write(delivery);
+    ofQueue(delivery).recall();
+    this.parts.rows.count(1);
+    this.parts.journal.write(delivery);
   }
 
-  /** Goes on with a delivery whose row a checkpoint has stored. @returns whether it leaves memory */
-  stored(delivery: Delivery, as: PendingState | undefined): boolean {
-    const due = delivery.due ?? 0;
-    const leaves = delivery.state === 'deferring' && as === 'delayed';
-    if (leaves) this.keeper.deferred(due);
-    if (delivery.state === 'recalling' && this.reenter(delivery)) this.recalled.add(delivery);
-    return leaves;
+  left(delivery: Delivery): void {
+    this.keys.forget(delivery);
+  }
+
+  collect(changes: LaneChanges): LaneChanges {
+    return this.keys.collect(changes);
+  }
+
+  /** Deferred deliveries leave memory now, and recalled ones enter the lane's order. */
+  stored(changes: LaneChanges): void {
+    // The next row of a freed key may be due at any time.
+    if (this.keys.stored(changes)) this.keeper.deferred(0);
+    for (const [index, delivery] of changes.written.entries()) {
+      if (delivery.state === 'recalling' && this.reenter(delivery)) this.recalled.add(delivery);
+      if (delivery.state === 'deferring' && changes.writes[index]?.state === 'delayed')
+        this.endDeferred(delivery);
+    }
   }
 
   /** Returns a delivery to the lane's order. @returns whether it waits only for its time */
   reenter(delivery: Delivery): boolean {
     this.keys.returned(delivery);
-    this.lane.order.enter(delivery);
+    this.parts.order.enter(delivery);
     // A newer filter may still match an earlier event of its key.
-    if (this.lane.kind.isSearching && delivery.keepsOrder) this.lane.order.hold([delivery]);
+    if (this.parts.position.isSearching && delivery.keepsOrder) this.parts.order.hold([delivery]);
     return delivery.state === 'retrying';
   }
 
   /** A due delivery waits for a limit, so the lane no longer counts it as scheduled. */
-  limit(delivery: Delivery): void {
+  limited(delivery: Delivery): void {
     this.kept.delete(delivery);
-    if (this.recalled.delete(delivery)) this.limited.add(delivery);
+    if (this.recalled.delete(delivery)) this.overLimit.add(delivery);
   }
 
   /** Ends the special treatment of a delivery: a worker or a user has it now. */
   dismiss(delivery: Delivery): void {
-    if (delivery.state === 'deferring') this.lane.rows.count(1);
+    if (delivery.state === 'deferring') this.parts.rows.count(1);
     this.kept.delete(delivery);
-    this.limited.delete(delivery);
+    this.overLimit.delete(delivery);
     this.recalled.delete(delivery);
     this.distant.delete(delivery);
   }
 
   /** Forgets the deliveries that the lane has dropped, and stops counting those that it holds. */
-  prune(): void {
+  dropped(): void {
     for (const each of this.distant) if (each.state === 'finished') this.distant.delete(each);
-    for (const scheduled of [this.kept, this.recalled, this.limited])
+    for (const scheduled of [this.kept, this.recalled, this.overLimit])
       for (const each of scheduled) if (each.state !== 'retrying') scheduled.delete(each);
+  }
+
+  /** Removes a deferred delivery from memory, because its row is stored now. */
+  private endDeferred(delivery: Delivery): void {
+    this.keeper.deferred(delivery.due ?? 0);
+    this.parts.contents.leaveToRow(delivery);
+    this.overtaking.count += 1;
+    if (this.overtaking.count > this.options.limits.maxWaiting) this.keepOvertaken(delivery.offset);
+  }
+
+  /**
+   * Gives rows to old ready events, so that the floor can pass them and the many deferred events
+   * after them. Until it does, the lane remembers each deferred offset, and a new owner loads the
+   * row of each.
+   */
+  private keepOvertaken(offset: number): void {
+    for (const delivery of this.parts.contents.withoutRow) {
+      const isOvertaken = delivery.state === 'ready' && delivery.offset < this.overtaking.from;
+      if (isOvertaken && !this.parts.rows.full) this.parts.rows.keep(delivery);
+    }
+    this.overtaking = { from: offset, count: 0 };
   }
 }

@@ -1,5 +1,5 @@
-import type { Delivery, LeaseGroup } from '#shared/delivery/core/delivery.js';
 import { DueHeap } from '#shared/delivery/core/due-heap.js';
+import type { LeaseGroup, QueueDelivery } from './queue-delivery.js';
 
 /**
  * The running leases of a lane, by their ends. The leases of a response end together, so they share
@@ -20,15 +20,15 @@ export class LeaseEnds {
   }
 
   /** The leased deliveries for which `fits` returns true. */
-  filter(fits: (delivery: Delivery) => boolean): Delivery[] {
-    const found: Delivery[] = [];
+  filter(fits: (delivery: QueueDelivery) => boolean): QueueDelivery[] {
+    const found: QueueDelivery[] = [];
     for (const { members } of this.groups.items)
       for (const each of members) if (each !== undefined && fits(each)) found.push(each);
     return found;
   }
 
   /** Adds a lease, or changes its end. */
-  set(delivery: Delivery, until: number): void {
+  set(delivery: QueueDelivery, until: number): void {
     this.delete(delivery);
     const group = this.groupOf(until);
     delivery.leaseGroup = group;
@@ -37,7 +37,7 @@ export class LeaseEnds {
     this.count += 1;
   }
 
-  delete(delivery: Delivery): void {
+  delete(delivery: QueueDelivery): void {
     const group = delivery.leaseGroup;
     if (group === undefined) return;
     delivery.leaseGroup = undefined;
@@ -48,7 +48,7 @@ export class LeaseEnds {
   }
 
   /** Removes and returns a delivery whose lease has run out. Of a group, the last comes first. */
-  take(now: number): Delivery | undefined {
+  take(now: number): QueueDelivery | undefined {
     const group = this.groups.first;
     if (group === undefined || group.until > now) return undefined;
     const { members } = group;

@@ -1,5 +1,6 @@
 import type { MessageCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { LaneLimiter } from '#shared/delivery/core/limits/lane-limiter.js';
 
 /** A message waits for a worker, a worker's result, a time, or only an earlier one of its key. */
 export type MessageState = 'ready' | 'leased' | 'delayed' | 'blocked';
@@ -18,8 +19,8 @@ export interface QueueRoom {
   readonly onlyScheduled: boolean;
   /** Whether they get only messages that have a row. */
   readonly onlyStored: boolean;
-  /** Whether they get only messages that have their places under `perTenant` and `perKey`. */
-  readonly onlyAdmitted: boolean;
+  /** Under `perTenant` and `perKey`, they get only messages that have their places. */
+  readonly limits: LaneLimiter;
 }
 
 type Messages = readonly (readonly [Delivery, MessageState])[];
@@ -49,7 +50,7 @@ export function countMessages(messages: Messages, room: QueueRoom): LaneCounts {
     if (known === undefined || delivery.offset < known.offset) oldest.set(delivery.state, delivery);
     const isHeld = delivery.offset >= (heldFrom.get(delivery.orderKey) ?? Infinity);
     if (state === 'leased' || isHeld || delivery.state === 'deferring') continue;
-    if (room.onlyAdmitted && (state === 'blocked' || delivery.waitsFor !== undefined)) continue;
+    if (room.limits.isOn && (state === 'blocked' || room.limits.waitsFor(delivery))) continue;
     const hasRoom = !room.onlyScheduled && !(room.onlyStored && delivery.rowState === 'none');
     if (hasRoom || delivery.state === 'retrying') counts.available += 1;
   }

@@ -1,6 +1,6 @@
 /** When and how a message returns to the workers of a queue. Pure. */
-import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { RetrySchedule } from '#shared/delivery/core/retry-schedule.js';
+import type { QueueDelivery } from './queue-delivery.js';
 
 /** The settings that decide about a message whose delivery has failed. */
 export interface RedeliveryRules {
@@ -33,7 +33,7 @@ export function backoffAfter(
  * A queue with only two deliveries cannot wait for the second expiry.
  */
 export const comesAlone = (
-  { expiredLeases }: Pick<Delivery, 'expiredLeases'>,
+  { expiredLeases }: Pick<QueueDelivery, 'expiredLeases'>,
   { maxDeliveries }: RedeliveryRules,
 ): boolean =>
   expiredLeases > 0 && expiredLeases >= Math.min(EXPIRIES_BEFORE_ALONE, maxDeliveries - 1);

@@ -1,12 +1,29 @@
-import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { PackedLeases } from '#shared/delivery/core/checkpoint.js';
+import type { LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
-import type { LaneOptions, Offer } from '#shared/delivery/core/lane/lane-options.js';
-import type { Lane } from '#shared/delivery/core/lane.js';
-import { packLeases } from '#shared/delivery/core/packed-leases.js';
+import type { Offer } from '#shared/delivery/core/lane/lane-options.js';
+import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
 import type { LeaseEnds } from './lease-ends.js';
+import type { QueueDelivery } from './queue-delivery.js';
 
 /** Each checkpoint writes the packed leases again, so a longer key gets a pending record at once. */
 const LONGEST_KEY = 512;
+
+const hasFlowControl = ({ groups, debounce }: LaneSetup): boolean =>
+  groups?.isOn === true || debounce?.settings() != null;
+
+/** Packs leased deliveries. Neighbours that were leased together share an entry. */
+function packLeases(deliveries: Iterable<QueueDelivery>): PackedLeases[] {
+  const packed: PackedLeases[] = [];
+  let run: PackedLeases | undefined;
+  for (const { lease, due, firstDeliveredAt, offset, recordKey, tenant } of deliveries) {
+    if (run?.lease !== lease || run.until !== due)
+      packed.push((run = { lease: lease!, until: due!, since: firstDeliveredAt!, events: [] }));
+    const needsTenant = recordKey === null && tenant !== undefined;
+    run.events.push(needsTenant ? [offset, null, tenant] : [offset, recordKey]);
+  }
+  return packed;
+}
 
 /**
  * Keeps the leases of a queue with limits in the lane's row, until they have pending records.
@@ -15,26 +32,31 @@ const LONGEST_KEY = 512;
 export class YoungLeases {
   /** The offsets of a former owner's young leases, whose new rows have no summary. */
   private readonly withoutSummary = new Set<number>();
+  private isOn: boolean;
 
   constructor(
-    private readonly lane: Lane,
-    private readonly options: LaneOptions,
-  ) {}
+    private readonly parts: LaneParts,
+    private readonly options: LaneSetup,
+  ) {
+    this.isOn = hasFlowControl(options);
+  }
 
-  private get isOn(): boolean {
-    return this.options.groups?.storesLeases === true;
+  /** Starts or stops storing the leases, if the queue's settings have changed. */
+  applySettings(): void {
+    if (this.isOn !== hasFlowControl(this.options)) this.parts.journal.rowMoved();
+    this.isOn = hasFlowControl(this.options);
   }
 
   /** A lease has begun, or was extended. */
-  started(delivery: Delivery): void {
+  started(delivery: QueueDelivery): void {
     if (!this.isOn) return;
-    this.lane.journal.rowMoved();
+    this.parts.journal.rowMoved();
     const name = delivery.recordKey ?? delivery.tenant ?? '';
-    if (name.length > LONGEST_KEY) this.lane.rows.keep(delivery);
+    if (name.length > LONGEST_KEY) this.parts.rows.keep(delivery);
   }
 
   ended(): void {
-    if (this.isOn) this.lane.journal.rowMoved();
+    if (this.isOn) this.parts.journal.rowMoved();
   }
 
   /** Adds the leases to the lane's row, if a checkpoint has that. */
@@ -44,18 +66,17 @@ export class YoungLeases {
     return { ...changes, row: { ...changes.row, leases } };
   }
 
-  unpacked({ offset }: Delivery): void {
+  unpacked({ offset }: QueueDelivery): void {
     this.withoutSummary.add(offset);
   }
 
   /** Completes the row of an unpacked lease. Its event held the floor, so it is read again. */
   readAgain({ offset, record }: Offer): void {
     if (this.withoutSummary.size === 0 || !this.withoutSummary.delete(offset)) return;
-    const delivery = this.lane.contents.deliveries.at(offset);
+    const delivery = this.parts.contents.deliveries.at(offset);
     if (delivery === undefined || delivery.record !== undefined) return;
-    delivery.record = record;
-    delivery.summary = this.options.summarise(delivery);
-    delivery.record = undefined;
-    this.lane.rows.keep(delivery);
+    delivery.load(record);
+    delivery.unload(this.options.summarise(delivery));
+    this.parts.rows.keep(delivery);
   }
 }

@@ -1,9 +1,10 @@
 import type { Cancellation, CancelResult } from '#kafka/contracts/lease-shapes.js';
 import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
-import { topicIdOf, type Delivery } from '#shared/delivery/core/delivery.js';
-import type { GroupedEvent } from '#shared/delivery/core/floods/flood.js';
+import { topicIdOf } from '#shared/delivery/core/delivery.js';
+import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
+import { ofQueue, type QueueDelivery } from '../core/queue-delivery.js';
 import type { DelayedMessages, DelayedQueue } from './delayed-messages.js';
 import type { LaneLeases } from './lane-leases.js';
 
@@ -24,8 +25,7 @@ export class Cancellations {
     const delivery = leases.lane.find(message);
     const direct = delivery ? cancelRead(leases, delivery) : cancelUnread(leases, message, event);
     leases.owned.deliveryEnded();
-    const inRow = (row?: PendingRecord) => this.cancelDeferred(leases, message, row);
-    const result = direct === 'absent' ? await this.delayed.withRow(message, inRow) : direct;
+    const result = direct === 'absent' ? await this.cancelRow(leases, message) : direct;
     this.queue.pump();
     if (!(await this.services.save())) return 'not-saved';
     // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
@@ -39,7 +39,7 @@ export class Cancellations {
     { lane, owned }: LaneLeases,
     message: Cancellation,
   ): Promise<GroupedEvent | undefined> {
-    if (!lane.base.floods.isOn || lane.find(message)?.lease) return undefined;
+    if (!lane.floods.isOn || lane.find(message)?.lease) return undefined;
     try {
       return (await this.services.records.fromLog(owned, message)).grouped;
     } catch (error) {
@@ -55,6 +55,14 @@ export class Cancellations {
     );
   }
 
+  private async cancelRow(leases: LaneLeases, message: Cancellation): Promise<CancelResult> {
+    let result: CancelResult = 'not-saved';
+    await this.delayed.withRows([message], (_, row) => {
+      result = this.cancelDeferred(leases, message, row);
+    });
+    return result;
+  }
+
   private cancelDeferred(
     leases: LaneLeases,
     message: Cancellation,
@@ -62,10 +70,9 @@ export class Cancellations {
   ): CancelResult {
     if (!this.owns(leases, message)) return 'elsewhere';
     const { lane, owned } = leases;
-    if (row !== undefined) lane.recall(row, this.services.clock.monotonicMs());
+    lane.recallToEnd(message, row, this.services.clock.monotonicMs());
     const delivery = lane.find(message);
     if (delivery === undefined) return 'absent';
-    lane.delays.keys.returned(delivery);
     const result = isMoving(delivery) ? lane.cancel(delivery) : cancelRead(leases, delivery);
     owned.deliveryEnded();
     return result;
@@ -73,25 +80,26 @@ export class Cancellations {
 }
 
 /** A running search for due rows could bring such a delivery back. */
-const isMoving = ({ state }: Delivery): boolean => state === 'deferring' || state === 'recalling';
+const isMoving = ({ state }: QueueDelivery): boolean =>
+  state === 'deferring' || state === 'recalling';
 
-const hasEnded = ({ deadLettering }: LaneLeases, delivery: Delivery): boolean =>
+const hasEnded = ({ deadLettering }: LaneLeases, delivery: QueueDelivery): boolean =>
   delivery.state === 'acknowledged' ||
   delivery.state === 'dead-lettering' ||
   deadLettering.has(delivery);
 
 /** Redriven dead letters of the event from before a seek. */
 function setAsideCopiesOf(
-  { lane: { base } }: LaneLeases,
+  { lane }: LaneLeases,
   { topicId, offset }: Cancellation,
-): Delivery[] {
-  if (base.reading.seek === 0) return [];
-  return [...base.contents.deliveries].filter(
+): QueueDelivery[] {
+  if (lane.position.seek === 0) return [];
+  return Array.from(lane.deliveries, ofQueue).filter(
     (each) => each.ofFormerTopic && each.offset === offset && topicIdOf(each) === topicId,
   );
 }
 
-function cancelRead(leases: LaneLeases, delivery: Delivery): CancelResult {
+function cancelRead(leases: LaneLeases, delivery: QueueDelivery): CancelResult {
   if (isMoving(delivery) || hasEnded(leases, delivery)) return 'absent';
   return leases.lane.cancel(delivery);
 }
@@ -101,12 +109,9 @@ function cancelUnread(
   message: Cancellation,
   event?: GroupedEvent,
 ): CancelResult {
-  const { contents, floods, reading, journal } = lane.base;
-  const isInFlood = event !== undefined && floods.has(event);
-  if (!isInFlood && contents.isSettled(message.offset, owned.owner.liveOffset)) return 'absent';
+  if (!lane.waitsInLog(message, owned.owner.liveOffset, event)) return 'absent';
   // The search for the events that an outdated filter has missed would bring it back.
-  if (reading.filterRevision < message.filterRevision) return 'absent';
-  lane.settleUnread(message.offset, event);
-  journal.endedEarly(message, 'cancelled');
+  if (lane.position.filterRevision < message.filterRevision) return 'absent';
+  lane.cancelUnread(message, event);
   return 'cancelled';
 }

@@ -1,7 +1,6 @@
-import type { AckResult, LeaseName, SettleResult } from '#kafka/contracts/lease-shapes.js';
-import type { GroupLimits } from '#shared/delivery/core/limits/group-limits.js';
 import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
+import type { GroupLimits } from '#shared/delivery/core/limits/group-limits.js';
 import type { DelayedCounts, DelayedRows, SkippedGroups } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import type { DelayKeeper } from '../core/lane-delays.js';
@@ -22,16 +21,12 @@ const ROWS_WITH_LIMITS = 250;
 /** How often to check whether a group that the last search skipped has room again. */
 const CHECK_SHARES_MS = 50;
 
-/** An ack of a message that has left memory since its lease. */
-export interface LateAck {
-  readonly leases: LaneLeases;
-  readonly lease: LeaseName;
+/** Where a message is in the log. */
+export interface EventPosition {
+  readonly topicId: string;
+  readonly partition: number;
   readonly offset: number;
-  readonly result?: AckResult | null;
 }
-
-const nameOf = ({ lease, offset }: LateAck): string =>
-  `${lease.topicId}/${lease.partition}/${offset}`;
 
 const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
   ...tenants.map((name) => `t${name}`),
@@ -115,40 +110,22 @@ export class DelayedMessages implements DelayKeeper {
     );
   }
 
-  /** Ends the messages of late acks, and saves that. @throws an error of the store */
-  ack(acks: readonly LateAck[]): Promise<readonly SettleResult[]> {
-    const { uid, partitions } = this.queue;
-    const isOwned = ({ leases, lease }: LateAck) => partitions.get(lease.partition) === leases;
-    return this.runAlone(async () => {
-      if (!(await this.services.save())) return acks.map(() => 'not-saved');
-      const results = new Map<string, SettleResult>();
-      for (const ack of acks) {
-        const { leases, lease, offset } = ack;
-        if (results.has(nameOf(ack))) continue;
-        const row = await this.services.delayedRows.find(uid, { ...lease, offset });
-        if (isOwned(ack))
-          results.set(nameOf(ack), leases.ackDeferred(lease, offset, row, ack.result));
-        this.isUnsaved = true;
-      }
-      if (!(await this.services.save())) return acks.map(() => 'not-saved');
-      return acks.map((ack) => (isOwned(ack) ? results.get(nameOf(ack))! : 'elsewhere'));
-    });
-  }
-
   /**
-   * Lets `end` finish a message that may be only a row. The caller saves that.
-   * @param end gets its `delayed` row, if it has one
+   * Lets `end` finish messages that may be only rows, while no search runs. The caller saves that.
+   * `end` is not called if the present state cannot be saved first.
+   * @param end gets each message with its `delayed` row, if it has one
    * @throws an error of the store
    */
-  withRow<Result>(
-    position: Parameters<DelayedRows['find']>[1],
-    end: (row: PendingRecord | undefined) => Result,
-  ): Promise<Result | 'not-saved'> {
+  withRows<Message extends EventPosition>(
+    messages: readonly Message[],
+    end: (message: Message, row: PendingRecord | undefined) => void,
+  ): Promise<void> {
     return this.runAlone(async () => {
-      if (!(await this.services.save())) return 'not-saved';
-      const row = await this.services.delayedRows.find(this.queue.uid, position);
-      this.isUnsaved = true;
-      return end(row);
+      if (!(await this.services.save())) return;
+      for (const message of messages) {
+        end(message, await this.services.delayedRows.find(this.queue.uid, message));
+        this.isUnsaved = true;
+      }
     });
   }
 

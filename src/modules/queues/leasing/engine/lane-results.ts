@@ -1,9 +1,10 @@
-import type { AckResult, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
+import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
+import type { LeasingLane } from '../core/leasing-lane.js';
 
 const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
 const TENANT_GONE = "The event's tenant is deleted, so its result was not kept.";
@@ -15,6 +16,7 @@ export class LaneResults {
 
   constructor(
     private readonly owned: SubscriberLane,
+    private readonly lane: LeasingLane,
     private readonly records: RecordLoader,
     private readonly policy: () => PullPolicy,
   ) {}
@@ -27,35 +29,32 @@ export class LaneResults {
   }
 
   /**
-   * Gives each result the tenant of its event. After a change of owner, that needs a read.
+   * Gives a result the tenant of its event. After a change of owner, that needs a read.
    * @throws LogUnavailable, or an error of the store
    */
-  async withTenants(run: LeasedOffsets): Promise<LeasedOffsets> {
-    const results: (AckResult | null)[] = [];
-    for (const [index, result] of (run.results ?? []).entries()) {
-      const position = { topicId: run.lease.topicId, offset: run.offsets[index]! };
-      try {
-        results.push(result && { ...result, tenant: await this.tenantAt(position) });
-      } catch (error) {
-        if (!(error instanceof RecordMissing)) throw error;
-        results.push({ error: EVENT_GONE });
-      }
+  async withTenant(
+    result: AckResult,
+    { topicId, offset }: Pick<Delivery, 'topicId' | 'offset'>,
+  ): Promise<AckResult> {
+    try {
+      return { ...result, tenant: await this.tenantAt({ topicId, offset }) };
+    } catch (error) {
+      if (error instanceof RecordMissing) return { error: EVENT_GONE };
+      throw error;
     }
-    return { ...run, results };
   }
 
   /** Call it in the same turn as the ack. An ack without a result removes that of an earlier run. */
   acked(delivery: Delivery, result: AckResult | null | undefined): void {
     const { resultSeconds: seconds, isDeleted } = this.policy();
     if (seconds == null) return;
-    const { journal, subscriptionUid } = this.owned.lane;
     const kept = result?.tenant && isDeleted?.(result.tenant) ? { error: TENANT_GONE } : result;
-    journal.result({ ...delivery.nameFor(subscriptionUid), ...kept, seconds });
+    this.lane.storeResult({ ...delivery.nameFor(this.lane.subscriptionUid), ...kept, seconds });
   }
 
   private async tenantAt(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<string | null> {
     const { owned, records } = this;
-    const delivery = owned.lane.contents.deliveries.find(position);
+    const delivery = this.lane.find(position);
     const known = owned.tenant ?? (delivery && this.tenants.get(delivery));
     if (known !== undefined) return known;
     const record = await (delivery
@@ -63,17 +62,4 @@ export class LaneResults {
       : records.fromLog(owned, position));
     return ReadEvent.at(record, { ...owned.owner.name, ...position }).event.tenant ?? null;
   }
-}
-
-/** Applies `LaneResults.withTenants` to each run that has a lane. @throws like that */
-export async function withTenants(
-  runs: readonly LeasedOffsets[],
-  partitions: ReadonlyMap<number, { readonly results: LaneResults }>,
-): Promise<readonly LeasedOffsets[]> {
-  const completed: LeasedOffsets[] = [];
-  for (const run of runs) {
-    const lane = partitions.get(run.lease.partition);
-    completed.push(lane ? await lane.results.withTenants(run) : run);
-  }
-  return completed;
 }

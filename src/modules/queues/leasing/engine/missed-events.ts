@@ -39,14 +39,13 @@ export class MissedEvents implements LoopOwner {
     private readonly state: SubscriptionState,
     private offset: number,
   ) {
-    const { reading } = lane.base;
-    lane.stopMatching(owned.owner.liveOffset);
-    reading.holdAfter(offset, owned.owner.liveOffset);
-    const filters = state.filters.filter(({ number }) => number <= reading.filterRevision);
+    lane.beginSearch(offset, owned.owner.liveOffset);
+    const { filterRevision, matchedUntil } = lane.position;
+    const filters = state.filters.filter(({ number }) => number <= filterRevision);
     // If the older filter is forgotten, all events count as missed: a repeat is better than a loss.
     if (filters.length > 0) this.older = new SubscriptionMatcher({ ...state, filters });
     this.newer = new SubscriptionMatcher(state);
-    this.until = reading.matchedUntil;
+    this.until = matchedUntil;
     this.decoding = new LaneDecoding(owned, owned.owner.services.laneLimits);
     this.loop = new PartitionLoop(owned.owner.services.eventLog, this);
     void this.loop.run();
@@ -95,7 +94,7 @@ export class MissedEvents implements LoopOwner {
     const gap = skippedAfter(error, { topicId: this.owned.owner.topicId, offset: this.offset });
     if (gap === undefined) return false;
     this.offset = Math.min(gap.to, this.until);
-    this.lane.base.journal.gap({ ...gap, to: this.offset });
+    this.lane.recordGap({ ...gap, to: this.offset });
     this.owned.progressed();
     return true;
   }

@@ -1,4 +1,4 @@
-/** Long because reading ahead, taking and settling share the lanes, their turns and one timer. */
+/** Long because reading ahead and taking share the lanes, their turns and one timer. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { WaitQueue } from '#common/async/wait-queue.js';
@@ -12,9 +12,7 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
-import type { Lane } from '#shared/delivery/core/lane.js';
+import type { Lane, LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 import type {
   DelayedRows,
@@ -22,43 +20,25 @@ import type {
   DeliveryPolicies,
 } from '#shared/delivery/engine/ports.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
-import {
-  RECHECK_MS,
-  Subscriber,
-  type SubscriberLane,
-  type SubscriberServices,
-} from '#shared/delivery/engine/subscriber.js';
+import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import { LeasingLane } from '../core/leasing-lane.js';
+import type { QueueDelivery } from '../core/queue-delivery.js';
 import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
-import { mapInOrderOf } from '../core/settlements.js';
 import { Cancellations } from './cancellations.js';
-import { DelayedMessages, type LateAck } from './delayed-messages.js';
-import { LaneLeases, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
-import { withTenants } from './lane-results.js';
+import { DelayedMessages } from './delayed-messages.js';
+import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
 import { MissedEvents } from './missed-events.js';
 import { countsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
+import { Settling, type SettlingServices } from './settling.js';
 import { TopicEnd, type TopicEndServices } from './topic-end.js';
 
-/** Where a leased event is in the log. */
-export interface EventPosition {
-  readonly topicId: string;
-  readonly partition: number;
-  readonly offset: number;
-}
-
 /** Services that all subscribers with workers share. */
-export interface PullServices extends SubscriberServices, TopicEndServices, LeaseCapServices {
+export interface PullServices extends SettlingServices, TopicEndServices, LeaseCapServices {
   readonly policies: DeliveryPolicies<PullPolicy>;
-  readonly deadLetters: {
-    unfinishedAmong(
-      subscriptionUid: string,
-      positions: readonly EventPosition[],
-    ): Promise<ReadonlyMap<EventPosition, SettleResult>>;
-  };
   readonly delayedRows: DelayedRows;
   readonly counts: DeliveryCounts;
   /** Called when a subscription may have new stored dead letters, also those of a former owner. */
@@ -68,7 +48,7 @@ export interface PullServices extends SubscriberServices, TopicEndServices, Leas
 /** Deliveries that were taken out of one lane for a worker. */
 interface Taken {
   readonly leases: LaneLeases;
-  readonly deliveries: readonly Delivery[];
+  readonly deliveries: readonly QueueDelivery[];
 }
 
 /** Lanes keep events in memory for this long after the last request. */
@@ -107,6 +87,7 @@ export class PullSubscriber extends Subscriber {
   /** Calls that wait until lanes have read as far ahead as they may. */
   private readingAhead = 0;
   private readonly delayed: DelayedMessages;
+  private readonly settling: Settling;
   private readonly topicEnd: TopicEnd;
   /** Undefined: it knows all leases of the queue. */
   private cap: LeaseCap | undefined;
@@ -124,6 +105,8 @@ export class PullSubscriber extends Subscriber {
     const queue = { uid: state.uid, budget, partitions, groups, pump: () => void this.pump() };
     this.delayed = new DelayedMessages(queue, services);
     this.cancellations = new Cancellations(queue, this.delayed, services);
+    const lacksLeases = (): boolean => this.lacksLeases;
+    this.settling = new Settling({ ...queue, lacksLeases }, this.delayed, services);
     this.topicEnd = new TopicEnd(state.topic, services);
   }
 
@@ -182,16 +165,16 @@ export class PullSubscriber extends Subscriber {
     return due > this.now ? due : null;
   }
 
-  override createLane(options: LaneOptions): Lane {
+  override createLane(options: LaneSetup): Lane {
     // The lane keeps enough for two responses, so that it can serve one while it reads again.
     const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
-    return new LeasingLane(options, this.delayed, onFault, wantedReady, onDeadLetters).base;
+    return new LeasingLane(options, this.delayed, onFault, wantedReady, onDeadLetters);
   }
 
   override findMissed(owned: SubscriberLane & { owner: LaneOwner }, from: number): MissedEvents {
-    return new MissedEvents(owned, owned.lane.kind as LeasingLane, this.state, from);
+    return new MissedEvents(owned, owned.lane as LeasingLane, this.state, from);
   }
 
   override attach(owned: SubscriberLane): void {
@@ -207,7 +190,7 @@ export class PullSubscriber extends Subscriber {
   override detach(owned: SubscriberLane): void {
     super.detach(owned);
     // A seek ends the lane's leases. Otherwise its successor restores them.
-    owned.lane.order.limits.releaseAll(owned.lane.contents.deliveries);
+    owned.lane.limits.close(true);
     this.partitions.delete(owned.owner.name.partition);
     // The callers must look for the partition's next owner.
     this.polls.serve(() => []);
@@ -219,8 +202,7 @@ export class PullSubscriber extends Subscriber {
     if (this.busy === 0 || !this.isShared) return;
     for (const { lane, owned } of this.partitions.values()) {
       if (lane.leases.size <= this.policy.maxOutstanding / this.totalPartitions) continue;
-      for (const delivery of lane.leases.filter(({ rowState }) => rowState === 'none'))
-        lane.base.rows.keep(delivery);
+      lane.storeLeases();
       owned.progressed();
     }
   }
@@ -264,63 +246,9 @@ export class PullSubscriber extends Subscriber {
     return (await ready) ?? false;
   }
 
-  /**
-   * Applies what a worker says about its leases, and waits until that is saved.
-   * @returns a result for each offset of each run, in the same order
-   * @throws an error of the store
-   */
-  async settle(
-    runs: readonly LeasedOffsets[],
-    settlement: Settlement,
-  ): Promise<readonly SettleResult[]> {
-    const asked = runs.some(({ results }) => results) ? new Map(this.partitions) : undefined;
-    if (asked) runs = await withTenants(runs, asked);
-    // A late extension takes a place, which a lease of a missing lane may have.
-    const mustWait = settlement.verb === 'extend' && this.lacksLeases;
-    const lanes = runs.map(({ lease: { partition, topicId }, offsets }) => {
-      // A lane that has arrived meanwhile would store results without their tenants.
-      if (asked?.has(partition) === false) return undefined;
-      const leases = this.partitions.get(partition);
-      const waits =
-        mustWait && offsets.some((offset) => !leases?.lane.find({ topicId, offset })?.lease);
-      return waits ? undefined : leases;
-    });
-    const moment = momentOf(this.services.clock);
-    const applied = mapInOrderOf(
-      settlement,
-      runs,
-      (run, at) =>
-        lanes[at]?.settle(run, settlement, moment) ?? run.offsets.map((): Verdict => 'elsewhere'),
-    );
-    const verdicts = applied.every(areKnown)
-      ? applied
-      : await Promise.all(applied.map((ofRun) => Promise.all(ofRun)));
-    for (const leases of new Set(lanes)) leases?.owned.deliveryEnded();
-    this.pump();
-    const saved = await this.services.save();
-    // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
-    const kept = runs.map(({ lease }, at) => this.partitions.get(lease.partition) === lanes[at]);
-    const results: SettleResult[] = [];
-    /** By their places among the results: events that had left memory, perhaps unfinished. */
-    const ended = new Map<number, EventPosition & LateAck>();
-    for (const [at, { lease, offsets }] of runs.entries()) {
-      const counted = saved ? (kept[at] ? 'done' : 'elsewhere') : 'not-saved';
-      const { topicId, partition } = lease;
-      verdicts[at]!.forEach((verdict, index) => {
-        if (verdict === 'settled' && counted === 'done')
-          ended.set(results.length, {
-            topicId,
-            partition,
-            offset: offsets[index]!,
-            lease,
-            leases: lanes[at]!,
-            result: runs[at]!.results?.[index],
-          });
-        if (verdict === 'cancelled' && counted !== 'done') results.push(counted);
-        else results.push(verdict === 'done' || verdict === 'settled' ? counted : verdict);
-      });
-    }
-    return ended.size === 0 ? results : this.settleRows(ended, results);
+  /** See `Settling.settle`. */
+  settle(runs: readonly LeasedOffsets[], settlement: Settlement): Promise<readonly SettleResult[]> {
+    return this.settling.settle(runs, settlement);
   }
 
   /** Stores the present state. @returns whether that succeeded */
@@ -333,7 +261,7 @@ export class PullSubscriber extends Subscriber {
     await this.readToEnd();
     await this.readAhead();
     const lanes = [...this.partitions.values()];
-    const counting = countsOf(lanes, this.services.records, this.now, this.isFull);
+    const counting = countsOf(lanes, this.services.records, this.now, this.isFull, this.budget);
     const [counts, { due, notDue, blocked }] = await Promise.all([counting, this.delayed.count()]);
     // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
     const available = counts.available + (this.budget.exhausted || counts.limited ? 0 : due);
@@ -397,22 +325,6 @@ export class PullSubscriber extends Subscriber {
     return this.services.clock.now().getTime();
   }
 
-  /** Fills in the results of acks whose messages had left memory. */
-  private async settleRows(
-    ended: ReadonlyMap<number, EventPosition & LateAck>,
-    results: SettleResult[],
-  ): Promise<readonly SettleResult[]> {
-    const rows = await this.services.deadLetters.unfinishedAmong(this.state.uid, [
-      ...ended.values(),
-    ]);
-    for (const [place, position] of ended) results[place] = rows.get(position) ?? 'done';
-    const deferred = [...ended].filter(([place]) => results[place] === 'ended');
-    if (deferred.length === 0) return results;
-    const acked = await this.delayed.ack(deferred.map(([, ack]) => ack));
-    for (const [at, [place]] of deferred.entries()) results[place] = acked[at]!;
-    return results;
-  }
-
   private usePolicyOf(state: SubscriptionState): void {
     this.policy = this.services.policies.policyOf(state);
     this.budget.maximum = this.policy.maxOutstanding + this.services.maxPending;
@@ -452,7 +364,7 @@ export class PullSubscriber extends Subscriber {
    */
   private async readToEnd(enough = Infinity): Promise<void> {
     const lanes = (): LaneLeases[] => [...this.partitions.values()];
-    if (lanes().reduce((sum, { lane }) => sum + lane.base.order.size, 0) >= enough) return;
+    if (lanes().reduce((sum, { lane }) => sum + lane.readyCount, 0) >= enough) return;
     const { clock } = this.services;
     const until = clock.monotonicMs() + CATCH_UP_MS;
     this.readFor(0);
@@ -500,7 +412,7 @@ export class PullSubscriber extends Subscriber {
 
   private isAtPart(now: number): boolean {
     const waits = (leases: LaneLeases): boolean =>
-      !this.hasRoomIn(leases) && leases.lane.base.order.hasReady(now);
+      !this.hasRoomIn(leases) && leases.lane.hasReady(now);
     return this.cap !== undefined && (this.isFull || [...this.partitions.values()].some(waits));
   }
 
@@ -523,9 +435,7 @@ export class PullSubscriber extends Subscriber {
   private canTake(now: number, mono: number): boolean {
     const { isFull } = this;
     const has = (leases: LaneLeases): boolean =>
-      leases.owned.mayDeliver &&
-      this.hasRoomIn(leases) &&
-      leases.lane.base.order.hasNext(now, isFull);
+      leases.owned.mayDeliver && this.hasRoomIn(leases) && leases.lane.hasNext(now, isFull);
     return this.mayGive(mono) && [...this.partitions.values()].some(has);
   }
 
@@ -540,7 +450,7 @@ export class PullSubscriber extends Subscriber {
     for (const [partition, leases] of this.turns()) {
       if (room === 0) break;
       if (!leases.owned.mayDeliver) continue;
-      const deliveries: Delivery[] = [];
+      const deliveries: QueueDelivery[] = [];
       while (room > 0 && bytes < maxBytes && mono >= this.rate.nextAt && this.hasRoomIn(leases)) {
         const delivery = this.takeFrom(leases, now, mayFill && this.isFull);
         if (delivery === undefined) break;
@@ -556,7 +466,7 @@ export class PullSubscriber extends Subscriber {
         delivery.startedAt = mono;
         // Without a limit, only the retention ends a message that always fails.
         leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
-        bytes += delivery.bytes || delivery.unloadedBytes;
+        bytes += delivery.bytes || (delivery.unloaded?.bytes ?? 0);
         this.rate.started(mono);
         this.taken += 1;
         leases.taken += 1;
@@ -578,7 +488,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   /** A delivery that was passed over goes first. Otherwise new ones could hold it up for ever. */
-  private takeFrom(leases: LaneLeases, now: number, isFull: boolean): Delivery | undefined {
+  private takeFrom(leases: LaneLeases, now: number, isFull: boolean): QueueDelivery | undefined {
     if (leases !== this.passedOver) return leases.lane.take(now, isFull);
     this.passedOver = undefined;
     return leases.lane.take(now, true) ?? leases.lane.take(now, isFull);
@@ -592,7 +502,7 @@ export class PullSubscriber extends Subscriber {
     const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
     const isBulk = count >= BULK_EVENTS;
     // Leases that must be stored wait afterwards, or they would miss the commit of their request's acks.
-    if (isBulk && !this.groups.storesLeases) await this.services.bulk.turn();
+    if (isBulk && !this.hasFlowControl) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
     const tokens = this.takeShared(count);
     let allowed = tokens ? await tokens : count;
@@ -616,7 +526,7 @@ export class PullSubscriber extends Subscriber {
     for (const { leases } of taken) leases.owned.deliveryEnded();
     this.pump();
     if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
-    return this.groups.storesLeases && given.length > 0 ? this.whenStored(given, isBulk) : given;
+    return this.hasFlowControl && given.length > 0 ? this.whenStored(given, isBulk) : given;
   }
 
   /**
@@ -634,13 +544,12 @@ export class PullSubscriber extends Subscriber {
     if (isBulk) await this.services.bulk.turn();
     const isKept = [...lanes].every(([at, leases]) => this.partitions.get(at) === leases);
     const moment = momentOf(this.services.clock);
-    const answered = runs.filter(({ name, events, endsAt, leaseMs }) => {
+    const answered = runs.filter((run) => {
+      const { name, endsAt, leaseMs } = run;
       const leases = lanes.get(name.partition);
       leases?.unanswered.delete(name.number);
       if (wasComplete && isSaved && isKept && (leaseMs === 0 || endsAt > moment.now)) return true;
-      const offsets = events.map(({ offset }) => offset);
-      void leases?.settle({ lease: name, offsets, marks: [] }, { verb: 'release' }, moment);
-      leases?.owned.deliveryEnded();
+      this.settling.takeBack(run, leases, moment);
       return false;
     });
     if (answered.length < runs.length) this.pump();
@@ -661,14 +570,11 @@ export class PullSubscriber extends Subscriber {
     if (isAsked) consider(!this.saves || this.lacksLeases ? RECHECK_MS : rateMs);
     for (const { lane, owned } of this.partitions.values()) {
       consider((lane.leases.next ?? Infinity) - now);
-      if (isAsked) consider(owned.mayDeliver ? (lane.base.nextDue ?? Infinity) - now : RECHECK_MS);
+      if (isAsked) consider(owned.mayDeliver ? (lane.nextDue ?? Infinity) - now : RECHECK_MS);
     }
     this.wake(mono + inMs, mono);
   }
 }
-
-const areKnown = (verdicts: readonly (Verdict | Promise<Verdict>)[]): verdicts is Verdict[] =>
-  verdicts.every((verdict) => typeof verdict === 'string');
 
 /** Loads missing records until there are enough bytes. @returns the lanes in which that failed */
 async function loadRecords(

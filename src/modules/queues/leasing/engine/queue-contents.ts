@@ -19,6 +19,7 @@ export async function countsOf(
   records: RecordLoader,
   now: number,
   isFull: boolean,
+  budget: PendingBudget,
 ): Promise<QueueCounts> {
   const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
   const unreadFrom: Record<number, number> = {};
@@ -26,26 +27,26 @@ export async function countsOf(
   const stopped: number[] = [];
   const dueTimes: Promise<number>[] = [];
   for (const leases of lanes) {
-    const { position, order, rows, floods } = leases.owned.lane;
+    const { position, limits } = leases.lane;
     const { name } = leases.owned.owner;
     unreadFrom[name.partition] = leases.unreadFrom;
     // Due messages join the lines of their limits only when somebody looks for the next one.
-    if (order.limits.isOn) order.hasNext(now, false);
+    if (limits.isOn) leases.lane.hasNext(now, false);
     const { limited } = limitWaitsOf(leases.owned.lane);
-    if (order.limits.isOn) waits.limited = (waits.limited ?? 0) + limited;
-    const room = { onlyScheduled: isFull, onlyStored: rows.full, onlyAdmitted: order.limits.isOn };
+    if (limits.isOn) waits.limited = (waits.limited ?? 0) + limited;
+    const room = { onlyScheduled: isFull, onlyStored: budget.exhausted, limits };
     const ofLane = countMessages([...leases.lane.messageStates(now)], room);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
       counts[state] += ofLane[state];
-    const flooded = floods.all.reduce((sum, { count }) => sum + count, 0);
-    const limitedFloods = limited - order.limits.size;
+    const flooded = leases.lane.floods.count;
+    const limitedFloods = limited - limits.size;
     // The other floods wait for earlier messages of their groups, or remain from former limits.
     counts.ready += limitedFloods;
-    counts[order.limits.isOn ? 'blocked' : 'ready'] += flooded - limitedFloods;
-    if (!order.limits.isOn && !isFull) counts.available += flooded;
+    counts[limits.isOn ? 'blocked' : 'ready'] += flooded - limitedFloods;
+    if (!limits.isOn && !isFull) counts.available += flooded;
     const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;
     // Unread messages behind limited ones mostly wait for the same limits.
-    if (isFull || rows.full || limited + flooded > 0 || !(moves || leases.catchesUp))
+    if (isFull || budget.exhausted || limited + flooded > 0 || !(moves || leases.catchesUp))
       stopped.push(name.partition);
     for (const delivery of ofLane.oldest) {
       const loading = eventOf(leases, delivery, records);
@@ -116,16 +117,17 @@ export function laneFactsOf(
   const isBusy = ({ lane }: LaneLeases): boolean => lane.wantsMore || lane.isInterrupted;
   const cannotRead = unread.length > 0 && !unread.some(isBusy);
   // Without room for rows, a flood is not fed.
-  const hasWaiting = ({ lane: { base } }: LaneLeases): boolean =>
-    base.order.hasReady(now) || (budget.exhausted && !base.floods.isEmpty);
+  const hasWaiting = ({ lane }: LaneLeases): boolean =>
+    lane.hasReady(now) || (budget.exhausted && !lane.floods.isEmpty);
+  for (const { lane } of lanes) lane.advance(now);
   let scheduled = 0;
   for (const { lane } of lanes) scheduled += lane.scheduled;
   return {
     scheduled,
     hasWaiting: unread.length > 0 || lanes.some(hasWaiting),
     cannotRead,
-    cannotDebounce: unread.some(({ lane }) => lane.base.order.bursts.isFull),
-    hasLimited: lanes.some(({ lane }) => lane.base.order.limits.size > 0),
+    cannotDebounce: unread.some(({ lane }) => lane.cannotDebounce),
+    hasLimited: lanes.some(({ lane }) => lane.limits.size > 0),
     waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
     // Messages that are not due matter only if they keep the queue from reading others.
     hasBlocked: lanes.some(({ lane }) => lane.hasBlocked(cannotRead ? Infinity : now)),

@@ -1,4 +1,4 @@
-import type { StoredBatch } from '#shared/delivery/core/batch.js';
+import type { StoredBatch } from '#shared/delivery/core/checkpoint.js';
 import type { RetrySchedule } from '#shared/delivery/core/retry-schedule.js';
 
 /** The first of these limits closes a batch. */

@@ -1,32 +1,34 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import { Batch, type StoredBatch } from '#shared/delivery/core/batch.js';
-import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { StoredBatch } from '#shared/delivery/core/checkpoint.js';
+import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneChanges, LaneJournal } from '#shared/delivery/core/lane/lane-journal.js';
-import type { LaneKind, LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
-import { Lane } from '#shared/delivery/core/lane.js';
+import { pushKind, type LaneKind } from '#shared/delivery/core/lane/lane-options.js';
+import type { LaneRule } from '#shared/delivery/core/lane/lane-rules.js';
 import { dueUnder, type PauseWithEnd } from '#shared/delivery/core/retry-schedule.js';
 import { BatchFill, nextPauseOf, type BatchLimits } from './batch-rules.js';
+import { Batch, BatchMember } from './batch.js';
 
 /** The unfinished batches of a lane. Each change is stored with the lane's row. Pure. */
-class LaneBatches {
-  private batches: Batch<Delivery>[];
+class LaneBatches implements LaneRule {
+  private batches: Batch[];
   /** No batch has a higher offset, so new events need no search. */
   private highest = -1;
 
   constructor(
     stored: readonly StoredBatch[],
+    private readonly topicId: string,
     private readonly journal: Pick<LaneJournal, 'rowMoved'>,
   ) {
     this.batches = stored.map((each) => Batch.restore(each));
     for (const { runs } of stored) this.highest = Math.max(this.highest, runs.at(-1)?.[1] ?? -1);
   }
 
-  get all(): readonly Batch<Delivery>[] {
+  get all(): readonly Batch[] {
     return this.batches;
   }
 
   /** Returns a delivery that was read again or restored to its batch, if it has one. */
-  rejoin(delivery: Delivery): void {
+  entered(delivery: BatchMember): void {
     const { offset, topicId } = delivery;
     if (offset > this.highest) return;
     delivery.batch = this.batches.find((one) => one.members.has(offset) && one.topicId === topicId);
@@ -34,8 +36,8 @@ class LaneBatches {
   }
 
   /** Makes a new batch of deliveries, which must have one topic id and ascending offsets. */
-  form(members: readonly Delivery[]): Batch<Delivery> {
-    const batch = new Batch<Delivery>(members[0]!.topicId);
+  form(members: readonly BatchMember[]): Batch {
+    const batch = new Batch(members[0]!.topicId);
     for (const member of members) {
       this.remove(member);
       member.batch = batch;
@@ -48,7 +50,7 @@ class LaneBatches {
   }
 
   /** Takes a delivery out of its batch. */
-  remove(delivery: Delivery): void {
+  remove(delivery: BatchMember): void {
     const { batch } = delivery;
     if (batch === undefined) return;
     delivery.batch = undefined;
@@ -57,12 +59,25 @@ class LaneBatches {
     this.journal.rowMoved();
   }
 
-  /** The batches for the lane's row. @param readsFrom the lane reads no lower offset again */
-  collect(topicId: string, readsFrom: number): readonly StoredBatch[] {
-    this.batches = this.batches.filter((batch) => !batch.isGone(topicId, readsFrom));
-    return this.batches.map((batch) => batch.toStored());
+  /** An event that fails by itself leaves its batch. */
+  failed(delivery: BatchMember, counts: boolean): void {
+    if (counts) this.remove(delivery);
+  }
+
+  left(delivery: BatchMember): void {
+    this.remove(delivery);
+  }
+
+  collect(changes: LaneChanges): LaneChanges {
+    const { row, coveredBelow } = changes;
+    if (row === undefined || this.batches.length === 0) return changes;
+    this.batches = this.batches.filter((batch) => !batch.isGone(this.topicId, coveredBelow));
+    return { ...changes, row: { ...row, batches: this.batches.map((batch) => batch.toStored()) } };
   }
 }
+
+/** The shared parts of a lane return a `Delivery`, but this kind creates only the subclass. */
+const batchingKind: LaneKind = { ...pushKind, createDelivery: (origin) => new BatchMember(origin) };
 
 /** How long a batch waits for members that are read again. The log may have lost them. */
 const REREAD_MS = 5_000;
@@ -71,24 +86,24 @@ const REREAD_MS = 5_000;
 export interface BatchRules {
   readonly limits: BatchLimits;
   /** The event's bytes in a batch. Its record must be in memory. */
-  sizeOf(delivery: Delivery): number;
+  sizeOf(delivery: BatchMember): number;
 }
 
 /** Deliveries that may be sent together. */
 interface NextBatch {
-  readonly members: readonly Delivery[];
+  readonly members: readonly BatchMember[];
   /** How long to wait for more members, from the reading of the first one. */
   readonly waitMs: number;
 }
 
 /** The batch that `first` belongs to, or a new one. @param ready oldest first */
-function nextBatch(first: Delivery, ready: Iterable<Delivery>, rules: BatchRules): NextBatch {
+function nextBatch(first: BatchMember, ready: Iterable<BatchMember>, rules: BatchRules): NextBatch {
   if (first.batch !== undefined) {
     const { waiting, members } = first.batch;
     return { members: waiting, waitMs: waiting.length < members.size ? REREAD_MS : 0 };
   }
   const fill = new BatchFill(rules.limits);
-  const members: Delivery[] = [];
+  const members: BatchMember[] = [];
   for (const each of ready) {
     if (each.batch !== undefined || each.topicId !== first.topicId) continue;
     // A lane that falls behind drops only deliveries without a row, which would tear a mixed batch.
@@ -126,44 +141,45 @@ export interface BatchMoment {
  * get no rows: the lane leaves live and keeps them in memory. Without limits it is a plain lane,
  * which reads further ahead and stays behind while the breaker is open. Pure.
  */
-export class BatchingLane implements LaneKind {
-  /** The lane that the shared engine runs. */
-  readonly base: Lane;
+export class BatchingLane extends Lane {
   readonly batches: LaneBatches;
   /** When the open batch closes, Unix milliseconds. */
   private closesAt: number | undefined;
 
   constructor(
-    private readonly options: LaneOptions,
+    options: LaneSetup,
     private readonly subscription: BatchingSubscription,
   ) {
-    this.base = new Lane(options, this);
-    this.batches = new LaneBatches(options.row?.batches ?? [], this.base.journal);
+    super(options, batchingKind);
+    this.batches = new LaneBatches(options.row?.batches ?? [], options.topicId, this.journal);
+    this.rules.all.push(this.batches);
   }
 
-  get nextDue(): number | undefined {
-    const { nextDue } = this.base.order;
+  override get nextDue(): number | undefined {
+    const nextDue = super.nextDue;
     return this.closesAt === undefined ? nextDue : Math.min(this.closesAt, nextDue ?? Infinity);
   }
 
-  get wantsMore(): boolean {
-    return !this.base.reading.halted && this.hasRoomToCatchUp;
+  override get wantsMore(): boolean {
+    return !this.reading.halted && this.hasRoomToCatchUp;
   }
 
   private get hasRoomToCatchUp(): boolean {
     const { batchLimits, breakerClosed } = this.subscription;
-    if (batchLimits === undefined && breakerClosed) return this.base.reading.hasRoomToCatchUp;
+    if (batchLimits === undefined && breakerClosed) return this.reading.hasRoomToCatchUp;
     const crowded =
-      batchLimits === undefined ? this.base.reading.overflows : this.isCrowded(batchLimits);
-    return !this.base.position.followsLive && !this.base.rows.full && !crowded;
+      batchLimits === undefined ? this.reading.overflows : this.isCrowded(batchLimits);
+    return !this.position.followsLive && !this.rows.full && !crowded;
   }
 
   /** Takes the deliveries of the next request, by ascending offset; none: nothing is due. */
-  takeBatch(rules: BatchRules, moment: BatchMoment): readonly Delivery[] {
+  takeBatch(rules: BatchRules, moment: BatchMoment): readonly BatchMember[] {
     this.closesAt = undefined;
-    let ready: readonly Delivery[] | undefined;
-    const { order } = this.base;
-    const first = order.takeTurn(moment.now, () => (ready = this.takeReady(rules, moment))[0]);
+    this.advance(moment.now);
+    let ready: readonly BatchMember[] | undefined;
+    const { order } = this;
+    const takeReady = () => (ready = this.takeReady(rules, moment))[0];
+    const first = order.takeTurn(moment.now, takeReady) as BatchMember | undefined;
     if (first === undefined) return [];
     if (ready?.[0] === first) return this.formed(ready);
     const { batch } = first;
@@ -183,28 +199,24 @@ export class BatchingLane implements LaneKind {
    * Lets the members of a failed batch wait. They keep their attempts. Without room for rows, they
    * wait in the log until there is room.
    */
-  retryTogether(members: readonly Delivery[], pause: PauseWithEnd, error: AttemptFault): void {
-    const { full } = this.base.rows;
+  retryTogether(members: readonly BatchMember[], pause: PauseWithEnd, error: AttemptFault): void {
+    const { full } = this.rows;
     for (const member of members.toReversed()) {
-      if (full && !this.base.rows.has(member)) this.base.outcomes.putBack(member, pause.due);
-      else this.base.outcomes.schedule(member, pause, error);
+      if (full && !this.rows.has(member)) this.outcomes.putBack(member, pause.due);
+      else this.outcomes.retry(member, pause, error, false);
     }
-    this.base.journal.rowMoved();
+    this.journal.rowMoved();
   }
 
   /** Changes when a delivery that waits for a retry is due. */
-  setDue(delivery: Delivery, due: number): void {
+  setDue(delivery: BatchMember, due: number): void {
     if (delivery.state !== 'retrying' || delivery.due === due) return;
-    this.base.order.wait(delivery, due);
-    this.base.rows.keep(delivery);
+    this.order.wait(delivery, due);
+    this.rows.keep(delivery);
   }
 
-  /** An event that fails by itself leaves its batch. */
-  onFailure(delivery: Delivery): void {
-    this.batches.remove(delivery);
-  }
-
-  onRescheduled(): void {
+  override applySettings(liveOffset: number): void {
+    super.applySettings(liveOffset);
     this.closesAt = undefined;
     for (const { failures, waiting, sample } of this.batches.all) {
       const schedule = nextPauseOf(this.options.schedule(), failures);
@@ -216,8 +228,8 @@ export class BatchingLane implements LaneKind {
     }
   }
 
-  canRejoin(liveOffset: number, readBefore: number): boolean {
-    const { position, reading, contents } = this.base;
+  override canRejoin(liveOffset: number, readBefore: number): boolean {
+    const { position, reading, contents } = this;
     const { batchLimits, breakerClosed } = this.subscription;
     if (!breakerClosed) return false;
     if (batchLimits === undefined) return reading.canRejoin(liveOffset, readBefore);
@@ -227,8 +239,8 @@ export class BatchingLane implements LaneKind {
     return contents.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
   }
 
-  review(readBefore: number, liveOffset: number): void {
-    const { position, reading, contents, rows, journal } = this.base;
+  protected override reviewWaiting(readBefore: number, liveOffset: number): void {
+    const { position, reading, contents, rows, journal } = this;
     const limits = this.subscription.batchLimits;
     if (limits === undefined) return reading.review(readBefore, liveOffset);
     const [oldest] = contents.withoutRow;
@@ -245,44 +257,33 @@ export class BatchingLane implements LaneKind {
     journal.rowMoved();
   }
 
-  onCollected(changes: LaneChanges): LaneChanges {
-    const { row, coveredBelow } = changes;
-    if (row === undefined || this.batches.all.length === 0) return changes;
-    const batches = this.batches.collect(this.options.topicId, coveredBelow);
-    return { ...changes, row: { ...row, batches } };
-  }
-
-  onEnter(delivery: Delivery): void {
-    this.batches.rejoin(delivery);
-  }
-
-  onForget(delivery: Delivery): void {
-    this.batches.remove(delivery);
-  }
-
   /** Whether as many events wait in memory as may. */
   private isCrowded({ maxEvents, maxBytes }: BatchLimits): boolean {
     const { catchUpWaiting, catchUpBytes } = this.options.limits;
-    const { size, bytes } = this.base.order;
+    const { size, bytes } = this.order;
     return size >= maxEvents + catchUpWaiting || bytes >= maxBytes + catchUpBytes;
   }
 
-  private takeReady(rules: BatchRules, { now, mono, atOnce }: BatchMoment): readonly Delivery[] {
-    const { waiting, firstAllowed: first } = this.base.order;
+  private takeReady(rules: BatchRules, { now, mono, atOnce }: BatchMoment): readonly BatchMember[] {
+    const first = this.order.firstAllowed as BatchMember | undefined;
     if (first === undefined) return [];
-    const { members, waitMs } = nextBatch(first, waiting, rules);
+    const { members, waitMs } = nextBatch(
+      first,
+      this.order.waiting as Iterable<BatchMember>,
+      rules,
+    );
     const leftMs = atOnce && first.batch === undefined ? 0 : first.readAt + waitMs - mono;
     // A crowded lane reads no more, so waiting would add nothing.
     if (leftMs > 0 && !this.isCrowded(rules.limits)) {
       this.closesAt = now + leftMs;
       return [];
     }
-    this.base.order.takeAll(members);
+    this.order.takeAll(members);
     return members;
   }
 
   /** Makes the deliveries a batch, unless they are a whole one already. */
-  private formed(taken: readonly Delivery[]): readonly Delivery[] {
+  private formed(taken: readonly BatchMember[]): readonly BatchMember[] {
     const members = taken.toSorted((one, other) => one.offset - other.offset);
     const batch = members[0]?.batch;
     if (batch?.members.size === members.length) batch.sample = undefined;

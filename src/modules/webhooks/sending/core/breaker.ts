@@ -95,6 +95,8 @@ export class Breaker {
 export class ProbeSearch {
   private accepted = 0;
   private newestTurn = true;
+  /** How many events the receiver had accepted when each delivery first failed. */
+  private readonly acceptedBefore = new WeakMap<Delivery, number>();
   /** The offset with which each lane last probed as its newest. */
   private readonly tried = new WeakMap<Lane, number>();
 
@@ -106,8 +108,8 @@ export class ProbeSearch {
 
   /** Records a failure. @returns whether the receiver has accepted others since its first one */
   failed(delivery: Delivery): boolean {
-    if (delivery.attempts === 0) delivery.acceptedBefore = this.accepted;
-    return this.accepted > delivery.acceptedBefore;
+    if (delivery.attempts === 0) this.acceptedBefore.set(delivery, this.accepted);
+    return this.accepted > (this.acceptedBefore.get(delivery) ?? 0);
   }
 
   /** Leaves the next probe to the lanes' turns, which include retries. */
@@ -125,11 +127,10 @@ export class ProbeSearch {
     random: number,
   ): Owned | undefined {
     const untried = lanes.filter(
-      ({ lane }) =>
-        lane.order.newest !== undefined && lane.order.newest.offset !== this.tried.get(lane),
+      ({ lane }) => lane.newestOffset !== undefined && lane.newestOffset !== this.tried.get(lane),
     );
     const chosen = this.newestTurn ? untried[Math.floor(random * untried.length)] : undefined;
-    if (chosen?.lane.order.newest) this.tried.set(chosen.lane, chosen.lane.order.newest.offset);
+    if (chosen) this.tried.set(chosen.lane, chosen.lane.newestOffset!);
     this.newestTurn = chosen === undefined;
     return chosen;
   }

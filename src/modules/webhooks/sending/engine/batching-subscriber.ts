@@ -1,7 +1,5 @@
-import type { Batch } from '#shared/delivery/core/batch.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneOptions } from '#shared/delivery/core/lane/lane-options.js';
-import type { Lane } from '#shared/delivery/core/lane.js';
+import type { Lane, LaneSetup } from '#shared/delivery/core/lane.js';
 import {
   notBeforeOf,
   pauseAfter,
@@ -10,6 +8,7 @@ import {
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import { BatchFill, nextPauseOf, stepAfter, type BatchLimits } from '../core/batch-rules.js';
+import type { Batch, BatchMember } from '../core/batch.js';
 import { BatchingLane, type BatchRules } from '../core/batching-lane.js';
 import type { AttemptOutcome, BatchTarget, DeliveredOutcome, FailedOutcome } from './ports.js';
 import { PushSubscriber } from './push-subscriber.js';
@@ -35,7 +34,7 @@ const rulesOf = (owned: SubscriberLane, target: BatchTarget): BatchRules => ({
 /** One attempt of a batched subscription: a whole batch, or one event that is sent alone. */
 class BatchRequest {
   /** The batch that its events belong to, if any. */
-  readonly batch: Batch<Delivery> | undefined;
+  readonly batch: Batch | undefined;
   /** Whether its one event tests the receiver for the rest of the batch. */
   readonly isSample: boolean;
   private readonly lane: BatchingLane;
@@ -44,9 +43,9 @@ class BatchRequest {
   constructor(
     private readonly owned: SubscriberLane,
     readonly target: BatchTarget,
-    public members: readonly Delivery[],
+    public members: readonly BatchMember[],
   ) {
-    this.lane = owned.lane.kind as BatchingLane;
+    this.lane = owned.lane as BatchingLane;
     this.batch = members[0]?.batch;
     this.isSample = this.batch?.sample === members[0];
   }
@@ -77,7 +76,7 @@ class BatchRequest {
 
   /** The attempt does not count. */
   putBack(due: number, members = this.members): void {
-    for (const member of members.toReversed()) this.lane.base.outcomes.putBack(member, due);
+    for (const member of members.toReversed()) this.lane.outcomes.putBack(member, due);
   }
 
   /** The receiver takes no request of this size. */
@@ -102,8 +101,7 @@ class BatchRequest {
     const notBefore = notBeforeOf(now, retryAfterMs);
     if (notBefore === null) return;
     for (const member of batch.waiting) {
-      if (member.state === 'retrying')
-        this.lane.base.outcomes.retryFailed(member, notBefore, error);
+      if (member.state === 'retrying') this.lane.outcomes.retryFailed(member, notBefore, error);
     }
   }
 
@@ -130,27 +128,27 @@ class BatchRequest {
     lane.setDue(batch.sample, Math.min(soon, pause.due - 1));
   }
 
-  private halveSuspects(members: readonly Delivery[], accepted: number): void {
+  private halveSuspects(members: readonly BatchMember[], accepted: number): void {
     for (const half of this.halve(members)) {
       half.suspected = true;
       half.acceptedBefore = accepted;
     }
   }
 
-  private halve(members: readonly Delivery[]): readonly Batch<Delivery>[] {
+  private halve(members: readonly BatchMember[]): readonly Batch[] {
     const middle = Math.ceil(members.length / 2);
     const halves = [members.slice(0, middle), members.slice(middle)];
     return halves.filter(({ length }) => length > 0).map((half) => this.lane.batches.form(half));
   }
 
-  private async loadSome(records: RecordLoader, some: readonly Delivery[]): Promise<void> {
+  private async loadSome(records: RecordLoader, some: readonly BatchMember[]): Promise<void> {
     await records.loadFromRows(this.owned, some);
     for (const member of some.filter((each) => !this.owned.decoding.isLoaded(each))) {
       try {
         await records.load(this.owned, member);
       } catch (error) {
         if (!(error instanceof RecordMissing)) throw error;
-        this.lane.base.outcomes.skipAsGap(member, error.reason, this.owned.owner.liveOffset);
+        this.lane.outcomes.skipAsGap(member, error.reason, this.owned.owner.liveOffset);
       }
     }
   }
@@ -180,8 +178,8 @@ export class BatchingSubscriber extends PushSubscriber {
     return this.breaker.state === 'closed';
   }
 
-  override createLane(options: LaneOptions): Lane {
-    return new BatchingLane(options, this).base;
+  override createLane(options: LaneSetup): Lane {
+    return new BatchingLane(options, this);
   }
 
   protected override take(
@@ -191,12 +189,13 @@ export class BatchingSubscriber extends PushSubscriber {
   ): Delivery | undefined {
     const { batches } = this.target;
     if (batches === undefined) return super.take(owned, now, probe);
-    const lane = owned.lane.kind as BatchingLane;
+    const lane = owned.lane as BatchingLane;
     const moment = { now, mono: this.services.clock.monotonicMs(), atOnce: probe !== undefined };
     // If each batch has a bad event, only a single event can close the breaker.
-    const alone =
-      probe !== undefined && this.blamesEvents ? lane.base.order.next(now, probe) : undefined;
-    const members = alone ? [alone] : lane.takeBatch(rulesOf(owned, batches), moment);
+    const alone = probe !== undefined && this.blamesEvents ? lane.next(now, probe) : undefined;
+    const members = alone
+      ? [alone as BatchMember]
+      : lane.takeBatch(rulesOf(owned, batches), moment);
     const [first] = members;
     if (first === undefined) return undefined;
     (this.requests ??= new Map()).set(first, new BatchRequest(owned, batches, members));
@@ -295,7 +294,7 @@ export class BatchingSubscriber extends PushSubscriber {
     request.members.forEach((member, index) => {
       if (rejected?.indexes.has(index) !== true) return owned.lane.outcomes.delivered(member);
       // From now on it is retried alone, even if this was a requested retry of its batch.
-      (owned.lane.kind as BatchingLane).batches.remove(member);
+      (owned.lane as BatchingLane).batches.remove(member);
       const failed = { outcome: 'failed', error: rejected.error, slowDown: false } as const;
       super.waitAgain(owned, member, failed, true);
     });

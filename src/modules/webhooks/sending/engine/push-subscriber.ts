@@ -202,10 +202,8 @@ export class PushSubscriber extends Subscriber {
     if (this.target.batches !== undefined) return undefined;
     const lanes = [...this.lanes].filter(({ mayDeliver }) => mayDeliver);
     const owned = this.probeSearch.choose(lanes, random);
-    const delivery = owned?.lane.order.newest;
-    if (owned === undefined || delivery === undefined) return undefined;
-    owned.lane.order.takeAll([delivery]);
-    return { owned, delivery };
+    const delivery = owned?.lane.takeNewest();
+    return owned && delivery && { owned, delivery };
   }
 
   private async attempt(owned: SubscriberLane, delivery: Delivery): Promise<void> {
@@ -222,7 +220,8 @@ export class PushSubscriber extends Subscriber {
       const preparing = this.prepare(owned, delivery) ?? token;
       if (preparing !== undefined) await preparing;
       const startedAt = this.services.clock.monotonicMs();
-      const hasOldTokens = startedAt - (delivery.claim?.paidAt ?? Infinity) > LONGEST_LOAD_MS;
+      const paidAt = owned.lane.limits.permitOf(delivery)?.paidAt ?? Infinity;
+      const hasOldTokens = startedAt - paidAt > LONGEST_LOAD_MS;
       if (preparing !== undefined && (hasOldTokens || !this.maySendNow(owned, delivery)))
         return this.cancelAttempt(owned, delivery);
       const { accepts, bulk } = this.services;
@@ -262,7 +261,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   protected take(owned: SubscriberLane, now: number, probe?: number): Delivery | undefined {
-    return owned.lane.order.next(now, probe);
+    return owned.lane.next(now, probe);
   }
 
   /** Loads the delivery's record. Returns undefined if the delivery can be sent at once. */
@@ -309,7 +308,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   private cancelAttempt(owned: SubscriberLane, delivery: Delivery): void {
-    owned.lane.order.limits.stop(delivery, true);
+    owned.lane.limits.stop(delivery, true);
     this.abandon(delivery);
     this.putBack(owned, delivery, delivery.due ?? this.services.clock.now().getTime());
   }
@@ -403,9 +402,9 @@ export class PushSubscriber extends Subscriber {
    * lane's memory, so that it never reads a good one. They may then use half of the row budget.
    */
   private makeRoom(owned: SubscriberLane, delivery: Delivery, isRejectedProbe: boolean): void {
-    const mayHide = isRejectedProbe && [...this.lanes].some(({ lane }) => lane.reading.overflows);
+    const mayHide = isRejectedProbe && [...this.lanes].some(({ lane }) => lane.overflows);
     this.budget.reserved = mayHide ? this.budget.maximum / 2 : Infinity;
-    if (owned.lane.reading.overflows) owned.lane.rows.setAside(delivery);
+    owned.lane.setAside(delivery);
   }
 
   /** @param counts whether the failure uses up an attempt; a requested or early retry never does */
@@ -469,7 +468,7 @@ export class PushSubscriber extends Subscriber {
       const { id } = this.state;
       this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`);
     }
-    owned.lane.order.limits.stop(delivery, true);
+    owned.lane.limits.stop(delivery, true);
     this.putBack(owned, delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
     this.loadAgainAt = mono + LOAD_AGAIN_MS / 10;
   }

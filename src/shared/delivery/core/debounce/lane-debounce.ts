@@ -1,46 +1,27 @@
-import type { Bursts } from './bursts.js';
+import type { PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
-import type { LaneContents } from '../lane/lane-contents.js';
-import type { LaneJournal } from '../lane/lane-journal.js';
-import type { LaneKind, LaneOptions, Offer } from '../lane/lane-options.js';
-import { isWaiting, type LaneOrder } from '../lane/lane-order.js';
-import type { LaneOutcomes } from '../lane/lane-outcomes.js';
-import type { LanePosition } from '../lane/lane-position.js';
-import type { LaneRows } from '../lane/pending-budget.js';
+import type { LaneChanges } from '../lane/lane-journal.js';
+import type { Offer } from '../lane/lane-options.js';
+import type { LaneParts } from '../lane/lane-parts.js';
+import type { LaneRule } from '../lane/lane-rules.js';
+import { Bursts, type DebounceOptions } from './bursts.js';
 
 /** A due key waits for the readers, and they wake nobody for events that do not match. */
 const CHECK_AGAIN_MS = 50;
 const BACKLOG_ROW_DELAY_MS = 10_000;
 
-/** The parts of a lane that debouncing uses. */
-interface DebouncedLane {
-  readonly kind: LaneKind;
-  readonly position: LanePosition;
-  readonly order: LaneOrder;
-  readonly journal: LaneJournal;
-  readonly rows: LaneRows;
-  readonly contents: LaneContents;
-  readonly outcomes: LaneOutcomes;
-  readonly wantsMore: boolean;
-  wantsFeeding(liveOffset: number): boolean;
+/** Whether the lane's readers will bring further events soon. */
+interface Readers {
+  catchesUp(): boolean;
+  /** @param before an offset that the lane's position may have passed already */
+  feeds(before: number): boolean;
 }
 
 /** Deliveries of one key, and the earliest `firstAt` of their bursts. */
-interface Part {
+interface Stretch {
   readonly members: Delivery[];
   firstAt: number;
 }
-
-/**
- * Whether a delivery may supersede others, or be superseded. A due time without a burst may belong
- * to an attempt of a former owner.
- */
-const isUntried = (delivery: Delivery): boolean =>
-  isWaiting(delivery) &&
-  delivery.keepsOrder &&
-  delivery.attempts === 0 &&
-  (delivery.lastLease ?? delivery.endedLease) === null &&
-  (delivery.burst !== null || delivery.due === null);
 
 /**
  * Debounces the keys of a lane. `LaneOrder` lines up the events of a key as usual. This class
@@ -48,63 +29,130 @@ const isUntried = (delivery: Delivery): boolean =>
  * checkpoint that ends the superseded events also stores the row of their successor, so neither a
  * crash nor a changed filter can lose it (docs/design/engine.md). Pure.
  */
-export class LaneDebounce {
-  private readonly bursts: Bursts;
+export class LaneDebounce implements LaneRule {
+  readonly bursts: Bursts;
   /** New deliveries whose keys have a ready one, which must not go in their place. */
   private readonly behindReady: Delivery[] = [];
   private checksAgainAt = 0;
+  /** No key becomes ready before the lane has read up to here; undefined: not chosen yet. */
+  private readTo: number | undefined;
+  /** A new lane has read nothing without debouncing, so this starts as true. */
+  private wasOn = true;
 
   constructor(
-    private readonly options: LaneOptions,
-    private readonly lane: DebouncedLane,
+    private readonly options: DebounceOptions,
+    private readonly parts: LaneParts,
+    private readonly readers: Readers,
   ) {
-    this.bursts = lane.order.bursts;
+    this.bursts = new Bursts(parts.order.held.withRow, options);
+  }
+
+  /** When the key of a debounced delivery is quiet, under the present settings. */
+  dueOf(delivery: Delivery): number | undefined {
+    const burst = this.bursts.of(delivery);
+    if (burst === undefined) return undefined;
+    const { firstAt, lastAt, notBefore } = burst;
+    const { seconds = 0, maxSeconds = 0 } = this.options.debounce?.settings() ?? {};
+    return Math.max(notBefore, Math.min(lastAt + seconds * 1_000, firstAt + maxSeconds * 1_000));
+  }
+
+  get readsAhead(): 'records' | undefined {
+    return this.bursts.isOn ? 'records' : undefined;
+  }
+
+  get stopsReading(): boolean {
+    return this.bursts.isFull || this.bursts.awaitsCheckpoint;
+  }
+
+  /** Debounced deliveries get rows whatever the budget says, so reading must stop instead. */
+  get overflows(): boolean {
+    return this.bursts.isOn && (this.bursts.isFull || this.parts.rows.full);
+  }
+
+  entered(delivery: Delivery, source: Offer | PendingRecord): void {
+    if (!('state' in source)) {
+      if (delivery.orderKey !== null && this.bursts.isOn)
+        this.bursts.begin(delivery, source.record.timestamp);
+    } else if (source.burst) this.bursts.add(delivery, source.burst);
+  }
+
+  failed(delivery: Delivery): void {
+    this.left(delivery);
+  }
+
+  left(delivery: Delivery): void {
+    if (this.bursts.delete(delivery)) this.parts.order.keptBack.delete(delivery);
+  }
+
+  /** A dropped event may supersede a ready one, so ready keys wait until it is read again. */
+  dropped(deliveries: ReadonlySet<Delivery>): void {
+    for (const delivery of deliveries) this.left(delivery);
+    // A full lane cannot read again before it has delivered some keys.
+    if (this.bursts.isFull || this.parts.rows.full) return;
+    this.readTo = undefined;
+    this.parts.order.keepBack([...this.bursts.all.keys()].filter(({ state }) => state === 'ready'));
+  }
+
+  collect(changes: LaneChanges): LaneChanges {
+    if (this.bursts.all.size === 0) return changes;
+    for (const [index, delivery] of changes.written.entries()) {
+      // A worker may release a leased message, which then waits with its burst again.
+      if (delivery.isWaiting || delivery.leased === 'now')
+        Object.assign(changes.writes[index]!, { burst: this.bursts.of(delivery) });
+    }
+    return changes;
+  }
+
+  stored(): void {
+    this.bursts.stored();
   }
 
   /** When `advance` may make the next delivery ready, Unix milliseconds. */
   get nextDue(): number | undefined {
-    const { nextDue } = this.bursts.waiting;
+    const { nextDue } = this.parts.order.keptBack;
     return nextDue === undefined ? undefined : Math.max(nextDue, this.checksAgainAt);
   }
 
   /** Rows can wait while the lane reads a backlog: it holds no floor, and successors may follow. */
   get rowDelayMs(): number {
     const log = this.bursts.isOn && this.options.debounce!.log();
-    const isReading = log && this.lane.position.isBefore(log.liveOffset) && this.lane.wantsMore;
+    const isReading =
+      log && this.parts.position.isBefore(log.liveOffset) && this.readers.catchesUp();
     return isReading ? BACKLOG_ROW_DELAY_MS : 0;
   }
 
   /** Notes an event that the lane has just read. */
   offered({ offset, recordKey }: Offer): void {
     if (this.bursts.all.size === 0 || recordKey === null) return;
-    const { contents, order, rows, kind } = this.lane;
+    const { contents, order, rows, kind } = this.parts;
     const delivery = contents.deliveries.at(offset);
     if (delivery && order.before(delivery)?.state === 'ready') this.behindReady.push(delivery);
     const wasSent = delivery
-      ? !isUntried(delivery) && delivery.keepsOrder && rows.has(delivery)
+      ? !this.isUntried(delivery) && delivery.keepsOrder && rows.has(delivery)
       : contents.skips(offset);
     if (!wasSent || kind.mayCancel || !this.bursts.isOn) return;
     // The lane reads again, for example for a new filter. No older event may follow this one.
     const older = [...order.lastFirst(recordKey)].filter((each) => each.offset < offset);
-    for (const each of older.filter(isUntried)) {
+    for (const each of older.filter((one) => this.isUntried(one))) {
       order.withdraw(each);
       this.end(each, offset);
     }
   }
 
-  /** Makes the deliveries of quiet keys ready. `LaneOrder` calls it before it chooses one. */
+  /** Makes the deliveries of quiet keys ready. Call it before a delivery is chosen. */
   advance(now: number): void {
-    const { waiting } = this.bursts;
+    if (this.bursts.all.size === 0) return;
+    const waiting = this.parts.order.keptBack;
     if (this.behindReady.length > 0) this.collapse(this.behindReady.splice(0));
     if ((waiting.nextDue ?? Infinity) <= now && !this.knowsNewest()) {
       this.checksAgainAt = now + CHECK_AGAIN_MS;
       return;
     }
-    this.bursts.readTo = undefined;
+    this.readTo = undefined;
     this.checksAgainAt = 0;
     for (let first; (first = waiting.take(now));) {
-      if (this.lane.order.followers(first).length > 0) this.collapse([first]);
-      if (first.state === 'retrying') this.lane.order.makeReady(first);
+      if (this.parts.order.followers(first).length > 0) this.collapse([first]);
+      if (first.state === 'retrying') this.parts.order.makeReady(first);
     }
   }
 
@@ -115,31 +163,43 @@ export class LaneDebounce {
   review(readBefore: number): void {
     const { fresh, awaitsCheckpoint } = this.bursts;
     // The size includes records that have gone, and only a stored checkpoint resets it.
-    if (awaitsCheckpoint) this.lane.journal.rowMoved();
+    if (awaitsCheckpoint) this.parts.journal.rowMoved();
     if (fresh.size + this.behindReady.length === 0) return;
-    const { position, contents } = this.lane;
+    const { position, contents } = this.parts;
     const isCrowded = position.followsLive
       ? contents.withoutRow.size > this.options.limits.maxWaiting / 2
-      : !this.lane.wantsMore;
+      : !this.readers.catchesUp();
     const before = awaitsCheckpoint || isCrowded ? Infinity : readBefore;
-    const old = [...fresh].filter((each) => each.readAt <= before && isWaiting(each));
+    const old = [...fresh].filter((each) => each.readAt <= before && each.isWaiting);
     this.collapse([...this.behindReady.splice(0), ...old]);
     for (const delivery of old) if (fresh.has(delivery)) this.store(delivery);
   }
 
   /** Ends the wait of a delivery and of its successors, because a user requested a retry. */
   hurry(delivery: Delivery | undefined): void {
-    if (delivery?.burst == null || !isUntried(delivery)) return;
-    delivery.burst = { ...delivery.burst, firstAt: 0, notBefore: 0 };
-    if (delivery.state === 'retrying') this.lane.order.debounceAgain([delivery]);
+    const burst = delivery && this.bursts.of(delivery);
+    if (!burst || !this.isUntried(delivery)) return;
+    this.bursts.all.set(delivery, { ...burst, firstAt: 0, notBefore: 0 });
+    if (delivery.state === 'retrying') this.parts.order.keepBack([delivery]);
+  }
+
+  /**
+   * Puts the deliveries into the lines of their keys, if debouncing was just switched on.
+   * @returns whether it was. The lane must then read its waiting events again, so that they collapse.
+   */
+  switchOn(): boolean {
+    const isNew = this.bursts.isOn && !this.wasOn;
+    this.wasOn = this.bursts.isOn;
+    if (isNew) this.parts.order.lineUp(this.parts.contents.deliveries);
+    return isNew;
   }
 
   /** Applies the present settings to the waiting deliveries. */
   reschedule(): void {
-    for (const delivery of this.bursts.waiting.items) {
-      if (delivery.state !== 'retrying' || delivery.due === this.bursts.dueOf(delivery)) continue;
-      this.bursts.wait(delivery);
-      if (this.lane.rows.has(delivery)) this.lane.rows.keep(delivery);
+    for (const delivery of this.parts.order.keptBack.items) {
+      if (delivery.state !== 'retrying' || delivery.due === this.dueOf(delivery)) continue;
+      this.parts.order.keepBack([delivery]);
+      this.parts.rows.update(delivery);
     }
   }
 
@@ -150,38 +210,39 @@ export class LaneDebounce {
   private knowsNewest(): boolean {
     const { bursts } = this;
     if (!bursts.isOn) return true;
-    const { position, contents, rows } = this.lane;
+    const { position, order, contents, rows } = this.parts;
     const log = this.options.debounce!.log();
-    bursts.readTo = log && Math.min(bursts.readTo ?? Infinity, log.endOffset);
-    if (log === undefined || this.lane.wantsFeeding(bursts.readTo!)) return false;
-    if (position.followsLive) return log.liveOffset >= bursts.readTo!;
-    if (position.nextOffset >= bursts.readTo! || rows.full) return true;
-    if (this.lane.wantsMore || bursts.awaitsCheckpoint) return false;
+    this.readTo = log && Math.min(this.readTo ?? Infinity, log.endOffset);
+    if (log === undefined || this.readers.feeds(this.readTo!)) return false;
+    if (position.followsLive) return log.liveOffset >= this.readTo!;
+    if (position.nextOffset >= this.readTo! || rows.full) return true;
+    if (this.readers.catchesUp() || bursts.awaitsCheckpoint) return false;
     for (const each of contents.withoutRow) {
       // A tenant that waits for its limit must not hold up the keys of others.
-      const goesSoon = isWaiting(each) && each.state !== 'blocked' && !each.waitsFor;
+      const goesSoon = each.isWaiting && each.state !== 'blocked' && !order.limits.waitsFor(each);
       const makesRoom = goesSoon && !bursts.isFull;
-      if (makesRoom || rows.has(each) || (bursts.fresh.has(each) && isWaiting(each))) return false;
+      if (makesRoom || rows.has(each) || (bursts.fresh.has(each) && each.isWaiting)) return false;
     }
     return true;
   }
 
-  /** Supersedes the untried deliveries of the same keys, except the newest of each part. */
+  /** Supersedes the untried deliveries of the same keys, except the newest of each stretch. */
   private collapse(deliveries: readonly Delivery[]): void {
     if (!this.bursts.isOn) return;
-    const { order } = this.lane;
+    const { order } = this.parts;
     const keys = new Set(deliveries.map(({ orderKey }) => orderKey));
     const now = this.options.debounce!.now();
-    const parts = [...keys].flatMap((key) => this.partsOf(key, now));
-    const lines = parts.flatMap(({ members, firstAt }) => {
+    const stretches = [...keys].flatMap((key) => this.stretchesOf(key, now));
+    const lines = stretches.flatMap(({ members, firstAt }) => {
       const [newest, ...older] = members.toReversed();
-      if (newest?.burst == null || older.length === 0) return [];
-      newest.burst = { ...newest.burst, firstAt };
+      const burst = newest && this.bursts.of(newest);
+      if (!burst || older.length === 0) return [];
+      this.bursts.all.set(newest, { ...burst, firstAt });
       return [{ newest, older }];
     });
-    const notQuiet = lines.filter(({ newest }) => this.bursts.dueOf(newest) > now);
+    const notQuiet = lines.filter(({ newest }) => this.dueOf(newest)! > now);
     const outdated = notQuiet.flatMap(({ older }) => older);
-    order.debounceAgain(outdated.filter(({ state, burst }) => state === 'ready' && burst !== null));
+    order.keepBack(outdated.filter((each) => each.state === 'ready' && this.bursts.of(each)));
     for (const { newest, older } of lines) {
       for (const delivery of older) this.supersede(delivery, newest);
       this.store(newest);
@@ -189,47 +250,57 @@ export class LaneDebounce {
   }
 
   /**
-   * Splits a key's untried deliveries, oldest first, into parts that may each collapse. A delivery
-   * begins a new part if its delay would keep the earlier ones waiting beyond `maxSeconds`.
+   * Splits a key's untried deliveries, oldest first, into stretches that may each collapse. A delivery
+   * begins a new stretch if its delay would keep the earlier ones waiting beyond `maxSeconds`.
    */
-  private partsOf(orderKey: string | null, now: number): readonly Part[] {
+  private stretchesOf(orderKey: string | null, now: number): readonly Stretch[] {
     const maxMs = this.options.debounce!.settings()!.maxSeconds * 1_000;
-    const line = this.lineOf(orderKey).filter(isUntried);
-    const parts: Part[] = [];
+    const line = this.lineOf(orderKey).filter((one) => this.isUntried(one));
+    const stretches: Stretch[] = [];
     for (const delivery of line.sort((one, other) => one.offset - other.offset)) {
-      const { firstAt = Infinity, notBefore = 0 } = delivery.burst ?? {};
-      let part = parts.at(-1);
-      if (part === undefined || notBefore > Math.max(now, part.firstAt + maxMs))
-        parts.push((part = { members: [], firstAt }));
-      part.members.push(delivery);
-      part.firstAt = Math.min(part.firstAt, firstAt);
+      const { firstAt = Infinity, notBefore = 0 } = this.bursts.of(delivery) ?? {};
+      let stretch = stretches.at(-1);
+      if (stretch === undefined || notBefore > Math.max(now, stretch.firstAt + maxMs))
+        stretches.push((stretch = { members: [], firstAt }));
+      stretch.members.push(delivery);
+      stretch.firstAt = Math.min(stretch.firstAt, firstAt);
     }
-    return parts;
+    return stretches;
+  }
+
+  /**
+   * Whether a delivery may supersede others, or be superseded. A due time without a burst may belong
+   * to an attempt of a former owner.
+   */
+  private isUntried(delivery: Delivery): boolean {
+    const { isWaiting, keepsOrder, attempts, leased, due } = delivery;
+    const isUntouched = isWaiting && keepsOrder && attempts === 0 && leased === 'never';
+    return isUntouched && (due === null || this.bursts.all.has(delivery));
   }
 
   private supersede(delivery: Delivery, newest: Delivery): void {
-    const { order } = this.lane;
+    const { order } = this.parts;
     // At the end of the ready list, a key that keeps changing would never get its turn.
     const isNext = order.before(newest) === delivery && newest.tenant === delivery.tenant;
-    if (delivery.state === 'ready' && delivery.burst !== null && isNext)
+    if (delivery.state === 'ready' && this.bursts.of(delivery) && isNext)
       order.replace(delivery, newest);
     else order.withdraw(delivery);
     this.end(delivery, newest.offset);
   }
 
   private end(delivery: Delivery, successorOffset: number): void {
-    this.lane.outcomes.endEarly(delivery, successorOffset);
+    this.parts.outcomes.endEarly(delivery, successorOffset);
     // Nobody has had it, so its key need not wait for a checkpoint.
-    this.lane.contents.leave(delivery);
+    this.parts.contents.leave(delivery);
     this.options.debounce!.onSuperseded();
   }
 
   /** Gives rows to a delivery and to all others of its key, so that a new owner keeps their order. */
   private store(delivery: Delivery): void {
-    const { order, rows, journal } = this.lane;
+    const { order, rows, journal } = this.parts;
     this.bursts.fresh.delete(delivery);
     if (order.held.has(delivery)) return;
-    delivery.due = this.bursts.dueOf(delivery);
+    delivery.due = this.dueOf(delivery)!;
     rows.keep(delivery);
     for (const each of this.lineOf(delivery.orderKey)) {
       this.bursts.fresh.delete(each);
@@ -241,7 +312,7 @@ export class LaneDebounce {
 
   /** Held deliveries are left out, because the lane may yet find events before them. */
   private lineOf(orderKey: string | null): Delivery[] {
-    const { order } = this.lane;
+    const { order } = this.parts;
     return orderKey === null
       ? []
       : [...order.lastFirst(orderKey)].filter((each) => !order.held.has(each));

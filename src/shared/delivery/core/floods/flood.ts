@@ -1,5 +1,6 @@
 /** A flood is the waiting events of one tenant or key, stored as one range of offsets. Pure. */
 import type { Scope } from '../limits/limit-group.js';
+import type { GroupedEvent } from '../order-key.js';
 
 /** The group's events from `from` on and before `until` wait in the log, without a delivery. */
 export interface Flood {
@@ -16,13 +17,6 @@ export interface StoredFloods {
   readonly all: readonly Readonly<Flood>[];
   /** Offsets that belong to no flood, because their events have ended or have rows. Ascending. */
   readonly except: readonly number[];
-}
-
-/** An event, as floods use it. */
-export interface GroupedEvent {
-  readonly offset: number;
-  readonly tenant?: string | undefined;
-  readonly recordKey: string | null;
 }
 
 /** Keys of one tenant that begin with this many equal bytes share a flood, so rows stay small. */
@@ -59,39 +53,4 @@ export function floodsBefore(stored: StoredFloods | undefined, end: number) {
       return { ...flood, until, count: Math.max(1, flood.count - (flood.until - until)) };
     });
   return all?.length ? { all, except: stored!.except.filter((each) => each < end) } : undefined;
-}
-
-/** A delivery, as `GroupSizes` uses it. */
-type Counted = GroupedEvent & { countedIn: number };
-
-/** Counts the deliveries that a lane has of each group in one scope. */
-export class GroupSizes {
-  private readonly sizes = new Map<string, number>();
-  private readonly bit: number;
-
-  constructor(private readonly scope: Scope) {
-    this.bit = scope === 'perTenant' ? 1 : 2;
-  }
-
-  of(name: string): number {
-    return this.sizes.get(name) ?? 0;
-  }
-
-  /** Counts a delivery, unless it counts already. */
-  add(delivery: Counted): void {
-    if ((delivery.countedIn & this.bit) === 0) this.change(delivery, 1);
-  }
-
-  delete(delivery: Counted): void {
-    if ((delivery.countedIn & this.bit) !== 0) this.change(delivery, -1);
-  }
-
-  private change(delivery: Counted, by: 1 | -1): void {
-    const name = groupOf(this.scope, delivery);
-    if (name === undefined) return;
-    delivery.countedIn ^= this.bit;
-    const size = this.of(name) + by;
-    if (size > 0) this.sizes.set(name, size);
-    else this.sizes.delete(name);
-  }
 }

@@ -1,21 +1,15 @@
+import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
-import {
-  floodsBefore,
-  groupOf,
-  rangeOf,
-  spans,
-  type Flood,
-  type GroupedEvent,
-  type StoredFloods,
-} from './flood.js';
-import type { LaneContents } from '../lane/lane-contents.js';
-import type { LaneJournal } from '../lane/lane-journal.js';
-import type { LaneKind, LaneOptions, Offer } from '../lane/lane-options.js';
-import type { LaneOrder } from '../lane/lane-order.js';
-import type { LanePosition } from '../lane/lane-position.js';
+import type { LaneChanges } from '../lane/lane-journal.js';
+import type { LaneOptions, Offer } from '../lane/lane-options.js';
+import type { LaneParts } from '../lane/lane-parts.js';
+import { MOST_WINDOWS } from '../lane/lane-reading.js';
+import type { LaneRule } from '../lane/lane-rules.js';
 import type { Scope } from '../limits/limit-group.js';
-import type { LaneRows } from '../lane/pending-budget.js';
+import type { GroupedEvent } from '../order-key.js';
+import { floodsBefore, groupOf, rangeOf, spans, type Flood, type StoredFloods } from './flood.js';
+import { GroupSizes } from './group-sizes.js';
 
 /** The lane's row lists all floods, so their number has a limit. */
 const MOST_FLOODS = 1_000;
@@ -26,6 +20,21 @@ const SHARE = 1 / 8;
 /** A window never shrinks below this part of a full one. */
 const LEAST = 1 / 32;
 
+/** With this many times its `lookAhead` in pinned rows, a lane stops reading, or also feeding. */
+const MOST_PINNED = { reading: 2, feeding: 3 };
+
+/** What floods need from their lane, besides its parts. */
+interface FloodedLane {
+  /** Creates the delivery of an event. */
+  admit(offer: Offer, readAt: number): void;
+  /** Whether another rule must see each event, so that no flood may start. */
+  needsEachEvent(): boolean;
+  /** Whether another rule has no room for further events. */
+  isFull(): boolean;
+  /** Whether a delivery waits for a long delay: its own, or that of the first one of its key. */
+  waitsForDelay(delivery: Delivery): boolean;
+}
+
 /**
  * Keeps a tenant or key with many waiting events from filling a lane that has limits. The lane
  * takes a window of the group's events. The rest is a flood: the lane's position passes it, and a
@@ -35,12 +44,16 @@ const LEAST = 1 / 32;
  * both. While a flood exists, each delivery gets a row. So the position waits for no delivery, and
  * the checkpoint that shortens a flood also stores the events that have left it.
  */
-export class LaneFloods {
+export class LaneFloods implements LaneRule {
   /** The flood that was fed last is last. */
   private readonly floods = new Set<Flood>();
   private readonly byName = {
     perTenant: new Map<string | undefined, Flood>(),
     perKey: new Map<string | undefined, Flood>(),
+  };
+  private readonly sizes = {
+    perTenant: new GroupSizes('perTenant'),
+    perKey: new GroupSizes('perKey'),
   };
   private except = new Set<number>();
   /** No flood starts before this offset, because later events of its keys may have rows or floods. */
@@ -48,12 +61,8 @@ export class LaneFloods {
 
   constructor(
     private readonly options: LaneOptions,
-    private readonly kind: LaneKind,
-    private readonly position: LanePosition,
-    private readonly order: LaneOrder,
-    private readonly journal: LaneJournal,
-    private readonly rows: LaneRows,
-    private readonly contents: LaneContents,
+    private readonly parts: LaneParts,
+    private readonly lane: FloodedLane,
   ) {
     this.load(options.row?.floods);
   }
@@ -69,21 +78,70 @@ export class LaneFloods {
 
   /** Whether the lane has floods, or may get some. */
   get isOn(): boolean {
-    return !this.isEmpty || this.options.floodLimits?.() !== undefined;
+    return !this.isEmpty || this.limits !== undefined;
   }
 
   get all(): readonly Readonly<Flood>[] {
     return [...this.floods];
   }
 
-  /** The floods for the lane's row; undefined: there are none. */
-  collect(): StoredFloods | undefined {
-    if (this.isEmpty) return undefined;
-    const { all } = this;
-    const { from } = rangeOf(all);
-    for (const offset of this.except) if (offset < from) this.except.delete(offset);
-    const except = [...this.except].sort((one, other) => one - other);
-    return { all: all.map((flood) => ({ ...flood })), except };
+  /** How many events wait in floods. */
+  get count(): number {
+    return this.all.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  get readsAhead(): 'offsets' | undefined {
+    return this.limits && 'offsets';
+  }
+
+  get stopsReading(): boolean {
+    const { contents, position } = this.parts;
+    // The events before a flood hold the position until their rows are stored.
+    const isHeld = !this.isEmpty && contents.withoutRow.size > 0;
+    const isFar = position.span >= MOST_WINDOWS * this.options.limits.lookAhead;
+    return (isHeld && isFar) || !this.mayPin('reading');
+  }
+
+  get overflows(): boolean {
+    const { contents, rows } = this.parts;
+    if (this.isEmpty && rows.pinned <= 0) return false;
+    const hasTooManyRows = rows.pinned > this.options.limits.maxWaiting;
+    return hasTooManyRows || contents.isCrowded || (!this.isEmpty && rows.full);
+  }
+
+  left(delivery: Delivery): void {
+    this.sizes.perTenant.delete(delivery);
+    this.sizes.perKey.delete(delivery);
+  }
+
+  dropped(deliveries: ReadonlySet<Delivery>): void {
+    for (const delivery of deliveries) this.left(delivery);
+  }
+
+  collect(changes: LaneChanges): LaneChanges {
+    if (changes.row === undefined || this.isEmpty) return changes;
+    return { ...changes, row: { ...changes.row, floods: this.toStored() } };
+  }
+
+  /** Takes an event of the live or the catch-up reader into a flood, or gives it to the lane. */
+  offer(offer: Offer, readAt: number): void {
+    if (!this.takes(offer)) this.admit(offer, readAt);
+  }
+
+  /**
+   * Floods may be fed up to this offset now. A fed event must not overtake one that the lane has
+   * yet to read again, or that a newer filter may still match.
+   */
+  feedsUntil(liveOffset: number): number {
+    const { position, rows } = this.parts;
+    if (position.isSearching || rows.full || !this.mayPin('feeding') || this.lane.isFull())
+      return 0;
+    return Math.min(liveOffset, position.followsLive ? Infinity : position.nextOffset);
+  }
+
+  /** Whether a flood has room for further events. */
+  wantsFeeding(liveOffset: number): boolean {
+    return !this.isEmpty && this.nextOffset(this.feedsUntil(liveOffset)) !== undefined;
   }
 
   /** Whether an event waits in a flood. The lane's position shows such an event as settled. */
@@ -103,39 +161,9 @@ export class LaneFloods {
     if (this.mayHave(offset)) this.addException(offset);
   }
 
-  /** Looks at an event of the live or the catch-up reader. @returns whether a flood takes it */
-  takes(event: GroupedEvent): boolean {
-    const { offset } = event;
-    if (this.contents.knows(offset)) {
-      // A flood of its group may yet grow beyond it.
-      const isAfter = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
-      if (isAfter && !this.has(event)) this.addException(offset);
-      return false;
-    }
-    if (!this.has(event)) {
-      let flood = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
-      if (offset >= this.startsFrom)
-        flood ??= this.startIfFull('perKey', event) ?? this.startIfFull('perTenant', event);
-      if (flood === undefined) return false;
-      this.extend(flood, offset);
-    }
-    this.position.passOver(offset);
-    return true;
-  }
-
-  /** Counts a delivery towards the windows of its groups. Repeating this changes nothing. */
-  track(delivery: Delivery | undefined): void {
-    if (delivery === undefined) return;
-    const { perTenant, perKey } = this.contents.groupSizes;
-    perKey.add(delivery);
-    // Reminders for next week must not keep the tenant's other events in the log.
-    if (!this.kind.waitsForDelay?.(delivery)) perTenant.add(delivery);
-    if (!this.isEmpty) this.rows.pin(delivery);
-  }
-
   /** Tracks all deliveries, for example because the subscription has got limits. */
   trackAll(): void {
-    if (this.isOn) for (const delivery of this.contents.deliveries) this.track(delivery);
+    if (this.isOn) for (const delivery of this.parts.contents.deliveries) this.track(delivery);
   }
 
   /** Notes a pending record that the lane has taken from Postgres. */
@@ -145,14 +173,10 @@ export class LaneFloods {
     else this.startsFrom = Math.max(this.startsFrom, offset);
   }
 
-  /**
-   * The lane reads events again with a newer filter.
-   * @param end the floods end here at the latest
-   * @param readUntil how far the lane had read
-   */
-  cut(end: number, readUntil: number): void {
-    this.startsFrom = Math.max(this.startsFrom, readUntil);
-    this.load(floodsBefore(this.collect(), end));
+  /** Ends all floods at an offset, because the lane is about to read again from there. */
+  cut(end: number): void {
+    this.startsFrom = Math.max(this.startsFrom, this.parts.position.matchedUntil);
+    this.load(floodsBefore(this.toStored(), end));
   }
 
   /**
@@ -175,9 +199,8 @@ export class LaneFloods {
    * Feeds the floods that go on in a range of the log, as far as their windows have room.
    * @param offers the events of that range for which `has` may return true, by offset. It takes no
    *   more of them once all windows are full.
-   * @param admit gives an event to the lane
    */
-  feed(from: number, until: number, offers: Iterable<Offer>, admit: (offer: Offer) => void): void {
+  feed(from: number, until: number, offers: Iterable<Offer>, readAt: number): void {
     const moving = new Set(this.all.filter((flood) => flood.from >= from && flood.from < until));
     for (const offer of offers) {
       const flood = this.holding(offer);
@@ -192,13 +215,68 @@ export class LaneFloods {
       const ofKey =
         flood.scope === 'perTenant' &&
         (this.of('perKey', offer) ?? this.startIfFull('perKey', offer));
-      if (!ofKey) admit({ ...offer, isFed: true });
+      if (!ofKey) this.admit({ ...offer, isFed: true }, readAt);
       else {
         this.extend(ofKey, offer.offset);
         if (moving.delete(ofKey)) this.advance(ofKey, offer.offset);
       }
     }
     for (const flood of moving) this.advance(flood, until);
+  }
+
+  /** The limits of tenants and keys; undefined: no flood may start. */
+  private get limits(): FlowSettings | undefined {
+    const { groups } = this.options;
+    return groups?.isOn && !this.lane.needsEachEvent() ? groups.settings : undefined;
+  }
+
+  /** The floods for the lane's row; undefined: there are none. */
+  private toStored(): StoredFloods | undefined {
+    if (this.isEmpty) return undefined;
+    const { all } = this;
+    const { from } = rangeOf(all);
+    for (const offset of this.except) if (offset < from) this.except.delete(offset);
+    const except = [...this.except].sort((one, other) => one - other);
+    return { all: all.map((flood) => ({ ...flood })), except };
+  }
+
+  /** Looks at an event of the live or the catch-up reader. @returns whether a flood takes it */
+  private takes(event: GroupedEvent): boolean {
+    const { offset } = event;
+    if (this.parts.contents.knows(offset)) {
+      // A flood of its group may yet grow beyond it.
+      const isAfter = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
+      if (isAfter && !this.has(event)) this.addException(offset);
+      return false;
+    }
+    if (!this.has(event)) {
+      let flood = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
+      if (offset >= this.startsFrom)
+        flood ??= this.startIfFull('perKey', event) ?? this.startIfFull('perTenant', event);
+      if (flood === undefined) return false;
+      this.extend(flood, offset);
+    }
+    this.parts.position.passOver(offset);
+    return true;
+  }
+
+  /** Counts a delivery towards the windows of its groups. Repeating this changes nothing. */
+  private track(delivery: Delivery | undefined): void {
+    if (delivery === undefined) return;
+    const { perTenant, perKey } = this.sizes;
+    perKey.add(delivery);
+    // Reminders for next week must not keep the tenant's other events in the log.
+    if (!this.lane.waitsForDelay(delivery)) perTenant.add(delivery);
+    if (!this.isEmpty) this.parts.rows.pin(delivery);
+  }
+
+  private admit(offer: Offer, readAt: number): void {
+    this.lane.admit(offer, readAt);
+    this.track(this.parts.contents.deliveries.at(offer.offset));
+  }
+
+  private mayPin(step: keyof typeof MOST_PINNED): boolean {
+    return this.parts.rows.pinned < MOST_PINNED[step] * this.options.limits.lookAhead;
   }
 
   private of(scope: Scope, event: GroupedEvent): Flood | undefined {
@@ -221,19 +299,19 @@ export class LaneFloods {
   /** How full a group's window is; 1: full. Windows shrink as the lane fills, so many floods fit. */
   private filled(scope: Scope, name: string): number {
     const { floodWindow } = this.options.limits;
-    const { deliveries, groupSizes } = this.contents;
-    const limits = this.options.floodLimits?.();
+    const { deliveries } = this.parts.contents;
+    const { limits } = this;
     let window = Math.min(floodWindow, (SHARED_WINDOWS * floodWindow - deliveries.size) * SHARE);
     if (scope === 'perKey' && limits?.perTenant) window *= SHARE;
     const running = limits?.[scope]?.concurrency ?? 0;
-    const filled = groupSizes[scope].of(name) / (Math.max(window, floodWindow * LEAST) + running);
+    const filled = this.sizes[scope].of(name) / (Math.max(window, floodWindow * LEAST) + running);
     // A flood from former settings must not act as a limit. It goes on whenever little is ready.
-    const isLeftOver = scope === 'perTenant' ? !limits?.perTenant : this.order.bursts.isOn;
-    return isLeftOver ? Math.min(filled, this.order.size / floodWindow) : filled;
+    const isLeftOver = scope === 'perTenant' ? !limits?.perTenant : this.lane.needsEachEvent();
+    return isLeftOver ? Math.min(filled, this.parts.order.size / floodWindow) : filled;
   }
 
   private startIfFull(scope: Scope, event: GroupedEvent): Flood | undefined {
-    const limits = this.options.floodLimits?.();
+    const { limits } = this;
     // Order by key is a limit of one at a time.
     const isLimited = limits && (limits[scope] ?? (scope === 'perKey' && this.options.ordered()));
     const name = isLimited ? groupOf(scope, event) : undefined;
@@ -249,7 +327,7 @@ export class LaneFloods {
     flood.until = offset + 1;
     flood.count += 1;
     this.startsFrom = Math.max(this.startsFrom, flood.until);
-    this.journal.rowMoved();
+    this.parts.journal.rowMoved();
   }
 
   private advance(flood: Flood, offset: number): void {
@@ -259,12 +337,12 @@ export class LaneFloods {
     if (offset < flood.until) this.floods.add(flood);
     else this.byName[flood.scope].delete(flood.name);
     if (this.isEmpty) this.except.clear();
-    this.journal.rowMoved();
+    this.parts.journal.rowMoved();
   }
 
   private addException(offset: number): void {
     this.except.add(offset);
-    this.journal.rowMoved();
+    this.parts.journal.rowMoved();
   }
 
   private add(flood: Flood): void {

@@ -1,13 +1,14 @@
 import type { LaneRow } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
+import type { SettledOffsets } from '../settled-offsets.js';
 import type { LaneContents } from './lane-contents.js';
-import type { LaneFloods } from '../floods/lane-floods.js';
 import type { LaneJournal, CheckpointMoment, LaneChanges } from './lane-journal.js';
 import type { LaneOptions, LaneKind } from './lane-options.js';
-import { isWaiting, type LaneOrder } from './lane-order.js';
+import type { LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneReading } from './lane-reading.js';
-import type { SettledOffsets } from '../settled-offsets.js';
+import type { LaneRows } from './lane-rows.js';
+import type { LaneRules } from './lane-rules.js';
 
 const DETACH_EVERY_MS = 500;
 
@@ -19,12 +20,13 @@ export class LaneCheckpoints {
   constructor(
     private readonly options: LaneOptions,
     private readonly kind: LaneKind,
+    private readonly rules: LaneRules,
     private readonly position: LanePosition,
     private readonly order: LaneOrder,
     private readonly journal: LaneJournal,
+    private readonly rows: LaneRows,
     private readonly contents: LaneContents,
     private readonly reading: LaneReading,
-    private readonly floods: LaneFloods,
   ) {
     this.storedFrom = options.row?.fromOffset;
   }
@@ -37,6 +39,11 @@ export class LaneCheckpoints {
   /** Whether nothing can change without a call that offers events or changes its state. */
   get isIdle(): boolean {
     return this.contents.deliveries.size === 0 && !this.hasChanges && !this.journal.hasDone;
+  }
+
+  /** Whether the lane has a part in the next checkpoint. A new floor may delete its `done` rows. */
+  hasPart(hasFloorMoved: boolean): boolean {
+    return this.hasChanges || (hasFloorMoved && this.journal.hasDone);
   }
 
   /**
@@ -80,18 +87,16 @@ export class LaneCheckpoints {
       fromOffset,
       reason: fromOffset === null ? null : (reason ?? 'full'),
       haltedAt: this.reading.haltedAt,
-      filterRevision: this.reading.filterRevision,
+      filterRevision: this.position.filterRevision,
       settled: this.settledBeyond(coveredBelow),
-      floods: this.floods.collect(),
-      seek: this.reading.seek,
-      putAt: this.reading.putAt,
+      seek: this.position.seek,
+      putAt: this.position.putAt,
       putEpoch: this.position.putEpoch,
     });
     const { topicId } = this.options;
     const changes = this.journal.collect(row, { sequence, inFlightDue, coveredBelow, topicId });
-    for (const delivery of changes.written)
-      if (delivery.rowState === 'none') delivery.rowState = 'writing';
-    return this.kind.onCollected?.(changes) ?? changes;
+    for (const delivery of changes.written) this.rows.writing(delivery);
+    return this.rules.all.reduce((sum, rule) => rule.collect?.(sum) ?? sum, changes);
   }
 
   /** The checkpoint is stored, so its rows no longer hold the floor, and waiting keys go on. */
@@ -99,8 +104,7 @@ export class LaneCheckpoints {
     const { written, writes, ended, coveredBelow } = changes;
     written.forEach((delivery, index) => {
       const write = writes[index];
-      delivery.rowState = 'stored';
-      if (write !== undefined && write.record !== null) delivery.rowHasRecord = true;
+      this.rows.stored(delivery, write?.record != null);
       this.contents.withoutRow.delete(delivery);
       this.contents.release(delivery);
       if (write?.state === 'dead' && delivery.state === 'dead-lettering')
@@ -108,21 +112,28 @@ export class LaneCheckpoints {
       else if (this.mayUnload(delivery)) this.order.unload(delivery);
       else delivery.record?.detach?.();
     });
-    this.order.bursts.stored();
     this.contents.stopSkipping(coveredBelow);
     for (const delivery of ended) this.contents.leave(delivery);
-    this.kind.onStored?.(changes);
+    for (const rule of this.rules.all) rule.stored?.(changes);
+  }
+
+  /** The checkpoint was not confirmed, so the next one carries its changes. */
+  notStored(changes: LaneChanges): void {
+    this.journal.restore(changes);
+  }
+
+  /** Adds the end of an event to the next checkpoint. @returns false if there is none to store */
+  savesEnd(offset: number): boolean {
+    const isUnsaved = this.journal.hasUnsavedEnd(offset);
+    if (isUnsaved) this.journal.rowMoved();
+    return isUnsaved;
   }
 
   /** A record that the row or the log has need not stay in memory until its turn. */
   private mayUnload(delivery: Delivery): boolean {
-    const { state, due, rowHasRecord, burst } = delivery;
-    if (burst !== null && isWaiting(delivery))
-      return rowHasRecord || this.kind.reliesOnLog === true;
-    if (this.kind.mayUnload) return this.kind.mayUnload(delivery);
-    // Parked at collection, it may have failed since. Then its record is not stored yet.
-    if (state === 'blocked' && due === null) return true;
-    return (state === 'blocked' || state === 'retrying') && rowHasRecord;
+    return delivery.isWaiting && this.rules.schedules(delivery)
+      ? delivery.rowHasRecord || this.kind.reliesOnLog
+      : this.kind.mayUnload(delivery);
   }
 
   private settledBeyond(offset: number): SettledOffsets | null {

@@ -1,24 +1,20 @@
 import type { PendingRecord } from '../checkpoint.js';
-import { Delivery, textBytesOf } from '../delivery.js';
-import { GroupSizes } from '../floods/flood.js';
+import type { Delivery } from '../delivery.js';
+import { tenantOf } from '../order-key.js';
+import { dueUnder } from '../retry-schedule.js';
 import { DeliveryList, LaneDeliveries } from './lane-deliveries.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneOptions, LaneKind, Offer } from './lane-options.js';
-import { isWaiting, type LaneOrder } from './lane-order.js';
+import type { LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
-import { tenantOf } from '../order-key.js';
-import type { LaneRows } from './pending-budget.js';
-import { dueUnder } from '../retry-schedule.js';
+import type { LaneRows } from './lane-rows.js';
+import type { LaneRules } from './lane-rules.js';
 
 /** The unfinished deliveries of a lane: how each enters it, holds the floor, and leaves. Pure. */
 export class LaneContents {
   readonly deliveries: LaneDeliveries;
   /** Deliveries without a stored row, oldest first. */
   readonly withoutRow = new DeliveryList();
-  readonly groupSizes = {
-    perTenant: new GroupSizes('perTenant'),
-    perKey: new GroupSizes('perKey'),
-  };
   hasTenants = false;
   /** Settled offsets that may be read again, and are then skipped. */
   private readonly skip = new Set<number>();
@@ -26,6 +22,7 @@ export class LaneContents {
   constructor(
     private readonly options: LaneOptions,
     private readonly kind: LaneKind,
+    private readonly rules: LaneRules,
     private readonly position: LanePosition,
     private readonly order: LaneOrder,
     private readonly journal: LaneJournal,
@@ -34,10 +31,16 @@ export class LaneContents {
     this.deliveries = new LaneDeliveries(options.topicId);
   }
 
-  /** Whether it reads far ahead to find the events of other tenants, or of keys below their limit. */
+  /** Whether it reads far ahead to find the events of other tenants, or because a rule wants that. */
   get looksAhead(): boolean {
-    const { takesTurns, floodLimits } = this.options;
-    return (this.hasTenants && takesTurns?.() === true) || floodLimits?.() !== undefined;
+    const takesTurns = this.hasTenants && this.options.takesTurns?.() === true;
+    return takesTurns || this.rules.readsAhead === 'offsets';
+  }
+
+  /** Whether more deliveries wait in memory than a lane that follows the live reader may have. */
+  get isCrowded(): boolean {
+    const { maxWaiting, maxWaitingBytes } = this.options.limits;
+    return this.withoutRow.size > maxWaiting || this.order.bytes > maxWaitingBytes;
   }
 
   /** Takes an event from a reader, unless the lane already knows it. */
@@ -52,16 +55,15 @@ export class LaneContents {
     }
     const { topicId } = this.options;
     const ordered = this.options.ordered();
-    const delivery = new Delivery({ topicId, offset, recordKey, tenant, ordered, readAt, record });
+    const origin = { topicId, offset, recordKey, tenant, ordered, readAt, record };
+    const delivery = this.kind.createDelivery(origin);
     if (tenant !== undefined) this.hasTenants = true;
     if (this.order.bytes >= this.options.limits.catchUpBytes) this.limitBytes(delivery);
     delivery.holdsFloor = !isFed;
     delivery.due = due;
-    if (delivery.orderKey !== null && this.order.bursts.isOn)
-      this.order.bursts.begin(delivery, record.timestamp);
     this.deliveries.add(delivery);
     if (!isFed) this.withoutRow.add(delivery);
-    this.enter(delivery);
+    this.enter(delivery, offer);
     // The lane may have delivered this event before it jumped back. If the end of its old row is
     // not stored yet, that end would remove a new row too. So the row is written again instead.
     if (!this.journal.revived(delivery)) return;
@@ -84,14 +86,13 @@ export class LaneContents {
     }
     const present = current ? this.deliveries.at(offset) : undefined;
     if (present !== undefined) return this.joinRow(present, stored);
-    const delivery = this.deliveryOf(stored, readAt);
     // The row is live again, whatever its state was.
-    this.journal.revived(delivery);
-    this.add(delivery);
-    this.enter(delivery);
+    this.journal.revived(stored);
+    this.enter(this.addStored(stored, readAt), stored);
   }
 
-  deliveryOf(stored: PendingRecord, readAt: number): Delivery {
+  /** Creates and adds the delivery of a row. It is not in the lane's order yet. */
+  addStored(stored: PendingRecord, readAt: number): Delivery {
     const { topicId, offset, operationId, orderKey } = stored;
     const redriven = stored.state === 'redrive' || operationId !== null;
     const recordKey = orderKey?.toString('latin1') ?? null;
@@ -101,25 +102,12 @@ export class LaneContents {
     const tenant = this.options.takesTurns?.() ? (stored.tenant ?? tenantOf(recordKey)) : undefined;
     const origin = { topicId, offset, recordKey, tenant, ordered, readAt, ofFormerTopic };
     // Redriven events keep the order of their offsets, whatever their tenants.
-    const delivery = new Delivery({ ...origin, sharesTurn: redriven });
-    delivery.rowState = 'stored';
-    delivery.rowHasRecord = this.kind.reliesOnLog ? redriven : stored.state !== 'parked';
-    delivery.attempts = stored.attempts;
-    if (stored.state !== 'redrive') delivery.expiredLeases = stored.expiredLeases ?? 0;
-    delivery.due = stored.state === 'retry' || stored.state === 'delayed' ? stored.due : null;
-    delivery.pause = stored.pause;
-    delivery.burst = stored.burst ?? null;
-    delivery.firstDeliveredAt = stored.firstDeliveredAt ?? null;
-    delivery.endedLease = stored.endedLease ?? null;
+    const delivery = this.kind.createDelivery({ ...origin, sharesTurn: redriven });
+    delivery.restore(stored, this.kind.reliesOnLog ? redriven : stored.state !== 'parked');
     delivery.due = this.dueOf(delivery);
-    delivery.operationId = operationId;
-    return delivery;
-  }
-
-  /** Adds the delivery of a row that is live again. */
-  add(delivery: Delivery): void {
-    if (!delivery.ofFormerTopic) this.skip.delete(delivery.offset);
+    if (!ofFormerTopic) this.skip.delete(offset);
     this.deliveries.add(delivery);
+    return delivery;
   }
 
   /** Whether `offer` would ignore the event that the live or the catch-up reader has just read. */
@@ -132,7 +120,7 @@ export class LaneContents {
     return this.skip.has(offset);
   }
 
-  /** Whether an event without a delivery is settled or in a flood. Otherwise the lane will read it. */
+  /** Whether an event without a delivery is settled, or stored by a rule. Otherwise the lane will read it. */
   isSettled(offset: number, liveOffset: number): boolean {
     const { position } = this;
     if ((position.followsLive && offset < liveOffset) || this.skip.has(offset)) return true;
@@ -151,7 +139,6 @@ export class LaneContents {
     if (delivery.rowState !== 'stored') this.journal.unsaved.push(delivery.offset);
     this.rows.end(delivery);
     this.order.limits.release(delivery);
-    delivery.state = 'finished';
     this.release(delivery);
     const { topicId, offset } = delivery;
     // The reader will still reach an event that was restored from its row, or read before a jump.
@@ -163,15 +150,15 @@ export class LaneContents {
 
   /** Ends a delivery whose stored row stands for it: a dead letter, or a `delayed` row. */
   leaveToRow(delivery: Delivery): void {
-    delivery.state = 'finished';
     if (delivery.topicId === this.options.topicId) this.skip.add(delivery.offset);
     this.forget(delivery);
     this.leave(delivery);
   }
 
+  /** Finishes a delivery and removes it from memory. The next one of its key still waits. */
   forget(delivery: Delivery): void {
-    this.kind.onForget?.(delivery);
     this.remove(delivery);
+    for (const rule of this.rules.all) rule.left?.(delivery);
   }
 
   /** The next delivery of its key may proceed. */
@@ -187,19 +174,24 @@ export class LaneContents {
     this.position.settle(delivery.offset);
   }
 
+  /** The position is about to forget what it waits for, so running attempts need rows. */
+  beforeJump(): void {
+    for (const delivery of this.withoutRow) {
+      if (delivery.state === 'in-flight') this.rows.keep(delivery);
+      delivery.holdsFloor = false;
+    }
+  }
+
   /** Drops the waiting deliveries that have no row. The lane reads them again later. */
   dropWaiting(): void {
-    const goes = (delivery: Delivery): boolean => isWaiting(delivery) && !this.rows.has(delivery);
+    const goes = (delivery: Delivery): boolean => delivery.isWaiting && !this.rows.has(delivery);
     const dropped = new Set([...this.withoutRow].filter(goes));
-    this.order.drop(dropped);
+    this.order.withdrawAll(dropped);
     for (const delivery of dropped) {
-      delivery.state = 'finished';
       this.remove(delivery);
       if (delivery.holdsFloor) this.position.drop(delivery.offset);
     }
-    // The lane may now miss successors. If it is full, it must deliver some keys all the same.
-    if (!this.order.bursts.isFull && !this.rows.full) this.order.debounceReady();
-    this.kind.onDropped?.();
+    for (const rule of this.rules.all) rule.dropped?.(dropped);
   }
 
   /** The lane may have gone back since the checkpoint began. It still skips what it reads again. */
@@ -211,27 +203,21 @@ export class LaneContents {
   private remove(delivery: Delivery): void {
     this.withoutRow.delete(delivery);
     this.deliveries.delete(delivery);
-    this.order.bursts.delete(delivery);
     this.rows.unpin(delivery);
-    this.groupSizes.perTenant.delete(delivery);
-    this.groupSizes.perKey.delete(delivery);
+    delivery.finish();
   }
 
-  private enter(delivery: Delivery): void {
-    this.kind.onEnter?.(delivery);
-    if (delivery.burst !== null) this.order.bursts.add(delivery);
+  private enter(delivery: Delivery, source: Offer | PendingRecord): void {
+    for (const rule of this.rules.all) rule.entered?.(delivery, source);
     this.order.enter(delivery);
-    if (delivery.state === 'blocked' && delivery.burst === null) this.rows.park(delivery);
+    if (delivery.state === 'blocked' && !this.rules.schedules(delivery)) this.rows.park(delivery);
   }
 
   /** Keeps only the offset of a new delivery, because the lane has as many bytes as it may. */
   private limitBytes(delivery: Delivery): void {
     const readsFar = !this.position.followsLive && this.looksAhead;
-    if (!readsFar && this.options.budget.pinned === 0) return;
-    delivery.summary = this.options.summarise(delivery);
-    delivery.summaryBytes = textBytesOf(delivery);
-    delivery.unloadedBytes = delivery.bytes;
-    delivery.record = undefined;
+    if (readsFar || this.options.budget.pinned.size > 0)
+      delivery.unload(this.options.summarise(delivery));
   }
 
   /** A delivery without a row was read again after a jump, so it holds the floor again. */
@@ -255,9 +241,7 @@ export class LaneContents {
 
   /** Restarts a delivery whose dead letter was redriven before the lane knew that it is stored. */
   private revive(delivery: Delivery): void {
-    delivery.attempts = 0;
-    delivery.expiredLeases = 0;
-    delivery.operationId = null;
+    delivery.resetAttempts();
     this.order.putFirst(delivery);
   }
 }

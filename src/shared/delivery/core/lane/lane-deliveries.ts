@@ -112,6 +112,13 @@ export class LaneDeliveries {
   }
 }
 
+/** The size of the texts that a publisher chooses and a delivery keeps, at two bytes per character. */
+function textBytesOf({ summary, recordKey, tenant }: Delivery): number {
+  const key = summary?.key ?? summary?.keyBase64;
+  const texts = [summary?.eventId, summary?.source, summary?.type, key, recordKey, tenant];
+  return texts.reduce((bytes, text) => bytes + 2 * (text?.length ?? 0), 0);
+}
+
 /**
  * Deliveries in the order of their arrival, any of which can be removed at once. A Set would do the
  * same but creates garbage: when V8 rebuilds its hash table, the old table links to the new one. A
@@ -123,7 +130,7 @@ export class DeliveryList {
   private first: Delivery | undefined;
   private last: Delivery | undefined;
   private count = 0;
-  /** The sum of the deliveries' `summaryBytes`. */
+  /** The size of the texts of those that came without a record. Their length has no limit. */
   summaryBytes = 0;
 
   get size(): number {
@@ -143,7 +150,8 @@ export class DeliveryList {
     else this.last.nextInList = delivery;
     this.last = delivery;
     this.count += 1;
-    this.summaryBytes += delivery.summaryBytes;
+    delivery.bytesInList = delivery.record === undefined ? textBytesOf(delivery) : 0;
+    this.summaryBytes += delivery.bytesInList;
   }
 
   delete(delivery: Delivery): void {
@@ -157,7 +165,7 @@ export class DeliveryList {
     delivery.previousInList = undefined;
     delivery.nextInList = undefined;
     this.count -= 1;
-    this.summaryBytes -= delivery.summaryBytes;
+    this.summaryBytes -= delivery.bytesInList;
   }
 
   /** The caller may remove the current delivery during the iteration. */

@@ -12,14 +12,26 @@ const ROW = {
   putAt: 0,
 };
 
-const deliveryOf = (offset: number, change: Partial<Delivery> = {}): Delivery => {
+const deliveryOf = (
+  offset: number,
+  { state = 'ready', ...change }: Partial<Delivery> = {},
+): Delivery => {
   const record = { key: null, value: Buffer.from('x'), headers: [], timestamp: 0 };
   const origin = { topicId: 't', offset, recordKey: 'k', ordered: true, readAt: 0, record };
-  return Object.assign(new Delivery(origin), change);
+  const delivery = Object.defineProperty(new Delivery(origin), 'state', {
+    value: state,
+    writable: true,
+  });
+  return Object.assign(delivery, change);
 };
 
 const journal = (): LaneJournal =>
-  new LaneJournal({ subscriptionUid: 'u', summarise: () => SUMMARY, keepsRecords: true });
+  new LaneJournal({
+    subscriptionUid: 'u',
+    summarise: () => SUMMARY,
+    keepsRecords: true,
+    pinned: new Set(),
+  });
 
 const collect = (from: LaneJournal, coveredBelow = 0, sequence = 1): LaneChanges =>
   from.collect(() => ({ subscriptionUid: 'u', ...ROW }), {
@@ -123,7 +135,7 @@ describe('the journal of a lane', () => {
     kept.gap(gap(1));
     kept.step({ operationId: 'o', delivered: 1, failed: 0 });
     const lost = collect(kept);
-    over.state = 'finished';
+    Object.assign(over, { state: 'finished' });
     kept.shift(20);
     kept.gap(gap(2));
     kept.restore(lost);

@@ -15,7 +15,6 @@ import type {
   FreedKey,
 } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
-import { isWaiting } from './lane-order.js';
 import { slotOf, storedOrderKey } from '../order-key.js';
 
 /** One lane's part of a checkpoint. */
@@ -64,15 +63,21 @@ export interface JournalOptions {
   readonly summarise: Summarise;
   /** Whether rows of waiting events contain their records. Otherwise only dead letters do. */
   readonly keepsRecords: boolean;
+  /** See `LaneRows.pin`. */
+  readonly pinned: ReadonlySet<Delivery>;
 }
 
-const stateOf = (delivery: Delivery, keepsRecords: boolean): PendingWrite['state'] => {
+const stateOf = (
+  delivery: Delivery,
+  { keepsRecords, pinned }: JournalOptions,
+): PendingWrite['state'] => {
   if (delivery.state === 'dead-lettering') return 'dead';
   if (delivery.state === 'acknowledged') return 'done';
   if (delivery.state === 'deferring') return 'delayed';
   // A new owner would look for the record of a `retry` in its row.
   if (keepsRecords && !delivery.rowHasRecord && delivery.record === undefined) return 'parked';
-  const waits = delivery.state === 'blocked' || (delivery.state === 'ready' && delivery.isPinned);
+  const waits =
+    delivery.state === 'blocked' || (delivery.state === 'ready' && pinned.has(delivery));
   if (waits && delivery.due === null && !delivery.rowHasRecord) {
     return 'parked';
   }
@@ -266,7 +271,7 @@ export class LaneJournal {
 
   private writeOf(delivery: Delivery, inFlightDue: number): PendingWrite {
     const { subscriptionUid, summarise, keepsRecords } = this.options;
-    const state = stateOf(delivery, keepsRecords);
+    const state = stateOf(delivery, this.options);
     const record = delivery.rowHasRecord ? null : (delivery.record ?? null);
     const { orderKey } = delivery;
     const isStored = state === 'dead' || (state === 'retry' && keepsRecords);
@@ -282,16 +287,9 @@ export class LaneJournal {
       attempts: delivery.attempts,
       due: state === 'retry' || state === 'delayed' ? (delivery.due ?? inFlightDue) : null,
       pause: delivery.pause,
-      lease: delivery.lease ?? undefined,
-      expiredLeases: delivery.expiredLeases || undefined,
-      firstDeliveredAt: delivery.firstDeliveredAt ?? undefined,
-      endedLease: delivery.endedLease ?? undefined,
-      // A released message waits again in the place of those that it has superseded.
-      burst: ((isWaiting(delivery) || delivery.lease) && delivery.burst) || undefined,
       record: isStored ? record : null,
       summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
       error: delivery.error,
-      debug: state === 'dead' ? delivery.debug : undefined,
       operationId: delivery.operationId,
     };
   }

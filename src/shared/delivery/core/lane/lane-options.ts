@@ -1,12 +1,10 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { DebounceOptions } from '../debounce/bursts.js';
-import type { KeptRecord, LaneRow, PendingRecord } from '../checkpoint.js';
-import type { Delivery } from '../delivery.js';
+import type { KeptRecord, LaneRow } from '../checkpoint.js';
+import { Delivery, type DeliveryOrigin } from '../delivery.js';
 import type { GroupLimits } from '../limits/group-limits.js';
-import type { LaneChanges, Summarise } from './lane-journal.js';
-import type { PendingShare } from './pending-budget.js';
 import type { RetrySchedule } from '../retry-schedule.js';
+import type { Summarise } from './lane-journal.js';
+import type { PendingShare } from './pending-budget.js';
 
 /** Limits of one lane. */
 export interface LaneLimits {
@@ -53,10 +51,6 @@ export interface LaneOptions {
   readonly takesTurns?: () => boolean;
   /** Whether `lookAheadBytes` may grow; default: yes. */
   readonly mayLookAhead?: () => boolean;
-  /** The limits of tenants and keys; undefined: no flood may start. */
-  readonly floodLimits?: () => FlowSettings | undefined;
-  /** Default: it never debounces. */
-  readonly debounce?: DebounceOptions;
   /** The current retry schedule. */
   readonly schedule: () => RetrySchedule;
   readonly budget: PendingShare;
@@ -85,48 +79,36 @@ export interface Offer {
   readonly due?: number | null;
   /** Queues only: why its delay cannot be obeyed. */
   readonly fault?: AttemptFault | undefined;
-  /** Whether it comes from a flood, so that the lane's position has passed it already. */
+  /** Whether the lane's position has passed it already, and a rule feeds it to the lane now. */
   readonly isFed?: boolean;
 }
 
-/** How a delivery kind changes its lanes. A lane without a kind sends events one by one. */
+/** The fixed differences between the lanes of webhooks and of queues. */
 export interface LaneKind {
   /** Whether the rows of waiting events leave their records in the log. */
-  readonly reliesOnLog?: boolean;
+  readonly reliesOnLog: boolean;
   /** Whether redriven events keep the order of their keys only if the subscription is ordered. */
-  readonly redrivesFollowPolicy?: boolean;
+  readonly redrivesFollowPolicy: boolean;
   /** Whether the next event of a key waits until the end of the previous one is stored. */
-  readonly keysWaitForCheckpoint?: boolean;
+  readonly keysWaitForCheckpoint: boolean;
   /** Whether a changed schedule applies only to later pauses. */
-  readonly keepsDueTimes?: boolean;
+  readonly keepsDueTimes: boolean;
   /** Whether users can cancel events, so that one may end without an attempt or a successor. */
-  readonly mayCancel?: boolean;
-  /** Whether it searches for events that a newer filter matches. Held deliveries wait meanwhile. */
-  readonly isSearching?: boolean;
-  /** Whether it has unfinished deliveries whose keys it does not know. All keys wait meanwhile. */
-  readonly hasUnknownKeys?: boolean;
-  /** Whether a delivery waits for a long delay: its own, or that of the first one of its key. */
-  waitsForDelay?(delivery: Delivery): boolean;
-
-  // Each of these replaces the step of that name in a part of the lane, and may call that step.
-  readonly wantsMore?: boolean;
-  readonly nextDue?: number | undefined;
-  offer?(offer: Offer, readAt: number): void;
-  restore?(stored: PendingRecord, readAt: number): void;
-  retryNow?(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void;
-  canRejoin?(liveOffset: number, readBefore: number): boolean;
-  review?(readBefore: number, liveOffset: number): void;
-  postponeRetries?(byMs: number): void;
-  mayUnload?(delivery: Delivery): boolean;
-
-  // The lane calls these, so that the kind can keep its own state in step.
-  onEnter?(delivery: Delivery): void;
-  /** A delivery is due, but must wait for a limit. It no longer counts as scheduled. */
-  onLimited?(delivery: Delivery): void;
-  onFailure?(delivery: Delivery): void;
-  onForget?(delivery: Delivery): void;
-  onDropped?(): void;
-  onRescheduled?(): void;
-  onCollected?(changes: LaneChanges): LaneChanges;
-  onStored?(changes: LaneChanges): void;
+  readonly mayCancel: boolean;
+  createDelivery(origin: DeliveryOrigin): Delivery;
+  /** Whether a delivery's record leaves memory now that its row is stored. */
+  mayUnload(delivery: Delivery): boolean;
 }
+
+/** The kind of a lane whose events Millrace sends to a receiver. */
+export const pushKind: LaneKind = {
+  reliesOnLog: false,
+  redrivesFollowPolicy: false,
+  keysWaitForCheckpoint: false,
+  keepsDueTimes: false,
+  mayCancel: false,
+  createDelivery: (origin) => new Delivery(origin),
+  // A delivery may fail while a checkpoint stores it as `parked`. Its next row needs the record.
+  mayUnload: ({ state, due, rowHasRecord }) =>
+    state === 'blocked' ? due === null || rowHasRecord : state === 'retrying' && rowHasRecord,
+};

@@ -2,14 +2,17 @@ import * as fc from 'fast-check';
 
 import { Delivery } from '../delivery.js';
 import { LaneOrder } from './lane-order.js';
+import { LaneRules } from './lane-rules.js';
 
 const deliveryOf = (offset: number, recordKey: string | null): Delivery => {
   const record = { key: null, value: Buffer.alloc(1 + (offset % 3)), headers: [], timestamp: 0 };
   return new Delivery({ topicId: 't', offset, recordKey, ordered: true, readAt: 0, record });
 };
 
-const orderOf = (exhausted = false, kind = {}): LaneOrder =>
-  new LaneOrder({ exhausted }, { fromOffset: null }, kind);
+const orderOf = (
+  exhausted = false,
+  position = { fromOffset: null, isSearching: false },
+): LaneOrder => new LaneOrder({ exhausted }, position, new LaneRules());
 
 /** Three deliveries at the limit on rows, of which one has a row. */
 function withOneRow(stored: number): LaneOrder {
@@ -98,14 +101,14 @@ class Simulation {
     else if (what === 'putFirst') this.queue.putFirst(delivery);
     else {
       this.present.delete(delivery);
-      delivery.state = 'finished';
+      delivery.finish();
       this.queue.leave(delivery);
     }
   }
 
   private drop(goes: (delivery: Delivery) => boolean): void {
     const dropped = new Set(this.of('ready', 'blocked').filter(goes));
-    this.queue.drop(dropped);
+    this.queue.withdrawAll(dropped);
     for (const each of dropped) this.present.delete(each);
   }
 }
@@ -165,19 +168,18 @@ describe('the queue of a lane', () => {
     );
   });
 
-  it.each(['isSearching', 'hasUnknownKeys'])(
-    'lets no held delivery go while its kind %s',
-    (fact) => {
-      const kind = { [fact]: true };
-      const order = orderOf(false, kind);
-      const delivery = deliveryOf(1, 'a');
-      order.enter(delivery);
-      order.hold([delivery]);
-      expect([order.hasNext(0, false), order.next(0)]).toEqual([false, undefined]);
-      kind[fact] = false;
-      expect([order.hasNext(0, false), order.next(0)]).toEqual([true, delivery]);
-    },
-  );
+  it('lets no held delivery go during a search for earlier events', () => {
+    const position = { fromOffset: null, isSearching: true };
+    const order = orderOf(false, position);
+    const delivery = deliveryOf(1, 'a');
+    order.enter(delivery);
+    order.hold([delivery]);
+    order.releaseHeld();
+    expect(order.next(0)).toBeUndefined();
+    position.isSearching = false;
+    order.releaseHeld();
+    expect(order.next(0)).toBe(delivery);
+  });
 
   it('delays retries', () => {
     const queue = orderOf();

@@ -1,18 +1,15 @@
-import { Bursts, type BurstOptions } from '../debounce/bursts.js';
 import type { Delivery } from '../delivery.js';
 import { DueHeap } from '../due-heap.js';
 import type { GroupLimits } from '../limits/group-limits.js';
+import { LaneLimiter } from '../limits/lane-limiter.js';
 import { HeldKeys } from './held-keys.js';
 import { KeyTable } from './key-table.js';
-import { LaneLimiter } from '../limits/lane-limiter.js';
+import type { LanePosition } from './lane-position.js';
+import type { LaneRules } from './lane-rules.js';
 import { TenantTurns } from './tenant-turns.js';
 
 /** Unix milliseconds: earlier than every scheduled time. */
 const AT_ONCE = 0;
-
-/** Whether a delivery waits for an attempt. */
-export const isWaiting = ({ state }: Delivery): boolean =>
-  state === 'ready' || state === 'blocked' || state === 'retrying';
 
 const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
 
@@ -31,9 +28,8 @@ export class LaneOrder {
    */
   readonly held = new HeldKeys();
   readonly limits: LaneLimiter;
-  readonly bursts: Bursts;
-  /** Called before a delivery is chosen, while some are debounced. */
-  beforeChoice: ((now: number) => void) | undefined;
+  /** The first deliveries of their keys that wait for `LaneRule.dueOf`. They are `retrying`. */
+  readonly keptBack = new DueHeap<Delivery>();
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
   private readonly dues = new DueHeap<Delivery>();
@@ -44,16 +40,10 @@ export class LaneOrder {
 
   constructor(
     private readonly budget: { readonly exhausted: boolean },
-    private readonly position: { readonly fromOffset: number | null },
-    private readonly kind: {
-      readonly isSearching?: boolean;
-      readonly hasUnknownKeys?: boolean;
-      onLimited?(delivery: Delivery): void;
-    },
+    private readonly position: Pick<LanePosition, 'fromOffset' | 'isSearching'>,
+    private readonly rules: LaneRules,
     groups?: GroupLimits,
-    options?: BurstOptions,
   ) {
-    this.bursts = new Bursts(this.held.withRow, options);
     this.limits = new LaneLimiter(groups, (delivery) => {
       if (delivery.state === 'ready') this.ready.put(delivery);
       else this.dues.set(delivery, AT_ONCE);
@@ -88,7 +78,9 @@ export class LaneOrder {
   /** The delivery that became ready last, unless there is no room for its row. */
   get newest(): Delivery | undefined {
     const { last } = this.ready;
-    return this.budget.exhausted || last?.claim?.mayStart === false ? undefined : last;
+    return this.budget.exhausted || (last && this.limits.permitOf(last)?.mayStart) === false
+      ? undefined
+      : last;
   }
 
   /** The ready deliveries, oldest first within each tenant. */
@@ -113,17 +105,26 @@ export class LaneOrder {
    * running attempt keeps its key until it ends.
    */
   hold(deliveries: readonly Delivery[]): void {
-    const waiting = new Set(deliveries.filter(isWaiting));
+    const waiting = new Set(deliveries.filter(({ isWaiting }) => isWaiting));
     this.drop(waiting);
     for (const delivery of waiting) this.block(delivery);
     for (const delivery of deliveries) this.held.add(delivery, true);
+  }
+
+  /** Lets held deliveries go on once the lane knows all events before them. */
+  releaseHeld(): void {
+    // A queue may still be searching for earlier events that only its new filter matches.
+    if (this.held.isEmpty || this.position.isSearching) return;
+    for (const delivery of this.held.release(this.position.fromOffset ?? Infinity)) {
+      if (this.keys.enter(delivery)) this.unblock(delivery);
+    }
   }
 
   /** Puts deliveries that have kept no order into the lines of their keys. Running ones go on. */
   lineUp(deliveries: Iterable<Delivery>): void {
     const blocked: Delivery[] = [];
     for (const each of [...deliveries].sort((one, other) => one.offset - other.offset)) {
-      if (each.orderKey !== null || !(isWaiting(each) || each.state === 'in-flight')) continue;
+      if (each.orderKey !== null || !each.isActive) continue;
       each.orderKey = each.recordKey;
       if (this.keys.enter(each)) continue;
       if (each.state === 'in-flight') this.outOfTurn.add(each);
@@ -140,18 +141,18 @@ export class LaneOrder {
   /** Counts the lane's deliveries against limits that were just switched on. */
   applyLimits(deliveries: Iterable<Delivery>): void {
     for (const each of deliveries) if (each.state === 'in-flight') this.limits.occupy(each);
-    this.ready.prune((each) => each.claim !== undefined || this.limits.reserve(each));
+    this.ready.prune(
+      (each) => this.limits.permitOf(each) !== undefined || this.limits.request(each),
+    );
   }
 
   /** Removes the delivery's record from memory. */
-  unload(delivery: Delivery): void {
-    const { record, bytes } = delivery;
+  unload(delivery: Delivery, summary = delivery.summary): void {
+    const { bytes } = delivery;
     if (delivery.state === 'blocked') this.blockedBytes -= bytes;
-    if (delivery.state === 'ready' && delivery.waitsFor) this.limits.bytes -= bytes;
+    if (delivery.state === 'ready' && this.limits.waitsFor(delivery)) this.limits.bytes -= bytes;
     else if (delivery.state === 'ready') this.ready.resize(delivery, -bytes);
-    if (record !== undefined)
-      delivery.formerRecord = { bytes: delivery.bytesInKafka, timestamp: record.timestamp };
-    delivery.record = undefined;
+    delivery.unload(summary);
   }
 
   /**
@@ -172,18 +173,10 @@ export class LaneOrder {
 
   /** Whether a delivery may go now. @param onlyScheduled whether new events must wait */
   hasNext(now: number, onlyScheduled: boolean): boolean {
-    this.prepareChoice(now);
-    if (this.kind.hasUnknownKeys) return false;
     this.limitDue(now);
     if ((this.nextDue ?? Infinity) <= now) return true;
     const { first } = this;
     return !onlyScheduled && first !== undefined && (hasRow(first) || !this.budget.exhausted);
-  }
-
-  /** Whether a delivery is ready or due, whatever the limits. */
-  hasReady(now: number): boolean {
-    this.prepareChoice(now);
-    return this.size > 0 || (this.nextDue ?? Infinity) <= now;
   }
 
   /** Puts the delivery before the other ready ones of its tenant. */
@@ -193,9 +186,9 @@ export class LaneOrder {
       this.limits.release(delivery);
       return this.block(delivery);
     }
-    delivery.state = 'ready';
+    delivery.makeReady();
     this.limits.stop(delivery);
-    if (this.limits.reserve(delivery)) this.ready.putFirst(delivery);
+    if (this.limits.request(delivery)) this.ready.putFirst(delivery);
   }
 
   /** Waits until `due`, unless its retry is requested or early. Other deliveries of the key wait too. */
@@ -204,70 +197,65 @@ export class LaneOrder {
     delivery.due = due;
     if (this.held.has(delivery)) return this.giveWay(delivery);
     if (this.endOutOfTurn(delivery)) return this.block(delivery);
-    delivery.state = 'retrying';
-    if (delivery.burst !== null) this.bursts.waiting.delete(delivery);
+    delivery.waitUntil(due);
+    this.keptBack.delete(delivery);
     const at = typeof delivery.earlyAt === 'number' ? Math.min(delivery.earlyAt, due) : due;
     this.dues.set(delivery, delivery.skipsSchedule ? AT_ONCE : at);
   }
 
   /**
-   * Makes a waiting delivery `in-flight` out of turn. If it is the first of its key, the later ones
-   * still wait for it.
+   * Takes a delivery out of its list, so that the caller can end or defer it. If it is the first of
+   * its key, the later ones still wait for it. A running one is in no list, and stays `in-flight`.
    */
   withdraw(delivery: Delivery): void {
-    if (delivery.state === 'ready' && !delivery.waitsFor)
-      this.ready.prune((each) => each !== delivery);
-    if (delivery.state !== 'in-flight') this.limits.release(delivery);
-    if (delivery.state === 'blocked') {
-      this.keys.withdraw(delivery);
-      this.blockedBytes -= delivery.bytes;
-    }
-    this.dues.delete(delivery);
-    delivery.state = 'in-flight';
+    if (delivery.state === 'in-flight') return;
+    this.unlist(delivery);
+    delivery.withdraw();
+  }
+
+  /** Like `withdraw` for many waiting deliveries. They also leave the lines of their keys. */
+  withdrawAll(deliveries: ReadonlySet<Delivery>): void {
+    this.drop(deliveries);
+    for (const delivery of deliveries) delivery.withdraw();
   }
 
   /**
-   * Makes a restored delivery `in-flight`, because its lease goes on. A key can have several leases
-   * from before it was ordered. Each keeps its place in the key's line.
+   * Makes a waiting delivery `in-flight`, because an earlier lease goes on. A key can have several
+   * leases from before it was ordered. Each keeps its place in the key's line.
    */
   resume(delivery: Delivery): void {
-    if (delivery.state !== 'blocked') return this.withdraw(delivery);
-    this.blockedBytes -= delivery.bytes;
-    this.outOfTurn.add(delivery);
-    delivery.state = 'in-flight';
+    if (delivery.state === 'blocked') {
+      this.blockedBytes -= delivery.bytes;
+      this.outOfTurn.add(delivery);
+    } else this.unlist(delivery);
+    delivery.start();
   }
 
   /** The first delivery of a key has nothing more to wait for, except its limits and its turn. */
   makeReady(delivery: Delivery): void {
-    delivery.state = 'ready';
-    if (this.limits.reserve(delivery)) this.ready.put(delivery);
+    delivery.makeReady();
+    if (this.limits.request(delivery)) this.ready.put(delivery);
   }
 
   /** Withdraws a ready delivery, and gives its key, its places and its turn to the next of its key. */
   replace(delivery: Delivery, next: Delivery): void {
     this.keys.leave(delivery);
     this.blockedBytes -= next.bytes;
-    if (!delivery.waitsFor) this.ready.replace(delivery, next);
+    if (!this.limits.waitsFor(delivery)) this.ready.replace(delivery, next);
     this.limits.passOn(delivery, next);
-    delivery.state = 'in-flight';
-    next.state = 'ready';
+    delivery.withdraw();
+    next.makeReady();
   }
 
-  /** Lets debounced deliveries that are ready or scheduled wait for their keys to be quiet again. */
-  debounceAgain(deliveries: readonly Delivery[]): void {
+  /** Makes ready or scheduled deliveries wait for `LaneRule.dueOf` again. */
+  keepBack(deliveries: readonly Delivery[]): void {
     const hasReady = deliveries.some(({ state }) => state === 'ready');
     this.limits.releaseAll(deliveries);
     for (const delivery of deliveries) {
       this.dues.delete(delivery);
-      this.bursts.wait(delivery);
+      this.keepUntil(delivery, this.rules.dueOf(delivery)!);
     }
     if (hasReady) this.ready.prune(({ state }) => state === 'ready');
-  }
-
-  /** Lets all debounced deliveries wait until the lane has read to the end of the log again. */
-  debounceReady(): void {
-    this.bursts.readTo = undefined;
-    this.debounceAgain([...this.bursts.all].filter(({ state }) => state === 'ready'));
   }
 
   /** Delays all retries. The caller changes the `due` of each delivery. */
@@ -306,19 +294,6 @@ export class LaneOrder {
     return next;
   }
 
-  /** Drops deliveries that wait. The caller sets their state to `finished`. */
-  drop(dropped: ReadonlySet<Delivery>): void {
-    this.limits.releaseAll(dropped);
-    const promoted = this.keys.drop((delivery) => dropped.has(delivery));
-    this.ready.prune((delivery) => !dropped.has(delivery));
-    for (const delivery of dropped) {
-      if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
-      this.dues.delete(delivery);
-      this.held.delete(delivery);
-    }
-    for (const delivery of promoted) this.unblock(delivery);
-  }
-
   /** Takes deliveries that are ready or wait for a time, to send them together. */
   takeAll(deliveries: readonly Delivery[]): void {
     for (const delivery of deliveries) {
@@ -330,30 +305,28 @@ export class LaneOrder {
 
   /** Takes a due retry or a ready delivery, in turns. @param waiting takes the ready one */
   takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
-    this.prepareChoice(now);
-    if (this.kind.hasUnknownKeys) return undefined;
     this.retryTurn = !this.retryTurn;
     for (;;) {
       const delivery = this.retryTurn
         ? (this.dues.take(now) ?? waiting())
         : (waiting() ?? this.dues.take(now));
       if (delivery === undefined) return undefined;
-      if (!this.reserve(delivery)) continue;
+      if (!this.requestPlaces(delivery)) continue;
       this.start(delivery);
       return delivery;
     }
   }
 
   private start(delivery: Delivery): void {
-    delivery.state = 'in-flight';
+    delivery.start();
     this.limits.start(delivery);
-    if (delivery.burst !== null) delivery.due = null;
+    if (this.rules.schedules(delivery)) delivery.due = null;
     if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
   }
 
-  private reserve(delivery: Delivery): boolean {
-    if (this.limits.reserve(delivery)) return true;
-    if (delivery.state === 'retrying') this.kind.onLimited?.(delivery);
+  private requestPlaces(delivery: Delivery): boolean {
+    if (this.limits.request(delivery)) return true;
+    if (delivery.state === 'retrying') for (const rule of this.rules.all) rule.limited?.(delivery);
     return false;
   }
 
@@ -361,7 +334,7 @@ export class LaneOrder {
   private limitDue(now: number): void {
     while (this.limits.isOn && (this.nextDue ?? Infinity) <= now) {
       const delivery = this.dues.first!;
-      if (this.reserve(delivery)) return;
+      if (this.requestPlaces(delivery)) return;
       this.dues.delete(delivery);
     }
   }
@@ -375,18 +348,33 @@ export class LaneOrder {
     return this.ready.takeFirst(chosen) ?? this.ready.takeFirst(mayGo);
   }
 
-  private prepareChoice(now: number): void {
-    this.releaseHeld();
-    if (this.bursts.all.size > 0) this.beforeChoice?.(now);
+  /** Takes waiting deliveries out of all lists and lines. */
+  private drop(dropped: ReadonlySet<Delivery>): void {
+    this.limits.releaseAll(dropped);
+    const promoted = this.keys.drop((delivery) => dropped.has(delivery));
+    this.ready.prune((delivery) => !dropped.has(delivery));
+    for (const delivery of dropped) {
+      if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
+      this.dues.delete(delivery);
+      this.held.delete(delivery);
+    }
+    for (const delivery of promoted) this.unblock(delivery);
   }
 
-  /** Lets held deliveries go on once the lane knows all events before them. */
-  private releaseHeld(): void {
-    // A queue may still be searching for earlier events that only its new filter matches.
-    if (this.held.isEmpty || this.kind.isSearching) return;
-    for (const delivery of this.held.release(this.position.fromOffset ?? Infinity)) {
-      if (this.keys.enter(delivery)) this.unblock(delivery);
+  private unlist(delivery: Delivery): void {
+    if (delivery.state === 'ready' && !this.limits.waitsFor(delivery))
+      this.ready.prune((each) => each !== delivery);
+    this.limits.release(delivery);
+    if (delivery.state === 'blocked') {
+      this.keys.withdraw(delivery);
+      this.blockedBytes -= delivery.bytes;
     }
+    this.dues.delete(delivery);
+  }
+
+  private keepUntil(delivery: Delivery, due: number): void {
+    delivery.waitUntil(due);
+    this.keptBack.set(delivery, due);
   }
 
   /** @returns whether the delivery ran out of turn */
@@ -395,7 +383,7 @@ export class LaneOrder {
   }
 
   private block(delivery: Delivery): void {
-    delivery.state = 'blocked';
+    delivery.block();
     this.blockedBytes += delivery.bytes;
   }
 
@@ -410,7 +398,8 @@ export class LaneOrder {
   private unblock(delivery: Delivery): void {
     if (this.endOutOfTurn(delivery)) return;
     if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
-    if (delivery.burst !== null) this.bursts.wait(delivery);
+    const keptUntil = this.rules.dueOf(delivery);
+    if (keptUntil !== undefined) this.keepUntil(delivery, keptUntil);
     else if (delivery.due !== null) this.wait(delivery, delivery.due);
     else this.makeReady(delivery);
   }

@@ -1,19 +1,19 @@
 import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
 import { OF_LANE, type EarlyCause } from '../checkpoint.js';
 import { topicIdOf, type Delivery } from '../delivery.js';
+import { postpone, type PauseWithEnd } from '../retry-schedule.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal } from './lane-journal.js';
-import type { LaneKind } from './lane-options.js';
 import type { LaneOrder } from './lane-order.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneReading } from './lane-reading.js';
-import type { LaneRows } from './pending-budget.js';
-import { postpone, type PauseWithEnd } from '../retry-schedule.js';
+import type { LaneRows } from './lane-rows.js';
+import type { LaneRules } from './lane-rules.js';
 
 /** Applies the results of attempts to a lane's deliveries, and schedules their retries. Pure. */
 export class LaneOutcomes {
   constructor(
-    private readonly kind: LaneKind,
+    private readonly rules: LaneRules,
     private readonly position: LanePosition,
     private readonly order: LaneOrder,
     private readonly journal: LaneJournal,
@@ -51,20 +51,13 @@ export class LaneOutcomes {
     else this.order.putFirst(delivery);
   }
 
-  /** Records a failed attempt and schedules the next one. */
-  retry(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
-    this.kind.onFailure?.(delivery);
+  /** Records a failed attempt and schedules the next one. @param counts whether it uses up an attempt */
+  retry(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault, counts = true): void {
     if (delivery.state === 'finished') return;
-    delivery.attempts += 1;
-    this.schedule(delivery, pause, error);
-  }
-
-  /** Lets a failed delivery wait, without counting an attempt. */
-  schedule(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
+    this.fail(delivery, counts);
     delivery.error = error;
     delivery.pause = pause;
     delivery.earlyAt = null;
-    this.order.bursts.delete(delivery);
     const followers = this.order.followers(delivery);
     if (delivery.requestedRetry?.state === 'running')
       this.endRequestedRetries([delivery, ...followers]);
@@ -73,15 +66,14 @@ export class LaneOutcomes {
     for (const follower of followers) this.rows.park(follower);
   }
 
-  /** Makes the delivery a dead letter: its attempts are used up, or further ones are pointless. */
-  deadLetter(delivery: Delivery, error: AttemptFault): void {
-    this.kind.onFailure?.(delivery);
+  /**
+   * Makes a running or withdrawn delivery a dead letter. Its record must be in memory or in its row.
+   * @param counts whether an attempt has just failed; false: a rule refuses it without one
+   */
+  deadLetter(delivery: Delivery, error: AttemptFault, counts = true): void {
     if (delivery.state === 'finished') return;
-    delivery.attempts += 1;
-    delivery.error = error;
-    delivery.due = null;
-    delivery.state = 'dead-lettering';
-    this.order.bursts.delete(delivery);
+    this.fail(delivery, counts);
+    delivery.deadLetter(error);
     this.order.limits.release(delivery);
     this.countFailure(delivery);
     this.rows.keep(delivery);
@@ -90,7 +82,7 @@ export class LaneOutcomes {
   /** Records a gap for an event that neither its row nor the log has any more. */
   skipAsGap(delivery: Delivery, reason: GapReason, liveOffset: number): void {
     if (delivery.state === 'finished') return;
-    if (delivery.unloadedBytes > 0 && delivery.lastLease === null && !this.rows.has(delivery)) {
+    if (delivery.unloaded !== null && delivery.leased === 'never' && !this.rows.has(delivery)) {
       // Thousands may be gone with it. The reader records one gap for all, and none for compaction.
       this.order.putFirst(delivery);
       return this.reading.goBehind(this.position.reason ?? 'full', liveOffset);
@@ -160,16 +152,20 @@ export class LaneOutcomes {
       if (delivery.state === 'retrying') this.order.wait(delivery, due);
       else delivery.due = due;
     }
-    this.kind.onRescheduled?.();
   }
 
   postponeRetries(byMs: number): void {
     this.journal.shift(byMs);
     for (const delivery of this.contents.deliveries) {
-      if (delivery.due !== null && delivery.burst === null) delivery.due += byMs;
+      if (delivery.due !== null && !this.rules.schedules(delivery)) delivery.due += byMs;
       if (delivery.pause !== null) delivery.pause = postpone(delivery.pause, byMs);
     }
     this.order.shift(byMs);
+  }
+
+  private fail(delivery: Delivery, counts: boolean): void {
+    if (counts) delivery.attempts += 1;
+    for (const rule of this.rules.all) rule.failed?.(delivery, counts);
   }
 
   /** Ends requested retries that did not deliver their events. */

@@ -13,6 +13,10 @@ const UNBOUNDED = Number.MAX_SAFE_INTEGER;
 export class LanePosition {
   /** Events that the former owner has settled. The lane reads them again, but does not send them. */
   formerlySettled: FormerlySettled | undefined;
+  /** The number of the newest filter that the lane has applied. */
+  filterRevision = 0;
+  /** Queues only: whether a search runs for passed events that only a newer filter matches. */
+  isSearching = false;
   private floor: Floor;
   private why: BehindReason | null;
   /** Where it rejoined live, while its row still covers earlier offsets. */
@@ -26,13 +30,15 @@ export class LanePosition {
   /**
    * @param fromOffset from the stored row; null: it follows live
    * @param liveOffset the next offset of the live reader
-   * @param putEpoch see `LaneRow.putEpoch`
+   * @param putEpoch see `LaneRow`, also for `putAt` and `seek`
    */
   constructor(
     fromOffset: number | null,
     reason: BehindReason | null,
     liveOffset: number,
     putEpoch = -1,
+    readonly putAt = 0,
+    readonly seek = 0,
   ) {
     this.floor = new Floor(fromOffset ?? liveOffset, UNBOUNDED);
     this.why = fromOffset === null ? null : (reason ?? 'full');
@@ -93,6 +99,11 @@ export class LanePosition {
     return this.floor.nextOffset;
   }
 
+  /** An older filter may have been applied to the events before this offset. */
+  get matchedUntil(): number {
+    return Math.max(this.readUntil, this.formerlySettled?.until ?? 0);
+  }
+
   /** The settled events beyond this position. A new owner reads them again, but sends none. */
   settledOffsets(former = this.formerlySettled): SettledOffsets {
     const { floor } = this;
@@ -126,7 +137,7 @@ export class LanePosition {
     this.floor.settle(offset);
   }
 
-  /** Records that an event was read, for the first time or again, and that a flood has it now. */
+  /** Records that an event was read, for the first time or again, and that a rule stores it. */
   passOver(offset: number): void {
     if (this.dropped.delete(offset)) this.floor.settle(offset);
     else this.readSettled(offset);

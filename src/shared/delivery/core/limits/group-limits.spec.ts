@@ -1,7 +1,8 @@
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import { Delivery } from '../delivery.js';
-import { GroupLimits } from './group-limits.js';
 import { LaneOrder } from '../lane/lane-order.js';
+import { LaneRules } from '../lane/lane-rules.js';
+import { GroupLimits } from './group-limits.js';
 
 const atOnce = (concurrency: number) => ({ concurrency, maxPerSecond: null });
 const perSecond = (maxPerSecond: number) => ({ concurrency: null, maxPerSecond });
@@ -22,7 +23,13 @@ class TwoLanes {
     });
     this.groups.configure(settings);
     this.lanes = [0, 1].map(
-      () => new LaneOrder({ exhausted: false }, { fromOffset: null }, {}, this.groups),
+      () =>
+        new LaneOrder(
+          { exhausted: false },
+          { fromOffset: null, isSearching: false },
+          new LaneRules(),
+          this.groups,
+        ),
     );
   }
 
@@ -62,7 +69,8 @@ describe('limits for each tenant and key', () => {
     const two = new TwoLanes({ perTenant: atOnce(2), perKey: atOnce(1) }, 'own');
     for (const [at, key] of ['k', 'k', 'l', 'm'].entries()) two.add(at % 2, undefined, key);
     expect(two.take()).toEqual([0, 2]);
-    expect(two.all.flatMap(({ waitsFor }) => waitsFor ?? [])).toMatchObject([
+    const waits = two.all.flatMap((each, at) => two.lanes[at % 2]!.limits.waitsFor(each) ?? []);
+    expect(waits).toMatchObject([
       { scope: 'perKey', name: 'k', limit: 'concurrency', running: 1, waiting: 1 },
       { scope: 'perTenant', name: 'own', limit: 'concurrency', running: 2, waiting: 1 },
     ]);

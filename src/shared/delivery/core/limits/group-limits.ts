@@ -1,6 +1,6 @@
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import { DueHeap } from '../due-heap.js';
-import { Group, type Claim, type Scope } from './limit-group.js';
+import { Group, type Permit, type Scope } from './limit-group.js';
 
 /** Of each scope, this many groups without deliveries remember that their bucket is empty. */
 const MOST_RESTING = 100_000;
@@ -19,43 +19,40 @@ export interface GroupLimitsOptions {
 
 /**
  * Enforces `perTenant` and `perKey` for all lanes of a subscription. It is the only state of these
- * limits that spans partitions. A delivery claims a place of its key, and then one of its tenant.
+ * limits that spans partitions. A delivery asks for a place of its key, and then one of its tenant.
  * Where none is free, it waits in that group's line. Pure.
  */
 export class GroupLimits {
   settings: Pick<FlowSettings, Scope> = {};
   isOn = false;
-  /** Whether a queue must store each lease before it answers. Debounce needs that too. */
-  storesLeases = false;
   private readonly groups = {
     perKey: new Map<string, Group>(),
     perTenant: new Map<string, Group>(),
   };
   /** Groups whose line waits for a token. */
   private readonly refilling = new DueHeap<Group>();
-  /** Groups without claims, until their bucket has a token again, as that of a new group has. */
+  /** Groups without permits, until their bucket has a token again, as that of a new group has. */
   private readonly resting = { perKey: new DueHeap<Group>(), perTenant: new DueHeap<Group>() };
 
   constructor(private readonly options: GroupLimitsOptions) {}
 
   /** Applies new settings. Running attempts go on, and count. */
-  configure({ perTenant, perKey, debounce }: FlowSettings): void {
+  configure({ perTenant, perKey }: FlowSettings): void {
     this.settings = { perTenant, perKey };
     this.isOn = perTenant != null || perKey != null;
-    this.storesLeases = this.isOn || debounce != null;
     const groups = SCOPES.flatMap((scope) => [...this.groups[scope].values()]);
     for (const group of groups) group.configure(this.settings[group.scope]);
     for (const group of groups) this.serve(group);
   }
 
-  /** Reserves the places that a claim lacks. @returns false if it waits in a line instead */
-  reserve(claim: Claim): boolean {
+  /** Requests the places that a permit lacks. @returns false if it waits in a line instead */
+  request(permit: Permit): boolean {
     for (const scope of SCOPES) {
-      const group = claim[scope] === undefined ? this.groupOf(claim, scope) : undefined;
+      const group = permit[scope] === undefined ? this.groupOf(permit, scope) : undefined;
       if (group === undefined) continue;
-      if (group.waiting === 0 && group.hasPlace) group.admit(claim);
+      if (group.waiting === 0 && group.hasPlace) group.admit(permit);
       else {
-        group.enqueue(claim);
+        group.enqueue(permit);
         this.plan(group);
         return false;
       }
@@ -63,37 +60,37 @@ export class GroupLimits {
     return true;
   }
 
-  /** Gives a claim its places even if none is free, because its attempt runs already. */
-  force(claim: Claim): void {
-    for (const scope of SCOPES) this.groupOf(claim, scope)?.admit(claim);
+  /** Gives a permit its places even if none is free, because its attempt runs already. */
+  force(permit: Permit): void {
+    for (const scope of SCOPES) this.groupOf(permit, scope)?.admit(permit);
   }
 
-  /** Whether one more attempt of these groups may run, if it goes before all reservations. */
-  hasRoomFor(delivery: Claim['delivery']): boolean {
+  /** Whether one more attempt of these groups may run, if it goes before all that have not started. */
+  hasRoomFor(delivery: Permit['delivery']): boolean {
     return SCOPES.every((scope) => {
       const name = this.nameOf(delivery, scope);
       return name === null || !this.groups[scope].get(name)?.isFull;
     });
   }
 
-  /** Starts or stops a claim's attempt. @param movesTokens whether it takes or returns tokens */
-  setRunning(claim: Claim, isRunning: boolean, movesTokens: boolean): void {
-    claim.isRunning = isRunning;
+  /** Starts or stops a permit's attempt. @param movesTokens whether it takes or returns tokens */
+  setRunning(permit: Permit, isRunning: boolean, movesTokens: boolean): void {
+    permit.isRunning = isRunning;
     for (const scope of SCOPES) {
-      const group = claim[scope];
+      const group = permit[scope];
       if (group === undefined) continue;
       group.count(isRunning ? 1 : -1);
-      if (movesTokens) group.moveToken(claim);
+      if (movesTokens) group.moveToken(permit);
       this.plan(group);
     }
   }
 
-  /** Ends a claim. Its places go to the next in line. */
-  release(claim: Claim): void {
-    const { perKey, perTenant, waitsIn } = claim;
-    waitsIn?.dequeue(claim);
-    perKey?.dismiss(claim);
-    perTenant?.dismiss(claim);
+  /** Ends a permit. Its places go to the next in line. */
+  release(permit: Permit): void {
+    const { perKey, perTenant, waitsIn } = permit;
+    waitsIn?.dequeue(permit);
+    perKey?.dismiss(permit);
+    perTenant?.dismiss(permit);
     if (waitsIn !== undefined) this.plan(waitsIn);
     if (perTenant !== undefined) this.serve(perTenant);
     if (perKey !== undefined) this.serve(perKey);
@@ -116,12 +113,12 @@ export class GroupLimits {
     this.options.wakeAt(0);
   }
 
-  private nameOf({ recordKey, tenant }: Claim['delivery'], scope: Scope): string | null {
+  private nameOf({ recordKey, tenant }: Permit['delivery'], scope: Scope): string | null {
     return scope === 'perKey' ? recordKey : (this.options.tenant ?? tenant ?? null);
   }
 
   /** A scope without a limit has groups too, so that a later limit knows what runs. */
-  private groupOf({ delivery }: Claim, scope: Scope): Group | undefined {
+  private groupOf({ delivery }: Permit, scope: Scope): Group | undefined {
     const name = this.nameOf(delivery, scope);
     if (name === null) return undefined;
     let group = this.groups[scope].get(name);
@@ -135,9 +132,9 @@ export class GroupLimits {
 
   private serve(group: Group): void {
     while (group.waiting > 0 && group.hasPlace) {
-      const claim = group.admitNext();
-      if (!this.reserve(claim)) continue;
-      claim.lane.granted(claim);
+      const permit = group.admitNext();
+      if (!this.request(permit)) continue;
+      permit.lane.granted(permit);
       this.wake();
     }
     this.plan(group);

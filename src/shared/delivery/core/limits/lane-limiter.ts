@@ -1,12 +1,13 @@
 import type { Delivery } from '../delivery.js';
 import type { GroupLimits } from './group-limits.js';
-import { Claim } from './limit-group.js';
+import { Permit, type Group } from './limit-group.js';
 
-/** Makes and ends the claims of one lane's deliveries under `perTenant` and `perKey`. Pure. */
+/** Makes and ends the permits of one lane's deliveries under `perTenant` and `perKey`. Pure. */
 export class LaneLimiter {
   /** The deliveries that wait for a limit, and the bytes of those that are `ready`. */
   size = 0;
   bytes = 0;
+  private readonly permits = new Map<Delivery, Permit<Delivery>>();
   private isClosed = false;
 
   /** @param onGranted called when a delivery that has waited has its places */
@@ -19,28 +20,40 @@ export class LaneLimiter {
     return this.groups?.isOn === true && !this.isClosed;
   }
 
-  /** Reserves places for a delivery that is ready or due. @returns false if it must wait for them */
-  reserve(delivery: Delivery): boolean {
-    if (!this.isOn || delivery.claim?.mayStart) return true;
+  /** The permit of a delivery that is ready, due or running; undefined: no limit applies. */
+  permitOf(delivery: Delivery): Permit<Delivery> | undefined {
+    return this.permits.size > 0 ? this.permits.get(delivery) : undefined;
+  }
+
+  /** The limit that a delivery waits for, although it is `ready` or due; undefined: none. */
+  waitsFor(delivery: Delivery): Group | undefined {
+    return this.permitOf(delivery)?.waitsIn;
+  }
+
+  /** Requests places for a delivery that is ready or due. @returns false if it must wait for them */
+  request(delivery: Delivery): boolean {
+    if (!this.isOn || this.permitOf(delivery)?.mayStart) return true;
     this.release(delivery);
-    const claim = (delivery.claim = new Claim(delivery, this, delivery.state === 'retrying'));
-    if (this.groups!.reserve(claim)) return true;
-    this.countWaiting(claim, 1);
+    const permit = new Permit(delivery, this, delivery.state === 'retrying');
+    this.permits.set(delivery, permit);
+    if (this.groups!.request(permit)) return true;
+    this.countWaiting(permit, 1);
     // It no longer counts against a queue's `maxOutstanding`.
-    if (claim.wasScheduled) this.groups!.wake();
+    if (permit.wasScheduled) this.groups!.wake();
     return false;
   }
 
   /** `GroupLimits` calls this. */
-  granted(claim: Claim<Delivery>): void {
-    this.countWaiting(claim, -1);
-    this.onGranted(claim.delivery);
+  granted(permit: Permit<Delivery>): void {
+    this.countWaiting(permit, -1);
+    this.onGranted(permit.delivery);
   }
 
-  /** Starts the attempt of a delivery for which `reserve` has just returned true. */
-  start({ claim }: Delivery): void {
-    if (claim === undefined || claim.isRunning) return;
-    this.groups!.setRunning(claim, true, true);
+  /** Starts the attempt of a delivery for which `request` has just returned true. */
+  start(delivery: Delivery): void {
+    const permit = this.permitOf(delivery);
+    if (permit === undefined || permit.isRunning) return;
+    this.groups!.setRunning(permit, true, true);
   }
 
   /** Whether a lease that has ended may go on without exceeding a concurrency. */
@@ -50,52 +63,54 @@ export class LaneLimiter {
 
   /** Counts an attempt that runs already. It takes no token. */
   occupy(delivery: Delivery): void {
-    if (!this.isOn || delivery.claim?.isRunning) return;
+    if (!this.isOn || this.permitOf(delivery)?.isRunning) return;
     this.release(delivery);
-    delivery.claim = new Claim(delivery, this, false);
-    this.groups!.force(delivery.claim);
-    this.groups!.setRunning(delivery.claim, true, false);
+    const permit = new Permit(delivery, this, false);
+    this.permits.set(delivery, permit);
+    this.groups!.force(permit);
+    this.groups!.setRunning(permit, true, false);
   }
 
   /** Takes back a start. The delivery keeps its places. @param isUnused returns its tokens too */
   stop(delivery: Delivery, isUnused = false): void {
-    const { claim } = delivery;
+    const permit = this.permitOf(delivery);
     if (this.isClosed) return this.release(delivery);
-    if (claim?.isRunning) this.groups!.setRunning(claim, false, isUnused);
+    if (permit?.isRunning) this.groups!.setRunning(permit, false, isUnused);
   }
 
   /** Frees the places of a delivery, or takes it out of its line. */
   release(delivery: Delivery): void {
-    const { claim } = delivery;
-    if (claim === undefined) return;
-    delivery.claim = undefined;
-    if (claim.waitsIn !== undefined) this.countWaiting(claim, -1);
-    this.groups!.release(claim);
+    const permit = this.permitOf(delivery);
+    if (permit === undefined) return;
+    this.permits.delete(delivery);
+    if (permit.waitsIn !== undefined) this.countWaiting(permit, -1);
+    this.groups!.release(permit);
   }
 
-  /** Gives the claim of a ready delivery to its successor. */
+  /** Gives the permit of a ready delivery to its successor. */
   passOn(delivery: Delivery, next: Delivery): void {
-    const { claim } = delivery;
-    if (claim === undefined) return;
-    if (claim.waitsIn !== undefined) this.bytes += next.bytes - delivery.bytes;
-    claim.delivery = next;
-    next.claim = claim;
-    delivery.claim = undefined;
+    const permit = this.permitOf(delivery);
+    if (permit === undefined) return;
+    if (permit.waitsIn !== undefined) this.bytes += next.bytes - delivery.bytes;
+    permit.delivery = next;
+    this.permits.set(next, permit);
+    this.permits.delete(delivery);
   }
 
   /** Like `release`. Those that wait go first, so that they do not get the places of the others. */
   releaseAll(deliveries: Iterable<Delivery>): void {
-    for (const each of deliveries) if (each.claim?.waitsIn !== undefined) this.release(each);
+    for (const each of deliveries) if (this.waitsFor(each)) this.release(each);
     for (const each of deliveries) this.release(each);
   }
 
-  /** Ends the lane's claims, except those of running attempts, and makes no new ones. */
-  close(deliveries: Iterable<Delivery>): void {
+  /** Ends the lane's permits, and makes no new ones. Running attempts keep theirs by default. */
+  close(alsoRunning = false): void {
     this.isClosed = true;
-    this.releaseAll([...deliveries].filter(({ claim }) => claim?.isRunning === false));
+    const ended = [...this.permits.values()].filter(({ isRunning }) => alsoRunning || !isRunning);
+    this.releaseAll(ended.map(({ delivery }) => delivery));
   }
 
-  private countWaiting({ delivery, wasScheduled }: Claim<Delivery>, change: 1 | -1): void {
+  private countWaiting({ delivery, wasScheduled }: Permit<Delivery>, change: 1 | -1): void {
     this.size += change;
     if (!wasScheduled) this.bytes += change * delivery.bytes;
   }

@@ -11,14 +11,14 @@ interface Member {
 }
 
 /** A delivery's places in its groups, from its turn until the end of one attempt. */
-export class Claim<Item extends Member = Member> {
+export class Permit<Item extends Member = Member> {
   /** The groups in which it has a place. */
   perKey: Group | undefined;
   perTenant: Group | undefined;
   /** The group in whose line it waits, and its neighbours there. */
   waitsIn: Group | undefined;
-  previous: Claim | undefined;
-  next: Claim | undefined;
+  previous: Permit | undefined;
+  next: Permit | undefined;
   isRunning = false;
   /** When its attempt took tokens, monotonic; undefined: it took none. */
   paidAt: number | undefined;
@@ -26,11 +26,11 @@ export class Claim<Item extends Member = Member> {
   /** @param wasScheduled whether the delivery has waited for a time, as a retry does */
   constructor(
     public delivery: Item,
-    readonly lane: { granted(claim: Claim<Item>): void },
+    readonly lane: { granted(permit: Permit<Item>): void },
     readonly wasScheduled: boolean,
   ) {}
 
-  /** A reservation can be outdated: a limit was lowered, or a lease was restored or resumed. */
+  /** Its places may have become too many: a limit was lowered, or an old lease went on. */
   get mayStart(): boolean {
     return this.perKey?.mayStart !== false && this.perTenant?.mayStart !== false;
   }
@@ -38,19 +38,19 @@ export class Claim<Item extends Member = Member> {
 
 /** The ends of a doubly linked list. */
 interface Line {
-  first?: Claim | undefined;
-  last?: Claim | undefined;
+  first?: Permit | undefined;
+  last?: Permit | undefined;
 }
 
 /**
- * The places of one tenant or key: a counting semaphore with a token bucket. Claims of all lanes
- * wait first in, first out, and scheduled ones alternate with new ones. A reservation needs a token
- * in the bucket, but only its start takes it. So attempts that start late make no burst. Pure.
+ * The places of one tenant or key: a counting semaphore with a token bucket. Permits of all lanes
+ * wait first in, first out, and scheduled ones alternate with new ones. A place needs a token
+ * in the bucket, but only the attempt's start takes it. So attempts that start late make no burst. Pure.
  */
 export class Group {
   running = 0;
   waiting = 0;
-  private reserved = 0;
+  private admitted = 0;
   private concurrency = Infinity;
   private bucket: RateLimit | undefined;
   private lines: readonly [fresh: Line, scheduled: Line] | undefined;
@@ -63,7 +63,7 @@ export class Group {
   ) {}
 
   get isIdle(): boolean {
-    return this.running + this.reserved + this.waiting === 0;
+    return this.running + this.admitted + this.waiting === 0;
   }
 
   get isFull(): boolean {
@@ -76,13 +76,13 @@ export class Group {
 
   /** The limit that its line waits for. */
   get limit(): keyof GroupLimit {
-    return this.running + this.reserved >= this.concurrency ? 'concurrency' : 'maxPerSecond';
+    return this.running + this.admitted >= this.concurrency ? 'concurrency' : 'maxPerSecond';
   }
 
   /** When a further place is free, monotonic; Infinity: an attempt must start or end first. */
   get placeAt(): number {
     if (this.limit === 'concurrency') return Infinity;
-    return this.bucket?.hasTokensAt(this.reserved + 1) ?? -Infinity;
+    return this.bucket?.hasTokensAt(this.admitted + 1) ?? -Infinity;
   }
 
   get hasPlace(): boolean {
@@ -99,62 +99,62 @@ export class Group {
     this.bucket.setRate(limit.maxPerSecond, now);
   }
 
-  admit(claim: Claim): void {
-    this.reserved += 1;
-    claim[this.scope] = this;
+  admit(permit: Permit): void {
+    this.admitted += 1;
+    permit[this.scope] = this;
   }
 
   /** Gives a place to the next in line. There must be one. */
-  admitNext(): Claim {
+  admitNext(): Permit {
     const [{ first: fresh }, { first: scheduled }] = this.lines!;
-    const claim = (this.isScheduledTurn ? (scheduled ?? fresh) : (fresh ?? scheduled))!;
-    this.isScheduledTurn = !claim.wasScheduled;
-    this.dequeue(claim);
-    this.admit(claim);
-    return claim;
+    const permit = (this.isScheduledTurn ? (scheduled ?? fresh) : (fresh ?? scheduled))!;
+    this.isScheduledTurn = !permit.wasScheduled;
+    this.dequeue(permit);
+    this.admit(permit);
+    return permit;
   }
 
-  /** Turns a reservation into a running attempt (1), or back (-1). */
+  /** The attempt of an admitted permit starts (1), or that start is taken back (-1). */
   count(change: 1 | -1): void {
     this.running += change;
-    this.reserved -= change;
+    this.admitted -= change;
   }
 
-  /** Takes a token for a claim that has started, or returns that of one that has stopped. */
-  moveToken(claim: Claim): void {
+  /** Takes a token for a permit that has started, or returns that of one that has stopped. */
+  moveToken(permit: Permit): void {
     if (this.bucket === undefined) return;
     const now = this.time.now();
-    if (claim.isRunning) this.bucket.started((claim.paidAt = now));
-    else if (claim.paidAt !== undefined) this.bucket.refund(claim.paidAt, now);
+    if (permit.isRunning) this.bucket.started((permit.paidAt = now));
+    else if (permit.paidAt !== undefined) this.bucket.refund(permit.paidAt, now);
   }
 
-  dismiss({ isRunning }: Claim): void {
+  dismiss({ isRunning }: Permit): void {
     if (isRunning) this.running -= 1;
-    else this.reserved -= 1;
+    else this.admitted -= 1;
   }
 
-  enqueue(claim: Claim): void {
-    const line = this.lineOf(claim);
-    claim.waitsIn = this;
-    claim.previous = line.last;
-    if (line.last === undefined) line.first = claim;
-    else line.last.next = claim;
-    line.last = claim;
+  enqueue(permit: Permit): void {
+    const line = this.lineOf(permit);
+    permit.waitsIn = this;
+    permit.previous = line.last;
+    if (line.last === undefined) line.first = permit;
+    else line.last.next = permit;
+    line.last = permit;
     this.waiting += 1;
   }
 
-  dequeue(claim: Claim): void {
-    const line = this.lineOf(claim);
-    const { previous, next } = claim;
+  dequeue(permit: Permit): void {
+    const line = this.lineOf(permit);
+    const { previous, next } = permit;
     if (previous === undefined) line.first = next;
     else previous.next = next;
     if (next === undefined) line.last = previous;
     else next.previous = previous;
-    claim.waitsIn = claim.previous = claim.next = undefined;
+    permit.waitsIn = permit.previous = permit.next = undefined;
     this.waiting -= 1;
   }
 
-  private lineOf({ wasScheduled }: Claim): Line {
+  private lineOf({ wasScheduled }: Permit): Line {
     return (this.lines ??= [{}, {}])[wasScheduled ? 1 : 0];
   }
 }

@@ -2,9 +2,9 @@
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { LaneRow, PartitionCheckpoint, PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
+import { Lane } from '../lane.js';
 import type { LaneChanges } from '../lane/lane-journal.js';
 import type { LaneLimits } from '../lane/lane-options.js';
-import { Lane } from '../lane.js';
 import { PendingBudget, type PendingShare } from '../lane/pending-budget.js';
 import { reconcileWithLog } from '../reconcile.js';
 import { notBeforeOf, pauseAfter, type RetrySchedule } from '../retry-schedule.js';
@@ -12,6 +12,7 @@ import { FilterModel } from './filter-model.js';
 import { Ledger, promise } from './ledger.js';
 import { LogModel, type ModelEvent } from './log-model.js';
 import { PARTITION, StoreModel, type ModelRow } from './store-model.js';
+import './check-transitions.js';
 
 /** Settings of a run. */
 export interface SimulationOptions {
@@ -110,7 +111,7 @@ export class LaneSimulation {
     const { log, lane } = this;
     for (let loss = log.lossAt(this.reads); loss !== undefined; loss = log.lossAt(this.reads)) {
       const gap = { topicId: log.topicId, from: this.reads, ...loss };
-      if (lane.position.followsLive) lane.journal.gap(gap);
+      if (lane.position.followsLive) lane.recordGap(gap);
       this.reads = loss.to;
     }
     const { events, nextOffset } = log.read(this.reads, count);
@@ -135,7 +136,7 @@ export class LaneSimulation {
     const loss = log.lossAt(at);
     if (loss !== undefined) {
       const to = Math.min(loss.to, this.reads);
-      lane.journal.gap({ reason: loss.reason, topicId: log.topicId, from: at, to });
+      lane.recordGap({ reason: loss.reason, topicId: log.topicId, from: at, to });
       lane.position.passTo(to);
       return;
     }
@@ -201,7 +202,7 @@ export class LaneSimulation {
       if (this.halted || this.stopsForSeek || (this.open && probe === undefined)) return;
       if (this.ledger.underWay.length >= maxInFlight) return;
       this.mostHeld = Math.max(this.mostHeld, this.budget.exempt());
-      const delivery = this.lane.order.next(this.now, probe);
+      const delivery = this.lane.next(this.now, probe);
       if (delivery === undefined) return;
       delivery.startedAt = this.now;
       this.load(delivery);
@@ -226,7 +227,7 @@ export class LaneSimulation {
       this.lane.outcomes.putBack(delivery, this.now);
     } else return this.failScheduled(delivery, retryAfterMs);
     if (!this.open || this.stopsForSeek) return;
-    this.lane.reading.goBehind('breaker', this.reads);
+    this.lane.goBehind('breaker', this.reads);
     this.lane.outcomes.giveUpRetries();
   }
 
@@ -267,7 +268,7 @@ export class LaneSimulation {
   goBehind(reason: BehindReason): void {
     this.open ||= reason === 'breaker';
     if (this.stopsForSeek) return;
-    this.lane.reading.goBehind(reason, this.reads);
+    this.lane.goBehind(reason, this.reads);
   }
 
   closeBreaker(): void {
@@ -311,7 +312,7 @@ export class LaneSimulation {
     if (this.unanswered !== undefined || store.wanted?.topicId !== this.log.topicId) return;
     // As the engine does. It also counts the rows again, which this model does not.
     this.takeRedriven();
-    if (!this.stopsForSeek) lane.reading.goBehind('seek', this.reads);
+    if (!this.stopsForSeek) lane.goBehind('seek', this.reads);
     this.stopsForSeek = true;
     if (this.ledger.underWay.length > 0 || lane.checkpoints.hasChanges) return;
     const { topicId, offset } = store.wanted;
@@ -402,7 +403,7 @@ export class LaneSimulation {
     const floor = this.presentFloor();
     lane.checkpoints.reviewSettled(floor);
     const moved = floor !== this.storedFloor;
-    const isChanged = lane.checkpoints.hasChanges || (moved && lane.journal.hasDone);
+    const isChanged = lane.checkpoints.hasChanges || (moved && lane['journal'].hasDone);
     this.rejoins = 0;
     if (!isChanged && !moved) return;
     const number = (this.checkpoints += 1);
@@ -429,7 +430,7 @@ export class LaneSimulation {
     const { unanswered, lane } = this;
     this.unanswered = undefined;
     if (unanswered === undefined) return;
-    if (answer !== 'stored' && unanswered.changes) lane.journal.restore(unanswered.changes);
+    if (answer !== 'stored' && unanswered.changes) lane.checkpoints.notStored(unanswered.changes);
     if (answer !== 'stored') return;
     this.storedFloor = unanswered.written.floor;
     if (unanswered.changes !== undefined) lane.checkpoints.stored(unanswered.changes);
@@ -509,7 +510,7 @@ export class LaneSimulation {
     });
     const inOrder = pending.toSorted((one, other) => one.offset - other.offset);
     for (const one of inOrder) this.lane.restore(one, this.now);
-    this.lane.reading.restored(this.reads);
+    this.lane.restored(this.reads);
     if (this.halted) this.halt();
     else this.resume();
     this.learnFilters();
@@ -521,29 +522,29 @@ export class LaneSimulation {
     const { lane, log } = this;
     const { putEpoch, nextOffset, reason } = lane.position;
     const from = putEpoch === undefined ? undefined : log.bounds(putEpoch).epochEnd;
-    if (from === undefined || from >= lane.reading.putAt) return;
-    lane.journal.gap({ reason: 'truncated', topicId: log.topicId, from, to: lane.reading.putAt });
+    if (from === undefined || from >= lane.position.putAt) return;
+    lane.recordGap({ reason: 'truncated', topicId: log.topicId, from, to: lane.position.putAt });
     lane.position.forgetPut();
-    lane.reading.jump(Math.min(from, nextOffset), reason ?? 'start', from);
+    lane.jump(Math.min(from, nextOffset), reason ?? 'start', from);
   }
 
   /** As OwnedLane does. */
   private learnFilters(): void {
     const { lane, filters, log } = this;
     const { position } = lane;
-    const { filterRevision } = lane.reading;
+    const { filterRevision } = lane.position;
     if (filterRevision === filters.newest) return;
     const reads = position.followsLive ? this.reads : position.readUntil;
-    const matchedUntil = Math.max(reads, lane.reading.matchedUntil);
+    const matchedUntil = Math.max(reads, lane.position.matchedUntil);
     const from = filters.rematchFrom(log.topicId, matchedUntil, filterRevision);
     const readAgain = from < reads ? Math.min(from, position.lowestUnsettled ?? from) : undefined;
     this.ledger.rematched(readAgain ?? from);
-    lane.reading.useFilter(filters.newest, from, this.reads);
+    lane.useFilter(filters.newest, from, this.reads);
     if (readAgain === undefined) return;
     this.rereadDead ||= [...this.store.rows.values()].some(
       ({ state, offset }) => offset >= from && (state === 'dead' || state === 'redrive'),
     );
-    lane.reading.jump(readAgain, 'filter', from);
+    lane.jump(readAgain, 'filter', from);
   }
 
   private offer(event: ModelEvent): void {
@@ -589,7 +590,7 @@ export class LaneSimulation {
   private rejoin(): void {
     if (this.open || this.stopsForSeek || !this.lane.canRejoin(this.reads, this.now - KEEPS_UP_MS))
       return;
-    this.lane.reading.rejoin(this.reads);
+    this.lane.rejoin(this.reads);
     this.rejoins += 1;
   }
 
@@ -625,7 +626,7 @@ export class LaneSimulation {
     const { position } = this.lane;
     const held = position.lowestUnsettled;
     if (!position.followsLive || this.rejoins > 0 || held === undefined) return;
-    const readAt = this.lane.contents.deliveries.at(held)?.readAt ?? -Infinity;
+    const readAt = this.lane['contents'].deliveries.at(held)?.readAt ?? -Infinity;
     promise(readAt > reviewedAt - limits.settleWithinMs, `${held} holds the floor too long`);
   }
 
@@ -633,7 +634,7 @@ export class LaneSimulation {
     const { maxInFlight } = this.options;
     const ahead = this.options.hasTenants ? limits.lookAhead : limits.catchUpWaiting;
     const most = limits.maxWaiting + ahead + maxInFlight + 5;
-    const withoutRow = this.lane.contents.withoutRow.size;
+    const withoutRow = this.lane['contents'].withoutRow.size;
     promise(withoutRow <= most, `${withoutRow} deliveries without a row`);
   }
 
@@ -645,7 +646,7 @@ export class LaneSimulation {
       store.wanted?.topicId !== log.topicId &&
       lane.position.followsLive &&
       lane.position.fromOffset === null &&
-      [...lane.contents.deliveries].length === 0 &&
+      [...lane['contents'].deliveries].length === 0 &&
       !lane.checkpoints.hasChanges &&
       this.storedFloor === this.reads &&
       rows.every((row) => row.state === 'dead' || this.waitsForFloor(row))
@@ -661,9 +662,9 @@ export class LaneSimulation {
     this.ledger.checkNothingLost();
     const moment = { sequence: this.checkpoints, inFlightDue: this.now };
     this.lane.checkpoints.stored(this.lane.checkpoints.collect({ floor: this.reads, ...moment }));
-    promise(this.lane.contents.withoutRow.size === 0, 'deliveries without a row are left');
-    promise(this.lane.contents['skip'].size === 0, 'offsets to skip are left');
-    promise(!this.lane.journal.hasDone, 'rows must still be deleted');
+    promise(this.lane['contents'].withoutRow.size === 0, 'deliveries without a row are left');
+    promise(this.lane['contents']['skip'].size === 0, 'offsets to skip are left');
+    promise(!this.lane['journal'].hasDone, 'rows must still be deleted');
     const held = this.budget.rows;
     const isExact = held === this.store.counted || this.resent > 0 || this.rereadDead;
     for (const [name, total] of this.operations) {
@@ -676,13 +677,13 @@ export class LaneSimulation {
   private describe(): string {
     const { lane } = this;
     const { fromOffset, reason, nextOffset, liveBound } = lane.position;
-    const entries = [...lane.contents.deliveries].map(
+    const entries = [...lane['contents'].deliveries].map(
       ({ offset, state, rowState, holdsFloor, due }) =>
         `${offset} ${state} ${rowState} ${holdsFloor} ${due}`,
     );
     const rows = [...this.store.rows.values()].map(({ offset, state }) => `${offset} ${state}`);
     const at = { reads: this.reads, end: this.log.end, floor: this.storedFloor, now: this.now };
-    const position = { fromOffset, reason, nextOffset, liveBound, halted: lane.reading.halted };
+    const position = { fromOffset, reason, nextOffset, liveBound, halted: lane['reading'].halted };
     return JSON.stringify({ ...at, ...position, held: this.budget.rows, entries, rows });
   }
 }

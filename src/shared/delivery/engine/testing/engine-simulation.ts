@@ -20,6 +20,7 @@ import type { Subscriber, SubscriberServices } from '../subscriber.js';
 import { MemoryBucket } from './memory-bucket.js';
 import { MemoryStore, UID } from './memory-store.js';
 import { DECODED, SimulatedRegistry } from './simulated-registry.js';
+import '../../core/testing/check-transitions.js';
 
 export const TOPIC_ID = 'i';
 const SLICE_RECORDS = 3;

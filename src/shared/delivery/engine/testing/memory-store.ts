@@ -70,8 +70,9 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     ownerEpoch === this.ownerEpoch ? this.model.seek(row) : undefined;
 
   nextPage = () => Promise.reject(new Error('One lane fits into the first page.'));
-  hasRequests = async () => this.model.wanted !== undefined;
-  takeRedriven = async () => [];
+  hasRequests = async () =>
+    this.model.wanted !== undefined || [...this.model.rows.values()].some(({ taken }) => !taken);
+  takeRedriven = async () => this.model.takeRedriven();
   retryOperations = async () => [];
   requestedRetries = async () => [];
   counts = async () => [[this.model.counted]];

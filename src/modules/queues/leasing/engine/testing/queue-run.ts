@@ -129,7 +129,7 @@ export class QueueRun {
     await turn();
     // The ack has freed its slot among the outstanding messages.
     // With limits, a lease would wait for the store too.
-    if (this.options.maxOutstanding > 100 && !owner.subscriber.groups.storesLeases)
+    if (this.options.maxOutstanding > 100 && !owner.subscriber.hasFlowControl)
       await this.receive(1, AbortSignal.timeout(2));
     respond(outcome);
     const [result] = await acking;
@@ -339,7 +339,7 @@ export class QueueRun {
     }
     await this.simulation.takeOver();
     this.knowsFilter = true;
-    const storesAll = this.simulation.owner.subscriber.groups.storesLeases;
+    const storesAll = this.simulation.owner.subscriber.hasFlowControl;
     this.model.crash(storesAll ? Infinity : storedBefore, ({ name, offset }) => {
       const row = stored.row(TOPIC_ID, offset);
       return row?.lease?.number === name.number && row.lease.ownerEpoch === name.ownerEpoch;

@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { Lane } from '#shared/delivery/core/lane.js';
+import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
 import { BulkPace } from '#shared/delivery/engine/bulk-pace.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
@@ -18,6 +18,7 @@ import type { AttemptOutcome, PushPolicy } from '../ports.js';
 import type { PushServices } from '../push-services.js';
 import { PushSubscriber } from '../push-subscriber.js';
 import { ShareQueues } from '../share-queues.js';
+import '#shared/delivery/core/testing/check-transitions.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
 const state = {

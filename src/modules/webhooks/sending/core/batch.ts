@@ -1,21 +1,28 @@
-/** A batch in its lane's row. */
-export interface StoredBatch {
-  readonly topicId: string;
-  /** Its offsets as ascending runs, each with its first and its last offset. */
-  readonly runs: readonly (readonly [number, number])[];
-  readonly failures: number;
-  readonly suspected: boolean;
-}
+import type { KeptRecord, StoredBatch } from '#shared/delivery/core/checkpoint.js';
+import { Delivery } from '#shared/delivery/core/delivery.js';
 
-/** The part of a delivery that a batch uses. */
-interface Stateful {
-  readonly state: string;
+/** A webhook's delivery, which may be sent in a batch. */
+export class BatchMember extends Delivery {
+  batch: Batch | undefined = undefined;
+  /** Its size in a batch; 0: not measured yet. */
+  batchBytes = 0;
+
+  /** The failure of a batch uses up no attempt of its members. */
+  protected override get hasFailed(): boolean {
+    return this.attempts > 0 || (this.pause !== null && this.batch !== undefined);
+  }
+
+  /** Decoding may have been switched on or off, so a batch must measure the record again. */
+  override load(record: KeptRecord): void {
+    super.load(record);
+    this.batchBytes = 0;
+  }
 }
 
 /** Events of one lane that are sent in one request, the same ones at each attempt. */
-export class Batch<Member extends Stateful> {
+export class Batch {
   /** By ascending offset. Undefined, or a `finished` delivery: the lane must read it again. */
-  readonly members = new Map<number, Member | undefined>();
+  readonly members = new Map<number, BatchMember | undefined>();
   /** Failed attempts. They do not count for its events. */
   failures = 0;
   /** Whether it is a half of a batch that failed repeatedly. */
@@ -25,17 +32,12 @@ export class Batch<Member extends Stateful> {
   /** How many requests the receiver had accepted at the last failure. Infinity: unknown. */
   acceptedBefore = Infinity;
   /** The member that is sent alone next, to show whether the receiver works. */
-  sample: Member | undefined;
+  sample: BatchMember | undefined;
 
   constructor(readonly topicId: string) {}
 
-  static restore<Member extends Stateful>({
-    topicId,
-    runs,
-    failures,
-    suspected,
-  }: StoredBatch): Batch<Member> {
-    const batch = Object.assign(new Batch<Member>(topicId), { failures, suspected, saved: true });
+  static restore({ topicId, runs, failures, suspected }: StoredBatch): Batch {
+    const batch = Object.assign(new Batch(topicId), { failures, suspected, saved: true });
     for (const [first, last] of runs) {
       for (let offset = first; offset <= last; offset += 1) batch.members.set(offset, undefined);
     }
@@ -43,9 +45,9 @@ export class Batch<Member extends Stateful> {
   }
 
   /** The members that wait to be sent. */
-  get waiting(): readonly Member[] {
+  get waiting(): readonly BatchMember[] {
     return [...this.members.values()].filter(
-      (each): each is Member => each?.state === 'ready' || each?.state === 'retrying',
+      (each): each is BatchMember => each?.state === 'ready' || each?.state === 'retrying',
     );
   }
 

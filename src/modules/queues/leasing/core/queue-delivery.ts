@@ -1,0 +1,133 @@
+import type { DebugInfo } from '#kafka/contracts/delivery-shapes.js';
+import type {
+  EndedLease,
+  LeaseId,
+  PendingRecord,
+  PendingWrite,
+} from '#shared/delivery/core/checkpoint.js';
+import { Delivery } from '#shared/delivery/core/delivery.js';
+
+/** This id sorts after every real lease, so an old receipt cannot acknowledge a redriven event. */
+const REDRIVEN: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
+
+/** The leases of a lane that end at one time. */
+export interface LeaseGroup {
+  /** Unix milliseconds. */
+  readonly until: number;
+  /** A lease that has ended leaves a hole, so a slow worker keeps no other record in memory. */
+  readonly members: (QueueDelivery | undefined)[];
+  size: number;
+}
+
+/** A queue's message: a delivery with its present lease, and what late receipts need of earlier ones. */
+export class QueueDelivery extends Delivery {
+  /** The lease under which a worker has it; null: none has. */
+  lease: LeaseId | null = null;
+  /** Acks of leases before this one do not count; null: all do. */
+  lastLease: LeaseId | null = null;
+  /** The `lastLease` that a release brings back, because a released lease does not count. */
+  private leaseBefore: LeaseId | null = null;
+  /** The lease that a late `extend` or `nack` may still change; null: there is none. */
+  endedLease: EndedLease | null = null;
+  /** How many of its failed attempts ended without a word from the worker. */
+  expiredLeases = 0;
+  /** When the first lease that counts began, in Unix milliseconds; null: unknown. */
+  firstDeliveredAt: number | null = null;
+  /** The worker and the stack of the attempt that made it a dead letter. */
+  debug: DebugInfo | undefined = undefined;
+  /** Its place in `LeaseEnds`. */
+  leaseGroup: LeaseGroup | undefined = undefined;
+  indexInGroup = 0;
+
+  override get leased(): Delivery['leased'] {
+    if (this.lease !== null) return 'now';
+    return (this.lastLease ?? this.endedLease) === null ? 'never' : 'before';
+  }
+
+  /** What its pending record stores of its leases. */
+  get storedLeases(): Partial<PendingWrite> {
+    return {
+      lease: this.lease ?? undefined,
+      expiredLeases: this.expiredLeases || undefined,
+      firstDeliveredAt: this.firstDeliveredAt ?? undefined,
+      endedLease: this.endedLease ?? undefined,
+      debug: this.state === 'dead-lettering' ? this.debug : undefined,
+    };
+  }
+
+  override restore(stored: PendingRecord, rowHasRecord: boolean): void {
+    super.restore(stored, rowHasRecord);
+    if (stored.state !== 'redrive') this.expiredLeases = stored.expiredLeases ?? 0;
+    this.firstDeliveredAt = stored.firstDeliveredAt ?? null;
+    this.endedLease = stored.endedLease ?? null;
+  }
+
+  override resetAttempts(): void {
+    super.resetAttempts();
+    this.expiredLeases = 0;
+  }
+
+  acknowledge(): void {
+    this.moveTo('acknowledged');
+  }
+
+  defer(): void {
+    this.moveTo('deferring');
+  }
+
+  recall(): void {
+    this.moveTo('recalling');
+  }
+
+  /** A worker is about to get it. @returns `firstDeliveredAt` */
+  handOut(now: number): number {
+    this.leaseBefore = this.lastLease;
+    return this.attempts === 0 ? (this.firstDeliveredAt = now) : (this.firstDeliveredAt ??= now);
+  }
+
+  /** Its worker has released it, so the receipts from before `handOut` count again. */
+  undoHandOut(): void {
+    this.lastLease = this.leaseBefore;
+  }
+
+  /** Starts, extends or changes its lease. @param until Unix milliseconds */
+  setLease(id: LeaseId, until = this.due): void {
+    this.lease = id;
+    this.lastLease = id;
+    this.endedLease = null;
+    this.pause = null;
+    this.due = until;
+  }
+
+  /** Stores progress with the running lease only, so that the next lease starts without it. */
+  setProgress(progress: string): void {
+    this.lease &&= { ...this.lease, progress };
+  }
+
+  endLease(): void {
+    this.lease = null;
+  }
+
+  /** Saves the ended lease for `undoEnd`. Call it before the end is counted as an attempt. */
+  noteEnd(by: EndedLease['by']): void {
+    const { lastLease: id, attempts, expiredLeases } = this;
+    this.endedLease = id && { id, by, attempts, expiredLeases };
+  }
+
+  /** Restores the counts from before its lease ended. */
+  undoEnd({ id, attempts, expiredLeases }: EndedLease): void {
+    this.lastLease = id;
+    this.endedLease = null;
+    this.attempts = attempts;
+    this.expiredLeases = expiredLeases;
+  }
+
+  /** A user wants the event again, so no earlier receipt counts. */
+  voidReceipts(): void {
+    this.lastLease = REDRIVEN;
+    this.endedLease = null;
+  }
+}
+
+/** The shared parts of a lane return a `Delivery`, but a queue's lane creates only this subclass. */
+export const ofQueue = (delivery: Delivery): QueueDelivery => delivery as QueueDelivery;

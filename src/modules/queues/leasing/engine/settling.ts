@@ -1,0 +1,288 @@
+import { markOf } from '#common/events/message-id.js';
+import type {
+  AckResult,
+  LeasedOffsets,
+  LeaseName,
+  Settlement,
+  SettleResult,
+} from '#kafka/contracts/lease-shapes.js';
+import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
+import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
+import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
+import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
+import { failureOf } from '../core/failures.js';
+import type { QueueDelivery } from '../core/queue-delivery.js';
+import type { DelayedMessages, DelayedQueue, EventPosition } from './delayed-messages.js';
+import { momentOf, type LaneLeases, type LeasedRun, type Moment } from './lane-leases.js';
+
+/** The services that settling needs. */
+export interface SettlingServices extends SubscriberServices {
+  readonly deadLetters: {
+    /** Which events have a row: `dead` for a dead letter or its redrive, `ended` for any other. */
+    unfinishedAmong(
+      subscriptionUid: string,
+      positions: readonly EventPosition[],
+    ): Promise<ReadonlyMap<EventPosition, SettleResult>>;
+  };
+}
+
+/** `not-in-memory`: the message of an ack has ended, or only its row remains. */
+type Verdict = SettleResult | 'not-in-memory';
+
+/** One message that a worker settles. Each step of `Settling.settle` may change its verdict. */
+interface Receipt extends EventPosition {
+  readonly lease: LeaseName;
+  /** The end of the message's id. It shows whether the offset still has the same event. */
+  readonly mark?: string | undefined;
+  result?: AckResult | null | undefined;
+  /** The lane that takes it; undefined: none in this process. */
+  leases: LaneLeases | undefined;
+  verdict: Verdict;
+}
+
+/** Above 0: the first lease came later. */
+const compare = (one: LeaseId, other: LeaseId): number =>
+  one.ownerEpoch - other.ownerEpoch || one.number - other.number;
+
+/** Applies what workers say about their messages: ack, nack, reject, extend or release. */
+export class Settling {
+  constructor(
+    private readonly queue: DelayedQueue & { lacksLeases(): boolean },
+    private readonly delayed: DelayedMessages,
+    private readonly services: SettlingServices,
+  ) {}
+
+  /**
+   * Applies a settlement, and waits until that is saved.
+   * @returns a result for each offset of each run, in the same order
+   * @throws LogUnavailable, or an error of the store
+   */
+  async settle(
+    runs: readonly LeasedOffsets[],
+    settlement: Settlement,
+  ): Promise<readonly SettleResult[]> {
+    const receipts: Receipt[] = [];
+    for (const run of runs) receipts.push(...receiptsOf(run, this.laneOf(run, settlement)));
+    if (runs.some(({ results }) => results)) await this.addTenants(receipts);
+    const loading = applyAll(receipts, settlement, momentOf(this.services.clock));
+    if (loading.length > 0) await Promise.all(loading);
+    await this.save(receipts);
+    const absent = receipts.filter(({ verdict }) => verdict === 'not-in-memory');
+    if (absent.length > 0) await this.ackRows(absent);
+    // Such a message has moved twice during this call. The worker repeats its ack.
+    return receipts.map(({ verdict }) => (verdict === 'not-in-memory' ? 'not-saved' : verdict));
+  }
+
+  /** Releases a run that never reached its worker. The next checkpoint saves that. */
+  takeBack({ name, events }: LeasedRun, leases: LaneLeases | undefined, moment: Moment): void {
+    const run = { lease: name, offsets: events.map(({ offset }) => offset), marks: [] };
+    // A release loads nothing, so there is nothing to wait for.
+    void applyAll(receiptsOf(run, leases), { verb: 'release' }, moment);
+    leases?.owned.deliveryEnded();
+  }
+
+  private laneOf({ lease, offsets }: LeasedOffsets, { verb }: Settlement): LaneLeases | undefined {
+    const leases = this.queue.partitions.get(lease.partition);
+    if (verb !== 'extend' || !this.queue.lacksLeases()) return leases;
+    // A late `extend` counts against the queue's limits again. That must wait until all leases are known.
+    const isRunning = (offset: number) =>
+      leases?.lane.find({ topicId: lease.topicId, offset })?.lease;
+    return offsets.every(isRunning) ? leases : undefined;
+  }
+
+  /** A stored result names its tenant. Finding that may take a read, during which lanes can change. */
+  private async addTenants(receipts: readonly Receipt[]): Promise<void> {
+    for (const receipt of receipts) {
+      const { leases, result } = receipt;
+      if (leases && result) receipt.result = await leases.results.withTenant(result, receipt);
+    }
+    for (const receipt of receipts) receipt.leases &&= this.queue.partitions.get(receipt.partition);
+  }
+
+  /** Waits for a checkpoint. A verdict that promises a change holds only if that has stored it. */
+  private async save(receipts: readonly Receipt[]): Promise<void> {
+    for (const leases of new Set(receipts.map((each) => each.leases)))
+      leases?.owned.deliveryEnded();
+    this.queue.pump();
+    const isSaved = await this.services.save();
+    for (const receipt of receipts) {
+      const { verdict, partition, leases } = receipt;
+      if (verdict !== 'done' && verdict !== 'cancelled' && verdict !== 'not-in-memory') continue;
+      if (!isSaved) receipt.verdict = 'not-saved';
+      // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
+      else if (this.queue.partitions.get(partition) !== leases) receipt.verdict = 'elsewhere';
+    }
+  }
+
+  /** Asks Postgres about acks whose messages are not in memory. A `delayed` row is recalled and ended. */
+  private async ackRows(receipts: readonly Receipt[]): Promise<void> {
+    const rows = await this.services.deadLetters.unfinishedAmong(this.queue.uid, receipts);
+    const waiting = receipts.filter((receipt) => rows.get(receipt) === 'ended');
+    for (const receipt of receipts) receipt.verdict = rows.get(receipt) ?? 'done';
+    if (waiting.length === 0) return;
+    for (const receipt of waiting) receipt.verdict = 'not-saved';
+    // A request may name a message twice, and its row must be recalled only once.
+    const verdicts = new Map<string, Verdict>();
+    await this.delayed.withRows(waiting, (receipt, row) => {
+      const name = `${receipt.topicId}/${receipt.partition}/${receipt.offset}`;
+      receipt.verdict = verdicts.get(name) ?? this.ackRow(receipt, row);
+      verdicts.set(name, receipt.verdict);
+    });
+    await this.save(waiting);
+  }
+
+  private ackRow(receipt: Receipt, row: PendingRecord | undefined): Verdict {
+    const { leases } = receipt;
+    if (!leases?.owned.mayDeliver) return 'elsewhere';
+    leases.lane.recallToEnd(receipt, row, leases.moment.mono);
+    const verdict = ackLate(leases, receipt);
+    leases.owned.deliveryEnded();
+    return verdict;
+  }
+}
+
+function receiptsOf(
+  { lease, offsets, marks, results }: LeasedOffsets,
+  leases: LaneLeases | undefined,
+): Receipt[] {
+  const { topicId, partition } = lease;
+  return offsets.map((offset, index) => {
+    const mark = marks[index];
+    const result = results?.[index];
+    return { topicId, partition, offset, lease, mark, result, leases, verdict: 'elsewhere' };
+  });
+}
+
+/** Sets the verdicts. @returns the work of those that must load their events first; none rejects */
+function applyAll(
+  receipts: readonly Receipt[],
+  settlement: Settlement,
+  moment: Moment,
+): Promise<unknown>[] {
+  const loading: Promise<unknown>[] = [];
+  // Each released message goes to the front of its lane, so going backwards keeps their order.
+  for (const receipt of settlement.verb === 'release' ? receipts.toReversed() : receipts) {
+    const verdict = apply(receipt, settlement, moment);
+    if (typeof verdict === 'string') receipt.verdict = verdict;
+    else loading.push(verdict.then((known) => (receipt.verdict = known)));
+  }
+  return loading;
+}
+
+function apply(
+  receipt: Receipt,
+  settlement: Settlement,
+  moment: Moment,
+): Verdict | Promise<Verdict> {
+  const { leases, lease } = receipt;
+  if (leases === undefined) return 'elsewhere';
+  const { lane, owned } = leases;
+  // Without this process's heartbeat, or with a newer owner's lease, another process may own the lane.
+  if (!owned.mayDeliver || lease.ownerEpoch > owned.owner.ownerEpoch) return 'elsewhere';
+  if (lease.seek !== lane.position.seek || lease.incarnation !== owned.owner.topicId)
+    return 'outdated';
+  const delivery = lane.find(receipt);
+  if (delivery?.lease && compare(delivery.lease, lease) === 0) {
+    if (settlement.verb === 'ack') return leases.ack(delivery, moment, receipt.result);
+    return change(leases, delivery, delivery.lease, settlement, moment);
+  }
+  // From here on the receipt is late: its lease has ended, or this owner never knew it.
+  if (settlement.verb === 'ack')
+    return needsEvent(leases, receipt) ? readAndAck(leases, receipt) : ackLate(leases, receipt);
+  const ended = delivery?.endedLease;
+  if (!ended || ended.id.seek !== lease.seek || compare(ended.id, lease) !== 0) return 'ended';
+  if (!mayChangeLate(delivery, ended, settlement, moment.now)) return 'ended';
+  if (settlement.verb === 'extend' && !lane.limits.mayResume(delivery)) return 'ended';
+  const isLogged = delivery.attempts > ended.attempts;
+  lane.undoEnd(delivery, ended);
+  return change(leases, delivery, ended.id, settlement, moment, isLogged);
+}
+
+/** Applies anything but an ack to a running delivery. @param isLogged see `LaneLeases.fail` */
+function change(
+  leases: LaneLeases,
+  delivery: QueueDelivery,
+  id: LeaseId,
+  settlement: Exclude<Settlement, { verb: 'ack' }>,
+  moment: Moment,
+  isLogged = false,
+): Verdict | Promise<Verdict> {
+  if (id.cancelled && settlement.verb !== 'extend') return leases.endCancelled(delivery, moment);
+  leases.lane.withdraw(delivery);
+  switch (settlement.verb) {
+    case 'nack':
+      delivery.noteEnd('nack');
+      return leases.fail(delivery, failureOf(settlement), settlement.delayMs, moment, isLogged);
+    case 'reject':
+      return leases.deadLetter(delivery, failureOf(settlement));
+    case 'extend':
+      leases.lane.lease(delivery, id, moment.now + (settlement.leaseMs ?? leases.policy().leaseMs));
+      if (settlement.progress !== undefined) leases.lane.setProgress(delivery, settlement.progress);
+      return id.cancelled ? 'cancelled' : 'done';
+    case 'release':
+      leases.release(delivery, moment);
+      delivery.undoHandOut();
+      return 'done';
+  }
+}
+
+/** Whether a worker may still say this about a delivery whose newest lease has ended. */
+function mayChangeLate(
+  { state, due }: QueueDelivery,
+  { by }: EndedLease,
+  settlement: Settlement,
+  now: number,
+): boolean {
+  // In other states, another delivery has its key, or it is on its way to a worker.
+  if (state !== 'retrying' && state !== 'ready') return false;
+  const { verb } = settlement;
+  // Millrace itself rejects a message that it cannot hand out. A lease of 0 seconds has ended by then.
+  if (verb === 'reject') return settlement.ownCode !== undefined;
+  // An extension that a nack has overtaken must not replace the pause.
+  if (verb === 'extend') return by !== 'nack' || (due ?? 0) <= now;
+  // Messages that do not fit into the response are released, and must not count.
+  return verb === 'nack' || (verb === 'release' && by === 'receive');
+}
+
+/**
+ * Decides every late ack. It counts unless the message is dead, or another worker has had it since.
+ * @param event the message's tenant and key, if `needsEvent` asked for them
+ */
+function ackLate(leases: LaneLeases, receipt: Receipt, event?: GroupedEvent): Verdict {
+  const { lane, owned, moment } = leases;
+  const delivery = lane.find(receipt);
+  if (delivery === undefined) {
+    if (!lane.waitsInLog(receipt, owned.owner.liveOffset, event)) return 'not-in-memory';
+    leases.recordAck(lane.settleUnread(receipt.offset, event), moment, receipt.result);
+    return 'done';
+  }
+  if (delivery.state === 'acknowledged') return 'done';
+  // A running search for due rows could bring the message back, so `ackRows` must end it.
+  if (lane.delays.keys.isMoving(delivery)) return 'not-in-memory';
+  if (delivery.state === 'dead-lettering' || leases.deadLettering.has(delivery)) return 'dead';
+  if (delivery.lastLease && compare(delivery.lastLease, receipt.lease) > 0) return 'leased-again';
+  return leases.ack(delivery, moment, receipt.result);
+}
+
+/**
+ * Whether a late ack must read its event first. Since a former owner's lease, a truncated log may
+ * have given the offset to another event. And only an event's tenant and key show if a flood has it.
+ */
+function needsEvent({ lane, owned: { owner } }: LaneLeases, receipt: Receipt): boolean {
+  if (receipt.topicId !== owner.topicId) return false;
+  if (receipt.lease.ownerEpoch < owner.ownerEpoch) return true;
+  return lane.find(receipt) === undefined && lane.floods.mayHave(receipt.offset);
+}
+
+async function readAndAck(leases: LaneLeases, receipt: Receipt): Promise<Verdict> {
+  let grouped: GroupedEvent | undefined;
+  try {
+    const event = await leases.readFromLog(receipt);
+    if (markOf(event) !== receipt.mark) return 'outdated';
+    ({ grouped } = event);
+  } catch (error) {
+    if (!(error instanceof RecordMissing)) return leases.warn(receipt.offset, error) || 'not-saved';
+    if (error.reason === 'truncated' || error.reason === 'deleted') return 'outdated';
+  }
+  return leases.owned.mayDeliver ? ackLate(leases, receipt, grouped) : 'elsewhere';
+}

@@ -1,0 +1,20 @@
+import type { LaneContents } from './lane-contents.js';
+import type { LaneJournal } from './lane-journal.js';
+import type { LaneKind } from './lane-options.js';
+import type { LaneOrder } from './lane-order.js';
+import type { LaneOutcomes } from './lane-outcomes.js';
+import type { LanePosition } from './lane-position.js';
+import type { LaneRows } from './lane-rows.js';
+import type { LaneRules } from './lane-rules.js';
+
+/** The inside of a lane. `Lane` gives it only to its rules. */
+export interface LaneParts {
+  readonly kind: LaneKind;
+  readonly position: LanePosition;
+  readonly journal: LaneJournal;
+  readonly rules: LaneRules;
+  readonly order: LaneOrder;
+  readonly rows: LaneRows;
+  readonly contents: LaneContents;
+  readonly outcomes: LaneOutcomes;
+}

@@ -1,0 +1,129 @@
+import type { Delivery } from '../delivery.js';
+import type { LaneJournal } from './lane-journal.js';
+import type { LaneOrder } from './lane-order.js';
+import type { PendingShare } from './pending-budget.js';
+
+/**
+ * Decides which deliveries of a lane are stored as rows, and counts them against the subscription's
+ * limit. Pure.
+ */
+export class LaneRows {
+  constructor(
+    private readonly journal: LaneJournal,
+    private readonly order: LaneOrder,
+    private readonly budget: PendingShare,
+  ) {}
+
+  /** The number of pinned rows. Those of held deliveries must not stop the reader they wait for. */
+  get pinned(): number {
+    return this.budget.pinned.size - this.order.held.withRow.size;
+  }
+
+  /** Whether the subscription has as many rows as it may have. */
+  get full(): boolean {
+    return this.budget.exhausted;
+  }
+
+  /** Whether the delivery has a row, or gets one with the next checkpoint. */
+  has(delivery: Delivery): boolean {
+    return delivery.rowState !== 'none' || this.journal.willWrite(delivery);
+  }
+
+  /** Stores the delivery with the next checkpoint, in its state at that time. */
+  keep(delivery: Delivery): void {
+    if (!this.has(delivery)) this.budget.rows += 1;
+    if (delivery.error !== null) this.unpin(delivery);
+    this.journal.write(delivery);
+  }
+
+  /** Gives a delivery a row unless it has one, so that the lane cannot drop it. */
+  ensure(delivery: Delivery): void {
+    if (delivery.rowState === 'none') this.renew(delivery);
+    if (this.order.held.has(delivery)) this.order.held.add(delivery, true);
+  }
+
+  /** Like `ensure`, but the row counts against the limit only after a failure. The caller bounds these. */
+  pin(delivery: Delivery): void {
+    if (this.budget.pinned.has(delivery) || !delivery.isActive) return;
+    this.ensure(delivery);
+    if (delivery.attempts === 0 && delivery.operationId === null) this.budget.pinned.add(delivery);
+  }
+
+  unpin(delivery: Delivery): void {
+    if (this.budget.pinned.size > 0) this.budget.pinned.delete(delivery);
+  }
+
+  /** Stores the present state of a delivery, if it has a row. */
+  update(delivery: Delivery): void {
+    if (this.has(delivery)) this.keep(delivery);
+  }
+
+  /** Stores a delivery that waits behind one with a row, if there is room. */
+  park(delivery: Delivery): void {
+    if (this.has(delivery) || !this.budget.mayPark) return;
+    if (this.hasAllBefore(delivery)) this.keep(delivery);
+  }
+
+  /** Stores a running delivery if there is room, so that a full lane can read further. */
+  setAside(delivery: Delivery): void {
+    if (delivery.state === 'in-flight' && this.budget.mayPark) this.keep(delivery);
+  }
+
+  /** Like `keep`, but the row counts as existing at once, so `unpark` cannot cancel it. */
+  renew(delivery: Delivery): void {
+    this.keep(delivery);
+    delivery.rowState = 'writing';
+  }
+
+  /** A redrive or resend has stored the delivery with its record. */
+  adopt(delivery: Delivery): void {
+    if (!this.has(delivery)) this.budget.rows += 1;
+    this.stored(delivery, true);
+  }
+
+  /** A checkpoint with the delivery's row is under way. */
+  writing(delivery: Delivery): void {
+    if (delivery.rowState === 'none') delivery.rowState = 'writing';
+  }
+
+  stored(delivery: Delivery, withRecord: boolean): void {
+    delivery.rowState = 'stored';
+    delivery.rowHasRecord ||= withRecord;
+  }
+
+  /** A row stops counting (-1) because it becomes `done` or `delayed`, or it counts again (1). */
+  count(change: 1 | -1): void {
+    this.budget.rows += change;
+  }
+
+  /** Ends the row of a delivery that is over. */
+  end(delivery: Delivery): void {
+    if (this.has(delivery)) this.budget.rows -= 1;
+    this.journal.end(delivery);
+  }
+
+  /**
+   * Cancels the unstored row of a delivery whose turn has come, and those of its followers. If this
+   * delivery is dropped, their rows would remain, and they would be sent before it.
+   */
+  unpark(next: Delivery): void {
+    if (next.rowState !== 'none' || next.attempts > 0 || !this.has(next)) return;
+    for (const delivery of [next, ...this.order.followers(next)]) {
+      if (delivery.rowState !== 'none' || !this.has(delivery)) continue;
+      this.journal.dropWrite(delivery);
+      this.budget.rows -= 1;
+    }
+  }
+
+  /**
+   * Whether all earlier deliveries of its key have rows. Otherwise one of them could be dropped
+   * while this row remains, and this delivery would be sent first. Redriven ones have no order.
+   */
+  private hasAllBefore(delivery: Delivery): boolean {
+    let before = this.order.before(delivery);
+    while (before?.state === 'blocked' && before.operationId !== null) {
+      before = this.order.before(before);
+    }
+    return before !== undefined && this.has(before);
+  }
+}
