@@ -1,4 +1,4 @@
-/** Jest projects, one per kind of test, and the commands that run them. See CONTRIBUTING.md. */
+/** Jest projects, one per kind of test, and the commands that run them. See test/README.md. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { setCertificatesAside } from './test/support/certificates.mjs';
 import { aliases, swcOptions } from './test/support/jest/sources.mjs';
@@ -117,7 +117,7 @@ const named = (...names) =>
   names.flatMap((name) => [`test/**/${name}.test.ts`, `packages/*/test/**/${name}.test.ts`]);
 const e2e = (...names) => names.map((name) => `test/e2e/**/${name}.test.ts`);
 
-/** The projects of each command. CONTRIBUTING.md says which part of `.ci/run` runs them. */
+/** The projects of each command. test/README.md says which part of `.ci/run` runs them. */
 export const suites = {
   quick: ['unit', 'architecture', 'e2e', 'e2e-features', 'e2e-http', 'kill'],
   // `unit` runs again, because only this suite tries all cases of a property.

@@ -1,5 +1,5 @@
 /**
- * Runs tests, and prints the number of passed and failed checks and tests. See CONTRIBUTING.md.
+ * Runs tests, and prints the number of passed and failed checks and tests. See test/README.md.
  * - Without arguments (`npm test`): types, lint, format and the quick suite.
  * - With `--suite NAME` first: another suite of RUNS, with all cases of each property.
  * - Other arguments go to Jest, and no check runs: `npm test -- test/e2e/queues.test.ts`.

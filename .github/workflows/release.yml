@@ -1,4 +1,4 @@
-# A tag gives a draft of a release. A maintainer publishes it: see "Releasing" in CONTRIBUTING.md.
+# A tag gives a draft of a release. A maintainer publishes it: see docs/releasing.md.
 name: Release
 
 on:

@@ -1,4 +1,4 @@
-/** Reads the code blocks of the docs with their annotations. CONTRIBUTING.md has the convention. */
+/** Reads the code blocks of the docs with their annotations. See test/docs/README.md. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
