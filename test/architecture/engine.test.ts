@@ -60,7 +60,9 @@ const WRITERS = {
 function writersIn(among: readonly Source[]): Record<string, string[]> {
   const writers = found(sourceOf('Delivery'), /^  (\w+)(?::| =) /gm).map((field) => {
     const assignment = RegExp(`(?<!this)\\.${field} ([-+]|\\?\\?|&&|\\|\\|)?=\\s`);
-    const files = among.filter(({ text }) => assignment.test(text));
+    const files = among.filter(
+      ({ text }) => assignment.test(text) && /[dD]eliver(y|ies)\b/.test(withoutComments(text)),
+    );
     return [field, files.map(({ path }) => basename(path, '.ts')).sort()] as const;
   });
   return Object.fromEntries(writers.filter(([, files]) => files.length > 0));
@@ -92,7 +94,9 @@ describe('the delivery engine', () => {
   });
 
   it('is found out when a part uses a later one, or another file writes', () => {
-    const stray = [{ path: 'a.ts', text: 'export class A { b: B; f() { each.record = null; } }' }];
+    const stray = [
+      { path: 'a.ts', text: 'export class A { b: B; f() { delivery.record = null; } }' },
+    ];
     expect(upwardUses(['A', 'B'], stray)).toEqual(['A uses B']);
     expect(writersIn(stray)).toEqual({ record: ['a'] });
   });
