@@ -1,6 +1,7 @@
 import { copySchema } from '#platform/migrate/postgres/copy-schema.js';
 import { CopySession } from '#platform/migrate/postgres/copy-session.js';
 import { withSession } from '#common/database/session.js';
+import { TcpProxy } from '../../crash/support/tcp-proxy.js';
 import {
   freshDatabase,
   newDatabaseName,
@@ -37,11 +38,17 @@ beforeEach(async () => {
 });
 afterEach(() => Promise.all([from.drop(), to.drop()]));
 
-async function copy(): Promise<number> {
-  const [source, target] = [new CopySession(from.url), new CopySession(to.url)];
+async function copy(
+  urls: { source?: string; target?: string } = {},
+  onBytes = (_: number) => {},
+): Promise<number> {
+  const [source, target] = [
+    new CopySession(urls.source ?? from.url),
+    new CopySession(urls.target ?? to.url),
+  ];
   try {
     await Promise.all([source.connect(), target.connect()]);
-    return await copySchema('shop', source, target, () => {});
+    return await copySchema('shop', source, target, onBytes);
   } finally {
     await Promise.all([source.close(), target.close()]);
   }
@@ -68,6 +75,11 @@ describe('the copy of a schema, by a user without special rights', () => {
   it.each([
     ['changes a value', 'ALTER price TYPE float4', 'table shop.orders differs'],
     ['rejects a row', 'ADD CHECK (id <> 2)', 'violates check constraint'],
+    [
+      'ends the session',
+      'ADD CHECK (id <> 2 OR pg_terminate_backend(pg_backend_pid()))',
+      /terminat|ECONNRESET|EPIPE/,
+    ],
   ])('fails and leaves nothing if the target %s', async (_, change, message) => {
     await ask(to, `ALTER TABLE shop.orders ${change}`);
 
@@ -75,4 +87,26 @@ describe('the copy of a schema, by a user without special rights', () => {
 
     expect(await ask(to, 'SELECT FROM shop.lines')).toEqual([]);
   });
+
+  it.each(['source', 'target'])(
+    'fails and leaves nothing if the connection to the %s breaks within a table',
+    async (side) => {
+      const url = new URL((side === 'source' ? from : to).url);
+      const proxy = await TcpProxy.start(url.hostname, Number(url.port));
+      url.port = String(proxy.ownPort);
+      let left = 1_000_000;
+      let stopped: Promise<void> | undefined;
+      const stop = () => (stopped ??= proxy.stop());
+
+      const copying = copy({ [side]: url.href }, (bytes) => {
+        if ((left -= bytes) < 0) void stop();
+      });
+
+      await expect(copying.finally(stop)).rejects.toThrow(
+        /terminat|ECONNRESET|EPIPE|not queryable/,
+      );
+      expect(await ask(to, 'SELECT FROM shop.lines')).toEqual([]);
+      expect(await copy()).toBe(102);
+    },
+  );
 });

@@ -102,14 +102,14 @@ export async function copyDatabase(copy: DatabaseCopy): Promise<number> {
     await target.connect();
     let rows = 0;
     let doneBytes = 0;
-    const onRow = (bytes: number): void =>
+    const onBytes = (bytes: number): void =>
       copy.onProgress({ step: 'Copying the database', doneBytes: (doneBytes += bytes) });
     for (const schema of await schemasOf(source)) {
       copy.signal.throwIfAborted();
       await migrateSchema(copy.target, schema);
       // No migration creates their table.
       await storeMarks(target, await readMarks(source, [schema.module]));
-      rows += await copySchema(schema.module, source, target, onRow);
+      rows += await copySchema(schema.module, source, target, onBytes);
     }
     return rows;
   } finally {

@@ -54,7 +54,7 @@ async function summaryOf(session: Session, { name, columns }: Table) {
 /**
  * Replaces the rows of a migrated schema with those of the source, in one transaction. It also
  * copies what Millrace changes at run time: partitions, defaults, sequences and the comment.
- * @param onRow gets each row's size in bytes
+ * @param onBytes gets the size of each part that it has read
  * @returns the number of rows
  * @throws MigrationFailed if a table's count or checksum differs; the errors of `pg`
  */
@@ -62,7 +62,7 @@ export async function copySchema(
   schema: string,
   source: CopySession,
   target: CopySession,
-  onRow: (bytes: number) => void,
+  onBytes: (bytes: number) => void,
 ): Promise<number> {
   const sqlOf = async (session: Session, name: keyof typeof STATEMENTS): Promise<string> => {
     const rows = await session.query<{ format: string }[]>(STATEMENTS[name], [schema]);
@@ -77,7 +77,7 @@ export async function copySchema(
     await target.query(await sqlOf(source, name));
   let rows = 0;
   for (const table of await source.query<Table[]>(TABLES, [schema])) {
-    await source.pipe(`${table.name} (${table.columns})`, target, onRow);
+    await source.pipe(`${table.name} (${table.columns})`, target, onBytes);
     const [original, copy] = await Promise.all([
       summaryOf(source, table),
       summaryOf(target, table),
