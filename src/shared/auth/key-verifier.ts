@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { timingSafeEqual } from 'node:crypto';
 
+import { boundedMap } from '#common/collections/bounded-map.js';
 import { apiKeyPattern } from '#common/config/key-format.js';
 import { keysConfig } from '#common/config/keys.config.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -53,7 +54,7 @@ const MAX_CACHED_HASHES = 1_000;
 export class KeyVerifier {
   private readonly index: StateIndex<KeyState>;
   private readonly adminHash: Buffer;
-  private readonly hashes = new Map<string, string>();
+  private readonly hashes = boundedMap<string>(MAX_CACHED_HASHES);
   private readonly principals = new WeakMap<KeyState, Principal>();
   private readonly pending: PendingLookups;
 
@@ -79,7 +80,7 @@ export class KeyVerifier {
     if (hash === undefined) return undefined;
     const principal = this.holderOf(hash);
     if (principal === undefined || hasExpired(principal, this.clock)) return undefined;
-    if (cached === undefined) this.cache(header, hash);
+    if (cached === undefined) this.hashes.set(header, hash);
     return principal;
   }
 
@@ -131,11 +132,6 @@ export class KeyVerifier {
       this.principals.set(key, principal);
     }
     return this.openTopics.grantTo(principal);
-  }
-
-  private cache(header: string, hash: string): void {
-    if (this.hashes.size >= MAX_CACHED_HASHES) this.hashes.clear();
-    this.hashes.set(header, hash);
   }
 }
 

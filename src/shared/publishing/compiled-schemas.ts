@@ -1,5 +1,6 @@
 import { Injectable, type OnModuleDestroy } from '@nestjs/common';
 
+import { boundedMap } from '#common/collections/bounded-map.js';
 import { compileSchema, type SchemaValidator } from '#common/events/schema/compile-schema.js';
 import { schemasState, type SchemaState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -18,7 +19,7 @@ const keyOf = (topicUid: string, type: string): string => `${topicUid}/${type}`;
 @Injectable()
 export class CompiledSchemas implements OnModuleDestroy {
   private readonly index: StateIndex<SchemaState>;
-  private readonly compiled = new Map<string, SchemaValidator>();
+  private readonly compiled = boundedMap<SchemaValidator>(MAX_COMPILED);
   /** The last used validator. Consecutive events often have the same type. */
   private latest: { readonly state: SchemaState; readonly validator: SchemaValidator } | undefined;
   private readonly stopListening: () => void;
@@ -60,17 +61,13 @@ export class CompiledSchemas implements OnModuleDestroy {
 
   private validator(state: SchemaState): SchemaValidator {
     if (state === this.latest?.state) return this.latest.validator;
-    let validator = this.compiled.get(state.uid);
-    if (validator === undefined) validator = this.compile(state);
-    else this.compiled.delete(state.uid);
+    const validator = this.compiled.get(state.uid) ?? this.compile(state);
     this.compiled.set(state.uid, validator);
     this.latest = { state, validator };
     return validator;
   }
 
   private compile({ schema, type, version }: SchemaState): SchemaValidator {
-    const [oldest] = this.compiled.keys();
-    if (this.compiled.size >= MAX_COMPILED && oldest !== undefined) this.compiled.delete(oldest);
     try {
       return compileSchema(schema);
     } catch (error) {

@@ -55,6 +55,12 @@ describe('the cache of schemas', () => {
     expect([1, 2, 3].map((id) => cache.get(idOf(id), at(0)))).toEqual([undefined, schema, schema]);
   });
 
+  it.each([0, 26])('asks once for a schema of size %d, with a limit of 25', async (size) => {
+    const odd = { ...schema, size };
+    const { find } = setUp((_, nth) => (nth === 1 ? odd : unknown), { size: 25 });
+    expect(await find([1, 1])).toEqual([odd, odd]);
+  });
+
   it('gives one failure to all callers, and asks again later', async () => {
     const { cache, asked, find } = setUp(
       (_, nth) => (nth === 1 ? Promise.reject(new RegistryUnavailable('is away.')) : schema),

@@ -1,5 +1,8 @@
+import { LRUCache } from 'lru-cache';
+
 import { Semaphore } from '#common/async/semaphore.js';
 import { sleep, unlessAborted } from '#common/async/wait.js';
+import { boundedMap } from '#common/collections/bounded-map.js';
 import type { ReadRecord } from '#common/events/codec/kafka-binding.js';
 import type { SchemaId } from '#common/events/registry/frame.js';
 import type { Decode } from '#common/events/registry/registered-schema.js';
@@ -70,10 +73,8 @@ const partitionOf = ({ topicId, partition }: Place): string => `${topicId}/${par
  * records that existed before the request, and never for a later one. See ADR 195.
  */
 export class SchemaCache {
-  /** In the order of their arrival. */
-  private readonly schemas = new Map<string, Schema>();
-  private totalSize = 0;
-  private readonly misses = new Map<string, Miss>();
+  private readonly schemas: LRUCache<string, Schema>;
+  private readonly misses: LRUCache<string, Miss>;
   private readonly requests = new Map<string, Promise<void>>();
   private readonly turns = new Map<string, Turns>();
 
@@ -81,7 +82,12 @@ export class SchemaCache {
   constructor(
     private readonly load: (id: SchemaId) => Promise<Schema>,
     private readonly limits = CACHE_LIMITS,
-  ) {}
+  ) {
+    // lru-cache rejects a size of 0. It does not store an oversized entry, so `answer` would ask for ever.
+    const sizeCalculation = ({ size }: Schema) => Math.min(size || 1, limits.size);
+    this.schemas = new LRUCache({ max: limits.schemas, maxSize: limits.size, sizeCalculation });
+    this.misses = boundedMap(limits.misses);
+  }
 
   /** The number of schemas, usable or not. */
   get size(): number {
@@ -179,7 +185,8 @@ export class SchemaCache {
     const onAnswer = (answer: Schema | RegistryUnavailable): void => {
       if (!('size' in answer)) return this.keepMiss(key, answer, askedAt);
       if ('decode' in answer) misses.spend(-1, performance.now());
-      this.keep(key, answer);
+      this.misses.delete(key);
+      this.schemas.set(key, answer);
     };
     const request = this.load(id)
       .then(onAnswer, (error: unknown) => {
@@ -191,18 +198,6 @@ export class SchemaCache {
     return request;
   }
 
-  private keep(key: string, schema: Schema): void {
-    const { size: added = 0 } = schema;
-    this.misses.delete(key);
-    for (const [oldest, { size = 0 }] of this.schemas) {
-      if (this.size < this.limits.schemas && this.totalSize + added <= this.limits.size) break;
-      this.schemas.delete(oldest);
-      this.totalSize -= size;
-    }
-    this.schemas.set(key, schema);
-    this.totalSize += added;
-  }
-
   private keepMiss(key: string, outcome: Miss['outcome'], askedAt: number): void {
     const answeredAt = performance.now();
     const last = this.misses.get(key);
@@ -211,9 +206,7 @@ export class SchemaCache {
       !(last.outcome instanceof RegistryUnavailable) &&
       answeredAt - last.answeredAt < this.limits.missMs;
     const { since, covered } = goesOn ? last : { since: answeredAt, covered: new Map() };
-    this.misses.delete(key);
     this.misses.set(key, { outcome, askedAt, answeredAt, since, covered });
-    if (this.misses.size > this.limits.misses) this.misses.delete(this.misses.keys().next().value!);
   }
 
   private turnsOf(topic: string): Turns {

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
+import { boundedMap } from '#common/collections/bounded-map.js';
 import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import type { TransportCore } from '../transport-core.js';
@@ -32,7 +33,7 @@ const MAX_KNOWN_TOPICS = 10_000;
  */
 export class ReplyAddresses {
   /** The partitions of callers' topics. */
-  private readonly known = new Map<string, number>();
+  private readonly known = boundedMap<number>(MAX_KNOWN_TOPICS);
 
   constructor(private readonly core: Pick<TransportCore, 'names' | 'log' | 'topics'>) {}
 
@@ -90,7 +91,6 @@ export class ReplyAddresses {
     const found = await this.core.log.admin.describeTopic(topic);
     if (found === undefined) return this.forget(topic);
     if (!this.known.has(topic)) void this.core.topics.limitRetention(topic);
-    if (this.known.size >= MAX_KNOWN_TOPICS) this.known.clear();
     this.known.set(topic, found.partitions.length);
   }
 }

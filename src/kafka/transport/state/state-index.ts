@@ -1,3 +1,4 @@
+import { boundedMap } from '#common/collections/bounded-map.js';
 import { TransportUnavailable } from '../transport.errors.js';
 import type { Applied } from './versioned-states.js';
 
@@ -11,7 +12,7 @@ const MAX_KEYS = 10_000;
  * share the last query. The limit on keys bounds the memory that many different keys can use.
  */
 export class MissLimiter {
-  private readonly misses = new Map<string, { count: number; readonly until: number }>();
+  private readonly misses = boundedMap<{ count: number; readonly until: number }>(MAX_KEYS);
 
   constructor(private readonly nowMs: () => number = () => performance.now()) {}
 
@@ -20,19 +21,11 @@ export class MissLimiter {
     const now = this.nowMs();
     const entry = this.misses.get(key);
     if (entry === undefined || entry.until <= now) {
-      this.remember(key, now);
+      this.misses.set(key, { count: 1, until: now + REMEMBERED_MS });
       return true;
     }
     entry.count += 1;
     return entry.count <= FREE_MISSES;
-  }
-
-  private remember(key: string, now: number): void {
-    this.misses.delete(key);
-    this.misses.set(key, { count: 1, until: now + REMEMBERED_MS });
-    if (this.misses.size <= MAX_KEYS) return;
-    const [oldest] = this.misses.keys();
-    if (oldest !== undefined) this.misses.delete(oldest);
   }
 }
 

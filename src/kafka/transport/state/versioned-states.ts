@@ -1,3 +1,4 @@
+import { boundedMap } from '#common/collections/bounded-map.js';
 import type { StateChange } from './state-record.js';
 
 interface Versioned<State> {
@@ -19,10 +20,12 @@ export interface Applied<State> {
  */
 export class VersionedStates<State> {
   private readonly states = new Map<string, Versioned<State>>();
-  private readonly deleted = new Map<string, number>();
+  private readonly deleted;
   private readonly displacedUids = new Set<string>();
 
-  constructor(private readonly rememberedDeletions = 10_000) {}
+  constructor(rememberedDeletions = 10_000) {
+    this.deleted = boundedMap<number>(rememberedDeletions);
+  }
 
   get(uid: string): State | undefined {
     return this.states.get(uid)?.state;
@@ -30,7 +33,7 @@ export class VersionedStates<State> {
 
   /** The highest known version of an entity, deleted or not. */
   versionOf(uid: string): number | undefined {
-    return this.states.get(uid)?.version ?? this.deleted.get(uid);
+    return this.states.get(uid)?.version ?? this.deleted.peek(uid);
   }
 
   get size(): number {
@@ -81,12 +84,7 @@ export class VersionedStates<State> {
     previous: State | undefined,
   ): Applied<State> | undefined {
     this.states.delete(uid);
-    this.deleted.delete(uid);
     this.deleted.set(uid, version);
-    if (this.deleted.size > this.rememberedDeletions) {
-      const [oldest] = this.deleted.keys();
-      if (oldest !== undefined) this.deleted.delete(oldest);
-    }
     return previous === undefined ? undefined : { uid, state: undefined, previous };
   }
 }

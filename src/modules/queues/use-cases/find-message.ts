@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { boundedMap } from '#common/collections/bounded-map.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { messageId } from '#common/events/message-id.js';
@@ -56,8 +57,7 @@ const hasId = (event: CloudEvent, id: string): boolean =>
 /** Finds a queue's message by the id of its event, without an index (ADR 242). */
 @Injectable()
 export class FindMessage {
-  /** The most recently used one is last. */
-  private readonly searches = new Map<string, SearchProgress>();
+  private readonly searches = boundedMap<SearchProgress>(REMEMBERED_SEARCHES);
 
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
@@ -112,7 +112,6 @@ export class FindMessage {
     topic: TopicDescription,
     wanted: Pick<CloudEvent, 'id' | 'source' | 'tenant'>,
   ): Promise<ChosenEvent | undefined> {
-    const { searches } = this;
     const epochs = topic.partitions.map(({ leaderEpoch }) => leaderEpoch);
     const key = [queue.uid, newestRevision(queue), topic.id, epochs, messageId('', wanted)].join();
     const search = new NewestRecordSearch(this.log, topic, (record) => {
@@ -122,10 +121,8 @@ export class FindMessage {
         hasId(event, wanted.id) && event.source === wanted.source && event.tenant === wanted.tenant;
       return isNamed && this.eventFor(queue, record).then(Boolean);
     });
-    const progress = await search.run(AbortSignal.timeout(READ_MS), searches.get(key));
-    searches.delete(key);
-    searches.set(key, progress);
-    if (searches.size > REMEMBERED_SEARCHES) searches.delete(searches.keys().next().value!);
+    const progress = await search.run(AbortSignal.timeout(READ_MS), this.searches.get(key));
+    this.searches.set(key, progress);
     if (progress.unread.length > 0) throw new SearchUnfinished();
     return progress.found;
   }
