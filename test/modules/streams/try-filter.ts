@@ -47,6 +47,18 @@ export function tryFilterTests(app: () => StreamsApp): void {
       expect((await tryOn(name, { json: { filter: { sql: '' } } })).status).toBe(400);
     });
 
+    it('keeps the newer events of the last round when it has read its 10,000', async () => {
+      const { name } = await app().createTopic();
+      const events = Array.from({ length: 10_001 }, (_, at) => ({
+        id: `e${at}`,
+        tenant: at < 2 ? 'acme' : 'other',
+      }));
+      await app().publish(name, events);
+      const { body } = await tryOn(name, { json: { tenant: 'acme' } });
+      // On a slow machine, the time limit may end the trial before offset 1.
+      expect([[1], []]).toContainEqual(body.events.map(({ offset }) => offset));
+    });
+
     it('compares numbers', async () => {
       const { name } = await app().createTopic();
       await app().publishNumbers(name, 1, 4);

@@ -9,9 +9,11 @@ import {
   requireNoNearMiss,
   type Transform,
 } from '#common/events/transform/transform.js';
+import { peekUntil } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import { readRecord } from '#kafka/client/read-record.js';
+import { ReverseScan } from '#kafka/client/reverse-scan.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';
@@ -19,10 +21,11 @@ import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { effects, rehearse, type Rehearsal } from '../domain/rehearsal.js';
 import { BrowseStart, foundEvent, type BrowsedTopic } from '../reading/browse-start.js';
 import type { FoundEvent } from '../reading/reader-items.js';
-import { BackwardScan } from '../reading/reverse-scan.js';
 
 const WAIT_MS = 2_000;
 const SAMPLES_PER_EFFECT = 3;
+/** A trial reads no more than this. */
+const TRIAL_LIMITS = { records: 10_000, bytes: 32 * 1024 * 1024, ms: 3_000 };
 
 /** A filter and a transform, and the events to try them on. */
 export interface FilterTrial {
@@ -123,24 +126,21 @@ export class InspectEvents {
     const transform = trial.transform && compileTransform(trial.transform);
     const limit = trial.limit ?? DEFAULT_PAGE_LIMIT;
     const topic = await this.start.requireTopic(principal, name);
-    const scan = new BackwardScan(this.log, topic, await this.start.ranges(topic, {}, limit));
     const view = { tenant, raw: trial.raw };
     const tried: TriedEvent[] = [];
     let samples: TrialResult['samples'] = [];
-    for (let offsets = limit; tried.length < limit && !scan.finished; offsets *= 2) {
-      for await (const record of scan.step(offsets)) {
-        const event = await readOnce(this.decoder, record, view, () => scan.buffered);
-        if (event === undefined) continue;
-        const { partition, offset, timestamp: storedAtMs } = record;
-        const { type, subject = null } = event;
-        const found = { partition, offset, type, subject, storedAtMs, matches: passes(event) };
-        const rehearsal = transform && found.matches ? rehearse(transform, event, name) : undefined;
-        tried.push({ ...found, effect: rehearsal?.effect });
-        if (rehearsal === undefined) continue;
-        samples = fewOfEach([...samples, { ...found, ...rehearsal }]);
-        // A template can make a large body of each small event. Deliveries must go on meanwhile.
-        await setImmediate();
-      }
+    for await (const { record, scan } of this.newest(topic, limit, () => tried.length < limit)) {
+      const event = await readOnce(this.decoder, record, view, () => scan.buffered);
+      if (event === undefined) continue;
+      const { partition, offset, timestamp: storedAtMs } = record;
+      const { type, subject = null } = event;
+      const found = { partition, offset, type, subject, storedAtMs, matches: passes(event) };
+      const rehearsal = transform && found.matches ? rehearse(transform, event, name) : undefined;
+      tried.push({ ...found, effect: rehearsal?.effect });
+      if (rehearsal === undefined) continue;
+      samples = fewOfEach([...samples, { ...found, ...rehearsal }]);
+      // A template can make a large body of each small event. Deliveries must go on meanwhile.
+      await setImmediate();
     }
     const events = tried.sort(newestFirst).slice(0, limit);
     return {
@@ -148,5 +148,27 @@ export class InspectEvents {
       samples: samples.filter((each) => newestFirst(each, events.at(-1)!) <= 0),
       unmatched: transform?.unmatched(1) ?? [],
     };
+  }
+
+  /** Reads back in rounds, each twice as long. The partitions share a round's offsets equally. */
+  private async *newest(topic: BrowsedTopic, limit: number, needsMore: () => boolean) {
+    let unread = await this.start.ranges(topic, {}, limit);
+    let { records, bytes } = TRIAL_LIMITS;
+    const timeUp = AbortSignal.timeout(TRIAL_LIMITS.ms);
+    for (let offsets = limit; unread.length > 0 && needsMore(); offsets *= 2) {
+      const open = unread.filter(({ from, to }) => from < to);
+      const share = Math.ceil(offsets / open.length);
+      unread = open.map((range) => ({ ...range, to: range.to - share }));
+      for (const range of open) {
+        const from = Math.max(range.from, range.to - share);
+        const scan = new ReverseScan(this.log, topic, { ...range, from });
+        for (let record; !timeUp.aborted && (record = await peekUntil(scan, timeUp)); scan.take()) {
+          yield { record, scan };
+          records -= 1;
+          bytes -= record.bytes;
+          if (records <= 0 || bytes <= 0) return;
+        }
+      }
+    }
   }
 }
