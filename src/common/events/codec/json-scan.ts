@@ -1,6 +1,7 @@
 /**
  * Finds the positions of values in JSON text without parsing them, so that a payload can be sliced
  * out of its envelope unchanged. Call it only for bytes that JSON.parse has accepted.
+ * json-check.ts also skips values, but it checks them, which takes twice as long for small events.
  */
 
 /** A half-open range of bytes. */

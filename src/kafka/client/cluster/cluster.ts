@@ -2,6 +2,7 @@ import { createTopicsV7, metadataV12, type API } from '@platformatic/kafka';
 
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
+import { ZERO_UUID } from '@millrace/kafka-protocol/grammar/types.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
 import { waitAtMost } from '#common/async/wait.js';
 import type { TopicDescription } from '../event-log.js';
@@ -22,7 +23,6 @@ import { retrying } from './retrying.js';
 import { SeenTopics } from './seen-topics.js';
 
 const DEFAULT_PORT = 9092;
-const NO_TOPIC_ID = '00000000-0000-0000-0000-000000000000';
 /** A silent broker delays a change of a topic by this time. */
 const EACH_WITHIN_MS = 500;
 
@@ -87,7 +87,10 @@ const topicsOfMetadata = (
     // A topic without partitions is still being created.
     if (topic.partitions.length > 0) topics.set(name, describe(topic, name, history));
   }
-  if (topics.size > 0 && answer.topics.every(({ topicId }) => topicId === NO_TOPIC_ID))
+  if (
+    topics.size > 0 &&
+    answer.topics.every(({ topicId }) => topicId.replaceAll('-', '') === ZERO_UUID)
+  )
     throw new LogTooOld(
       "Kafka's topics have no ids, so its inter.broker.protocol.version is 2.7 or older. Millrace needs Kafka 3.1 or newer. Raise that setting to the brokers' version.",
     );
