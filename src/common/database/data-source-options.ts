@@ -4,6 +4,7 @@ import type { DataSourceOptions, Logger, MigrationInterface, ObjectLiteral } fro
 
 import { messageOf } from '#common/errors/message-of.js';
 import { ConnectionPool } from './connection-pool.js';
+import { SnakeCaseColumns } from './entities.js';
 import {
   configureSession,
   CONNECT_TIMEOUT_MS,
@@ -100,6 +101,9 @@ export function dataSourceOptions(
     ...connection(databaseUrl, schema.module, STATEMENT_TIMEOUT_MS),
     poolSize,
     entities: [...schema.entities],
+    namingStrategy: new SnakeCaseColumns(),
+    // An ignored condition would show the rows of all tenants. TypeORM's default has changed before.
+    invalidWhereValuesBehavior: { null: 'throw', undefined: 'throw' },
     poolErrorHandler: onConnectionLost,
   };
 }

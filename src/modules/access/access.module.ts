@@ -22,6 +22,7 @@ import { KeyEntity } from './persistence/key.entity.js';
 import { KeyStore } from './persistence/key.store.js';
 import { CreateAccess1798588800010 } from './persistence/migrations/1798588800010-create-access.js';
 import { PortalLinkStore } from './persistence/portal-link.store.js';
+import { TenantDeletionEntity } from './persistence/tenant-deletion.entity.js';
 import { TenantDeletionStore } from './persistence/tenant-deletion.store.js';
 import { TenantEntity } from './persistence/tenant.entity.js';
 import { TenantStore } from './persistence/tenant.store.js';
@@ -43,7 +44,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
   imports: [
     DatabaseModule.forModule({
       module: 'access',
-      entities: [KeyEntity, TenantEntity],
+      entities: [KeyEntity, TenantEntity, TenantDeletionEntity],
       migrations: [CreateTransport1798588800001, CreateAccess1798588800010],
     }),
     TransportModule.forModule({ module: 'access', sendsRequests: true }),

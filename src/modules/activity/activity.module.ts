@@ -22,6 +22,7 @@ import { ReportReader } from './kafka/report-reader.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
 import { TenantActivityHandlers } from './kafka/tenant-activity.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
+import { AuditEntity } from './persistence/audit.entity.js';
 import { AuditStore } from './persistence/audit.store.js';
 import { CounterStore } from './persistence/counter.store.js';
 import { IncidentStore } from './persistence/incident.store.js';
@@ -67,7 +68,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     ConsoleModule,
     DatabaseModule.forModule({
       module: 'activity',
-      entities: [],
+      entities: [AuditEntity],
       migrations: [
         CreateTransport1798588800001,
         CreateActivity1798588800016,

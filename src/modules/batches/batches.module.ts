@@ -5,6 +5,8 @@ import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.mo
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
 import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { batchTables } from './persistence/batch-tables.js';
+import { FileEntity, SubscriptionEntity } from './persistence/batch.entity.js';
+import { jobEntities } from './persistence/jobs/job.entity.js';
 import { BatchAdapter } from './pipeline/batch-adapter.js';
 
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
@@ -29,6 +31,7 @@ import { MarkFolders } from './use-cases/mark-folders.js';
       healthReported: batchHealthReported,
       adapter: BatchAdapter,
       tables: batchTables,
+      entities: [FileEntity, SubscriptionEntity, ...jobEntities],
       migrations: [CreateBatches1798588800015, CreateTenantFence1798588800004],
       imports: [PipelineModule, JobsModule, SchemaRegistryModule],
       controllers: [BatchesHandlers],

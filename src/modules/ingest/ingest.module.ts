@@ -13,6 +13,7 @@ import { PublishHandlers } from './kafka/publish.handlers.js';
 import { StoreHandlers } from './kafka/store.handlers.js';
 import { PostgresReservationStore } from './persistence/reservation.store.js';
 import { CreateIngest1798588800012 } from './persistence/migrations/1798588800012-create-ingest.js';
+import { SchemaFaultEntity } from './persistence/schema-fault.entity.js';
 import { SchemaFaultStore } from './persistence/schema-fault.store.js';
 import { CompiledSchemas } from '#shared/publishing/compiled-schemas.js';
 import { TopicLogs } from './publishing/deduplication/topic-logs.js';
@@ -33,7 +34,7 @@ import { StoreOnce } from './use-cases/store-once.js';
   imports: [
     DatabaseModule.forModule({
       module: 'ingest',
-      entities: [],
+      entities: [SchemaFaultEntity],
       migrations: [
         CreateTransport1798588800001,
         CreateIngest1798588800012,

@@ -16,6 +16,7 @@ import { SchedulerHandlers } from './kafka/scheduler.handlers.js';
 import { DueEventStore } from './persistence/due-event.store.js';
 import { KnownTopics } from './persistence/known-topics.js';
 import { CreateScheduler1798588800017 } from './persistence/migrations/1798588800017-create-scheduler.js';
+import { InspectedSchedule, ScheduleEntity } from './persistence/schedule.entity.js';
 import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
 import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
@@ -39,7 +40,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
   imports: [
     DatabaseModule.forModule({
       module: 'scheduler',
-      entities: [],
+      entities: [InspectedSchedule, ScheduleEntity],
       migrations: [
         CreateTransport1798588800001,
         CreateScheduler1798588800017,

@@ -20,6 +20,7 @@ import { EncryptionHandlers } from './kafka/encryption.handlers.js';
 import { RateHandlers } from './kafka/rate.handlers.js';
 import { ActivityStore } from './persistence/activity.store.js';
 import { CreateSources1798588800018 } from './persistence/migrations/1798588800018-create-sources.js';
+import { RefusalEntity } from './persistence/refusal.entity.js';
 import { SourceEntity } from './persistence/source.entity.js';
 import { SourceStore } from './persistence/source.store.js';
 import { OpenSources } from './receiving/open-sources.js';
@@ -35,7 +36,7 @@ import { ReencryptSources } from './use-cases/reencrypt-sources.js';
   imports: [
     DatabaseModule.forModule({
       module: 'sources',
-      entities: [SourceEntity],
+      entities: [SourceEntity, RefusalEntity],
       migrations: [
         CreateTransport1798588800001,
         CreateSources1798588800018,

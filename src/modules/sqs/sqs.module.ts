@@ -18,6 +18,7 @@ import { DeletionHandlers } from './kafka/deletion.handlers.js';
 import { MetadataEntity, metadataOf } from './persistence/metadata.entity.js';
 import { MetadataStore } from './persistence/metadata.store.js';
 import { CreateSqs1798588800019 } from './persistence/migrations/1798588800019-create-sqs.js';
+import { MoveTaskEntity } from './persistence/move-task.entity.js';
 import { MoveTaskStore } from './persistence/move-task.store.js';
 import { ChangeQueue } from './use-cases/change-queue.js';
 import { CreateQueue } from './use-cases/create-queue.js';
@@ -33,7 +34,7 @@ import { SettleMessages } from './use-cases/settle-messages.js';
   imports: [
     DatabaseModule.forModule({
       module: 'sqs',
-      entities: [MetadataEntity],
+      entities: [MetadataEntity, MoveTaskEntity],
       migrations: [CreateTransport1798588800001, CreateSqs1798588800019],
     }),
     TransportModule.forModule({ module: 'sqs', sendsRequests: true }),

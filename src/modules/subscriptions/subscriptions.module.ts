@@ -34,6 +34,7 @@ import { SubscriptionTopics } from './kinds/subscription-topics.js';
 import { SubscriptionViews } from './kinds/subscription-views.js';
 import { WebhookDefinitions } from './kinds/webhook-definitions.js';
 import { WebhookEncryption } from './kinds/webhook-encryption.js';
+import { ClearedEntity } from './persistence/cleared-subscription.entity.js';
 import { ClearedSubscriptions } from './persistence/cleared-subscriptions.js';
 import { DeletedTopics } from './persistence/deleted-topics.js';
 import { CreateSubscriptions1798588800013 } from './persistence/migrations/1798588800013-create-subscriptions.js';
@@ -86,7 +87,7 @@ const fromSettings: Provider[] = [
   imports: [
     DatabaseModule.forModule({
       module: 'subscriptions',
-      entities: [SubscriptionEntity],
+      entities: [SubscriptionEntity, ClearedEntity],
       migrations: [
         CreateTransport1798588800001,
         CreateSubscriptions1798588800013,

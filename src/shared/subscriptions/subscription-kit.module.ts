@@ -32,6 +32,7 @@ import { DecodingStore } from './persistence/decoding.store.js';
 import { GapList } from './persistence/gaps.js';
 import { HealthStore } from './persistence/health.store.js';
 import { KindStore, storeOf } from './persistence/kind.store.js';
+import { kitEntities } from './persistence/kit.entity.js';
 import { CreateSubscriptions1798588800003 } from './persistence/migrations/1798588800003-create-subscriptions.js';
 import { OperationStore } from './persistence/operations.js';
 import { TallyStore } from './persistence/tally.store.js';
@@ -56,6 +57,7 @@ export interface KindOptions {
   readonly tables: KindTables;
   /** The migrations of the kind's own tables. */
   readonly migrations: ModuleSchema['migrations'];
+  readonly entities?: ModuleSchema['entities'];
   /** Whether the module needs a RequestClient; default false. */
   readonly sendsRequests?: boolean;
   readonly imports?: ModuleMetadata['imports'];
@@ -81,6 +83,7 @@ export class SubscriptionKitModule {
    */
   static metadataOf(options: KindOptions): ModuleMetadata {
     const { module, kind, requests, adapter, tables, sendsRequests, imports = [] } = options;
+    const entities = [...kitEntities, ...(options.entities ?? [])];
     const migrations = [
       CreateTransport1798588800001,
       CreateSubscriptions1798588800003,
@@ -88,7 +91,7 @@ export class SubscriptionKitModule {
     ];
     return {
       imports: [
-        DatabaseModule.forModule({ module, entities: [], migrations }),
+        DatabaseModule.forModule({ module, entities, migrations }),
         TransportModule.forModule({ module, sendsRequests }),
         TransformWatchModule,
         ...imports,

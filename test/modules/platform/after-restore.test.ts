@@ -7,6 +7,7 @@ import { migrateSchema } from '#common/database/migrate-schema.js';
 import { completeRestore, RESTORED } from '#platform/backup/after-restore.js';
 import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
 import { raiseEpochs } from '#shared/delivery/persistence/floors.js';
+import { kitEntities } from '#shared/subscriptions/persistence/kit.entity.js';
 import { createScratchDatabase, type ScratchDatabase } from '../database/scratch-database.js';
 import { keptLog } from './scratch-directory.js';
 
@@ -16,7 +17,7 @@ let dataDir: string;
 
 beforeAll(async () => {
   database = await createScratchDatabase();
-  const schema = { module: 'queues', entities: [], migrations: deliveryMigrations };
+  const schema = { module: 'queues', entities: kitEntities, migrations: deliveryMigrations };
   await migrateSchema(database.url, schema);
   dataSource = new DataSource(dataSourceOptions(database.url, schema, () => undefined));
   await dataSource.initialize();

@@ -5,6 +5,7 @@ import { DataSource, type EntityManager } from 'typeorm';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { LAST_MODULE, type DeletionPart } from '../domain/tenant-deletion.js';
+import { TenantDeletionEntity } from './tenant-deletion.entity.js';
 
 /** An unfinished part, with the age of its module's oldest one. */
 export interface DuePart extends Omit<ClearRequest, 'absent'> {
@@ -30,20 +31,14 @@ export class TenantDeletionStore {
     modules: readonly ModuleName[],
     at: Date,
   ): Promise<void> {
-    await manager.query(
-      `INSERT INTO tenant_deletions (tenant_uid, module, actor, created_at)
-       SELECT $1, unnest($2::text[]), $3, $4`,
-      [uid, modules, JSON.stringify(actor), at],
-    );
+    const parts = modules.map((module) => ({ tenantUid: uid, module, actor, createdAt: at }));
+    await manager.insert(TenantDeletionEntity, parts);
   }
 
   /** Sorted by module. Empty unless the tenant's deletion has begun. */
   partsOf(uid: string, manager = this.dataSource.manager): Promise<readonly DeletionPart[]> {
-    return manager.query(
-      `SELECT module, deleted, error, created_at AS "createdAt", finished_at AS "finishedAt"
-       FROM tenant_deletions WHERE tenant_uid = $1 ORDER BY module`,
-      [uid],
-    );
+    const order = { module: 'ASC' } as const;
+    return manager.find(TenantDeletionEntity, { where: { tenantUid: uid }, order });
   }
 
   /** The part that a module works on next. Tenants take turns, and those that fail come last. */

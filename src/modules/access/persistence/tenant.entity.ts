@@ -5,27 +5,12 @@ import type { TenantLimits, TenantStatus } from '#kafka/contracts/tenants.contra
 /** A row of `tenants`. */
 @Entity({ name: 'tenants' })
 export class TenantEntity {
-  @PrimaryColumn('uuid')
-  uid!: string;
-
-  @Column('text', { unique: true })
-  id!: string;
-
-  @Column('text')
-  status!: TenantStatus;
-
-  @Column('text', { nullable: true })
-  name!: string | null;
-
-  @Column('jsonb')
-  metadata!: Readonly<Record<string, string>>;
-
-  @Column('jsonb')
-  limits!: TenantLimits;
-
-  @Column('int')
-  version!: number;
-
-  @Column('timestamptz', { name: 'created_at' })
-  createdAt!: Date;
+  @PrimaryColumn('uuid') uid!: string;
+  @Column('text', { unique: true }) id!: string;
+  @Column('text') status!: TenantStatus;
+  @Column('text', { nullable: true }) name!: string | null;
+  @Column('jsonb') metadata!: Readonly<Record<string, string>>;
+  @Column('jsonb') limits!: TenantLimits;
+  @Column('int') version!: number;
+  @Column('timestamptz') createdAt!: Date;
 }

@@ -3,10 +3,12 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
+import { rowOf } from '#common/database/entities.js';
 import type { AuditAction, AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { hasScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { CrowdedGroup, EntryGroup } from '../domain/audit/fair-shares.js';
+import { AuditEntity } from './audit.entity.js';
 
 /** Selects entries. A missing field selects all. */
 export interface AuditFilter {
@@ -60,14 +62,18 @@ export class AuditStore {
   /** Stores an entry, unless it is known. */
   async add(manager: EntityManager, entry: AuditEntry): Promise<void> {
     const { at, id, action, actor, subject } = entry;
-    const ofActor = [actor.keyUid, actor.keyId, actor.tenant ?? ''];
-    const ofSubject = [subject.type, subject.id, subject.topic, subject.tenant ?? ''];
-    await manager.query(
-      `INSERT INTO audit_entries (at, id, action, key_uid, key_id, key_tenant,
-         subject_type, subject_id, topic, tenant, entry)
-       VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11) ON CONFLICT DO NOTHING`,
-      [new Date(at), id, action, ...ofActor, ...ofSubject, JSON.stringify(entry)],
-    );
+    const { type: subjectType, id: subjectId, topic, tenant } = subject;
+    const ofActor = { keyUid: actor.keyUid, keyId: actor.keyId, keyTenant: actor.tenant };
+    const ofSubject = { subjectType, subjectId, topic, tenant };
+    const row = rowOf<AuditEntity>({
+      at: new Date(at),
+      id,
+      action,
+      ...ofActor,
+      ...ofSubject,
+      entry,
+    });
+    await manager.createQueryBuilder().insert().into(AuditEntity).values(row).orIgnore().execute();
   }
 
   /** The entries that a key may see, newest first. */
@@ -80,9 +86,8 @@ export class AuditStore {
     const { tenant: ownTenant, topics, subscriptionTopics, subscriptions } = viewer;
     const isAdmin = hasScope(viewer, 'admin');
     const query = this.dataSource
-      .createQueryBuilder()
+      .createQueryBuilder(AuditEntity, 'audit')
       .select('entry')
-      .from('audit_entries', 'audit')
       .where(`(${VISIBLE})`, { ownTenant, isAdmin, topics, subscriptionTopics, subscriptions })
       .orderBy({ at: 'DESC', id: 'DESC' })
       .limit(limit);

@@ -1,23 +1,14 @@
-import type { DataSource } from 'typeorm';
+import { MoreThan, type DataSource } from 'typeorm';
 
 import { byInteger, readPage } from '#common/collections/paging.js';
 import type { FilePage, WrittenFile } from '#kafka/contracts/batches.contracts.js';
 import type { PageRequest } from '#kafka/contracts/delivery-requests.js';
 import type { Progress } from '../domain/progress.js';
-import {
-  findSubscription,
-  lockSubscription,
-  progressOf,
-  type SubscriptionRow,
-} from './subscription-rows.js';
+import { FileEntity, type SubscriptionEntity } from './batch.entity.js';
+import { findSubscription, lockSubscription, progressOf } from './subscription-rows.js';
 
 /** A subscription's list keeps this many of its newest files. */
 export const LISTED_FILES = 100_000;
-
-interface FileRow extends Omit<WrittenFile, 'writtenAt'> {
-  readonly id: number;
-  readonly writtenAt: Date;
-}
 
 /** The files that subscriptions have written, and their folders. */
 export class FileStore {
@@ -26,13 +17,11 @@ export class FileStore {
   /** A page of a subscription's files, oldest first. @throws CursorInvalid */
   async page({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<FilePage> {
     const page = await readPage({ limit, cursor }, byInteger('id'), (count, id = 0) =>
-      this.dataSource.query<FileRow[]>(
-        `SELECT id::float8, url, partition, from_offset::float8 AS "fromOffset",
-           to_offset::float8 AS "toOffset", events::float8, bytes::float8 AS "sizeBytes",
-           written_at AS "writtenAt"
-         FROM files WHERE subscription_uid = $1 AND id > $2::bigint ORDER BY files.id LIMIT $3`,
-        [subscriptionUid, id, count],
-      ),
+      this.dataSource.manager.find(FileEntity, {
+        where: { subscriptionUid, id: MoreThan(id) },
+        order: { id: 'ASC' },
+        take: count,
+      }),
     );
     return { files: page.data.map(fileOf), next: page.nextCursor };
   }
@@ -40,7 +29,7 @@ export class FileStore {
   /** The progress of a subscription by partition, and its totals, which are not older. */
   async summary(uid: string): Promise<{
     readonly progress: ReadonlyMap<number, Progress>;
-    readonly row: SubscriptionRow | undefined;
+    readonly row: SubscriptionEntity | undefined;
   }> {
     const { manager } = this.dataSource;
     return { progress: await progressOf(manager, uid), row: await findSubscription(manager, uid) };
@@ -91,7 +80,7 @@ export class FileStore {
   }
 }
 
-function fileOf(row: FileRow): WrittenFile {
-  const { id: _, writtenAt, ...file } = row;
+function fileOf(row: FileEntity): WrittenFile {
+  const { id: _, subscriptionUid: _uid, writtenAt, ...file } = row;
   return { ...file, writtenAt: writtenAt.toISOString() };
 }

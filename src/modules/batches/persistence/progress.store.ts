@@ -18,7 +18,8 @@ import type {
   Ownership,
   ProgressStore,
 } from '../pipeline/writing/writer-ports.js';
-import { ensurePartitions, lockSubscription, type SubscriptionRow } from './subscription-rows.js';
+import type { SubscriptionEntity } from './batch.entity.js';
+import { ensurePartitions, lockSubscription } from './subscription-rows.js';
 
 /** The optional parts of a writer's transaction. */
 
@@ -27,7 +28,7 @@ export interface Saving {
   readonly transaction: UnitOfWorkTransaction;
   readonly subscription: BatchSubscription;
   readonly partition: number;
-  readonly row: SubscriptionRow;
+  readonly row: SubscriptionEntity;
   /** RFC 3339. */
   readonly at: string;
 }

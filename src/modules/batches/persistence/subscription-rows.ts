@@ -1,43 +1,29 @@
 /** Each transaction about a subscription locks its row first. So none of them can deadlock. */
 import type { EntityManager } from 'typeorm';
 
-import type { EndpointHealth } from '#kafka/contracts/delivery-shapes.js';
 import {
   keepSubscriptions,
   OF_KNOWN_SUBSCRIPTION,
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { movedTo, type Progress } from '../domain/progress.js';
 import type { BatchSubscription } from '../pipeline/writing/writer-ports.js';
-
-/** The state that the partitions of a subscription share. */
-export interface SubscriptionRow {
-  readonly files: number;
-  readonly events: number;
-  readonly sizeBytes: number;
-  /** Unix milliseconds; 0: no hour is complete. */
-  readonly completeBefore: number;
-  readonly conditionalWrites: boolean | null;
-  readonly health: EndpointHealth | null;
-}
-
-const SELECT = `SELECT files::float8, events::float8, bytes::float8 AS "sizeBytes", health,
-    complete_before::float8 AS "completeBefore", conditional_writes AS "conditionalWrites"
-  FROM subscriptions WHERE subscription_uid = $1`;
+import { SubscriptionEntity } from './batch.entity.js';
 
 /** @returns undefined if nothing is stored yet */
 export async function findSubscription(
   manager: EntityManager,
   uid: string,
-): Promise<SubscriptionRow | undefined> {
-  return (await manager.query<SubscriptionRow[]>(SELECT, [uid]))[0];
+): Promise<SubscriptionEntity | undefined> {
+  return (await manager.findOneBy(SubscriptionEntity, { subscriptionUid: uid })) ?? undefined;
 }
 
 /** @returns undefined if nothing is stored yet, or the subscription was deleted */
 export async function lockSubscription(
   manager: EntityManager,
   uid: string,
-): Promise<SubscriptionRow | undefined> {
-  return (await manager.query<SubscriptionRow[]>(`${SELECT} FOR UPDATE`, [uid]))[0];
+): Promise<SubscriptionEntity | undefined> {
+  const options = { where: { subscriptionUid: uid }, lock: { mode: 'pessimistic_write' } } as const;
+  return (await manager.findOne(SubscriptionEntity, options)) ?? undefined;
 }
 
 /**

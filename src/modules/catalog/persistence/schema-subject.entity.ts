@@ -6,39 +6,16 @@ import type { SchemaDocument, SchemaSubject } from '../domain/event-schema.js';
 /** A row of `schema_subjects`: a (topic, event type) with its newest schema. */
 @Entity({ name: 'schema_subjects' })
 export class SchemaSubjectEntity implements SchemaSubject {
-  @PrimaryColumn('uuid')
-  uid!: string;
-
-  @Column('uuid', { name: 'topic_uid' })
-  topicUid!: string;
-
-  @Column('text')
-  topic!: string;
-
-  @Column('text')
-  type!: string;
-
-  @Column('text')
-  compatibility!: CompatibilityMode;
-
-  @Column('int')
-  newest!: number;
-
-  @Column('json', { nullable: true })
-  schema!: SchemaDocument | null;
-
-  @Column('text')
-  description!: string;
-
-  @Column('json')
-  examples!: readonly unknown[];
-
-  @Column('boolean')
-  deprecated!: boolean;
-
-  @Column('int')
-  version!: number;
-
-  @Column('timestamptz', { name: 'created_at' })
-  createdAt!: Date;
+  @PrimaryColumn('uuid') uid!: string;
+  @Column('uuid') topicUid!: string;
+  @Column('text') topic!: string;
+  @Column('text') type!: string;
+  @Column('text') compatibility!: CompatibilityMode;
+  @Column('int') newest!: number;
+  @Column('json', { nullable: true }) schema!: SchemaDocument | null;
+  @Column('text') description!: string;
+  @Column('json') examples!: readonly unknown[];
+  @Column('boolean') deprecated!: boolean;
+  @Column('int') version!: number;
+  @Column('timestamptz') createdAt!: Date;
 }

@@ -1,15 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, MoreThan, type EntityManager } from 'typeorm';
-import type { QueryDeepPartialEntity } from 'typeorm/query-builder/QueryPartialEntity.js';
 
+import { rowOf } from '#common/database/entities.js';
 import type { SchemaSubject, SchemaVersion, SubjectSummary } from '../domain/event-schema.js';
 import { SchemaSubjectEntity } from './schema-subject.entity.js';
 import { SchemaVersionEntity } from './schema-version.entity.js';
-
-/** Converts the type, because TypeORM's type of a row does not allow arbitrary JSON. */
-const rowOf = <Entity extends object>(row: Entity): QueryDeepPartialEntity<Entity> =>
-  ({ ...row }) as QueryDeepPartialEntity<Entity>;
 
 /** Selects the subjects that have a schema. Only they have a published state. */
 export const withSchema = { newest: MoreThan(0) };

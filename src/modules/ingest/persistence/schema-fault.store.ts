@@ -3,9 +3,11 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
+import { queryEntities } from '#common/database/entities.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { faultLimits, type FaultGroup } from '../domain/fault-tally.js';
+import { SchemaFaultEntity } from './schema-fault.entity.js';
 
 const EXPIRED = `last_at < now() - interval '${faultLimits.days} days'`;
 
@@ -58,10 +60,10 @@ export class SchemaFaultStore {
    * @param tenant null: all tenants
    */
   list(topicUid: string, tenant: string | null): Promise<readonly ListedFaults[]> {
-    return this.dataSource.query(
-      `SELECT type, nullif(tenant, '') AS tenant, reason, count::float8, first_at AS "firstAt",
-         last_at AS "lastAt", detail, partition, last_offset::float8 AS "offset"
-       FROM schema_faults
+    return queryEntities(
+      this.dataSource.manager,
+      SchemaFaultEntity,
+      `SELECT * FROM schema_faults
        WHERE topic_uid = $1 AND ($2::text IS NULL OR tenant = $2) AND NOT ${EXPIRED}
        ORDER BY last_at DESC, last_offset DESC`,
       [topicUid, tenant],
@@ -71,10 +73,6 @@ export class SchemaFaultStore {
   /** Removes the groups of a deleted tenant, whose details quote its events. @returns how many */
   async deleteOfTenant({ manager }: UnitOfWorkTransaction, { id }: ClearRequest): Promise<number> {
     await takeLock(manager, WRITE_LOCK);
-    const [, removed] = await manager.query<[unknown, number]>(
-      `DELETE FROM schema_faults WHERE tenant = $1`,
-      [id],
-    );
-    return removed;
+    return (await manager.delete(SchemaFaultEntity, { tenant: id })).affected!;
   }
 }

@@ -1,22 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, type EntityManager } from 'typeorm';
+import { DataSource, In, type EntityManager } from 'typeorm';
 
 import { isAhead } from '#common/database/deadlines.js';
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
+import { queryEntities } from '#common/database/entities.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import type { DueListChange } from '../domain/round.js';
-import { RUN_ID_TAKEN } from '../domain/run-event.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
-import type { Refusal } from '../domain/scheduled-event.js';
 import { lockDueLists, updateDueLists } from './due-lists.js';
 import { KnownTopics } from './known-topics.js';
-
-/** A schedule, and what has become of its last run. Without a run, the status means nothing. */
-export interface InspectedSchedule extends Schedule {
-  readonly runStatus: 'waiting' | 'published' | 'failed' | 'cancelled';
-  readonly runError: Refusal | null;
-}
+import { InspectedSchedule, ScheduleEntity } from './schedule.entity.js';
 
 /** Selects schedules. Null allows all. */
 export interface ScheduleFilter {
@@ -31,37 +25,13 @@ export interface Progress {
   readonly messageId: string | undefined;
 }
 
-const FIELDS = `c.uid, c.id, nullif(c.tenant, '') AS tenant, c.version, c.key_id AS "keyId", c.topic,
-  c.cron, c.timezone, c.missed, c.event, c.next_run_at AS "nextRunAt", c.last_run_at AS "lastRunAt",
-  c.last_skipped AS "lastSkipped", c.created_at AS "createdAt", c.updated_at AS "updatedAt",
-  c.topic_uid AS "topicUid", c.rewound_from AS "rewoundFrom"`;
-
-const IS_TAKEN = `c.last_message_id = '${RUN_ID_TAKEN.code}'`;
-
-/** The sweep spares the row of a last run, so only a cancellation removes it. */
-const INSPECT = `
-  SELECT ${FIELDS},
-    CASE WHEN ${IS_TAKEN} THEN '${JSON.stringify(RUN_ID_TAKEN)}' ELSE e.error END AS "runError",
-    CASE WHEN ${IS_TAKEN} THEN 'failed' WHEN s.seq IS NULL THEN 'cancelled'
-      WHEN e.seq IS NULL THEN 'published' WHEN e.waiting THEN 'waiting' ELSE 'failed' END AS "runStatus"
-  FROM schedules c LEFT JOIN scheduled_events s ON s.message_id = c.last_message_id
-    LEFT JOIN unpublished_events e ON e.seq = s.seq`;
-
 /** Those that are on time come first, so that schedules that catch up cannot delay them. */
 const LOCK_DUE = `
-  SELECT ${FIELDS} FROM schedules c
+  SELECT * FROM schedules c
   WHERE next_run_at <= $1 AND concat(uid, ' ', version) <> ALL($2::text[]) AND NOT EXISTS (
     SELECT FROM unpublished_events e
     WHERE e.schedule_uid = c.uid AND e.waiting AND e.publish_at <= clock_timestamp() + interval '1 s')
   ORDER BY next_run_at DESC LIMIT $3 FOR UPDATE SKIP LOCKED`;
-
-const SAVE = `
-  INSERT INTO schedules (uid, id, tenant, version, key_id, topic, cron, timezone, missed, event,
-    next_run_at, created_at, updated_at, topic_uid)
-  VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
-  ON CONFLICT (uid) DO UPDATE
-  SET (version, key_id, topic, cron, timezone, missed, event, next_run_at, updated_at, topic_uid) =
-    ($4, $5, $6, $7, $8, $9, $10, $11, $13, $14)`;
 
 const SAVE_PROGRESS = `
   UPDATE schedules c SET next_run_at = p."nextRunAt", last_run_at = p."lastRunAt",
@@ -71,6 +41,7 @@ const SAVE_PROGRESS = `
     "lastSkipped" jsonb, "messageId" text)
   WHERE c.uid = p.uid`;
 
+const lock = { mode: 'pessimistic_write' } as const;
 const REPLAN_ROWS = 500;
 const FORGET_ROWS = 5_000;
 
@@ -119,30 +90,24 @@ export class ScheduleStore {
     { id, tenant }: ScheduleName,
     manager = this.dataSource.manager,
   ): Promise<InspectedSchedule | undefined> {
-    const [schedule] = await manager.query<InspectedSchedule[]>(
-      `${INSPECT} WHERE c.id = $1 AND c.tenant = $2`,
-      [id, tenant ?? ''],
-    );
-    return schedule;
+    return (await manager.findOneBy(InspectedSchedule, { id, tenant: tenant ?? '' })) ?? undefined;
   }
 
   /** Lists schedules by id and tenant. */
   list(filter: ScheduleFilter, after: ScheduleName, limit: number): Promise<InspectedSchedule[]> {
-    return this.dataSource.query(
-      `${INSPECT} WHERE ($1::text IS NULL OR c.tenant = $1)
-         AND ($2::text[] IS NULL OR c.topic = ANY($2)) AND (c.id, c.tenant) > ($3, $4)
-       ORDER BY c.id, c.tenant LIMIT $5`,
-      [filter.tenant, filter.topics, after.id, after.tenant ?? '', limit],
-    );
+    const query = this.dataSource
+      .createQueryBuilder(InspectedSchedule, 'c')
+      .where('(c.id, c.tenant) > (:id, :tenant)', { id: after.id, tenant: after.tenant ?? '' });
+    if (filter.tenant !== null) query.andWhere({ tenant: filter.tenant });
+    if (filter.topics !== null) query.andWhere({ topic: In(filter.topics) });
+    return query.orderBy('c.id').addOrderBy('c.tenant').limit(limit).getMany();
   }
 
   /** Locks a schedule. Until the commit, no other request changes or adds one of this tenant's. */
   async lock(manager: EntityManager, { id, tenant }: ScheduleName): Promise<Schedule | undefined> {
     await takeLock(manager, lockKey.id('millrace.schedules', tenant ?? ''));
-    const [schedule] = await manager.query<Schedule[]>(
-      `SELECT ${FIELDS} FROM schedules c WHERE id = $1 AND tenant = $2 FOR UPDATE`,
-      [id, tenant ?? ''],
-    );
+    const where = { id, tenant: tenant ?? '' };
+    const schedule = (await manager.findOne(ScheduleEntity, { where, lock })) ?? undefined;
     if (schedule === undefined || !this.topics.isDeleted(schedule)) return schedule;
     // The next sweep would remove it, but its id is free at once.
     await this.remove(manager, schedule);
@@ -151,10 +116,8 @@ export class ScheduleStore {
 
   /** Locks some schedules of a tenant. It waits for a run that is just starting. */
   lockByTenant(manager: EntityManager, tenant: string, limit: number): Promise<Schedule[]> {
-    return manager.query(
-      `SELECT ${FIELDS} FROM schedules c WHERE tenant = $1 ORDER BY id LIMIT $2 FOR UPDATE`,
-      [tenant, limit],
-    );
+    const order = { id: 'ASC' } as const;
+    return manager.find(ScheduleEntity, { where: { tenant }, order, take: limit, lock });
   }
 
   /**
@@ -167,7 +130,7 @@ export class ScheduleStore {
     except: readonly string[],
     limit: number,
   ): Promise<Schedule[]> {
-    return manager.query(LOCK_DUE, [now, except, limit]);
+    return queryEntities(manager, ScheduleEntity, LOCK_DUE, [now, except, limit]);
   }
 
   /**
@@ -177,17 +140,16 @@ export class ScheduleStore {
   async replanAhead(replan: (schedule: Schedule, now: Date) => Schedule): Promise<number> {
     if (!(await this.mayHaveAny())) return 0;
     return this.dataSource.transaction(async (manager) => {
-      const schedules = await manager.query<Schedule[]>(
-        `SELECT ${FIELDS} FROM schedules c WHERE ${isAhead('planned_at')}
+      const schedules = await queryEntities(
+        manager,
+        ScheduleEntity,
+        `SELECT * FROM schedules c WHERE ${isAhead('planned_at')}
          ORDER BY planned_at DESC LIMIT ${REPLAN_ROWS} FOR UPDATE SKIP LOCKED`,
       );
       for (const schedule of schedules) {
         const now = await this.now(manager);
         const { uid, nextRunAt, rewoundFrom } = replan(schedule, now);
-        await manager.query(
-          `UPDATE schedules SET next_run_at = $2, rewound_from = $3, planned_at = $4 WHERE uid = $1`,
-          [uid, nextRunAt, rewoundFrom, now],
-        );
+        await manager.update(ScheduleEntity, { uid }, { nextRunAt, rewoundFrom, plannedAt: now });
       }
       return schedules.length;
     });
@@ -205,12 +167,8 @@ export class ScheduleStore {
   }
 
   /** How many schedules a tenant has. */
-  async countOf(manager: EntityManager, tenant: string): Promise<number> {
-    const [{ count }] = await manager.query<[{ count: number }]>(
-      `SELECT count(*)::int FROM schedules WHERE tenant = $1`,
-      [tenant],
-    );
-    return count;
+  countOf(manager: EntityManager, tenant: string): Promise<number> {
+    return manager.countBy(ScheduleEntity, { tenant });
   }
 
   /** The ids of a topic's schedules without a tenant, and how many events without one wait. */
@@ -226,19 +184,8 @@ export class ScheduleStore {
 
   /** Adds or changes a schedule, without the facts about its past runs. */
   async save(manager: EntityManager, schedule: Schedule): Promise<void> {
-    const { uid, id, tenant, version, keyId, topic, cron, timezone, missed, event } = schedule;
-    const definition = [topic, cron, timezone, missed, event];
-    const times = [schedule.nextRunAt, schedule.createdAt, schedule.updatedAt];
-    await manager.query(SAVE, [
-      uid,
-      id,
-      tenant ?? '',
-      version,
-      keyId,
-      ...definition,
-      ...times,
-      schedule.topicUid,
-    ]);
+    const unchanged = { lastRunAt: undefined, lastSkipped: undefined, rewoundFrom: undefined };
+    await manager.upsert(ScheduleEntity, { ...schedule, ...unchanged }, ['uid']);
   }
 
   /** Stores the next run and the past runs of locked schedules. */
@@ -252,17 +199,18 @@ export class ScheduleStore {
 
   /** Removes a locked schedule. Its waiting runs stay. */
   async remove(manager: EntityManager, { uid }: Schedule): Promise<void> {
-    await manager.query(`DELETE FROM schedules WHERE uid = $1`, [uid]);
+    await manager.delete(ScheduleEntity, { uid });
   }
 
   /** Removes and returns some schedules of a topic. */
-  async removeOfTopic(manager: EntityManager, topicUid: string): Promise<Schedule[]> {
-    const [removed] = await manager.query<[Schedule[]]>(
+  removeOfTopic(manager: EntityManager, topicUid: string): Promise<Schedule[]> {
+    return queryEntities(
+      manager,
+      ScheduleEntity,
       `DELETE FROM schedules c WHERE uid = ANY(ARRAY(SELECT uid FROM schedules
-         WHERE topic_uid = $1 LIMIT ${FORGET_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING ${FIELDS}`,
+         WHERE topic_uid = $1 LIMIT ${FORGET_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING *`,
       [topicUid],
     );
-    return removed;
   }
 
   /**

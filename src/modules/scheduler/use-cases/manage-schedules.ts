@@ -31,7 +31,8 @@ import {
 } from '../domain/schedule.js';
 import { ScheduleNotFound } from '../domain/scheduler.errors.js';
 import { KnownTopics } from '../persistence/known-topics.js';
-import { ScheduleStore, type InspectedSchedule } from '../persistence/schedule.store.js';
+import type { InspectedSchedule } from '../persistence/schedule.entity.js';
+import { ScheduleStore } from '../persistence/schedule.store.js';
 import { RunSchedules } from './run-schedules.js';
 import { StoreSteps } from './store-steps.js';
 

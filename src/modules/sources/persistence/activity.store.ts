@@ -1,9 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, type EntityManager } from 'typeorm';
+import { DataSource, LessThan, type EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import { KEPT_PER_REASON, type Activity, type Refusal } from '../domain/source-activity.js';
+import { RefusalEntity } from './refusal.entity.js';
 
 /** The new activity of a source, and its new refusals, oldest first. */
 export interface ActivityChange {
@@ -11,9 +12,6 @@ export interface ActivityChange {
   readonly activity: Activity;
   readonly refusals: readonly Refusal[];
 }
-
-/** A refusal with its place in the list. */
-export type ListedRefusal = Refusal & { readonly id: number };
 
 /** Stores what the sources have accepted and refused. */
 @Injectable()
@@ -45,12 +43,9 @@ export class ActivityStore {
   }
 
   /** The refusals of a source, newest first. @param beforeId 0: from the newest */
-  refusalsOf(uid: string, beforeId: number, limit: number): Promise<readonly ListedRefusal[]> {
-    return this.dataSource.query(
-      `SELECT id::float8, at, reason, detail, event_id AS "eventId", event_type AS "eventType"
-       FROM refusals WHERE source_uid = $1 AND ($2::bigint = 0 OR id < $2) ORDER BY id DESC LIMIT $3`,
-      [uid, beforeId, limit],
-    );
+  refusalsOf(uid: string, beforeId: number, take: number): Promise<readonly RefusalEntity[]> {
+    const where = { sourceUid: uid, ...(beforeId !== 0 && { id: LessThan(beforeId) }) };
+    return this.dataSource.manager.find(RefusalEntity, { where, order: { id: 'DESC' }, take });
   }
 
   async countFailing(): Promise<number> {

@@ -8,39 +8,16 @@ import type { Budget } from '../domain/source.js';
 /** A row of `sources`. */
 @Entity({ name: 'sources' })
 export class SourceEntity {
-  @PrimaryColumn('uuid')
-  uid!: string;
-
-  @Column('text', { unique: true })
-  id!: string;
-
-  @Column('text', { nullable: true })
-  name!: string | null;
-
-  @Column('text')
-  topic!: string;
-
-  @Column('text', { nullable: true })
-  tenant!: string | null;
-
-  @Column('text')
-  provider!: ProviderName;
-
-  @Column('jsonb')
-  options!: ProviderOptions;
-
-  @Column('jsonb')
-  budget!: Budget;
-
-  @Column('text', { name: 'encrypted_secrets', array: true })
-  encryptedSecrets!: readonly string[];
-
-  @Column('jsonb')
-  activity!: Activity;
-
-  @Column('int')
-  version!: number;
-
-  @Column('timestamptz', { name: 'created_at' })
-  createdAt!: Date;
+  @PrimaryColumn('uuid') uid!: string;
+  @Column('text', { unique: true }) id!: string;
+  @Column('text', { nullable: true }) name!: string | null;
+  @Column('text') topic!: string;
+  @Column('text', { nullable: true }) tenant!: string | null;
+  @Column('text') provider!: ProviderName;
+  @Column('jsonb') options!: ProviderOptions;
+  @Column('jsonb') budget!: Budget;
+  @Column('text', { array: true }) encryptedSecrets!: readonly string[];
+  @Column('jsonb') activity!: Activity;
+  @Column('int') version!: number;
+  @Column('timestamptz') createdAt!: Date;
 }

@@ -6,35 +6,16 @@ import type { Attributes } from '../domain/queue-attributes.js';
 /** A row of `queue_metadata`. */
 @Entity({ name: 'queue_metadata' })
 export class MetadataEntity {
-  @PrimaryColumn('uuid')
-  uid!: string;
-
-  @Column('text', { unique: true })
-  id!: string;
-
-  @Column('text')
-  name!: string;
-
-  @Column('text', { name: 'subscription_uid', nullable: true })
-  subscriptionUid!: string | null;
-
-  @Column('text', { name: 'topic_uid', nullable: true })
-  topicUid!: string | null;
-
-  @Column('json')
-  attributes!: Attributes;
-
-  @Column('json')
-  tags!: Attributes;
-
-  @Column('int')
-  purges!: number;
-
-  @Column('timestamptz', { name: 'modified_at' })
-  modifiedAt!: Date;
-
-  @Column('int')
-  version!: number;
+  @PrimaryColumn('uuid') uid!: string;
+  @Column('text', { unique: true }) id!: string;
+  @Column('text') name!: string;
+  @Column('text', { nullable: true }) subscriptionUid!: string | null;
+  @Column('text', { nullable: true }) topicUid!: string | null;
+  @Column('json') attributes!: Attributes;
+  @Column('json') tags!: Attributes;
+  @Column('int') purges!: number;
+  @Column('timestamptz') modifiedAt!: Date;
+  @Column('int') version!: number;
 }
 
 /** A row as every process knows it. */

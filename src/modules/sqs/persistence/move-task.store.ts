@@ -3,13 +3,10 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import { hasEnded } from '#common/database/deadlines.js';
+import { queryEntities } from '#common/database/entities.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import { KEPT_TASKS, type MoveStep, type MoveTask } from '../domain/move-task.js';
-
-const COLUMNS = `uid, key_uid AS "keyUid", source_uid AS "sourceUid",
-  destination_arn AS "destinationArn", max_per_second AS "maxPerSecond", status,
-  failure_reason AS "failureReason", moved::float8, to_move::float8 AS "toMove",
-  max_moved::float8 AS "maxMoved", started_at AS "startedAt"`;
+import { MoveTaskEntity } from './move-task.entity.js';
 
 /** The move tasks. A running one has the time at which any process may take its next step. */
 @Injectable()
@@ -35,31 +32,26 @@ export class MoveTaskStore {
   }
 
   async find(uid: string): Promise<MoveTask | undefined> {
-    const [task] = await this.database.query<MoveTask[]>(
-      `SELECT ${COLUMNS} FROM move_tasks WHERE uid = $1`,
-      [uid],
-    );
-    return task;
+    return (await this.database.manager.findOneBy(MoveTaskEntity, { uid })) ?? undefined;
   }
 
   /** Newest first. */
   list(sourceUid: string, limit: number): Promise<readonly MoveTask[]> {
-    return this.database.query(
-      `SELECT ${COLUMNS} FROM move_tasks WHERE source_uid = $1 ORDER BY started_at DESC LIMIT $2`,
-      [sourceUid, limit],
-    );
+    const order = { startedAt: 'DESC' } as const;
+    return this.database.manager.find(MoveTaskEntity, { where: { sourceUid }, order, take: limit });
   }
 
   /** Takes the tasks that have been due longest. Other processes leave them alone for `seconds`. */
-  async takeDue(limit: number, seconds: number): Promise<readonly MoveTask[]> {
-    const [tasks] = await this.database.query<[MoveTask[], number]>(
+  takeDue(limit: number, seconds: number): Promise<readonly MoveTask[]> {
+    return queryEntities(
+      this.database.manager,
+      MoveTaskEntity,
       `UPDATE move_tasks SET due_at = now() + make_interval(secs => $2) WHERE uid = ANY(ARRAY(
          SELECT uid FROM move_tasks WHERE status = 'RUNNING' AND ${hasEnded('due_at', '$2::float8')}
          ORDER BY due_at LIMIT $1 FOR UPDATE SKIP LOCKED))
-       RETURNING ${COLUMNS}`,
+       RETURNING *`,
       [limit, seconds],
     );
-    return tasks;
   }
 
   /** Milliseconds until a task is due; Infinity: none runs. @param seconds as in `takeDue` */
@@ -89,6 +81,6 @@ export class MoveTaskStore {
   }
 
   async removeAll(manager: EntityManager, sourceUid: string): Promise<void> {
-    await manager.query(`DELETE FROM move_tasks WHERE source_uid = $1`, [sourceUid]);
+    await manager.delete(MoveTaskEntity, { sourceUid });
   }
 }

@@ -18,75 +18,30 @@ const optional = { to: (value: unknown) => value, from: (value: unknown) => valu
 /** A row of `subscriptions`. */
 @Entity({ name: 'subscriptions' })
 export class SubscriptionEntity {
-  @PrimaryColumn('uuid')
-  uid!: string;
-
-  @Column('text', { unique: true })
-  id!: string;
-
-  @Column('text', { nullable: true })
-  name!: string | null;
-
-  @Column('text')
-  topic!: string;
-
-  @Column('uuid', { name: 'topic_uid' })
-  topicUid!: string;
-
-  @Column('text', { name: 'kafka_topic_id' })
-  kafkaTopicId!: string;
-
-  @Column('jsonb', { nullable: true, transformer: optional })
-  topics?: readonly SubscribedTopic[];
-
-  @Column('boolean', { name: 'follows_portal', nullable: true, transformer: optional })
-  followsPortal?: boolean;
-
-  @Column('text', { name: 'deleted_topics', array: true, nullable: true, transformer: optional })
+  @PrimaryColumn('uuid') uid!: string;
+  @Column('text', { unique: true }) id!: string;
+  @Column('text', { nullable: true }) name!: string | null;
+  @Column('text') topic!: string;
+  @Column('uuid') topicUid!: string;
+  @Column('text') kafkaTopicId!: string;
+  @Column('jsonb', { nullable: true, transformer: optional }) topics?: readonly SubscribedTopic[];
+  @Column('boolean', { nullable: true, transformer: optional }) followsPortal?: boolean;
+  @Column('text', { array: true, nullable: true, transformer: optional })
   deletedTopics?: readonly string[];
-
-  @Column('text')
-  kind!: SubscriptionKind;
-
-  @Column('text', { nullable: true })
-  tenant!: string | null;
-
-  @Column('jsonb')
-  options!: Partial<SubscriptionOptions>;
-
-  @Column('jsonb', { name: 'requested_start' })
-  requestedStart!: StartPosition;
-
-  @Column('jsonb')
-  start!: PartitionOffsets;
-
-  @Column('jsonb', { name: 'start_epochs', default: {} })
-  startEpochs?: LeaderEpochs;
-
-  @Column('jsonb')
-  filters!: readonly FilterRevision[];
-
-  @Column('text', { name: 'record_headers', array: true })
-  recordHeaders!: readonly string[];
-
-  @Column('jsonb', { nullable: true })
-  settings!: KindAndSettings['settings'];
-
-  @Column('text')
-  status!: SubscriptionStatus;
-
-  @Column('text', { nullable: true })
-  reason!: string | null;
-
-  @Column('timestamptz')
-  since!: Date;
-
-  @Column('timestamptz', { name: 'created_at' })
-  createdAt!: Date;
-
-  @Column('jsonb', { nullable: true })
-  health!: DeliveryHealth | null;
-
-  @Column('int')
-  version!: number;
+  @Column('text') kind!: SubscriptionKind;
+  @Column('text', { nullable: true }) tenant!: string | null;
+  @Column('jsonb') options!: Partial<SubscriptionOptions>;
+  @Column('jsonb') requestedStart!: StartPosition;
+  @Column('jsonb') start!: PartitionOffsets;
+  @Column('jsonb', { default: {} }) startEpochs?: LeaderEpochs;
+  @Column('jsonb') filters!: readonly FilterRevision[];
+  @Column('text', { array: true }) recordHeaders!: readonly string[];
+  @Column('jsonb', { nullable: true }) settings!: KindAndSettings['settings'];
+  @Column('text') status!: SubscriptionStatus;
+  @Column('text', { nullable: true }) reason!: string | null;
+  @Column('timestamptz') since!: Date;
+  @Column('timestamptz') createdAt!: Date;
+  @Column('jsonb', { nullable: true }) health!: DeliveryHealth | null;
+  @Column('timestamptz', { nullable: true, select: false }) healthAt?: Date | null;
+  @Column('int') version!: number;
 }

@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, In, QueryFailedError, type EntityManager } from 'typeorm';
-import type { QueryDeepPartialEntity } from 'typeorm/query-builder/QueryPartialEntity.js';
 
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { allRows } from '#common/database/all-rows.js';
+import { rowOf } from '#common/database/entities.js';
 import { markSoleKey } from '#common/database/key-mark.js';
 import {
   healthStates,
@@ -76,10 +76,6 @@ export interface SubscriptionQuery {
   readonly afterId?: string;
   readonly limit: number;
 }
-
-/** TypeORM's type of a row does not support arbitrary JSON. The columns are the same. */
-const rowOf = (subscription: Subscription): QueryDeepPartialEntity<SubscriptionEntity> =>
-  ({ ...subscription }) as QueryDeepPartialEntity<SubscriptionEntity>;
 
 /** A row has the settings of its kind, which its type cannot express. */
 const subscriptionsOf = (rows: readonly SubscriptionEntity[]) => rows as readonly Subscription[];
@@ -202,7 +198,7 @@ export class SubscriptionStore {
   /** @throws SubscriptionIdTaken */
   async insert(manager: EntityManager, subscription: Subscription): Promise<void> {
     try {
-      await manager.insert(SubscriptionEntity, rowOf(subscription));
+      await manager.insert(SubscriptionEntity, rowOf<SubscriptionEntity>(subscription));
     } catch (error) {
       if (error instanceof QueryFailedError && error.driverError.code === UNIQUE_VIOLATION)
         throw new SubscriptionIdTaken(subscription.id);
@@ -211,7 +207,11 @@ export class SubscriptionStore {
   }
 
   async update(manager: EntityManager, subscription: Subscription): Promise<void> {
-    await manager.update(SubscriptionEntity, { uid: subscription.uid }, rowOf(subscription));
+    await manager.update(
+      SubscriptionEntity,
+      { uid: subscription.uid },
+      rowOf<SubscriptionEntity>(subscription),
+    );
   }
 
   /** Changes nothing else, not even the version. Ignores an old report and a deleted subscription. */

@@ -1,4 +1,4 @@
-import type { DataSource, EntityManager } from 'typeorm';
+import { MoreThan, type DataSource, type EntityManager } from 'typeorm';
 import type { Gap } from '#kafka/client/position.js';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
@@ -8,6 +8,7 @@ import { columnsOf } from '#common/database/columns-of.js';
 import type { GapPage, PageRequest } from '#kafka/contracts/delivery-requests.js';
 import type { DeliveryGap } from '#kafka/contracts/delivery-shapes.js';
 import { OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
+import { GapEntity } from './kit.entity.js';
 import { recordCut } from './offset-history.js';
 
 /** Gaps that were found in one partition. */
@@ -110,11 +111,6 @@ async function joinGaps(
   );
 }
 
-interface GapRow extends Omit<DeliveryGap, 'at'> {
-  readonly id: string;
-  readonly at: Date;
-}
-
 /** The recorded gaps of a module's subscriptions. */
 export class GapList {
   constructor(private readonly dataSource: DataSource) {}
@@ -125,19 +121,18 @@ export class GapList {
     namesTopics = false,
   ): Promise<GapPage> {
     const page = await readPage({ limit, cursor }, byInteger('id'), (count, id = 0) =>
-      this.dataSource.query<GapRow[]>(
-        `SELECT id, partition, from_offset::float8 AS "fromOffset", to_offset::float8 AS "toOffset",
-           reason, at ${namesTopics ? ', topic' : ''}
-         FROM gaps
-         WHERE subscription_uid = $1 AND id > $2::bigint ORDER BY id LIMIT $3`,
-        [subscriptionUid, id, count],
-      ),
+      this.dataSource.manager.find(GapEntity, {
+        where: { subscriptionUid, id: MoreThan(id) },
+        order: { id: 'ASC' },
+        take: count,
+      }),
     );
-    return { gaps: page.data.map(gapOf), next: page.nextCursor };
+    return { gaps: page.data.map((row) => gapOf(row, namesTopics)), next: page.nextCursor };
   }
 }
 
-function gapOf(row: GapRow): DeliveryGap {
-  const { id: _, at, ...gap } = row;
-  return { ...gap, at: at.toISOString() };
+function gapOf(row: GapEntity, namesTopic: boolean): DeliveryGap {
+  const { partition, fromOffset, toOffset, reason, topic } = row;
+  const gap = { partition, fromOffset, toOffset, reason, at: row.at.toISOString() };
+  return namesTopic ? { ...gap, topic } : gap;
 }

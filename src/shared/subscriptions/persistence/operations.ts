@@ -8,6 +8,7 @@ import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { recording } from '#shared/telemetry/audit/record-action.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
+import { OperationEntity } from './kit.entity.js';
 
 /** An operation to start. The caller chooses its id. */
 export interface NewOperation extends Pick<OperationState, 'id' | 'subscriptionUid' | 'type'> {
@@ -47,14 +48,11 @@ export async function findOperation(
   manager: EntityManager,
   id: string,
 ): Promise<OperationState | undefined> {
-  const [row] = await manager.query<OperationRow[]>(`${SELECT} WHERE id = $1`, [id]);
-  return (
-    row && {
-      ...row,
-      createdAt: row.createdAt.toISOString(),
-      finishedAt: row.finishedAt?.toISOString() ?? null,
-    }
-  );
+  const row = await manager.findOneBy(OperationEntity, { id });
+  if (row === null) return undefined;
+  const finishedAt = row.finishedAt?.toISOString() ?? null;
+  const status = finishedAt === null ? 'running' : 'done';
+  return { ...row, status, createdAt: row.createdAt.toISOString(), finishedAt };
 }
 
 /**
@@ -95,16 +93,6 @@ async function setTotal(manager: EntityManager, id: string, total: number): Prom
      WHERE id = $1`,
     [id, total],
   );
-}
-
-const SELECT = `SELECT id, subscription_uid AS "subscriptionUid", type,
-    CASE WHEN finished_at IS NULL THEN 'running' ELSE 'done' END AS status, total, delivered, failed,
-    created_at AS "createdAt", finished_at AS "finishedAt"
-  FROM operations`;
-
-interface OperationRow extends Omit<OperationState, 'createdAt' | 'finishedAt'> {
-  readonly createdAt: Date;
-  readonly finishedAt: Date | null;
 }
 
 /**

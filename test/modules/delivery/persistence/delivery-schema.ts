@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { kitEntities } from '#shared/subscriptions/persistence/kit.entity.js';
 import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
 
 import { Logger } from '@nestjs/common';
@@ -36,7 +37,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
   const database = await freshDatabase();
   const schema = {
     module: 'deliveries',
-    entities: [],
+    entities: kitEntities,
     migrations: [...deliveryMigrations, CreateSubscriptions1798588800003],
   };
   await migrateSchema(database.url, schema);

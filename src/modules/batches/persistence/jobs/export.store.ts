@@ -1,15 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, type EntityManager } from 'typeorm';
+import { DataSource, IsNull, MoreThan, Not, type EntityManager } from 'typeorm';
 
+import { allRows } from '#common/database/all-rows.js';
 import { hasEnded } from '#common/database/deadlines.js';
+import { entityOf, rowOf } from '#common/database/entities.js';
 import { markSoleKey } from '#common/database/key-mark.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import type { Job, JobDefinition, JobError } from '../../domain/jobs/job.js';
 import type { ExportFile } from '../../domain/jobs/slice.js';
-import { JOB_COLUMNS, lockJob } from './job-rows.js';
-
-const ROWS_PER_QUERY = 500;
+import { lockJob } from './job-rows.js';
+import { JobEntity, JobFileEntity } from './job.entity.js';
 
 /** Postgres's JSON operators reject a document with a NUL, which a filter may contain. */
 const ENDPOINT = `substring(definition::text FROM '"s3":."endpoint":([^,]*)')`;
@@ -27,8 +28,8 @@ export class ExportStore {
   async running(limit: number): Promise<(Job & { readonly isDue: boolean })[]> {
     if (!(await mayHaveRows(this.dataSource, `jobs WHERE is_export AND status = 'running'`)))
       return [];
-    return this.dataSource.query(
-      `SELECT ${JOB_COLUMNS}, is_due AS "isDue" FROM (
+    const rows = await this.dataSource.query<{ is_due: boolean }[]>(
+      `SELECT * FROM (
          SELECT *, ${IS_DUE} AS is_due, row_number() OVER (
              PARTITION BY ${IS_DUE}, tenant, ${ENDPOINT} ORDER BY random()) AS turn
          FROM jobs WHERE is_export AND status = 'running') AS running
@@ -37,20 +38,12 @@ export class ExportStore {
        LIMIT $1`,
       [limit],
     );
+    return rows.map((row) => ({ ...entityOf(this.dataSource, JobEntity, row), isDue: row.is_due }));
   }
 
   /** All exports, sorted by uid. */
-  async *all(): AsyncIterable<Job> {
-    for (let after: string | null = null; ;) {
-      const jobs: Job[] = await this.dataSource.query(
-        `SELECT ${JOB_COLUMNS} FROM jobs WHERE is_export AND ($1::uuid IS NULL OR uid > $1)
-         ORDER BY uid LIMIT ${ROWS_PER_QUERY}`,
-        [after],
-      );
-      yield* jobs;
-      if (jobs.length < ROWS_PER_QUERY) return;
-      after = jobs.at(-1)!.uid;
-    }
+  all(): AsyncIterable<Job> {
+    return allRows(this.dataSource.manager, JobEntity, { where: { isExport: true } });
   }
 
   /** Replaces the definitions of those jobs that exist, each under its lock. */
@@ -62,8 +55,8 @@ export class ExportStore {
       for (const uid of uids) {
         const job = await lockJob(manager, uid);
         if (job === undefined) continue;
-        const definition = JSON.stringify(definitionOf(job));
-        await manager.query(`UPDATE jobs SET definition = $2 WHERE uid = $1`, [uid, definition]);
+        const change = rowOf<JobEntity>({ definition: definitionOf(job) });
+        await manager.update(JobEntity, { uid }, change);
       }
     });
   }
@@ -85,20 +78,14 @@ export class ExportStore {
 
   /** Clears the error of a job that has advanced, and lists its new file if there is one. */
   async noteProgress(manager: EntityManager, { uid }: Job, file?: ExportFile): Promise<void> {
-    await manager.query(
-      `UPDATE jobs SET error = NULL, error_since = NULL WHERE uid = $1 AND error IS NOT NULL`,
-      [uid],
-    );
-    if (file === undefined) return;
-    await manager.query(`INSERT INTO job_files (job_uid, file) VALUES ($1, $2)`, [uid, file]);
+    const failing = { uid, error: Not(IsNull()) };
+    await manager.update(JobEntity, failing, { error: null, errorSince: null });
+    if (file !== undefined) await manager.insert(JobFileEntity, { jobUid: uid, file });
   }
 
   /** An export's files in the order of their commits. */
-  files({ uid }: Job, after: number, limit: number): Promise<{ id: number; file: ExportFile }[]> {
-    return this.dataSource.query(
-      `SELECT id::float8, file FROM job_files
-       WHERE job_uid = $1 AND id > $2 ORDER BY job_files.id LIMIT $3`,
-      [uid, after, limit],
-    );
+  files({ uid }: Job, after: number, take: number): Promise<{ id: number; file: ExportFile }[]> {
+    const where = { jobUid: uid, id: MoreThan(after) };
+    return this.dataSource.manager.find(JobFileEntity, { where, order: { id: 'ASC' }, take });
   }
 }

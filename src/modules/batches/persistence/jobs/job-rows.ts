@@ -1,21 +1,15 @@
-import type { EntityManager } from 'typeorm';
+import { In, type EntityManager } from 'typeorm';
 
 import { statusAtEnd, type Job, type JobStatus } from '../../domain/jobs/job.js';
-
-/** Selects a row of `jobs` as a Job. */
-export const JOB_COLUMNS = `uid, id, topic_id AS "topicId", definition, status, error,
-  error_since AS "errorSince", created_at AS "createdAt", ended_at AS "endedAt"`;
+import { JobEntity } from './job.entity.js';
 
 /**
  * Every change of a job or its slices takes this lock first. So the last slice to end sees that it
  * is the last, and no change follows a cancellation.
  */
 export async function lockJob(manager: EntityManager, uid: string): Promise<Job | undefined> {
-  const [job] = await manager.query<Job[]>(
-    `SELECT ${JOB_COLUMNS} FROM jobs WHERE uid = $1 FOR UPDATE`,
-    [uid],
-  );
-  return job;
+  const lock = { mode: 'pessimistic_write' } as const;
+  return (await manager.findOne(JobEntity, { where: { uid }, lock })) ?? undefined;
 }
 
 /** Ends a job, unless it is done or cancelled already. */
@@ -24,12 +18,9 @@ export async function endJob(
   uid: string,
   status: JobStatus,
 ): Promise<boolean> {
-  const [, ended] = await manager.query<[unknown, number]>(
-    `UPDATE jobs SET status = $2, ended_at = now(), error = NULL, error_since = NULL
-     WHERE uid = $1 AND status IN ('running', 'failed')`,
-    [uid, status],
-  );
-  return ended > 0;
+  const open = { uid, status: In(['running', 'failed']) };
+  const ended = { status, endedAt: () => 'now()', error: null, errorSince: null };
+  return (await manager.update(JobEntity, open, ended)).affected === 1;
 }
 
 /** Ends a locked, running job if all its slices have ended. @returns its status */

@@ -1,7 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, type EntityManager } from 'typeorm';
+import { DataSource, MoreThan, type EntityManager } from 'typeorm';
 
+import { queryEntities, rowOf } from '#common/database/entities.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -14,7 +15,8 @@ import { JobCancelled, JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobProgress, JobStatus } from '../../domain/jobs/job.js';
 import type { PartitionRange } from '../../domain/jobs/slice.js';
 import { forgetMarkers } from '../marker.store.js';
-import { endJob, JOB_COLUMNS, lockJob, settleJob } from './job-rows.js';
+import { endJob, lockJob, settleJob } from './job-rows.js';
+import { JobEntity, JobProgressEntity, SliceEntity } from './job.entity.js';
 
 /** The limits of a key; null: none. */
 export interface Viewer {
@@ -23,34 +25,12 @@ export interface Viewer {
 }
 
 /** A key for a topic does not reach the jobs of an earlier topic with that name. */
-const VISIBLE = `($1::text IS NULL OR tenant = $1)
-  AND ($2::jsonb IS NULL OR ($2 ? topic AND ($2 ->> topic = topic_uid::text) IS NOT FALSE))`;
-
-const PROGRESS_COLUMNS = `${JOB_COLUMNS},
-  extract(epoch FROM now() - worked_since)::float8 AS "workedSeconds",
-  (SELECT json_build_object(
-     'total', count(*),
-     'pending', count(*) FILTER (WHERE status = 'pending' OR lease_expires_at <= now()),
-     'leased', count(*) FILTER (WHERE lease_expires_at > now()),
-     'done', count(*) FILTER (WHERE status = 'done'),
-     'failed', count(*) FILTER (WHERE status = 'failed'))
-   FROM job_slices WHERE job_uid = uid) AS slices,
-  (SELECT json_build_object(
-     'total', coalesce(sum(to_offset - from_offset), 0),
-     'done', coalesce(sum(next_offset - from_offset), 0),
-     'failed', coalesce(sum(to_offset - next_offset) FILTER (WHERE status = 'failed'), 0))
-   FROM job_slices WHERE job_uid = uid) AS offsets,
-  (SELECT json_build_object('count', count(*), 'offsets', coalesce(sum(gap.to - gap.from), 0))
-   FROM job_slices, jsonb_to_recordset(gaps) AS gap ("from" bigint, "to" bigint)
-   WHERE job_uid = uid AND gaps <> '[]') AS gaps,
-  (SELECT coalesce(sum((file ->> 'undecodable')::bigint), 0)::float8
-   FROM job_files WHERE job_uid = uid) AS undecodable`;
+const OF_TOPICS = `CAST(:uids AS jsonb) ? topic
+  AND (CAST(:uids AS jsonb) ->> topic = topic_uid::text) IS NOT FALSE`;
 
 async function deleteJobs(manager: EntityManager, condition: string, value: unknown) {
-  const [deleted] = await manager.query<[Job[]]>(
-    `DELETE FROM jobs WHERE ${condition} RETURNING ${JOB_COLUMNS}`,
-    [value],
-  );
+  const sql = `DELETE FROM jobs WHERE ${condition} RETURNING *`;
+  const deleted = await queryEntities(manager, JobEntity, sql, [value]);
   for (const { uid } of deleted) await forgetMarkers(manager, uid);
   return deleted;
 }
@@ -75,22 +55,18 @@ export class JobStore {
     slices: readonly PartitionRange[],
     audit: AuditEntry,
   ): Promise<boolean> {
-    const { uid, id, topicId, definition } = job;
-    const { topic, tenant, files } = definition;
+    const { topic, tenant, files } = job.definition;
+    const row = rowOf<JobEntity>({ ...job, topic, tenant, isExport: files !== null });
     return this.dataSource.transaction(async (manager) => {
       await this.fence.pass(manager, [tenant]);
-      const inserted = await manager.query<unknown[]>(
-        `INSERT INTO jobs (uid, id, topic, topic_id, tenant, is_export, definition, topic_uid)
-         VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (id) DO NOTHING RETURNING uid`,
-        [uid, id, topic, topicId, tenant, files !== null, JSON.stringify(definition), job.topicUid],
-      );
-      if (inserted.length === 0) return false;
+      const insert = manager.createQueryBuilder().insert().into(JobEntity).values(row);
+      if ((await insert.orIgnore().returning('uid').execute()).raw.length === 0) return false;
       await manager.query(
         `INSERT INTO job_slices
            (job_uid, number, partition, from_offset, to_offset, leader_epoch, next_offset)
          SELECT $1, slice.*, slice.from FROM json_to_recordset($2)
            AS slice (number int, partition int, "from" bigint, "to" bigint, "leaderEpoch" int)`,
-        [uid, JSON.stringify(slices.map((slice, index) => ({ ...slice, number: index + 1 })))],
+        [job.uid, JSON.stringify(slices.map((slice, index) => ({ ...slice, number: index + 1 })))],
       );
       await settleJob(manager, job);
       await this.record(manager, audit);
@@ -99,12 +75,8 @@ export class JobStore {
   }
 
   /** The job with this id, if the viewer may see it. */
-  async find({ tenant, topics }: Viewer, id: string): Promise<Job | undefined> {
-    const [job] = await this.dataSource.query<Job[]>(
-      `SELECT ${JOB_COLUMNS} FROM jobs WHERE ${VISIBLE} AND id = $3`,
-      [tenant, this.uidsOf(topics), id],
-    );
-    return job;
+  async find(viewer: Viewer, id: string): Promise<Job | undefined> {
+    return (await this.visibleTo(viewer, JobEntity).andWhere({ id }).getOne()) ?? undefined;
   }
 
   /** @throws JobNotFound also if the viewer may not see it */
@@ -116,26 +88,16 @@ export class JobStore {
 
   /** The present state of a job. @throws JobNotFound */
   async progress({ uid, id }: Pick<Job, 'uid' | 'id'>): Promise<JobProgress> {
-    const [progress] = await this.dataSource.query<JobProgress[]>(
-      `SELECT ${PROGRESS_COLUMNS} FROM jobs WHERE uid = $1`,
-      [uid],
-    );
-    if (progress === undefined) throw new JobNotFound(id);
+    const progress = await this.dataSource.manager.findOneBy(JobProgressEntity, { uid });
+    if (progress === null) throw new JobNotFound(id);
     return progress;
   }
 
   /** The jobs that the viewer may see, sorted by id. */
-  list(
-    { tenant, topics }: Viewer,
-    after: string,
-    limit: number,
-    status?: JobStatus,
-  ): Promise<JobProgress[]> {
-    return this.dataSource.query(
-      `SELECT ${PROGRESS_COLUMNS} FROM jobs
-       WHERE ${VISIBLE} AND id > $3 AND ($5::text IS NULL OR status = $5) ORDER BY id LIMIT $4`,
-      [tenant, this.uidsOf(topics), after, limit, status],
-    );
+  list(viewer: Viewer, after: string, limit: number, status?: JobStatus): Promise<JobProgress[]> {
+    const query = this.visibleTo(viewer, JobProgressEntity).andWhere({ id: MoreThan(after) });
+    if (status) query.andWhere({ status });
+    return query.orderBy('job.id').limit(limit).getMany();
   }
 
   /** Frees the failed slices. The time since the job failed does not count as work. @throws JobCancelled */
@@ -143,18 +105,15 @@ export class JobStore {
     return this.dataSource.transaction(async (manager) => {
       const job = await lockJob(manager, uid);
       if (job?.status === 'cancelled') throw new JobCancelled(job.id);
-      const [, slices] = await manager.query<[unknown, number]>(
-        `UPDATE job_slices SET status = 'pending', attempts = 0, error = NULL
-         WHERE job_uid = $1 AND status = 'failed'`,
-        [uid],
-      );
+      const fresh = { status: 'pending', attempts: 0, error: null } as const;
+      const slices = await manager.update(SliceEntity, { jobUid: uid, status: 'failed' }, fresh);
       await manager.query(
         `UPDATE jobs
          SET status = 'running', worked_since = worked_since + (now() - ended_at), ended_at = NULL
          WHERE uid = $1 AND status = 'failed'`,
         [uid],
       );
-      if (slices > 0 || job?.status === 'failed') await this.record(manager, audit);
+      if (slices.affected || job?.status === 'failed') await this.record(manager, audit);
     });
   }
 
@@ -162,11 +121,8 @@ export class JobStore {
   end(uid: string, status: 'done' | 'cancelled', audit?: AuditEntry): Promise<void> {
     return this.dataSource.transaction(async (manager) => {
       const hasEnded = await endJob(manager, uid, status);
-      await manager.query(
-        `UPDATE job_slices SET status = 'pending', lease_expires_at = NULL
-         WHERE job_uid = $1 AND status = 'leased'`,
-        [uid],
-      );
+      const free = { status: 'pending', leaseExpiresAt: null } as const;
+      await manager.update(SliceEntity, { jobUid: uid, status: 'leased' }, free);
       if (hasEnded && audit) await this.record(manager, audit);
     });
   }
@@ -194,11 +150,13 @@ export class JobStore {
     );
   }
 
-  /** The present uid of each topic, by its name. */
-  private uidsOf(names: Viewer['topics']): Record<string, string | null> | null {
-    return (
-      names && Object.fromEntries(names.map((name) => [name, this.topics.get(name)?.uid ?? null]))
-    );
+  /** Add conditions with `andWhere`: `where` would replace the viewer's limits. */
+  private visibleTo<Row extends JobEntity>({ tenant, topics }: Viewer, entity: new () => Row) {
+    const query = this.dataSource.createQueryBuilder(entity, 'job');
+    if (tenant !== null) query.andWhere({ tenant });
+    if (topics === null) return query;
+    const uids = topics.map((name) => [name, this.topics.get(name)?.uid ?? null]);
+    return query.andWhere(OF_TOPICS, { uids: JSON.stringify(Object.fromEntries(uids)) });
   }
 
   /** The kit imports the module of jobs, so that one cannot inject the kit's unit of work. */

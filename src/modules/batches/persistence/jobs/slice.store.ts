@@ -1,8 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, type EntityManager } from 'typeorm';
+import { DataSource, IsNull, type EntityManager } from 'typeorm';
 
 import { hasEnded } from '#common/database/deadlines.js';
+import { entityOf, queryEntities } from '#common/database/entities.js';
 import { JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobStatus } from '../../domain/jobs/job.js';
 import {
@@ -13,10 +14,7 @@ import {
   type SliceStatus,
 } from '../../domain/jobs/slice.js';
 import { lockJob, settleJob } from './job-rows.js';
-
-const COLUMNS = `job_uid AS "jobUid", number, partition, from_offset::float8 AS "from",
-  to_offset::float8 AS "to", leader_epoch AS "leaderEpoch", next_offset::float8 AS "nextOffset",
-  status, epoch, attempts, lease_expires_at AS "leaseExpiresAt", result, error, gaps, sealed`;
+import { JobEntity, SliceEntity } from './job.entity.js';
 
 /** The job's status after a claim, and the leased slice if one was free. */
 export interface Claim {
@@ -82,14 +80,14 @@ export class SliceStore {
 
   /** A job's slices by number. A slice whose lease ran out is listed as pending. */
   async list(job: Job, after: number, limit: number, status?: SliceStatus): Promise<Slice[]> {
-    const rows = await this.dataSource.query<(Slice & { shown: SliceStatus })[]>(
-      `SELECT ${COLUMNS}, shown FROM job_slices,
+    const rows = await this.dataSource.query<{ shown: SliceStatus }[]>(
+      `SELECT * FROM job_slices,
          LATERAL (SELECT CASE WHEN lease_expires_at <= now() THEN 'pending' ELSE status END) s (shown)
        WHERE job_uid = $1 AND number > $2::bigint AND ($4::text IS NULL OR shown = $4)
        ORDER BY number LIMIT $3`,
       [job.uid, after, limit, status],
     );
-    return rows.map(({ shown, ...slice }) => ({ ...slice, status: shown }));
+    return rows.map((row) => entityOf(this.dataSource, SliceEntity, { ...row, status: row.shown }));
   }
 
   private locked<T>(
@@ -106,19 +104,18 @@ export class SliceStore {
 
 async function sliceOf(manager: EntityManager, job: Job, lease: Lease): Promise<Slice | undefined> {
   if (lease.jobUid !== job.uid) return undefined;
-  const [slice] = await manager.query<Slice[]>(
-    `SELECT ${COLUMNS} FROM job_slices WHERE job_uid = $1 AND number = $2`,
-    [job.uid, lease.number],
-  );
-  return slice;
+  const where = { jobUid: job.uid, number: lease.number };
+  return (await manager.findOneBy(SliceEntity, where)) ?? undefined;
 }
 
 async function firstFree(
   manager: EntityManager,
   { uid, definition }: Job,
 ): Promise<Slice | undefined> {
-  const [slice] = await manager.query<Slice[]>(
-    `SELECT ${COLUMNS} FROM job_slices
+  const [slice] = await queryEntities(
+    manager,
+    SliceEntity,
+    `SELECT * FROM job_slices
      WHERE job_uid = $1 AND status IN ('pending', 'leased')
        AND (status = 'pending' OR ${hasEnded('lease_expires_at', '$2::float8')})
      ORDER BY number LIMIT 1`,
@@ -128,22 +125,21 @@ async function firstFree(
 }
 
 async function startClock(manager: EntityManager, { uid }: Job): Promise<void> {
-  await manager.query(
-    `UPDATE jobs SET worked_since = now() WHERE uid = $1 AND worked_since IS NULL`,
-    [uid],
-  );
+  await manager.update(JobEntity, { uid, workedSince: IsNull() }, { workedSince: () => 'now()' });
 }
 
 async function save(manager: EntityManager, job: Job, slice: Slice): Promise<Slice> {
   const { number, status, epoch, attempts, nextOffset, result, error, gaps, sealed } = slice;
   const seconds = status === 'leased' ? job.definition.leaseSeconds : null;
   const texts = [result, error, gaps, sealed].map((value) => JSON.stringify(value));
-  const [[saved]] = await manager.query<[[Slice]]>(
+  const [saved] = await queryEntities(
+    manager,
+    SliceEntity,
     `UPDATE job_slices SET status = $3, epoch = $4, attempts = $5, next_offset = $6,
        lease_expires_at = clock_timestamp() + make_interval(secs => $7),
        result = $8, error = $9, gaps = $10, sealed = $11
-     WHERE job_uid = $1 AND number = $2 RETURNING ${COLUMNS}`,
+     WHERE job_uid = $1 AND number = $2 RETURNING *`,
     [job.uid, number, status, epoch, attempts, nextOffset, seconds, ...texts],
   );
-  return saved;
+  return saved!;
 }

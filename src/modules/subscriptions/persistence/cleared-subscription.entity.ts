@@ -1,0 +1,11 @@
+import { Column, Entity, PrimaryColumn } from 'typeorm';
+
+import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+
+/** A row of `cleared_subscriptions`. */
+@Entity({ name: 'cleared_subscriptions' })
+export class ClearedEntity {
+  @PrimaryColumn('uuid') tenantUid!: string;
+  @PrimaryColumn('uuid') uid!: string;
+  @Column('text') kind!: SubscriptionKind;
+}
