@@ -76,6 +76,7 @@ export function schemaChecks(started: () => IngestApp): void {
     await publish({});
     await publish(1, { tenant: 'acme' });
     expect(await faults()).toMatchObject([{ count: 1, offset: 1 }]);
+    expect(await faults()).not.toHaveProperty('0.topicUid');
     await publish({ totl: 1 }, { tenant: 'acme' });
     await publish(1, { tenant: 'rival' });
     await publish(1, { type: 'sent' });
