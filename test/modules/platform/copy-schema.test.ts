@@ -40,7 +40,7 @@ afterEach(() => Promise.all([from.drop(), to.drop()]));
 
 async function copy(
   urls: { source?: string; target?: string } = {},
-  onBytes = (_: number) => {},
+  onBytes: (bytes: number) => void = () => {},
 ): Promise<number> {
   const [source, target] = [
     new CopySession(urls.source ?? from.url),
