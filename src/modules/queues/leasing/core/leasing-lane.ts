@@ -293,6 +293,7 @@ export class LeasingLane extends Lane {
    * of its tenant and key. @param record of its event, for the dead letter
    */
   refuse(delivery: QueueDelivery, record: KeptRecord, fault: AttemptFault): void {
+    if (!delivery.isActive) return;
     this.limits.stop(delivery, true);
     this.withdraw(delivery);
     delivery.load(record);

@@ -128,7 +128,7 @@ export class Settling {
       receipt.verdict = verdicts.get(name) ?? this.ackRow(receipt, row);
       verdicts.set(name, receipt.verdict);
     });
-    await this.save(waiting);
+    if (verdicts.size > 0) await this.save(waiting);
   }
 
   private ackRow(receipt: Receipt, row: PendingRecord | undefined): Verdict {

@@ -157,6 +157,7 @@ export class LaneContents {
 
   /** Finishes a delivery and removes it from memory. The next one of its key still waits. */
   forget(delivery: Delivery): void {
+    if (delivery.state === 'finished') return;
     this.remove(delivery);
     for (const rule of this.rules.all) rule.left?.(delivery);
   }
