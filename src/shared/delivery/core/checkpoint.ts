@@ -15,7 +15,7 @@ import type { StoredFloods } from './floods/flood.js';
 import type { RetryPause } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
 
-/** A partition of a topic, in any incarnation of the topic. */
+/** Names a partition. The name stays the same if the topic is deleted and created again. */
 export interface PartitionName {
   readonly topic: string;
   readonly partition: number;
@@ -37,11 +37,11 @@ export type PendingState = 'retry' | 'parked' | 'redrive' | 'dead' | 'done' | 'd
 export interface KeptRecord {
   /** Approximate size in memory; undefined: the size of key and value. */
   readonly bytes?: number;
-  /** Whether its event is that of the schema registry's decoder. */
+  /** Whether the record was read with the schema registry's decoder, instead of as raw bytes. */
   readonly isDecoded?: boolean;
-  /** The part of `bytes` that is JSON from a schema. A row never stores that. */
+  /** The part of `bytes` that is decoded JSON. A row stores only the raw bytes. */
   readonly decodedBytes?: number;
-  /** Whether it has a schema that could not decode it. */
+  /** Whether decoding the record with its schema has failed. */
   readonly isUndecodable?: boolean;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
@@ -49,7 +49,7 @@ export interface KeptRecord {
   readonly timestamp: number;
   /** The event's ids at its first failure, if its row has them. */
   readonly names?: EventNames | undefined;
-  /** Copies it out of Kafka's response, which it would otherwise keep in memory. */
+  /** Copies the record out of Kafka's response, so that the response can be freed. */
   detach?(): void;
 }
 
@@ -65,12 +65,12 @@ export interface PendingName {
 export interface LeaseId {
   /** JSON: the newest progress that the worker has reported for one event. */
   readonly progress?: string;
-  /** The lane's `seek` at that time. */
+  /** The lane's `LaneRow.seek` when the lease began. A later seek voids the lease. */
   readonly seek: number;
   readonly ownerEpoch: number;
   /** Rises with each lease of one owner epoch and seek. */
   readonly number: number;
-  /** The name of the worker that has it. */
+  /** The name of the worker that holds the lease. */
   readonly worker?: string | undefined;
   /** A user has cancelled the event. It ends with this lease. */
   readonly cancelled?: true;
@@ -86,7 +86,7 @@ export interface EndedLease {
   readonly expiredLeases: number;
 }
 
-/** First leases without pending records, which began and end together. */
+/** Leases with the same start and end. The lane's row lists them until they get pending records. */
 export interface PackedLeases {
   readonly lease: LeaseId;
   readonly since: number;
@@ -94,7 +94,7 @@ export interface PackedLeases {
   readonly events: [offset: number, orderKey: string | null, tenant?: string][];
 }
 
-/** A batch in its lane's row. */
+/** An unfinished batch of a webhook, as the lane's row stores it. */
 export interface StoredBatch {
   readonly topicId: string;
   /** Its offsets as ascending runs, each with its first and its last offset. */
@@ -105,11 +105,11 @@ export interface StoredBatch {
 
 /** The events of a key for which one debounced delivery stands. */
 export interface Burst {
-  /** When the first of them could have run: its timestamp, or the end of its delay. */
+  /** When the burst's first event could have run: its timestamp, or the end of its delay. */
   readonly firstAt: number;
   /** The timestamp of the delivery's own event. */
   readonly lastAt: number;
-  /** The end of a queue's delay; 0: it has none. */
+  /** When the delay of a queue's message ends; 0: the message has no delay. */
   readonly notBefore: number;
 }
 
@@ -130,7 +130,7 @@ export interface PendingWrite extends PendingName {
   readonly lease?: LeaseId | undefined;
   /** How many of the attempts were leases that expired; undefined: none. */
   readonly expiredLeases?: number | undefined;
-  /** When the first lease that counts began. */
+  /** When the lease of the first attempt began. A released lease is no attempt. */
   readonly firstDeliveredAt?: number | undefined;
   readonly endedLease?: EndedLease | undefined;
   readonly burst?: Burst | undefined;
@@ -144,7 +144,7 @@ export interface PendingWrite extends PendingName {
   readonly operationId: string | null;
 }
 
-/** Replaces the stored result of an event. Without `json` and `error`, it only removes that. */
+/** Replaces an event's stored result. Without `json` and `error`, the old one is only removed. */
 export interface ResultWrite extends PendingName, AckResult {
   /** How long the result is kept. */
   readonly seconds: number;
@@ -152,7 +152,7 @@ export interface ResultWrite extends PendingName, AckResult {
 
 /** The end of a pending record. */
 export interface PendingEnd extends PendingName {
-  /** True deletes the row. False keeps it as `done`: a new owner would read the event again. */
+  /** True deletes the row. False keeps it as `done`, so that a new owner skips the event. */
   readonly covered: boolean;
 }
 
@@ -167,31 +167,31 @@ export interface EarlyEnd extends PendingName {
 /** A subscription's position in a partition. It exists once the engine knows the subscription. */
 export interface LaneRow {
   readonly subscriptionUid: string;
-  /** Null: follows the live reader from the floor. Otherwise it reads from this offset itself. */
+  /** The offset from which the lane catches up; null: the lane follows the live reader. */
   readonly fromOffset: number | null;
   readonly reason: BehindReason | null;
-  /** When its retry clocks stopped; null: they run. */
+  /** When the subscription was paused or disabled, which stops retry clocks; null: it is active. */
   readonly haltedAt: number | null;
-  /** Number of the newest filter that was applied to the events before its position. */
+  /** The number of the newest filter that the lane has applied before its position. */
   readonly filterRevision: number;
-  /** The events that it has settled beyond its position; null: none, or too few to store. */
+  /** The offsets that the lane has settled beyond its position; null: none are stored. */
   readonly settled: SettledOffsets | null;
-  /** Events that still wait, although its position has passed them; undefined: none. */
+  /** Events that still wait in the log, although the lane's position has passed them. */
   readonly floods?: StoredFloods | undefined;
   /** Number of the newest seek; 0: none. */
   readonly seek: number;
   /**
-   * Where the newest seek, or else the subscription's start, has put it. While this is its
-   * position, it has read nothing.
+   * The offset of the newest seek, or else of the subscription's start. While `fromOffset` equals
+   * this offset, it does not prove that an owner has read that far.
    */
   readonly putAt: number;
   /** The leader epoch of `putAt`; undefined: it is unknown, or the lane has moved on. */
   readonly putEpoch?: number | undefined;
-  /** Its unfinished batches; undefined: none. */
+  /** The unfinished batches of a webhook's lane; undefined: none. */
   readonly batches?: readonly StoredBatch[] | undefined;
-  /** The young leases of a queue with limits; undefined: none. */
+  /** Running leases without pending records. Only a queue with limits or debounce lists them. */
   readonly leases?: readonly PackedLeases[] | undefined;
-  /** The number of its `delayed` rows in each key slot. Only an acquisition sets it. */
+  /** The number of the lane's `delayed` rows in each key slot. Set only during an acquisition. */
   readonly keySlots?: readonly (readonly [slot: number, rows: number])[] | undefined;
 }
 
@@ -255,7 +255,7 @@ export interface PartitionCheckpoint extends PartitionName {
   readonly shifts: readonly (RetryShift & CountedOnce & { readonly subscriptionUid: string })[];
   readonly gaps: readonly LaneGap[];
   readonly operations: readonly (OperationStep & CountedOnce)[];
-  /** All other requested retries end with their pending records. */
+  /** Requested retries that failed. The other requested retries end with their pending records. */
   readonly failedRetries: readonly FailedRetry[];
 }
 
@@ -264,7 +264,7 @@ export interface PendingRecord extends PendingName {
   readonly partition: number;
   readonly topic: string;
   readonly state: PendingState;
-  /** Whether this acquisition made it from `PackedLeases`, so that it has no summary yet. */
+  /** Whether `unpackLeases` created this record. Such a record has no summary yet. */
   readonly wasPacked?: boolean;
   readonly tenant?: string | undefined;
   readonly orderKey: Buffer | null;
@@ -276,7 +276,7 @@ export interface PendingRecord extends PendingName {
   readonly firstDeliveredAt?: number | undefined;
   readonly endedLease?: EndedLease | undefined;
   readonly burst?: Burst | undefined;
-  /** Null: it has not failed. */
+  /** The pause since the last failed attempt; null: no attempt has failed. */
   readonly pause: RetryPause | null;
   readonly operationId: string | null;
 }
@@ -288,7 +288,7 @@ export interface StoredRetry extends PartitionName, PendingName {
 
 /** A requested move of a lane to another offset. */
 export interface StoredSeek extends PartitionName, PendingName {
-  /** Number of the subscription's newest filter at that time. */
+  /** The number of the subscription's newest filter when the user requested the seek. */
   readonly filterRevision: number;
   /** The leader epoch of its offset; undefined or null: unknown. */
   readonly leaderEpoch?: number | null;
@@ -312,10 +312,10 @@ export interface LaneMove {
  */
 export const OF_LANE = { topicId: '', offset: -1 } as const;
 
-/** The stored state of some subscriptions in a partition. Each one's rows are of the same moment. */
+/** The stored state of some subscriptions in a partition. No subscription spans two pages. */
 export interface LanePage {
   readonly lanes: readonly LaneRow[];
-  /** All except `dead` and `delayed` ones that are not read again. */
+  /** Leaves out the `dead` and `delayed` rows whose offsets the new owner will not read again. */
   readonly pending: readonly PendingRecord[];
   /** Rows per subscription that count against its limit: all but `done` and `delayed`. */
   readonly counts: ReadonlyMap<string, number>;
@@ -357,7 +357,7 @@ export interface CheckpointStore {
   ): Promise<readonly (KeptRecord | undefined)[]>;
   /** Whether users may have requested a redrive, retries or a seek, in any partition. Cheap. */
   hasRequests(): Promise<boolean>;
-  /** Pending records in these partitions that became `redrive` since the last call or the acquisition. */
+  /** These partitions' rows that became `redrive` since the last call or the acquisition. */
   takeRedriven(partitions: readonly PartitionName[]): Promise<readonly PendingRecord[]>;
   /** Operations with unfinished requested retries in these partitions. */
   retryOperations(partitions: readonly PartitionName[]): Promise<readonly string[]>;
@@ -375,7 +375,7 @@ export interface CheckpointStore {
    *   the lane had too many `delayed` rows for one call
    */
   seek(move: LaneMove): Promise<readonly PendingRecord[] | undefined>;
-  /** Rows of each subscription in each partition that count against its limit: all but `done` and `delayed`. */
+  /** Counts the rows of each subscription in each partition, except `done` and `delayed` ones. */
   counts(
     subscriptionUids: readonly string[],
     partitions: readonly PartitionName[],

@@ -14,11 +14,11 @@ export type DeliveryState =
   | 'withdrawn'
   // It gets no further attempt, and waits for the checkpoint that stores its dead letter.
   | 'dead-lettering'
-  // Queues only: it was acknowledged or cancelled before this owner read it. It waits for a checkpoint.
+  // Queues only: it was acknowledged or cancelled while unread, and waits for its `done` row.
   | 'acknowledged'
   // Queues only: it must wait long. It waits for the checkpoint that stores it as `delayed`.
   | 'deferring'
-  // Queues only: its `delayed` row is nearly due. It waits for the checkpoint that stores it as `retry`.
+  // Queues only: its `delayed` row is nearly due, and a checkpoint must store it as `retry` first.
   | 'recalling'
   // The lane has let go of it: it has ended, only its row remains, or it will be read again.
   | 'finished';

@@ -25,17 +25,17 @@ export interface RequestedRetry {
 export interface DeliveryOrigin {
   readonly topicId: string;
   readonly offset: number;
-  /** Its tenant and key, from `orderKeyOf`. */
+  /** The event's tenant and key, from `orderKeyOf`. */
   readonly recordKey: string | null;
-  /** Whose turn it waits for; default: that of all deliveries without a tenant. */
+  /** Tenants take turns. All deliveries without a tenant share one turn. */
   readonly tenant?: string | undefined;
-  /** Whether it waits for the turn of deliveries without a tenant anyway; default false. */
+  /** Whether the delivery ignores `tenant` and takes the shared turn; default false. */
   readonly sharesTurn?: boolean;
   /** Whether deliveries of its key are sent one after the other. */
   readonly ordered: boolean;
-  /** Monotonic milliseconds. */
+  /** When the lane read or restored the event, in monotonic milliseconds. */
   readonly readAt: number;
-  /** Whether it belongs to a former incarnation of the topic; default false. */
+  /** Whether `topicId` is not the topic's present id, as after a recreation; default false. */
   readonly ofFormerTopic?: boolean;
   readonly record?: KeptRecord;
 }
@@ -80,8 +80,8 @@ export class Delivery extends ListLinks<Delivery> {
   /** Time of the next attempt, or the end of its lease, in Unix milliseconds; null: none. */
   due: number | null = null;
   /**
-   * When it may be tried before `due`, in Unix milliseconds; `used`: not again in this pause. It is
-   * not stored. See `LaneOutcomes.retryEarly`.
+   * When an early retry may start, in Unix milliseconds; `used`: one has failed in this pause. No
+   * row stores this field. See `LaneOutcomes.retryEarly`.
    */
   earlyAt: number | 'used' | null = null;
   /** The pause since the last failed attempt, if known. */
@@ -95,7 +95,7 @@ export class Delivery extends ListLinks<Delivery> {
   rowHasRecord = false;
 
   // Requests of users.
-  /** The redrive or resend that it belongs to. */
+  /** The redrive or resend that the delivery belongs to; null: none. */
   operationId: string | null = null;
   /** The newest requested retry. */
   requestedRetry: RequestedRetry | null = null;
@@ -119,17 +119,15 @@ export class Delivery extends ListLinks<Delivery> {
     return this.#state;
   }
 
-  /** Whether it waits for an attempt. */
   get isWaiting(): boolean {
     return this.#state === 'ready' || this.#state === 'blocked' || this.#state === 'retrying';
   }
 
-  /** Whether it waits for an attempt, or has one running. */
   get isActive(): boolean {
     return this.isWaiting || this.#state === 'in-flight';
   }
 
-  /** Whether a queue's worker has it, has had it, or neither. */
+  /** Whether a queue's worker holds a lease on the delivery, or has held one. */
   get leased(): 'now' | 'before' | 'never' {
     return 'never';
   }
@@ -145,7 +143,10 @@ export class Delivery extends ListLinks<Delivery> {
     return this.bytes - (this.record?.decodedBytes ?? 0);
   }
 
-  /** Whether it starts before its due time. One that never failed may be in flight elsewhere. */
+  /**
+   * Whether a requested retry lets the delivery start before `due`. That needs an earlier failure:
+   * without one, `due` may stand for an attempt that a former owner is still running.
+   */
   get skipsSchedule(): boolean {
     return this.requestedRetry?.state === 'requested' && this.hasFailed;
   }
@@ -155,12 +156,12 @@ export class Delivery extends ListLinks<Delivery> {
     return this.requestedRetry?.state === 'running' && this.hasFailed;
   }
 
-  /** Whether its record is only a copy of the log's, not that of a retry, a redrive or a resend. */
+  /** Whether the record in memory only caches the log: no row has it, and no attempt has failed. */
   get hasCachedRecord(): boolean {
     return this.record !== undefined && !this.rowHasRecord && !this.hasFailed;
   }
 
-  /** Whether it must follow the earlier events of its key in the log. */
+  /** Whether the delivery must go after the earlier events of its key in the log. */
   get keepsOrder(): boolean {
     return this.orderKey !== null && this.operationId === null && !this.ofFormerTopic;
   }
@@ -207,7 +208,7 @@ export class Delivery extends ListLinks<Delivery> {
     this.#state = state;
   }
 
-  /** Takes the attempts and times of its pending record. */
+  /** Copies the attempts and times from the delivery's pending record. */
   restore(stored: PendingRecord, rowHasRecord: boolean): void {
     this.rowState = 'stored';
     this.rowHasRecord = rowHasRecord;
@@ -217,13 +218,13 @@ export class Delivery extends ListLinks<Delivery> {
     this.operationId = stored.operationId;
   }
 
-  /** Gives it all its attempts again, for a redrive. */
+  /** Gives the delivery all its attempts again, for a redrive. */
   resetAttempts(): void {
     this.attempts = 0;
     this.operationId = null;
   }
 
-  /** Sets its record. It must not be waiting, because `LaneOrder` counts the bytes of those. */
+  /** Sets the record. On a waiting delivery, this would falsify the byte counts of `LaneOrder`. */
   load(record: KeptRecord): void {
     this.record = record;
   }
@@ -246,12 +247,11 @@ export class Delivery extends ListLinks<Delivery> {
     if (this.requestedRetry !== null) this.requestedRetry = { ...this.requestedRetry, state };
   }
 
-  /** The name of its pending record. */
   nameFor(subscriptionUid: string): PendingName {
     return { subscriptionUid, topicId: this.topicId, offset: this.offset };
   }
 }
 
-/** A seek renames the topic id of dead letters, but their offsets still name the same events. */
+/** A delivery's topic id, without the suffix `#seek<n>` that a seek adds to dead letters. */
 export const topicIdOf = ({ topicId, ofFormerTopic }: Delivery): string =>
   ofFormerTopic ? topicId.replace(/#seek\d+$/, '') : topicId;

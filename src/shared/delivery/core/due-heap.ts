@@ -14,13 +14,12 @@ export class DueHeap<Item> {
     return this.dues.size;
   }
 
-  /** The earliest due time; undefined: the queue is empty. */
+  /** The earliest due time; undefined: the heap is empty. */
   get nextDue(): number | undefined {
     this.dropStale();
     return this.heap[0]?.due;
   }
 
-  /** The item with the earliest due time. */
   get first(): Item | undefined {
     this.dropStale();
     return this.heap[0]?.item;
@@ -37,7 +36,7 @@ export class DueHeap<Item> {
     this.dues.set(item, due);
     this.heap.push({ item, due });
     this.rise(this.heap.length - 1);
-    // Entries of deleted items stay while an earlier item waits, which can take hours.
+    // Rebuild the heap, or stale entries stay until they reach the top, which can take hours.
     if (this.heap.length > 2 * this.dues.size + STALE_ENTRIES) this.shift(0);
   }
 

@@ -118,7 +118,7 @@ export class Lane {
     this.floods.restored(stored);
   }
 
-  /** Holds the rows that a former owner may have held. Call it once all rows are restored. */
+  /** Holds deliveries again that waited for a changed filter. Call it after the last `restore`. */
   restored(liveOffset: number): void {
     const { row } = this.options;
     if (row?.reason === 'filter' && row.fromOffset !== null)
@@ -135,7 +135,6 @@ export class Lane {
     this.reading.goBehind(reason, liveOffset);
   }
 
-  /** Whether the lane may follow the live reader again. */
   canRejoin(liveOffset: number, readBefore: number): boolean {
     return this.reading.canRejoin(liveOffset, readBefore);
   }
@@ -145,13 +144,13 @@ export class Lane {
     this.journal.rowMoved();
   }
 
-  /** Reads again from an offset. @param settledBefore what is settled before this offset stays so */
+  /** Reads again from `offset`. Settled events before `settledBefore` are not delivered again. */
   jump(offset: number, reason: BehindReason, settledBefore: number): void {
     this.floods.cut(settledBefore);
     this.reading.jump(offset, reason, settledBefore);
   }
 
-  /** Applies a newer filter that begins at `from`. The caller jumps back if the lane is past that. */
+  /** Applies a newer filter that begins at `from`. If the lane has read further, call `jump`. */
   useFilter(filterRevision: number, from: number, liveOffset: number): void {
     if (filterRevision === this.position.filterRevision) return;
     this.position.filterRevision = filterRevision;
@@ -175,7 +174,7 @@ export class Lane {
     return this.order.size > 0 || (this.order.nextDue ?? Infinity) <= now;
   }
 
-  /** Lets held and debounced deliveries go on if their wait is over. Taking a delivery does this too. */
+  /** Releases held and debounced deliveries whose wait is over. `next` calls this too. */
   advance(now: number): void {
     this.order.releaseHeld();
     this.debounce.advance(now);
@@ -214,7 +213,7 @@ export class Lane {
     this.reviewWaiting(before, liveOffset);
   }
 
-  /** Sets how many rows count against the subscription's limit. @param stored as Postgres counts */
+  /** Corrects the lane's count of rows for `maxPending`. @param stored the count in Postgres */
   recount(stored: number): void {
     this.options.budget.rows = stored + this.journal.newRows;
   }

@@ -6,7 +6,7 @@ export class ListLinks<Item> {
   list: object | undefined = undefined;
   previousInList: Item | undefined = undefined;
   nextInList: Item | undefined = undefined;
-  /** What it has added to the list's `summaryBytes`. */
+  /** The bytes that the item has added to `DeliveryList.summaryBytes`. */
   bytesInList = 0;
   nextInBucket: Item | undefined = undefined;
 }

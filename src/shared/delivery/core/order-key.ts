@@ -3,9 +3,9 @@
  * one record key. In memory it is its bytes as latin1. Pure.
  */
 
-/** No UTF-8 text begins with this byte, so no published key looks like a tenant's. */
+/** Begins an order key with a tenant. No UTF-8 text has this byte, so no published key collides. */
 const MARK = '\xff';
-/** A tenant has no control characters. */
+/** Ends the tenant in an order key. A tenant's name cannot contain this control character. */
 const END = '\0';
 
 /** The order key of a record; null: it has no key. Without a tenant, it is the record's key. */

@@ -1,6 +1,6 @@
 /**
- * A queue with limits stores each lease before it answers. A pending record for each would cost
- * two writes per message, so the lane's row lists the young leases instead. Pure.
+ * A queue with limits or debounce stores each lease before it answers. A pending record for each
+ * would cost two writes per message, so the lane's row lists the new leases instead. Pure.
  */
 import { groupBy } from '#common/collections/group-by.js';
 import type { AcquiredPartition, PendingRecord } from './checkpoint.js';
@@ -22,7 +22,7 @@ export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
       for (const [offset, key, tenant = tenantOf(key)] of events) {
         const at = rows.get(offset) ?? pending.length;
         const row: PendingRecord | undefined = pending[at];
-        // A row is newer than the list. Only that of a user's resend knows nothing of the lease.
+        // A pending record is newer than the list, so it wins. Only a resend's row lacks the lease.
         if (row !== undefined && row.state !== 'redrive') continue;
         if (row === undefined) counts.set(subscriptionUid, (counts.get(subscriptionUid) ?? 0) + 1);
         const name = { subscriptionUid, topic, partition, topicId, offset };

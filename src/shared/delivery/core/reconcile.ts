@@ -10,7 +10,7 @@ export interface LogBounds {
   readonly endOffset: number;
   /** Where the leader epoch of the stored floor ends; undefined: unknown. */
   readonly epochEnd: number | undefined;
-  /** The epoch that ends there, or else the leader's own; undefined: unknown. */
+  /** The epoch that ends at `epochEnd`, or else the leader's present epoch; undefined: unknown. */
   readonly leaderEpoch?: number | undefined;
 }
 
@@ -97,7 +97,7 @@ function truncated(
     topicId === stored.topicId && offset >= end;
   return {
     floor: Math.min(stored.floor, end),
-    // In the log, this epoch now ends at the cut, so the next acquisition detects another cut too.
+    // Store the epoch that ends at the truncation, so that the next owner detects a further one.
     leaderEpoch: log.leaderEpoch ?? stored.leaderEpoch,
     readUntil: end,
     lanes: acquired.lanes.map((lane) => cutLane(lane, end)),
@@ -109,7 +109,7 @@ function truncated(
   };
 }
 
-/** Events expired before live read them. Lanes that are behind detect this themselves. */
+/** Records gaps if the log starts after the floor. Lanes that are behind detect their own gaps. */
 function expired(
   reconciled: ReconciledState,
   { topicId, startOffset }: LogBounds,
@@ -149,7 +149,7 @@ export function reconcileWithLog(acquired: AcquiredPartition, log: LogBounds): R
   }
   const { floor } = stored;
   const leaderEpoch = log.leaderEpoch ?? stored.leaderEpoch;
-  // The log may have lost the position of a seek.
+  // A seek's offset may lie beyond the end of a truncated log, so move such lanes to the end.
   const within = lanes.map(({ fromOffset, ...lane }) => ({
     ...lane,
     fromOffset: fromOffset === null ? null : Math.min(fromOffset, log.endOffset),

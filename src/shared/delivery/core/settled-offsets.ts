@@ -14,11 +14,11 @@ export const settledOffsets = (until: number, unsettled: readonly number[]): Set
   except: unsettled.filter((offset) => offset < until),
 });
 
-/** The same, without the offsets from `end` on. */
+/** Cuts settled offsets off before `end`. */
 export const settledBefore = ({ until, except }: SettledOffsets, end: number): SettledOffsets =>
   settledOffsets(Math.min(until, end), except);
 
-/** The offsets that the former owner of a partition has settled. */
+/** The offsets that a lane settled under a former owner, or before it jumped back. */
 export class FormerlySettled {
   private readonly except: ReadonlySet<number>;
 
@@ -34,21 +34,18 @@ export class FormerlySettled {
     return offset < this.until && !this.except.has(offset);
   }
 
-  /** The same, without the offsets from `end` on. */
+  /** Returns a copy in which no offset from `end` on is settled. */
   before(end: number): FormerlySettled {
     return new FormerlySettled(settledBefore(this.stored, end));
   }
 
-  /** The same, without these offsets. */
+  /** Returns a copy in which the given offsets are unsettled. */
   without(offsets: readonly number[]): FormerlySettled {
     const except = [...new Set([...this.except, ...offsets])].sort((one, other) => one - other);
     return new FormerlySettled(settledOffsets(this.until, except));
   }
 
-  /**
-   * Adds what is left of it to what this owner has settled.
-   * @param read how far this owner has read
-   */
+  /** Merges the lane's own state before the offset `read` with the former state from there on. */
   and(ownUntil: number, unsettled: readonly number[], read: number): SettledOffsets {
     const left = this.stored.except.filter((offset) => offset >= read);
     return settledOffsets(Math.max(ownUntil, this.until), [...unsettled, ...left]);

@@ -9,7 +9,7 @@ import { normaliseFilter } from '#common/events/filter/normalise-filter.js';
 import { parseFilter } from '#common/events/filter/parse-filter.js';
 import type { FilterRevision } from '#kafka/contracts/subscriptions.contracts.js';
 
-/** An item with filters, of which any may still apply at some offset. */
+/** An item with the revisions of its filter. Each revision may still apply to some offsets. */
 export interface Indexed {
   readonly filters: readonly FilterRevision[];
 }

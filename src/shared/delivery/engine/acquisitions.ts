@@ -26,7 +26,7 @@ export interface AcquireServices {
   readonly commit: PartitionGroup['commit'];
   /** Whether this process knows that a subscription reads a topic. */
   readonly knows: (subscriptionUid: string, topic: string) => boolean;
-  /** Starts an acquired partition. The next one waits for it. */
+  /** Starts an acquired partition. `Acquisitions` awaits this before it starts the next one. */
   readonly own: (ownership: Ownership) => Promise<void>;
 }
 
@@ -45,12 +45,11 @@ const PAGE_GROWTH = 1.1;
 /** A partition that this process is acquiring. */
 interface Acquisition {
   readonly name: PartitionName;
-  /** The size of its next page. */
+  /** How many rows to request for the next page. */
   rows: number;
-  /** Its state with the first page; undefined: its owner epoch is not raised yet. */
+  /** The stored state with the first page; undefined: the owner epoch is not raised yet. */
   acquired?: AcquiredPartition | undefined;
   pages: LanePage[];
-  /** Why its last step has failed. */
   error?: string | undefined;
 }
 
@@ -98,7 +97,7 @@ export class Acquisitions {
     if (afterMs > 0) await pause(afterMs);
     for (let round = 0; left.length > 0; round += 1) {
       if (round > 1) await pause(retryMs);
-      // Each second round tries them alone, in case one partition makes its whole group fail.
+      // Every second round tries each partition alone, in case one makes its whole group fail.
       for (const group of chunksOf(left, round % 2 === 0 ? ACQUIRED_AT_ONCE : 1)) {
         await this.attempt(
           group.filter(({ acquired }) => acquired === undefined),
@@ -119,16 +118,16 @@ export class Acquisitions {
     this.wanted.delete(nameOf(name));
   }
 
-  /** Gives all partitions up, also later ones. */
+  /** Cancels all acquisitions, including those that are requested later. */
   stop(): void {
     this.stopped = true;
   }
 
-  /** A later acquisition of the same partition replaces this one. */
+  /** False once the acquisition is cancelled, or replaced by a later one of the same partition. */
   private readonly isWanted = (each: Acquisition): boolean =>
     !this.stopped && this.wanted.get(nameOf(each.name)) === each;
 
-  /** Runs a step for those that are still wanted, and notes its failure in them. */
+  /** Runs a step for the wanted acquisitions. A failure is noted, and halves their page size. */
   private async attempt(
     group: readonly Acquisition[],
     step: (wanted: readonly Acquisition[]) => Promise<void>,
@@ -164,7 +163,7 @@ export class Acquisitions {
       if (page === undefined) return fenced(each);
       each.pages.push(page);
       each.error = undefined;
-      // Pages grow again, because an outage has shrunk them too.
+      // Every failure halves the page size. Without growth, pages would stay small after an outage.
       each.rows = Math.min(Math.ceil(each.rows * PAGE_GROWTH), this.limits.rows);
     }
   }
@@ -172,7 +171,8 @@ export class Acquisitions {
   /** Checks loaded partitions against the log, and starts them. */
   private readonly finish = async (group: readonly Acquisition[]): Promise<void> => {
     const { eventLog, store, commit, knows, own } = this.services;
-    // The bounds are read after the epochs have risen, because a former owner read on until then.
+    // Read the bounds after raising the epochs. A former owner may have stored progress until then,
+    // and an older end of the log would look like a truncation.
     const bounds = await logBoundsOf(
       eventLog,
       group.map(({ acquired }) => acquired!),
@@ -196,7 +196,8 @@ export class Acquisitions {
     await commit(
       checked.map(({ each, checkpoint }) => ({ ...each.name, offset: checkpoint.floor })),
     );
-    // The store also refuses a repeat whose first response was lost. The pages are outdated then.
+    // The store also refuses this write if an earlier try was stored but its response was lost. The
+    // loaded pages are then outdated, so the acquisition starts again.
     const refused = await store.write(checked.map(({ checkpoint }) => checkpoint));
     for (const { each, ownership } of checked) {
       if (refused.some((name) => nameOf(name) === nameOf(each.name))) fenced(each);
@@ -223,8 +224,8 @@ const joinPages = ({ acquired, pages }: Acquisition): AcquiredPartition => ({
 });
 
 /**
- * The live reader passes the events of subscriptions that this process does not know yet. Their
- * positions are stored first, so a crash does not move them to the floor.
+ * Gives an offset of their own to the lanes of subscriptions that this process does not know yet.
+ * The floor moves on without these lanes, so they would otherwise lose events after a crash.
  */
 function leaveBehind(
   reconciled: ReconciledState,
@@ -242,7 +243,7 @@ function leaveBehind(
 const differs = (lane: LaneRow, loaded: LaneRow): boolean =>
   (Object.keys(lane) as (keyof LaneRow)[]).some((field) => lane[field] !== loaded[field]);
 
-/** @param loaded the lanes before the check, in the same order. Unchanged ones are not written. */
+/** An owner's first checkpoint. It writes only the lanes that differ from `loaded`, by index. */
 const firstCheckpoint = (
   {
     name,

@@ -7,7 +7,7 @@ const NONE: readonly number[] = [];
 export class Assignment {
   private readonly topics = new Map<string, readonly number[]>();
 
-  /** Those of one topic, ascending. Each change makes a new array. */
+  /** The assigned partitions of a topic, ascending. Each change makes a new array. */
   of(topic: string): readonly number[] {
     return this.topics.get(topic) ?? NONE;
   }
@@ -28,7 +28,7 @@ export class Assignment {
   }
 }
 
-/** The topics that must have the same owner. Sorted and distinct, because a change rebalances. */
+/** Lists of topics that need one owner. Sorted and distinct, as any change causes a rebalance. */
 export function topicsTogether(subscribers: Iterable<Subscriber>): TopicLists {
   const lists = new Set<string>();
   for (const { needsOneOwner, topics } of subscribers)

@@ -12,12 +12,12 @@ export interface AttemptEnd extends DebugInfo {
   readonly recorder: AttemptRecorder;
   readonly subscription: ReportedSubscription;
   readonly owned: SubscriberLane;
-  /** Unix milliseconds. */
+  /** When the attempt ended, in Unix milliseconds. */
   readonly at: number;
   /** Infinity: unknown. */
   readonly tookMs: number;
   readonly isProbe: boolean;
-  /** Whether successes keep their events' names too. A lease is too cheap to pay for that. */
+  /** Whether successes log their events' ids and types too. That costs too much for a lease. */
   readonly namesSuccesses?: boolean;
 }
 
@@ -55,7 +55,7 @@ export class AttemptEntry {
       this.names = namesOfDelivery(end.owned, delivery);
   }
 
-  /** If the event may become a dead letter, call it after that is decided. */
+  /** Logs the attempt. Apply the outcome first, or a dead letter is logged as `failed`. */
   record(status = this.status): void {
     const { delivery, trigger, number, responseStatus, error, names } = this;
     const { recorder, subscription, owned, at, tookMs, worker, stack } = this.end;

@@ -4,16 +4,16 @@ import type { Clock } from '#common/time/clock.js';
 /** How long steps may run in one turn of the event loop. The last one may take longer. */
 const TURN_MS = 0.5;
 /**
- * In a busy process they get this part of the time between two of their turns. It is small, because
- * that time includes what they have caused, such as responses.
+ * In a busy process, bulk steps get this part of the time since they last ran. The part is small,
+ * because that time includes work that the steps have caused, such as handling responses.
  */
 const BUSY_SHARE = 1 / 4;
-/** A live event needs this many turns from a response of Kafka to its request. */
+/** Turns without bulk work. A live event needs this many from Kafka's response to its request. */
 const FREE_TURNS = 3;
 /** The free turns end after this time. Otherwise they would starve bulk work in a busy process. */
 const FREE_MS = 3;
 
-/** Resolves when everything has run that promises can run at present. */
+/** Resolves after the pending promise callbacks have run. */
 const afterMicrotasks = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
 /**
@@ -28,7 +28,7 @@ export class BulkPace {
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
-  /** Resolves when a step may run, in the order of the calls. It counts until it waits for I/O. */
+  /** Resolves when the caller may run a step, in call order. A step lasts until it awaits I/O. */
   turn(): Promise<void> {
     if (!this.isRunning) void this.run();
     return new Promise((resolve) => this.waiting.push(resolve));
@@ -52,7 +52,7 @@ export class BulkPace {
 
   /** Runs at least one step. @returns whether the time ran out */
   private async runSteps(until: number): Promise<boolean> {
-    // Steps that these cause wait for the next turn.
+    // Run only the steps that wait now. Steps that are added meanwhile wait for the next turn.
     for (let left = this.waiting.length; left > 0; left -= 1) {
       this.waiting.shift()!();
       await afterMicrotasks();

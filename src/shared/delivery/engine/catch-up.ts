@@ -15,11 +15,11 @@ import { detachIfFew, type ReadEvent } from './read-event.js';
 
 const SLICE_RECORDS = 256;
 const SLICE_BYTES = 256 * 1024;
-/** Slices with this many records take turns. */
+/** A slice with at least this many records waits for `BulkPace`. */
 export const BULK_RECORDS = 32;
 /** Changes wake a waiting reader. This limits the delay if a wake-up is missing. */
 const LONGEST_SLEEP_MS = 30_000;
-/** The log has everything before the live offset. If it returns nothing yet, it soon will. */
+/** The longest wait of a read. It is short, because the log has these offsets already. */
 const EMPTY_AFTER_MS = 50;
 /** A delivery that waits longer than this shows that the receiver does not keep up. */
 const KEEPS_UP_MS = 500;
@@ -44,7 +44,7 @@ export interface CatchUpLane extends DecodingLane {
     readonly readsOn: boolean;
     /** Whether nothing needs to be read before the next call of `begin`. */
     readonly rests: boolean;
-    /** Monotonic: until when the next attempt must wait, or had to. */
+    /** The monotonic time before which no attempt may start. It may lie in the past. */
     readonly waitsUntil: number;
     pump(): void;
   };
@@ -58,7 +58,7 @@ export interface CatchUpLane extends DecodingLane {
  */
 export class CatchUp implements LoopOwner {
   private readonly wakeUp = new WakeUp();
-  /** Exists only while it runs, because most lanes never need one. */
+  /** The loop exists only while the lane catches up, because most lanes never do. */
   private loop: PartitionLoop | undefined;
   private closed = false;
   private isPutChecked = false;
@@ -202,7 +202,8 @@ export class CatchUp implements LoopOwner {
   private mayRejoin(): boolean {
     const { lane, owner, subscriber } = this.owned;
     const keepsUpSince = owner.services.clock.monotonicMs() - KEEPS_UP_MS;
-    // If time holds events back, they may be read just now and still leave live again soon.
+    // Under a rate limit or a pause, even newly read events will wait, and the lane would go behind
+    // again. So any ready delivery without a row then prevents the rejoin.
     const readBefore = subscriber.waitsUntil > keepsUpSince ? Infinity : keepsUpSince;
     return subscriber.readsOn && lane.canRejoin(owner.liveOffset, readBefore);
   }

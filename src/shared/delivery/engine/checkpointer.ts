@@ -29,18 +29,17 @@ export class Checkpointer {
 
   constructor(
     private readonly store: CheckpointStore,
-    /** Another process owns the partition now. */
+    /** Called when the store rejects a checkpoint, because another process owns the partition. */
     private readonly onFenced: (owner: PartitionOwner) => void,
     private readonly log: DeliveryLog,
   ) {}
 
-  /** The partition has changed, or has events that are not settled. */
+  /** Includes a partition in the next checkpoints, until the partition is idle. */
   add(owner: PartitionOwner): void {
     this.changed.add(owner);
     this.plan();
   }
 
-  /** This process does not own the partition any more. */
   remove(owner: PartitionOwner): void {
     this.changed.delete(owner);
   }
@@ -59,7 +58,7 @@ export class Checkpointer {
 
   private mayWaitForMore(): boolean {
     const sinceMs = performance.now() - this.writtenAt;
-    // Callers of `save` cause enough checkpoints, and would have to wait for a further one.
+    // A checkpoint has just begun. Another one now would only delay the next callers of `save`.
     if (sinceMs < EVERY_MS / 2) return true;
     if (sinceMs >= WAIT_FOR_MORE_MS) return false;
     let unsaved = 0;

@@ -13,7 +13,7 @@ import type { ReadEvent } from './read-event.js';
 export const BRIEFLY_MS = 200;
 /** How long an attempt or a request waits for a schema. The registry's answer is cached anyway. */
 export const PATIENTLY_MS = 3_000;
-/** Something that waits has failed again after this time. */
+/** A wait for the registry counts as over if no request has failed for this long. */
 const WAITS_FOR_MS = 2 * PATIENTLY_MS;
 
 /** Finds the schemas of records. @throws RegistryUnavailable, also after `withinMs` */
@@ -31,7 +31,7 @@ async function resolve(
   }
 }
 
-/** @returns false if the registry has failed the work */
+/** Awaits `work`. @returns false if it throws `RegistryUnavailable`; other errors are rethrown */
 export async function succeeds(work: Promise<unknown>): Promise<boolean> {
   try {
     await work;
@@ -42,7 +42,7 @@ export async function succeeds(work: Promise<unknown>): Promise<boolean> {
   }
 }
 
-/** Finds as many schemas as the registry delivers in time. @returns whether those are all */
+/** Looks up the schemas of records. @returns false if the registry fails or is too slow */
 export const tryToResolve = (...args: Parameters<typeof resolve>): Promise<boolean> =>
   succeeds(resolve(...args));
 
@@ -86,7 +86,7 @@ export class SubscriptionDecoding {
     return decodesFor(decoder, this.subscriber.state) ? decoder : undefined;
   }
 
-  /** Whether some of its events wait for the registry. */
+  /** Whether events of the subscription wait for the schema registry. */
   get isWaiting(): boolean {
     return this.failed !== undefined && this.now - this.failedAt < WAITS_FOR_MS;
   }
@@ -96,10 +96,7 @@ export class SubscriptionDecoding {
     return record !== undefined && (record.isDecoded === true) === (this.decoder !== undefined);
   }
 
-  /**
-   * Like `asDelivered`.
-   * @param waiter stands for the record when the caller tries again
-   */
+  /** Like `asDelivered`, and reports waits. @param waiter pass the same object with each retry */
   async of(read: ReadEvent, waiter: object): Promise<ReadEvent> {
     const { decoder, decodingListener } = this.services;
     const { state } = this.subscriber;
@@ -124,7 +121,7 @@ export class SubscriptionDecoding {
     this.services.decodingListener.goesOn(this.subscriber.state.uid);
   }
 
-  /** A receiver or a worker has got the record. */
+  /** Reports an undecodable record when a receiver or a worker gets it. */
   handedOut(record: KeptRecord | undefined): void {
     if (record?.isUndecodable)
       this.services.decodingListener.undecodable(this.subscriber.state.uid);

@@ -56,7 +56,7 @@ export const defaultDeliveryLimits: DeliveryLimits = {
   acquire: { rows: 2_000, retryMs: 500 },
 };
 
-/** Creates what delivers the events of a subscription in this process. */
+/** Creates the `Subscriber` of a delivery kind for one subscription. */
 export type CreateSubscriber = (
   state: SubscriptionState,
   services: SubscriberServices,
@@ -113,7 +113,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private storeResponds = true;
   /** Operations whose retries all lanes of this process know. */
   private retried: ReadonlySet<string> = new Set();
-  /** The floors that Kafka has. */
+  /** The floors that were last committed to Kafka. See `mirrorFloors`. */
   private readonly mirrored = new WeakMap<PartitionOwner, number>();
   /** Subscriptions that have reached their limit on rows, in the order of their next recounts. */
   private readonly full = new Set<Subscriber>();
@@ -178,12 +178,10 @@ export class DeliveryEngine implements PartitionGroupListener {
     return [...owned, ...this.acquisitions.unserved];
   }
 
-  /** A subscription that this process knows, by uid. */
   subscriber(uid: string): Subscriber | undefined {
     return this.subscribers.get(uid);
   }
 
-  /** The subscriptions that this process knows. */
   get allSubscribers(): Iterable<Subscriber> {
     return this.subscribers.values();
   }
@@ -237,7 +235,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   onAssigned(partitions: readonly TopicPartition[]): void {
-    // A handover that took too long may have left an owner.
+    // A handover that took too long may have left a `PartitionOwner` behind. Drop that owner first.
     this.onLost(partitions);
     for (const partition of partitions) this.assigned.add(partition);
     void this.acquisitions.acquire(partitions);
@@ -249,7 +247,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     await finishAttempts(owners, this.options.clock, this.limits.handOverMs);
     for (const owner of owners) owner.separateLanes();
     for (const subscriber of this.subscribers.values()) subscriber.beforeHandOver?.();
-    // The rows first, then the floor that relies on them.
+    // Two checkpoints are needed, because the floor passes a row only after the row is stored.
     if (await this.checkpointer.flush()) await this.checkpointer.flush();
     await this.mirrorFloors();
     await forEachYielding(owners, (owner) => this.disown(owner));
@@ -446,7 +444,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       });
     }
     if (!again) return;
-    // A lane must store its changes before it is replaced. Frequent polls could delay that.
+    // A seek waits until the lane's changes are stored. Frequent polls could delay that checkpoint.
     await this.checkpointer.flush();
     setTimeout(() => this.wake(), SEEK_AGAIN_MS).unref();
   }
@@ -466,7 +464,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     return false;
   }
 
-  /** Lanes that are added during this call get all requests the next time. */
+  /** Passes requested retries to the lanes. A lane added meanwhile gets them at the next poll. */
   private async takeRetries(): Promise<void> {
     const { store } = this.options;
     const known = this.retried;
@@ -478,7 +476,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     if (this.retried === known) this.retried = new Set(present);
   }
 
-  /** Subscriptions whose rows others may have added or deleted. Those at their limit take turns. */
+  /** The subscriptions whose rows may have changed outside checkpoints. Full ones take turns. */
   private toRecount(redriven: readonly PendingRecord[]): readonly string[] {
     for (const each of this.full) if (!each.budget.exhausted) this.full.delete(each);
     const turn = [...this.full].slice(0, RECOUNTED_AT_ONCE);

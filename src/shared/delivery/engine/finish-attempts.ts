@@ -13,7 +13,7 @@ interface MovingPartition {
   stopTaking(): void;
 }
 
-/** A subscriber is slow if its attempts run for longer than this after it was held. */
+/** A subscriber is slow if its attempts still run this long after the handover began. */
 const SLOW_AFTER_MS = 200;
 const POLL_MS = 20;
 
@@ -21,8 +21,8 @@ const isBusy = ({ inFlight }: HeldLane): boolean => inFlight > 0;
 
 /**
  * Stops partitions, and waits for their running attempts, which the next owner would repeat. Slow
- * subscribers finish first while the others go on, so one slow endpoint pauses no other subscription.
- * @param withinMs the time that each attempt gets. The whole takes at most about twice as long.
+ * subscribers finish first while the others go on, so a slow endpoint pauses no other webhook.
+ * @param withinMs the time that each attempt gets. The call takes at most about twice as long.
  */
 export async function finishAttempts(
   partitions: readonly MovingPartition[],

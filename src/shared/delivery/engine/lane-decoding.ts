@@ -16,7 +16,7 @@ export type DecodingLane = Pick<LoadingLane, 'tenant' | 'decoding'>;
  */
 export class LaneDecoding {
   private lacking: ReadEvent | undefined;
-  /** The registry has just answered, but was too slow for the slice before. */
+  /** Whether the next slice waits longer for schemas, because the registry is slow but answers. */
   private isPatient = false;
 
   constructor(
@@ -71,7 +71,7 @@ export class LaneDecoding {
     return events;
   }
 
-  /** The schemas of other tenants must not hold a tenant's subscription. It skips their events. */
+  /** Other tenants' records are not decoded, so their missing schemas cannot stop this lane. */
   private isOwn(record: LogRecord): boolean {
     return isOfTenant(this.owned.tenant, record);
   }

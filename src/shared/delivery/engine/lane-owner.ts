@@ -25,7 +25,7 @@ export interface LaneOwner {
   readonly topicId: string;
   /** Rises with each owner of the partition. */
   readonly ownerEpoch: number;
-  /** The next offset that is read for all subscriptions that follow live. */
+  /** The next offset of the live reader, which serves all lanes that are not behind. */
   readonly liveOffset: number;
   /** The end of the log, as the live reader last saw it. */
   readonly endOffset: number;
@@ -34,9 +34,9 @@ export interface LaneOwner {
   readonly services: LaneServices;
   /** Set while several lanes catch up. */
   readonly recentEvents: RecentEvents | undefined;
-  /** The record that was read at this offset has no newer leader epoch; -1: unknown. */
+  /** The highest leader epoch that the record read at this offset can have; -1: unknown. */
   leaderEpochOf(offset: number): number;
-  /** A lane may have changed. Without this call, checkpoints do not look at a lane that was idle. */
+  /** Reports that a lane may have changed. Without this call, checkpoints skip an idle lane. */
   laneChanged(subscriptionUid: string): void;
   attemptEnded(): void;
 }

@@ -8,7 +8,7 @@ import { limitWaitsOf, type LimitWaits } from '../status/limit-waits.js';
 import type { DeliveryLog } from './ports.js';
 import type { ReadEvent } from './read-event.js';
 
-/** The effect of limits and debounce on a lane. Times are Unix milliseconds; null: the stored one stays. */
+/** How limits and debounce affect a lane. Times are Unix ms; null keeps the stored time. */
 export interface LimitReport extends LimitWaits, PartitionName {
   readonly uid: string;
   /** See `BacklogFacts`. */
@@ -25,7 +25,7 @@ interface WatchedLane {
 
 /** Observes a subscription's limits for stats, fate and health. It never affects a delivery. */
 export class LimitWatch {
-  /** The timestamps of the newest events that lacked what a setting needs. */
+  /** The timestamps of the newest events without the tenant or the key that a setting needs. */
   private readonly lacked: Record<'tenant' | 'key', number | null> = { tenant: null, key: null };
 
   constructor(
@@ -42,7 +42,7 @@ export class LimitWatch {
       this.lacks(read, 'key', debounce ? 'debounce' : 'perKey');
   }
 
-  /** One for each lane. @param now Unix milliseconds */
+  /** Returns a report for each lane. @param now Unix milliseconds */
   reports(now: number): readonly LimitReport[] {
     const { state, busy } = this.subscriber;
     const { tenant, key } = this.lacked;
@@ -57,7 +57,7 @@ export class LimitWatch {
         ...waits,
         limitedAt: (waits.limited > 0 && keepsUp) || (isHeld && busy > 0) ? now : null,
         onlyLimitedAt: waits.limited > 0 && keepsUp ? now : null,
-        // A producer's timestamp may lie in any future.
+        // A producer may set a future timestamp, so the reported times are capped at `now`.
         withoutTenantAt: tenant && Math.min(tenant, now),
         withoutKeyAt: key && Math.min(key, now),
       };

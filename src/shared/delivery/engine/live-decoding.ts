@@ -13,7 +13,7 @@ interface LiveServices extends LaneServices {
   readonly subscribers: TopicSubscribers;
 }
 
-/** After a wait without an answer, the live reader does not wait again for this long. */
+/** After the registry has failed to answer, the live reader does not wait for it for this long. */
 const IMPATIENT_MS = 10_000;
 
 /**
@@ -28,7 +28,7 @@ export class LiveDecoding {
     private readonly lanes: ReadonlyMap<string, OwnedLane>,
   ) {}
 
-  /** Waits a moment for new schemas, because that costs less than lanes that catch up. */
+  /** Waits briefly for new schemas. Otherwise each new schema would send decoding lanes behind. */
   async prepare(records: readonly LogRecord[]): Promise<void> {
     const { clock, decoder, subscribers } = this.services;
     if (clock.monotonicMs() < this.impatientUntil || !this.hasLive(subscribers.decoding)) return;
@@ -37,9 +37,9 @@ export class LiveDecoding {
   }
 
   /**
-   * Begins a slice. Lanes also go behind if its JSON grows larger than they may hold.
-   * @returns a function for each of its events, in order. It calls `offer` with the decoded one,
-   *   unless no lane can get that now.
+   * Begins a slice. Decoding lanes go behind at a missing schema, or after `maxWaitingBytes` of
+   * JSON.
+   * @returns a function to call with each event, in order. It passes the decoded event to `offer`.
    */
   slice(
     offer: (decoded: ReadEvent, candidates: readonly Subscriber[]) => void,

@@ -7,7 +7,6 @@ import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { nameOf, type AcquiredPartition, type PartitionName } from '../core/checkpoint.js';
 import type { LogBounds } from '../core/reconcile.js';
 
-/** Topics by name, as Kafka describes them. */
 type Topics = ReadonlyMap<string, TopicDescription>;
 
 /** Returns undefined if Kafka cannot answer now: one missing leader must not stop the others. */

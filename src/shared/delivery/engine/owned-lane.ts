@@ -25,18 +25,21 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   readonly lane: Lane;
   /** Running attempts. */
   inFlight = 0;
-  /** A handover lets it start no further attempt. */
+  /** Set during a handover, so that the lane starts no further attempt. Unrelated to `HeldKeys`. */
   isHeld = false;
   private readonly topic: SubscriberTopic;
   private readonly budget: PendingShare;
   private readonly catchUp: CatchUp;
-  /** Most lanes never need one. */
+  /** Created on demand, because most lanes never have a flood. */
   private floodReader: FloodReader | undefined;
   private missedEvents: { close(): void } | undefined;
   private closed = false;
-  /** The amount that it has of the quota `look_ahead_bytes`. */
+  /** The bytes that this lane has taken from the quota `look_ahead_bytes`. */
   private lookAheadBytes = 0;
-  /** It changes only where the catch-up reader notices, because requests wait for that reader. */
+  /**
+   * The quota's answer at the last `countLookAhead`. If it changed unnoticed by the catch-up
+   * reader, requests would wait for a reader that sleeps.
+   */
   private mayLookAhead = true;
 
   constructor(
@@ -106,7 +109,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return this.lane.position.followsLive;
   }
 
-  /** Whether it has nothing to store or to read, and does not hold the floor. */
+  /** Whether the lane has nothing to store or to read, and does not hold the floor. */
   get isIdle(): boolean {
     const { checkpoints, position } = this.lane;
     if (!checkpoints.isIdle) return false;
@@ -114,7 +117,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return position.followsLive ? position.liveBound === undefined : this.subscriber.rests;
   }
 
-  /** The offsets that a stopped lane has settled, as far as it has applied the right filter. */
+  /** The offsets that the lane settled before a seek, up to where it used an outdated filter. */
   get passed(): PassedOffsets {
     const { state } = this;
     const { topicId, name } = this.owner;
@@ -127,14 +130,14 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return { start, until: rematchOffset(state, name.partition, matched), except, mixed };
   }
 
-  /** Adds the end of an event to the next checkpoint. @returns false if there is none to store */
+  /** Makes the next checkpoint store an event's end. @returns false if there is none to store */
   savesEnd(offset: number): boolean {
     if (!this.lane.checkpoints.savesEnd(offset)) return false;
     this.owner.laneChanged(this.lane.subscriptionUid);
     return true;
   }
 
-  /** Sets how many rows count against the subscription's limit. @param stored as Postgres counts */
+  /** Corrects the lane's count of rows for `maxPending`. @param stored the count in Postgres */
   recount(stored: number): void {
     this.lane.recount(stored);
     this.progressed();
@@ -170,13 +173,14 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void {
     if (hasStaleRecord(delivery, now, alsoFailed)) delivery.unload(this.eventOf(delivery).summary);
-    // Under a rate limit, an attempt goes back after a slow load. The next one must not load again.
+    // The record about to be loaded counts as fresh. A rate limit cancels an attempt after a slow
+    // load, and the next attempt would otherwise load again.
     if (delivery.record === undefined) delivery.loadedAt = now;
   }
 
   /**
-   * Offers an event if the subscription wants it. Call `detachIfFew` after the slice.
-   * @returns whether it does
+   * Offers an event to the lane if it matches. Call `detachIfFew` after the slice.
+   * @returns whether the event matches the subscription
    */
   offer(read: ReadEvent, readAt: number): boolean {
     const offer = this.offerOf(read);
@@ -207,7 +211,6 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.inFlight += 1;
   }
 
-  /** An attempt ended, with any result. */
   attemptEnded(): void {
     this.inFlight -= 1;
     this.deliveryEnded();
@@ -221,7 +224,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.feedFloods();
   }
 
-  /** Continues catching up if there is room, or starts it if a review has left live. */
+  /** Includes the lane in the next checkpoint, and starts or wakes the lane's own readers. */
   progressed(): void {
     this.owner.laneChanged(this.lane.subscriptionUid);
     this.catchUp.begin();
@@ -245,13 +248,13 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   }
 
   /**
-   * Stops, to be replaced.
+   * Stops the lane, so that a seek can replace it.
    * @returns whether all attempts have ended, all changes are stored, and this process knows the
-   *   filters from before the seek: a filter that it learns of later would turn the lane back
+   *   filters from before the seek. A filter that arrived later would move the new lane back.
    */
   stopForSeek({ filterRevision }: StoredSeek): boolean {
     if (!this.closed) {
-      // First, or its catch-up reader could make it follow live again.
+      // Close first. Otherwise the catch-up reader could make the lane rejoin the live reader.
       this.close();
       this.goBehind('seek');
     }

@@ -156,7 +156,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     return this.window.size;
   }
 
-  /** Events beyond the stored floor, or attempts since it was stored. A crash could repeat them. */
+  /** Estimates how many deliveries a crash would repeat now. */
   get unsaved(): number {
     return Math.max(this.beyondFloor, this.collectedAttempts + this.endedAttempts);
   }
@@ -170,7 +170,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     return this.storedFloor === this.nextOffset && this.active.size === 0;
   }
 
-  /** Why its new events are not delivered; undefined: they are. */
+  /** Why the partition's new events are not delivered; undefined: there is no problem. */
   get unservedReason(): string | undefined {
     if (this.hasAllLanes) return this.readError;
     return `${this.lanes.size} of ${this.services.subscribers.size} subscriptions started`;
@@ -220,7 +220,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   remove(uid: string): void {
-    // If the subscription returns, it must read from its start, because the floor moves on meanwhile.
+    // Forget the stored position. The floor moves on, so a subscription that returns would
+    // otherwise miss events. It reads from its start instead.
     this.unattached.delete(uid);
     const lane = this.lanes.get(uid);
     if (lane === undefined) return;
@@ -257,8 +258,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   /**
-   * Replaces a lane by one at the position of a seek. No checkpoint may be under way. The lane stops
-   * at once, but moves only after its attempts have ended: a late one could break its key's order.
+   * Replaces a lane by one at a seek's position. No checkpoint may be under way. The lane stops at
+   * once, but moves only after its attempts have ended: a late one could break its key's order.
    * @returns whether to try again soon
    * @throws if the store may or may not have moved the lane: then acquire the partition again
    */
@@ -292,7 +293,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
   get next(): ReadFrom {
     const { topicId, nextOffset: offset } = this;
-    // A read that does not wait shows the end of a failure, also in a partition without new events.
+    // After a failure, read without waiting, so `readError` clears even if no new event comes.
     const maxWaitMs = this.readError === undefined ? undefined : 0;
     return {
       ...this.name,
@@ -412,7 +413,6 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     for (const [lane, changes] of parts) lane.lane.checkpoints.notStored(changes);
   }
 
-  /** Ends a `start` that is under way. */
   cancelStart(): void {
     this.isStartCancelled = true;
   }
@@ -437,7 +437,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.changed();
   }
 
-  /** Releases everything at once. The next owner continues with the unsaved rest. */
+  /** Closes all lanes without a checkpoint. The next owner repeats the work that was not saved. */
   drop(): void {
     this.dropped = true;
     this.stopTaking();
@@ -464,7 +464,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const { uid } = subscriber.state;
     const lane = new OwnedLane(this, subscriber, { row, rows: this.rowCounts.get(uid) ?? 0 });
     const now = this.services.clock.monotonicMs();
-    // A leased event keeps its key, even before a redriven one with a lower offset.
+    // Restore leases first, or a redriven event with a lower offset would take a leased key's turn.
     const rank = ({ lease }: PendingRecord): number => (lease === undefined ? 1 : 0);
     const inOrder = pending.toSorted(
       (one, other) => rank(one) - rank(other) || one.offset - other.offset,

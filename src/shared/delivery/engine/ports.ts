@@ -19,7 +19,7 @@ export interface DeliveryPolicy extends ConcurrencySettings {
   readonly keepsDueTimes?: boolean;
 }
 
-/** Tells how to deliver the events of subscriptions. */
+/** Provides the delivery policy of each subscription. */
 export interface DeliveryPolicies<Policy extends DeliveryPolicy = DeliveryPolicy> {
   policyOf(subscription: SubscriptionState): Policy;
 }
@@ -28,13 +28,13 @@ export interface DeliveryPolicies<Policy extends DeliveryPolicy = DeliveryPolicy
 export interface DeliverableEvent {
   readonly event: CloudEvent;
   readonly messageId: string;
-  /** A test event has none, unless it is an example. */
+  /** The event's topic. A test event has one only if it is an example. */
   readonly topic?: string;
   /** Timestamp of its Kafka record, Unix milliseconds. */
   readonly timestamp: number;
   /** Headers of its Kafka record, decoded at each access. */
   readonly headers: readonly RecordHeader[];
-  /** A target's form of the event. Subscriptions share it, so it depends on none of them. */
+  /** A target's cached form of the event. Subscriptions share it, so it must not depend on one. */
   prepared?: unknown;
 }
 
@@ -53,7 +53,7 @@ export interface SubscriptionSource {
 export interface DueRows {
   /** By due time. */
   readonly records: readonly PendingRecord[];
-  /** The earliest due time after the requested one, Unix milliseconds; null: there is none. */
+  /** The earliest due time after `until`, Unix milliseconds; null: there is none. */
   readonly nextDue: number | null;
 }
 
@@ -98,7 +98,7 @@ export type Decoder = Pick<
   'decodes' | 'resolveCached' | 'resolve' | 'eventOf' | 'errorOf'
 >;
 
-/** Learns what decoding does to subscriptions. */
+/** Is notified when a subscription waits for the registry, or meets an undecodable event. */
 export type DecodingListener = Omit<DecodingReports, 'report' | 'transformed' | 'unshaped'>;
 
 /** The engine's log messages for operators. */

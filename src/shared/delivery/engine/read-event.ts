@@ -14,7 +14,7 @@ type PositionedRecord = Omit<LogRecord, 'detach'> & Partial<Pick<LogRecord, 'det
 /** Where a record is stored in Kafka. */
 type Position = Pick<LogRecord, 'topic' | 'topicId' | 'partition' | 'offset'>;
 
-/** A record and its event, which is parsed at the first access. Key and value stay the record's. */
+/** A record and its event, which is parsed at the first access. `key` and `value` stay raw. */
 export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   prepared: unknown;
   private known: CloudEvent | undefined;
@@ -52,7 +52,7 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return decoder === this.decoder ? this : new ReadEvent(this.record, this.id, decoder);
   }
 
-  /** A record without a CloudEvent counts as one, as the binding requires. */
+  /** The parsed event. A record that contains no CloudEvent is converted to one. */
   get event(): CloudEvent {
     return (this.known ??= this.decoder?.eventOf(this.record) ?? fromRecord(this.record));
   }
@@ -61,12 +61,12 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return this.decoder !== undefined;
   }
 
-  /** Whether anything has asked for its event. */
+  /** Whether `event` has been parsed. */
   get isRead(): boolean {
     return this.known !== undefined;
   }
 
-  /** The memory that its JSON takes. To know that, it decodes the record. */
+  /** The size of the decoded JSON; 0 without a decoder. Reading this decodes the record. */
   get decodedBytes(): number {
     if (this.decoder === undefined) return 0;
     const { event } = this;
@@ -88,20 +88,20 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return { messageId: id, eventId, source, type, ...keyFieldsOf(event) };
   }
 
-  /** Its tenant and key; null: it has no key. */
+  /** The event's tenant and key; null: the record has no key. */
   get orderKey(): string | null {
     const { key } = this.record;
     return key === null ? null : orderKeyOf(key, this.event.tenant);
   }
 
-  /** The fields that decide whether it belongs to a flood. */
+  /** The fields that decide whether the event belongs to a flood. */
   get grouped(): GroupedEvent {
     return { offset: this.offset, tenant: this.event.tenant, recordKey: this.orderKey };
   }
 
   /**
-   * Copies the record out of its response, and forgets what targets made of it: it may wait long
-   * after the others are delivered.
+   * Copies the record out of Kafka's response, and clears `prepared`. Otherwise one event that
+   * waits long would keep both in memory.
    */
   detach(): void {
     this.prepared = undefined;
@@ -110,7 +110,8 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     const range = this.known?.data?.range;
     const response = range?.buffer;
     this.record.detach?.();
-    // A view follows its record. The data of a structured record does not, nor does a payload.
+    // If the event's data has not moved with the record, it may keep the response alive. Forget the
+    // event then, so that the next access parses the copy.
     if (range?.buffer === response && this.decoder === undefined) this.known = undefined;
   }
 
@@ -143,12 +144,12 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   }
 }
 
-/** Events of this size together are worth keeping Kafka's response in memory for a second. */
+/** If lanes take this many bytes of a slice, keeping Kafka's response is cheaper than copying. */
 const MANY_BYTES = 32 * 1024;
 
 /**
  * Copies the events that lanes took from a slice out of Kafka's response, if they are few. Many are
- * usually delivered together, so a lane copies only those that wait long (`LaneCheckpoints.detachOld`).
+ * usually delivered together, so `LaneCheckpoints.detachOld` copies only those that wait long.
  */
 export function detachIfFew(taken: readonly ReadEvent[]): void {
   let bytes = 0;

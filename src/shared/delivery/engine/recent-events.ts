@@ -2,9 +2,9 @@ import type { LogRecord } from '#kafka/client/event-log.js';
 import type { Decoder } from './ports.js';
 import { ReadEvent } from './read-event.js';
 
-/** How far lanes may be apart and still share: some slices of a catch-up reader. */
+/** Lanes share events while they are fewer than this many offsets apart. */
 const SLOTS = 1_024;
-/** Larger records would take much memory, and cost little beside their size. */
+/** Larger records are not cached: they would take much memory, and save little work per byte. */
 const MOST_BYTES = 4_096;
 
 /**
@@ -28,7 +28,7 @@ export class RecentEvents {
     return read;
   }
 
-  /** Lanes may stand still for hours, and these events keep Kafka's responses in memory. */
+  /** Empties an unused cache, which could otherwise keep Kafka's responses in memory for hours. */
   forgetIfUnusedSince(time: number): void {
     if (this.usedAt >= time) return;
     this.slots.fill(undefined);

@@ -60,7 +60,7 @@ export class RecordLoader {
     await this.set(lane, delivery, delivery.record ?? (await this.read(lane, delivery)));
   }
 
-  /** Like `load`, for a row. That stores bytes, and needs the registry only for the key in its summary. */
+  /** Like `load`, but keeps the raw record if the registry fails. A row stores raw bytes anyway. */
   async loadToStore(lane: LoadingLane, delivery: Delivery): Promise<void> {
     const record = await this.read(lane, delivery);
     if (!(await succeeds(this.set(lane, delivery, record)))) delivery.load(record);
@@ -115,7 +115,8 @@ export class RecordLoader {
         throw new LogUnavailable(`The log was truncated before offset ${offset}.`);
       record.detach();
       const read = ReadEvent.of(record);
-      // A restored Apache Kafka can use an epoch twice, and then nobody finds the cut.
+      // A restored Kafka can reuse an epoch, which hides a truncation. Never return another
+      // tenant's event in that case.
       if (tenant !== null && read.event.tenant !== tenant) throw new RecordMissing('truncated');
       return read;
     } catch (error) {

@@ -31,7 +31,10 @@ interface Call {
 
 /** Spare tokens expire after this time. Older ones would make a burst. */
 const SPARE_MS = 100;
-/** Chance decides which process gets the next token. The bucket has extra room for this time. */
+/**
+ * The longest random delay before a process asks again, so that each has a chance of a token. The
+ * bucket has extra room for the tokens of this time.
+ */
 const JITTER_MS = BURST_MS / 2;
 const TRY_AGAIN_MS = 1_000;
 
@@ -44,7 +47,7 @@ export class SharedRate {
   private askAt = -Infinity;
   private spare = 0;
   private answeredAt = -Infinity;
-  /** About the tokens that were used within `SPARE_MS`. */
+  /** An estimate of how many tokens this process has used in the last `SPARE_MS`. */
   private used = 0;
   private isFailing = false;
 
@@ -97,7 +100,7 @@ export class SharedRate {
   private async ask(lacking: number, perSecond: number): Promise<void> {
     const { buckets, clock, log } = this.services;
     this.used *= Math.exp((this.answeredAt - clock.monotonicMs()) / SPARE_MS);
-    // A busy process takes spare tokens, so that most of its attempts need no statement.
+    // A busy process takes spare tokens, so that most of its attempts need no query to Postgres.
     const wanted = lacking + Math.floor(this.used / 2);
     const capacity = 1 + (perSecond * (this.burstMs + JITTER_MS)) / 1_000;
     try {
@@ -105,7 +108,7 @@ export class SharedRate {
       const now = clock.monotonicMs();
       this.spare += granted;
       this.answeredAt = now;
-      // The pause has a bound, because a user may raise the rate.
+      // Cap the pause. Otherwise a low rate would still delay attempts after a user has raised it.
       const waitMs = Math.min(((1 - left) / perSecond) * 1_000, TRY_AGAIN_MS);
       if (left < 1) this.askAt = now + waitMs + Math.random() * JITTER_MS;
       this.isFailing = false;

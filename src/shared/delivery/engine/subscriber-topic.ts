@@ -18,7 +18,6 @@ export class SubscriberTopic {
     this.matcher = new SubscriptionMatcher(state, services.decodingListener);
   }
 
-  /** Applies a change of the subscription. */
   update(state: SubscriptionState): void {
     this.state = state;
     if (state.raw) this.decoding.goOn();

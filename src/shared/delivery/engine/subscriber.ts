@@ -48,7 +48,7 @@ export interface SubscriberLane extends LoadingLane {
     LaneOwner,
     'leaderEpochOf' | 'name' | 'topicId' | 'ownerEpoch' | 'liveOffset'
   >;
-  /** Whether this process is certain to own the partition. */
+  /** Whether attempts may start: the lane is open, no handover stops it, and ownership is sure. */
   readonly mayDeliver: boolean;
   eventOf(delivery: Delivery): LoggedEvent;
   /**
@@ -65,21 +65,20 @@ export interface SubscriberLane extends LoadingLane {
   subscriptionChanged(): void;
 }
 
-/** How soon to check again while this process does not know what it owns, or how much of a topic. */
+/** How soon to check again for a change that wakes no subscriber, such as regained ownership. */
 export const RECHECK_MS = 100;
 const LONGEST_SLEEP_MS = 60_000;
 
 /** One subscription in this process: its lanes, and the state that they share for delivering. */
 export abstract class Subscriber {
   readonly budget: PendingBudget;
-  /** Its topics by name. */
   readonly topics = new Map<string, SubscriberTopic>();
   readonly groups: GroupLimits;
   readonly limitWatch: LimitWatch;
   protected readonly lanes = new Set<SubscriberLane>();
   protected readonly rate: RateLimit;
   private readonly sharedRate: SharedRate;
-  /** Whether it has had the partitions that it needs, since it last changed or lost one. */
+  /** Whether this process has all partitions that the limits need. See `awaitsPartitions`. */
   private isGathered = false;
   private sharesRate = false;
   private wakeTimer: NodeJS.Timeout | undefined;
@@ -111,10 +110,10 @@ export abstract class Subscriber {
   /** Whether its lanes should continue reading, because an event may be delivered soon. */
   abstract get readsOn(): boolean;
 
-  /** Monotonic: until when the next attempt must wait, or had to. */
+  /** The monotonic time before which no attempt may start. It may lie in the past. */
   abstract get waitsUntil(): number;
 
-  /** Delivers everything that may be delivered now. @returns whether that was anything */
+  /** Starts all deliveries that may start now. @returns whether it started any */
   abstract pump(): boolean;
 
   /** A user requested retries. */
@@ -132,7 +131,7 @@ export abstract class Subscriber {
   /** A new lane has all its stored rows, and has not sent anything yet. */
   restored?(owned: SubscriberLane): void;
 
-  /** Some partitions of this process are about to move. The hand-over saves what this changes. */
+  /** Called before partitions move to another process. The handover stores changes made here. */
   beforeHandOver?(): void;
 
   get state(): SubscriptionState {
@@ -151,12 +150,12 @@ export abstract class Subscriber {
     return this.policy.debounce;
   }
 
-  /** Whether it has `perTenant`, `perKey` or `debounce`. */
+  /** Whether the subscription has `perTenant`, `perKey` or `debounce`. */
   get hasFlowControl(): boolean {
     return this.groups.isOn || this.policy.debounce != null;
   }
 
-  /** Whether its limits hold only if one process owns all partitions of its topics. */
+  /** Whether the subscription's limits work only if one process owns all its partitions. */
   get needsOneOwner(): boolean {
     return oneOwnerSetting(this.policy, this.topics.size) !== undefined;
   }
@@ -175,7 +174,7 @@ export abstract class Subscriber {
     return this.current.status !== 'active';
   }
 
-  /** Whether its lanes need not read before it calls their `progressed` or `subscriptionChanged`. */
+  /** Whether the lanes' readers may stop. `progressed` and `subscriptionChanged` restart them. */
   get rests(): boolean {
     return this.halted;
   }
@@ -198,7 +197,7 @@ export abstract class Subscriber {
 
   attach(lane: SubscriberLane): void {
     this.lanes.add(lane);
-    // Its former owner may have used the rate until now.
+    // The partition's former owner may have used the rate until now. Saved tokens would exceed it.
     this.rate.empty(this.services.clock.monotonicMs());
   }
 
@@ -208,7 +207,6 @@ export abstract class Subscriber {
     lane.lane.limits.close();
   }
 
-  /** Applies a change of the subscription. */
   update(state: SubscriptionState): void {
     this.current = state;
     this.isGathered = false;
@@ -262,7 +260,10 @@ export abstract class Subscriber {
     return false;
   }
 
-  /** Whether it needs one owner, and may have several. That owner also gets added partitions. */
+  /**
+   * Whether delivery must wait until this process has all partitions. Partitions that are added to
+   * a topic later cause no new wait, because the same process gets them.
+   */
   protected get awaitsPartitions(): boolean {
     this.isGathered ||= !this.needsOneOwner || !this.isShared;
     return !this.isGathered;

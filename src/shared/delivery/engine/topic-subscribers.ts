@@ -67,7 +67,8 @@ class TenantIndex {
     const tenant = this.tenantOf(read);
     const own = tenant === null ? undefined : this.byTenant.get(tenant);
     if (own === undefined) return common;
-    // Hiding fields can move the elements of an array. All members hide the same fields.
+    // The index must see the event as the filters do, because hiding fields can move the elements
+    // of an array. Any member will do: all hide the same fields.
     const cut = (): CloudEvent => {
       const [member] = own.members;
       return withoutHidden(member!.state, read.event, read.topic);

@@ -7,17 +7,17 @@ import { slotOf, storedOrderKey } from '#shared/delivery/core/order-key.js';
 import { ofQueue } from './queue-delivery.js';
 
 /**
- * Keeps the order of keys whose last messages are only `delayed` rows. The messages that such a key
- * has in memory come before those rows, and all have rows themselves: without one, the lane could
- * drop a message, and a recalled one would overtake it. Each that ends frees the key,
- * so that its next row can be recalled (docs/design/engine.md). Pure.
+ * Keeps the order of keys whose later messages are deferred, and so exist only as `delayed` rows.
+ * The key's messages in memory come first, and must all have rows. Otherwise the lane could drop
+ * one, and a recalled message would overtake it. When a message ends, the checkpoint frees its key,
+ * so that the key's next row can be recalled (docs/design/engine.md). Pure.
  */
 export class DeferredKeys {
-  /** The number of rows by key slot. A count that is too high costs only time. */
+  /** The number of `delayed` rows by `slotOf`. Too high a count only defers messages needlessly. */
   private readonly slots: Map<number, number>;
   private readonly deferring = new Set<Delivery>();
   private readonly recalling = new Map<string | null, Delivery>();
-  /** Keys stay here until a checkpoint has freed them. */
+  /** The keys that the next checkpoint frees. See `FreedKey`. */
   private readonly freed: string[] = [];
   /** The lowest deferred offset that the running search for due rows may have missed. */
   private unseenFrom = Infinity;
@@ -37,7 +37,7 @@ export class DeferredKeys {
     return this.recalling.size > 0;
   }
 
-  /** Whether a delivery is on its way out of memory, or back. */
+  /** Whether an ordered delivery waits for the checkpoint that defers or recalls it. */
   isMoving(delivery: Delivery): boolean {
     return this.deferring.has(delivery) || this.recalling.get(delivery.recordKey) === delivery;
   }
@@ -66,7 +66,7 @@ export class DeferredKeys {
       rows.ensure(other);
     }
     if (last > delivery.offset) {
-      // A changed filter has found it late. It comes before all deferred messages of its key.
+      // A changed filter has found this message late. It must go before the key's deferred ones.
       rows.ensure(delivery);
       return false;
     }
@@ -108,7 +108,7 @@ export class DeferredKeys {
     return taken;
   }
 
-  /** Call it before each search for due rows. */
+  /** Resets `unseenFrom`. Call this before each search for due rows. */
   beginSearch(): void {
     this.unseenFrom = Infinity;
     for (const { offset } of this.deferring) this.unseenFrom = Math.min(this.unseenFrom, offset);
@@ -123,19 +123,19 @@ export class DeferredKeys {
     this.recalling.set(delivery.recordKey, delivery);
   }
 
-  /** A moving delivery belongs to the lane's order again, or gets a late ack. */
+  /** Stops counting a deferred or recalled delivery, because it stays in memory or ends now. */
   returned(delivery: Delivery): void {
     if (!this.isMoving(delivery)) return;
     if (!this.deferring.delete(delivery)) this.recalling.delete(delivery.recordKey);
     this.count(delivery, -1);
   }
 
-  /** A delivery has left memory, because it has ended or is deferred. */
+  /** Frees the key of a delivery that has ended. A delivery that was deferred frees nothing. */
   forget(delivery: Delivery): void {
     if (!this.isEmpty && !this.deferring.delete(delivery)) this.free(delivery);
   }
 
-  /** Adds the freed keys to the checkpoint that stores their cause. */
+  /** Frees keys in the checkpoint that ends their messages, so a crash cannot leave one blocked. */
   collect(changes: LaneChanges): LaneChanges {
     for (const each of changes.written) if (each.state === 'dead-lettering') this.free(each);
     if (this.freed.length === 0) return changes;
@@ -156,7 +156,7 @@ export class DeferredKeys {
     if (rowState !== 'none' && this.mayHave(recordKey)) this.freed.push(recordKey!);
   }
 
-  /** @param isFirst whether no message in memory will free its key */
+  /** @param isFirst true frees the key now, because no earlier message in memory will do so */
   private add(delivery: Delivery, isFirst: boolean): void {
     this.deferring.add(delivery);
     this.count(delivery, 1);

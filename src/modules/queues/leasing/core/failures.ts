@@ -8,13 +8,13 @@ export const EXPIRED: AttemptFault = {
   message:
     'The worker did not settle the message before its lease ended. For long work, raise leaseSeconds.',
 };
-/** The lease of a message that came alone has run out. */
+/** A lease has run out although the message had a response to itself. See `comesAlone`. */
 export const EXPIRED_ALONE: AttemptFault = {
   ...EXPIRED,
   message:
     'Its leases expired, also when the message ran alone. It may crash the worker, or need more than leaseSeconds.',
 };
-/** A lease has ended as it began. */
+/** The worker asked for a lease of 0 seconds, which ends at once. */
 export const NO_LEASE: AttemptFault = {
   ...EXPIRED,
   message: 'The worker asked for a lease of 0 seconds.',

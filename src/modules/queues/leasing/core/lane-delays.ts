@@ -15,16 +15,16 @@ export interface DelayKeeper {
 }
 
 /**
- * The deliveries of a lane that wait for their first due time. A distant one is deferred: it
- * becomes a `delayed` row and leaves memory. It is recalled when it is nearly due. Deliveries that
- * keep the order of a key are deferred only if many wait, also if they wait only for their key.
- * None of them counts as outstanding, and a `delayed` row counts against no limit. Pure.
+ * Manages the deliveries that wait for their first due time. A delivery that is due much later is
+ * deferred: it becomes a `delayed` row and leaves memory. It is recalled when it is nearly due.
+ * Ordered deliveries, including blocked ones, are deferred only if too many wait. Delayed messages
+ * do not count against `maxOutstanding`, nor `delayed` rows against the budget. Pure.
  */
 export class LaneDelays implements LaneRule {
   readonly keys: DeferredKeys;
   /** Deliveries in memory that keep a key's order and are due much later. */
   private readonly distant = new Set<Delivery>();
-  /** Scheduled deliveries that have stayed in memory. */
+  /** Deliveries that wait in memory for their first due time, and were never deferred. */
   private readonly kept = new Set<Delivery>();
   private readonly recalled = new Set<Delivery>();
   /** Recalled deliveries that have had to wait for a limit. */
@@ -64,7 +64,7 @@ export class LaneDelays implements LaneRule {
   admit(delivery: Delivery): void {
     const { state, orderKey, attempts, operationId, due } = delivery;
     if (attempts > 0 || operationId !== null || this.recalled.has(delivery)) return;
-    // A rule that keeps it back needs it in memory, for example to replace it with a newer event.
+    // Debounce needs its deliveries in memory, so that a newer event can supersede them.
     if (this.parts.rules.schedules(delivery)) return;
     const isDistant = (due ?? 0) > this.keeper.nearUntil;
     if (isDistant && orderKey !== null) this.distant.add(delivery);
@@ -125,7 +125,7 @@ export class LaneDelays implements LaneRule {
 
   /** Deferred deliveries leave memory now, and recalled ones enter the lane's order. */
   stored(changes: LaneChanges): void {
-    // The next row of a freed key may be due at any time.
+    // The next row of a freed key may be due already, so request a search now.
     if (this.keys.stored(changes)) this.keeper.deferred(0);
     for (const [index, delivery] of changes.written.entries()) {
       if (delivery.state === 'recalling' && this.reenter(delivery)) this.recalled.add(delivery);
@@ -138,7 +138,7 @@ export class LaneDelays implements LaneRule {
   reenter(delivery: Delivery): boolean {
     this.keys.returned(delivery);
     this.parts.order.enter(delivery);
-    // A newer filter may still match an earlier event of its key.
+    // Hold the delivery, because a newer filter may still match an earlier event of its key.
     if (this.parts.position.isSearching && delivery.keepsOrder) this.parts.order.hold([delivery]);
     return delivery.state === 'retrying';
   }
@@ -149,7 +149,7 @@ export class LaneDelays implements LaneRule {
     if (this.recalled.delete(delivery)) this.overLimit.add(delivery);
   }
 
-  /** Ends the special treatment of a delivery: a worker or a user has it now. */
+  /** Stops tracking a delivery as delayed, because it is leased, ended, redriven or deferred. */
   dismiss(delivery: Delivery): void {
     if (delivery.state === 'deferring') this.parts.rows.count(1);
     this.kept.delete(delivery);
@@ -158,7 +158,7 @@ export class LaneDelays implements LaneRule {
     this.distant.delete(delivery);
   }
 
-  /** Forgets the deliveries that the lane has dropped, and stops counting those that it holds. */
+  /** Forgets dropped deliveries, and stops counting those that are held for a changed filter. */
   dropped(): void {
     for (const each of this.distant) if (each.state === 'finished') this.distant.delete(each);
     for (const scheduled of [this.kept, this.recalled, this.overLimit])

@@ -28,7 +28,7 @@ const queueKind: LaneKind = {
   mayCancel: true,
   redrivesFollowPolicy: true,
   keysWaitForCheckpoint: true,
-  // A worker may have chosen the pause.
+  // A worker may have chosen the pause with its nack, so a new schedule must not change it.
   keepsDueTimes: true,
   createDelivery: (origin) => new QueueDelivery(origin),
   // The records of blocked events would fill the lane, and keep other keys from being read.
@@ -46,7 +46,7 @@ export class LeasingLane extends Lane {
   readonly delays: LaneDelays;
   readonly leases = new LeaseEnds();
   private readonly young: YoungLeases;
-  /** Events that workers finished before the lane read them, until that is stored. */
+  /** Events that were acknowledged or cancelled unread, until their `done` rows are stored. */
   private readonly acknowledged = new Set<QueueDelivery>();
   private reviewedBefore = -Infinity;
   /** Whether an event became a dead letter although there was no room for its row. */
@@ -121,7 +121,7 @@ export class LeasingLane extends Lane {
     return delivery && ofQueue(delivery);
   }
 
-  /** The unfinished deliveries, in any order. */
+  /** The waiting and leased deliveries with the states that users see, in any order. */
   *messageStates(now: number): IterableIterator<readonly [Delivery, MessageState]> {
     for (const delivery of this.contents.deliveries) {
       const { state, due, pause } = delivery;
@@ -180,7 +180,6 @@ export class LeasingLane extends Lane {
       this.rows.keep(each);
   }
 
-  /** Adds the result of an ack to the next checkpoint. */
   storeResult(write: ResultWrite): void {
     this.journal.result(write);
   }
@@ -219,7 +218,10 @@ export class LeasingLane extends Lane {
     this.outcomes.delivered(delivery);
   }
 
-  /** Ends a waiting delivery. A leased one keeps its key and its places until its lease ends. */
+  /**
+   * Ends a waiting delivery. A leased one is only marked, and keeps its key until the lease ends.
+   * Otherwise the key's next message would run beside it.
+   */
   cancel(delivery: QueueDelivery): 'cancelled' | 'cancelling' {
     if (delivery.lease === null) {
       this.endCancelled(delivery);
@@ -355,7 +357,7 @@ export class LeasingLane extends Lane {
     return this.contents.withoutRow.size === 0 && !this.delays.keys.isRecalling;
   }
 
-  /** Reads on with a newer filter. @param missed offsets that only it lets through, ascending */
+  /** Reads on with a newer filter. @param missed offsets that only this filter matches, sorted */
   rematch(filterRevision: number, missed: readonly number[]): void {
     const from = this.position.lowestUnsettled ?? this.position.nextOffset;
     this.jump(Math.min(missed[0] ?? from, from), 'filter', Infinity);
@@ -384,7 +386,8 @@ export class LeasingLane extends Lane {
     const { keys } = this.delays;
     const isPlain = due == null && fault === undefined && !keys.mayHave(recordKey);
     if (isPlain || this.contents.deliveries.at(offset)) return super.add(offer, readAt);
-    // A due time keeps it out of the list of ready deliveries, from which a removal is slow.
+    // The delivery may be deferred or refused below. A due time keeps it out of the ready list,
+    // from which a removal is slow.
     super.add({ ...offer, due: due ?? 0 }, readAt);
     const delivery = this.find({ topicId: this.options.topicId, offset });
     if (delivery === undefined) return;
@@ -397,10 +400,10 @@ export class LeasingLane extends Lane {
     if (delivery.state !== 'retrying') delivery.due = due ?? null;
   }
 
-  /** A stored lease continues, unless a seek came after it. */
+  /** Restores a row. Its stored lease continues, unless a seek came after the lease began. */
   override restore(stored: PendingRecord, readAt: number): void {
     const present = this.find(stored);
-    // A user wants the event again.
+    // A user has resent the event, so the resend replaces the ack that is not stored yet.
     if (present?.state === 'acknowledged') this.endAcknowledged(present);
     if (present?.state === 'deferring') {
       this.delays.dismiss(present);
@@ -410,7 +413,7 @@ export class LeasingLane extends Lane {
     const delivery = this.find(stored);
     const { lease, due, state } = stored;
     if (state === 'redrive' && delivery?.lease === null) delivery.voidReceipts();
-    // The row of a resend must learn of a lease that is running.
+    // A resend's row has no lease. Write the running one, or a new owner would not continue it.
     if (state === 'redrive' && delivery?.lease) this.rows.keep(delivery);
     if (state !== 'retry' || delivery === undefined) return;
     if (lease === undefined) return this.delays.admit(delivery);
@@ -479,7 +482,7 @@ export class LeasingLane extends Lane {
     this.order.unload(delivery, delivery.summary ?? this.options.summarise(delivery));
   }
 
-  /** This clock stands still while the subscription is paused. */
+  /** The time by which retries are due. It stands still while the subscription is paused. */
   private retryClock(now: number): number {
     return Math.min(now, this.reading.haltedAt ?? now);
   }

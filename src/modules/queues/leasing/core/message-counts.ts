@@ -9,7 +9,7 @@ export type MessageState = 'ready' | 'leased' | 'delayed' | 'blocked';
 export interface LaneCounts extends MessageCounts {
   /** Ready and blocked messages that workers can get without waiting for a time or a limit. */
   readonly available: number;
-  /** Among these is the message that has been due for longest. Only their events say which. */
+  /** The candidates for the oldest due message. The caller compares the times of their events. */
   readonly oldest: readonly Delivery[];
 }
 
@@ -17,9 +17,9 @@ export interface LaneCounts extends MessageCounts {
 export interface QueueRoom {
   /** Whether workers get only messages that were delayed or returned. */
   readonly onlyScheduled: boolean;
-  /** Whether they get only messages that have a row. */
+  /** Whether workers get only messages that have a row, because the row budget is used up. */
   readonly onlyStored: boolean;
-  /** Under `perTenant` and `perKey`, they get only messages that have their places. */
+  /** Under `perTenant` and `perKey`, workers get only messages that wait for neither limit. */
   readonly limits: LaneLimiter;
 }
 

@@ -19,23 +19,23 @@ export interface LeaseGroup {
   size: number;
 }
 
-/** A queue's message: a delivery with its present lease, and what late receipts need of earlier ones. */
+/** A queue's message: a delivery with its lease, and the history that late receipts need. */
 export class QueueDelivery extends Delivery {
-  /** The lease under which a worker has it; null: none has. */
+  /** The running lease; null: no worker has the message. */
   lease: LeaseId | null = null;
-  /** Acks of leases before this one do not count; null: all do. */
+  /** The newest lease, running or ended. Acks of earlier leases are refused; null: all count. */
   lastLease: LeaseId | null = null;
   /** The `lastLease` that a release brings back, because a released lease does not count. */
   private leaseBefore: LeaseId | null = null;
   /** The lease that a late `extend` or `nack` may still change; null: there is none. */
   endedLease: EndedLease | null = null;
-  /** How many of its failed attempts ended without a word from the worker. */
+  /** How many of the failed attempts were leases that expired. */
   expiredLeases = 0;
-  /** When the first lease that counts began, in Unix milliseconds; null: unknown. */
+  /** When the lease of the first attempt began, in Unix milliseconds; null: unknown. */
   firstDeliveredAt: number | null = null;
   /** The worker and the stack of the attempt that made it a dead letter. */
   debug: DebugInfo | undefined = undefined;
-  /** Its place in `LeaseEnds`. */
+  /** The lease's entry in `LeaseEnds`. */
   leaseGroup: LeaseGroup | undefined = undefined;
   indexInGroup = 0;
 
@@ -44,7 +44,7 @@ export class QueueDelivery extends Delivery {
     return (this.lastLease ?? this.endedLease) === null ? 'never' : 'before';
   }
 
-  /** What its pending record stores of its leases. */
+  /** The fields about leases for the delivery's pending record. */
   get storedLeases(): Partial<PendingWrite> {
     return {
       lease: this.lease ?? undefined,
@@ -79,13 +79,13 @@ export class QueueDelivery extends Delivery {
     this.moveTo('recalling');
   }
 
-  /** A worker is about to get it. @returns `firstDeliveredAt` */
+  /** Notes that a worker is about to get the message. @returns `firstDeliveredAt` */
   handOut(now: number): number {
     this.leaseBefore = this.lastLease;
     return this.attempts === 0 ? (this.firstDeliveredAt = now) : (this.firstDeliveredAt ??= now);
   }
 
-  /** Its worker has released it, so the receipts from before `handOut` count again. */
+  /** Makes the receipts from before `handOut` valid again, because the lease was released. */
   undoHandOut(): void {
     this.lastLease = this.leaseBefore;
   }
@@ -129,5 +129,5 @@ export class QueueDelivery extends Delivery {
   }
 }
 
-/** The shared parts of a lane return a `Delivery`, but a queue's lane creates only this subclass. */
+/** Casts a delivery of a queue's lane, which creates only `QueueDelivery` objects. */
 export const ofQueue = (delivery: Delivery): QueueDelivery => delivery as QueueDelivery;

@@ -4,9 +4,9 @@ import type { Hold } from '#kafka/contracts/lease-shapes.js';
 export interface QueueFacts {
   readonly maxOutstanding: number;
   readonly leased: number;
-  /** Whether it has several owners, and partitions here have used their part of `maxOutstanding`. */
+  /** Whether the queue has several owners, and this one has used its part of `maxOutstanding`. */
   readonly isAtPart: boolean;
-  /** Returned messages. */
+  /** How many messages wait to be delivered again. */
   readonly scheduled: number;
   /** Whether messages are ready or due, or the topic has unread ones. */
   readonly hasWaiting: boolean;
@@ -24,7 +24,7 @@ export interface QueueFacts {
   readonly fullRows: { readonly deadLetters: number; readonly others: number } | undefined;
 }
 
-/** A reason, and whether it is a stall if it lasts. Otherwise the queue works as its settings say. */
+/** Why a queue hands out nothing. `stalls` is false if the queue only obeys its settings. */
 export interface QueueHold extends Pick<Hold, 'reason' | 'message'> {
   readonly stalls: boolean;
 }
@@ -61,7 +61,7 @@ function limitOf({ maxOutstanding, leased, scheduled, fullRows, isAtPart }: Queu
   );
 }
 
-/** Why a queue hands out nothing; undefined: no message waits, or the next request reads some. Pure. */
+/** Why a queue hands out nothing; undefined: no message waits, or a request will read one. Pure. */
 export function holdOf(facts: QueueFacts): QueueHold | undefined {
   const { hasWaiting, hasBlocked, cannotRead } = facts;
   const limit = hasWaiting ? limitOf(facts) : undefined;

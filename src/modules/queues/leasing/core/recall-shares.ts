@@ -4,14 +4,14 @@ import type { Delivery } from '#shared/delivery/core/delivery.js';
 /** How many recalled messages of one tenant, and of one key, may wait in memory. */
 const OF_TENANT = 100;
 const OF_KEY = 20;
-/** The share of either once half of the room is taken, so that hundreds of groups fit. */
+/** The share of a tenant or key once half of the room is taken, so that hundreds of them fit. */
 const SMALL_SHARE = 4;
 
 type Member = Pick<Delivery, 'tenant' | 'recordKey'>;
 
 /**
- * Counts a queue's recalled messages by tenant and key. Without a share for each, the delayed
- * messages of one that is at its limit would fill the room of all. Pure.
+ * Counts a queue's recalled messages by tenant and key. Without a share for each, a tenant or key
+ * at its limit would fill the room, and no other's messages could be recalled. Pure.
  */
 export class RecallShares {
   private readonly tenants = new Map<string, number>();

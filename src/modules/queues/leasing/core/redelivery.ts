@@ -10,7 +10,7 @@ export interface RedeliveryRules {
   readonly maxDeliveries: number;
 }
 
-/** One expired lease is common, for example after a deployment. */
+/** One expired lease is no sign of a bad message: every killed worker causes one. */
 const EXPIRIES_BEFORE_ALONE = 2;
 
 /**
@@ -29,8 +29,8 @@ export function backoffAfter(
 }
 
 /**
- * Whether a message may be the one that ends its workers, and so shares a response with no other.
- * A queue with only two deliveries cannot wait for the second expiry.
+ * Whether a message is suspected of crashing workers, and so gets a response to itself. With a
+ * `maxDeliveries` of 2, one expiry is enough, because the second makes a dead letter.
  */
 export const comesAlone = (
   { expiredLeases }: Pick<QueueDelivery, 'expiredLeases'>,

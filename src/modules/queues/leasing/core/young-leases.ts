@@ -6,7 +6,7 @@ import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
 import type { LeaseEnds } from './lease-ends.js';
 import type { QueueDelivery } from './queue-delivery.js';
 
-/** Each checkpoint writes the packed leases again, so a longer key gets a pending record at once. */
+/** A lease with a longer key gets its own row, or each checkpoint would write the key again. */
 const LONGEST_KEY = 512;
 
 const hasFlowControl = ({ groups, debounce }: LaneSetup): boolean =>
@@ -26,8 +26,8 @@ function packLeases(deliveries: Iterable<QueueDelivery>): PackedLeases[] {
 }
 
 /**
- * Keeps the leases of a queue with limits in the lane's row, until they have pending records.
- * So a crash forgets none of them. Pure.
+ * Stores young leases, which have no pending record yet, in the lane's row. A queue with limits or
+ * debounce needs this, so that a new owner knows every running lease. Pure.
  */
 export class YoungLeases {
   /** The offsets of a former owner's young leases, whose new rows have no summary. */
@@ -59,7 +59,7 @@ export class YoungLeases {
     if (this.isOn) this.parts.journal.rowMoved();
   }
 
-  /** Adds the leases to the lane's row, if a checkpoint has that. */
+  /** Adds the young leases to the lane's row, if the checkpoint writes that row. */
   collect(changes: LaneChanges, running: LeaseEnds): LaneChanges {
     if (changes.row === undefined || !this.isOn) return changes;
     const leases = packLeases(running.filter(({ rowState }) => rowState === 'none'));
@@ -70,7 +70,7 @@ export class YoungLeases {
     this.withoutSummary.add(offset);
   }
 
-  /** Completes the row of an unpacked lease. Its event held the floor, so it is read again. */
+  /** Adds the missing summary to an unpacked lease's row, when the lane reads the event again. */
   readAgain({ offset, record }: Offer): void {
     if (this.withoutSummary.size === 0 || !this.withoutSummary.delete(offset)) return;
     const delivery = this.parts.contents.deliveries.at(offset);

@@ -28,7 +28,7 @@ export class Cancellations {
     const result = direct === 'absent' ? await this.cancelRow(leases, message) : direct;
     this.queue.pump();
     if (!(await this.services.save())) return 'not-saved';
-    // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
+    // If the lane was closed meanwhile, the checkpoint may not have stored the cancellation.
     if (!this.owns(leases, message)) return 'elsewhere';
     const isEnded = result === 'cancelled' || result === 'absent';
     return isEnded && ofCopies.includes('cancelling') ? 'cancelling' : result;
@@ -79,7 +79,7 @@ export class Cancellations {
   }
 }
 
-/** A running search for due rows could bring such a delivery back. */
+/** A moving delivery must end in `cancelRow`, or a running search for due rows could revive it. */
 const isMoving = ({ state }: QueueDelivery): boolean =>
   state === 'deferring' || state === 'recalling';
 
@@ -110,7 +110,7 @@ function cancelUnread(
   event?: GroupedEvent,
 ): CancelResult {
   if (!lane.waitsInLog(message, owned.owner.liveOffset, event)) return 'absent';
-  // The search for the events that an outdated filter has missed would bring it back.
+  // The lane's filter is outdated. `MissedEvents` would bring a cancelled message back.
   if (lane.position.filterRevision < message.filterRevision) return 'absent';
   lane.cancelUnread(message, event);
   return 'cancelled';

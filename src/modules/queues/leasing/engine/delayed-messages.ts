@@ -33,7 +33,7 @@ const namesOf = ({ tenants, keys }: SkippedGroups): string[] => [
   ...keys.map((name) => `k${name}`),
 ];
 
-/** The queue whose delayed messages they are. */
+/** The view of a queue that recalling, settling and cancelling need. */
 export interface DelayedQueue {
   readonly uid: string;
   readonly budget: PendingBudget;
@@ -43,13 +43,13 @@ export interface DelayedQueue {
   pump(): void;
 }
 
-/** The messages of a queue that are only rows. Recalls them in parts when they are nearly due. */
+/** Recalls a queue's `delayed` rows into memory when they are nearly due, some at a time. */
 export class DelayedMessages implements DelayKeeper {
   /** No row is due earlier; Infinity: all rows, if any, wait for their keys. */
   private earliest = -Infinity;
   private failedAt = -Infinity;
   private searchedAt = -Infinity;
-  /** Resolves when the present work with rows has ended. */
+  /** Resolves when the running search or `withRows` call has ended. */
   private running: Promise<void> | undefined;
   /** Whether the store may still show recalled rows as `delayed`. */
   private isUnsaved = false;
@@ -92,7 +92,7 @@ export class DelayedMessages implements DelayKeeper {
     this.earliest = Math.min(this.earliest, due);
   }
 
-  /** The rows may be due at any time: a lane is new, or a user has ended delays. */
+  /** Forces a new search for due rows, because a lane is new or a user has ended delays. */
   lookAgain(): void {
     this.earliest = -Infinity;
   }
@@ -148,12 +148,15 @@ export class DelayedMessages implements DelayKeeper {
     return this.services.clock.now().getTime();
   }
 
-  /** Recalled messages leave rows for others. */
+  /** Recalled messages may use only half of `maxPending`, so that other messages can get rows. */
   private get mostRecalled(): number {
     return Math.ceil(this.services.maxPending / 2);
   }
 
-  /** The next part comes when half of the room is free. Limited messages stay, so then a tenth will do. */
+  /**
+   * How many rows to recall now; 0 until half of `mostRecalled` is free. With limits, a tenth is
+   * enough, because messages that wait for a limit stay in memory for long.
+   */
   private get room(): number {
     const { budget, groups, partitions } = this.queue;
     const most = this.mostRecalled;
@@ -178,7 +181,7 @@ export class DelayedMessages implements DelayKeeper {
     this.checkSharesAt = now + CHECK_SHARES_MS;
   }
 
-  /** Searches and late acks take turns, because each would outdate the rows that the other reads. */
+  /** Runs searches and `withRows` one at a time, or each would outdate the other's rows. */
   private async runAlone<Result>(work: () => Promise<Result>): Promise<Result> {
     while (this.running !== undefined) await this.running;
     let end!: () => void;
@@ -188,7 +191,7 @@ export class DelayedMessages implements DelayKeeper {
     } finally {
       this.running = undefined;
       end();
-      // A waiting ack goes before the next search.
+      // Pump later, so that a waiting `withRows` call runs before the next search can start.
       queueMicrotask(() => this.queue.pump());
     }
   }
@@ -220,7 +223,7 @@ export class DelayedMessages implements DelayKeeper {
     this.skipped = namesOf(crowded).length > 0 ? crowded : undefined;
     this.checkSharesAt = this.skipped ? this.now + CHECK_SHARES_MS : Infinity;
     const found = delayedRows.dueUntil(uid, [...lanes.keys()], this.nearUntil, limit, this.skipped);
-    // Rows that are stored from now on lower it again.
+    // Reset before the await, so that rows deferred during the search can lower `earliest` again.
     this.earliest = Infinity;
     const { records, nextDue } = await found;
     this.searchedAt = this.now;

@@ -19,27 +19,27 @@ import { backoffAfter, comesAlone } from '../core/redelivery.js';
 import { LaneResults } from './lane-results.js';
 
 /**
- * Events of one partition that a worker gets together, under one lease. It has each of them until
- * it settles that one, or until the lease ends.
+ * Events of one partition that a worker gets together, under one lease. The worker holds each event
+ * until it settles that event, or until the lease ends.
  */
 export interface LeasedRun {
   readonly name: LeaseName;
-  /** In the order of their turns. Their offsets may have holes, and may fall. */
+  /** In the order of delivery. The offsets may have holes, and need not ascend. */
   readonly events: readonly LoggedEvent[];
-  /** How often each event was delivered, with this time. */
+  /** How often each event was delivered, including this delivery. */
   readonly deliveryCount: number;
-  /** For each event, when the first of these deliveries began, in Unix milliseconds. */
+  /** For each event, when its first delivery began, in Unix milliseconds. */
   readonly firstDeliveredAt: readonly number[];
   /** Unix milliseconds. */
   readonly endsAt: number;
   readonly leaseMs: number;
-  /** Whether its only event may end its worker, which should then run nothing beside it. */
+  /** Whether the run's only event may crash the worker, which should then run nothing beside it. */
   readonly alone: boolean;
   /** Whether rows have the events, as after a redrive. They then outlive the topic's retention. */
   readonly isKept: boolean;
 }
 
-/** On a last delivery, a lease of no time lasts this long, because a dead letter takes no ack. */
+/** A last delivery's lease of 0 s lasts this long, or the message would be dead before its ack. */
 const LAST_LEASE_MS = 1_000;
 
 const fitOneRun = (one: QueueDelivery, other: QueueDelivery): boolean =>
@@ -47,7 +47,7 @@ const fitOneRun = (one: QueueDelivery, other: QueueDelivery): boolean =>
   one.rowHasRecord === other.rowHasRecord &&
   one.topicId === other.topicId;
 
-/** When leases end. All that end in one call share it, so the attempt log stores them as ranges. */
+/** One reading of both clocks. Leases that end together share it, so their log entries merge. */
 export interface Moment {
   /** Unix milliseconds. */
   readonly now: number;
@@ -71,7 +71,7 @@ export class LaneLeases {
   readonly deadLettering = new Set<QueueDelivery>();
   /** Records load one after the other: they may be large, and neighbours come from the cache. */
   private loading: Promise<unknown> = Promise.resolve();
-  /** The numbers of leases that wait to be stored. No worker knows of them yet. */
+  /** The numbers of leases that wait for a checkpoint before their worker gets the response. */
   readonly unanswered = new Set<number>();
   private lastNumber = 0;
   private readonly ownedSince: number;
@@ -107,7 +107,7 @@ export class LaneLeases {
     return followsLive ? this.owned.owner.liveOffset : Math.max(nextOffset, fromOffset ?? 0);
   }
 
-  /** Whether the lane is before its partition's offset among these, and goes on reading. */
+  /** Whether the lane is still reading, and has not reached its partition's offset in `offsets`. */
   readsTowards({ topicId, offsets }: TopicOffsets): boolean {
     const { owner, decoding } = this.owned;
     if (topicId !== owner.topicId || decoding.isWaiting) return false;
@@ -121,7 +121,7 @@ export class LaneLeases {
     return timestamp + (typeof delayMs === 'number' ? delayMs : 0);
   }
 
-  /** A late ack or a gap may have ended a taken delivery meanwhile. */
+  /** Whether a taken delivery can be leased: it is loaded, and no late ack or gap has ended it. */
   mayGrant(delivery: QueueDelivery): boolean {
     return delivery.state === 'in-flight' && this.owned.decoding.isLoaded(delivery);
   }
@@ -162,7 +162,7 @@ export class LaneLeases {
     const { now } = moment;
     for (let ended; (ended = this.lane.takeExpired(now));) {
       ended.noteEnd('expiry');
-      // A worker that could not settle must not cost its message a delivery.
+      // An expiry uses up no attempt if the worker could not settle, for example without an owner.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
       if (ended.lastLease?.cancelled) this.endCancelled(ended, moment);
       else if (wasOwned && !this.unanswered.has(ended.lastLease!.number) && this.services.saves()) {
@@ -174,7 +174,7 @@ export class LaneLeases {
     }
   }
 
-  /** Reads an event from the log, after the loads that wait already. @throws like `RecordLoader.load` */
+  /** Reads an event from the log, after the queued loads. @throws like `RecordLoader.load` */
   readFromLog(position: Pick<QueueDelivery, 'topicId' | 'offset'>): Promise<ReadEvent> {
     return this.inTurn(() => this.services.records.fromLog(this.owned, position));
   }
@@ -197,7 +197,7 @@ export class LaneLeases {
   }
 
   /**
-   * Counts a delivery. The event waits, or becomes a dead letter.
+   * Counts a failed attempt. The message waits for its retry, or becomes a dead letter.
    * @param isLogged whether the attempt log and the metrics have this failure already
    */
   fail(
@@ -241,7 +241,7 @@ export class LaneLeases {
     return 'done';
   }
 
-  /** Ends a lease without counting a delivery. */
+  /** Ends a lease without using up an attempt. */
   release(delivery: QueueDelivery, moment: Moment): void {
     this.entryOf(delivery, moment)?.record('released');
     this.lane.putBack(delivery, moment.now);
@@ -267,7 +267,7 @@ export class LaneLeases {
     const { topicId, attempts, rowHasRecord: isKept } = first;
     const id = { seek: this.lane.position.seek, ownerEpoch, number: (this.lastNumber += 1) };
     const lease = { ...id, worker };
-    // First, because a lease takes a large record out of memory.
+    // Get the events before `lane.lease`, which takes large records out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
     const firstDeliveredAt = deliveries.map((delivery) => delivery.handOut(now));
@@ -279,7 +279,7 @@ export class LaneLeases {
     return { name, events, deliveryCount, firstDeliveredAt, endsAt, leaseMs, alone, isKept };
   }
 
-  /** Ends leases of no time. They count, but cause no pause and say nothing about a crash. */
+  /** Ends leases of 0 seconds. Each uses up an attempt, but causes no pause and is no expiry. */
   private endAtOnce(deliveries: readonly QueueDelivery[], id: LeaseId): void {
     const { moment } = this;
     for (const delivery of deliveries) {
@@ -319,7 +319,7 @@ export class LaneLeases {
 
   private inTurn<Result>(load: () => Promise<Result>): Promise<Result> {
     const loaded = this.loading.then(() => {
-      // Without Kafka, each of the waiting loads would take until its timeout.
+      // Fail at once. If Kafka is unreachable, each queued load would wait for its own timeout.
       if (!this.owned.mayDeliver) throw new Error('This process may have lost the partition.');
       return load();
     });

@@ -11,7 +11,7 @@ const TENANT_GONE = "The event's tenant is deleted, so its result was not kept."
 
 /** Adds the results of a lane's acks to the checkpoints that store these acks (ADR 241). */
 export class LaneResults {
-  /** A large record leaves memory during its lease. */
+  /** The tenants of leased events, because a large record leaves memory during its lease. */
   private readonly tenants = new WeakMap<Delivery, string | null>();
 
   constructor(
@@ -44,7 +44,10 @@ export class LaneResults {
     }
   }
 
-  /** Call it in the same turn as the ack. An ack without a result removes that of an earlier run. */
+  /**
+   * Stores an ack's result, or removes an earlier result if the ack has none. Call it in the same
+   * turn of the event loop as the ack, so that one checkpoint stores both.
+   */
   acked(delivery: Delivery, result: AckResult | null | undefined): void {
     const { resultSeconds: seconds, isDeleted } = this.policy();
     if (seconds == null) return;

@@ -10,8 +10,9 @@ export interface LeaseCapServices extends Pick<SubscriberServices, 'clock' | 'lo
 
 /**
  * Divides `maxOutstanding` equally among the partitions of a queue with several owners, so that a
- * part moves with its leases. A partition may have more from a time with one owner. The others then
- * get less. That surplus only shrinks, so an old count is safe, and counting ends with the surplus.
+ * partition's part moves with it. A partition may have more leases from a time with one owner, and
+ * the other partitions then get less. That surplus only shrinks, so an old count is safe. Counting
+ * stops once the surplus is gone.
  */
 export class LeaseCap {
   /** The leases that each partition may have. */

@@ -23,10 +23,7 @@ import { StallReporter } from './stall-reporter.js';
 const MiB = 1024 * 1024;
 const REPORT_STALLS_EVERY_MS = 1_000;
 
-/**
- * The limits of kinds whose workers ask for events. What a worker has finished never comes back, so
- * its end is stored before it counts.
- */
+/** The engine's limits for queues. `maxRepeated` is 0, so that no acknowledged message returns. */
 export const pullLimits: DeliveryLimits = {
   ...defaultDeliveryLimits,
   lane: {

@@ -55,11 +55,11 @@ interface Taken {
 const READ_ON_MS = 10_000;
 /** A request waits this long for lanes to read events that the log already has. */
 const CATCH_UP_MS = 1_000;
-/** Responses with this many events take turns. */
+/** A response with at least this many events waits for `BulkPace`. */
 const BULK_EVENTS = 32;
 const CHECK_AGAIN_MS = 5;
 const LOAD_AGAIN_MS = 1_000;
-/** A worker that asks once a second gets nearly the whole rate. */
+/** The rate limit saves tokens this long, so one poll a second gets nearly the whole rate. */
 const BURST_MS = 900;
 /** A queue is stalled if it holds messages back for this long, and hands out none meanwhile. */
 const STALLED_AFTER_MS = 3_000;
@@ -78,7 +78,7 @@ export class PullSubscriber extends Subscriber {
   private readonly watchers = new WaitQueue<null, boolean>();
   /** Deliveries that are taken, but not leased yet. */
   private taken = 0;
-  /** A lane whose next due delivery comes alone, and so did not fit into the last response. */
+  /** A lane whose next message needs a response to itself. The next response starts there. */
   private passedOver: LaneLeases | undefined;
   /** Monotonic: until when lanes read; undefined: they do not. */
   private readsUntil: number | undefined;
@@ -89,9 +89,9 @@ export class PullSubscriber extends Subscriber {
   private readonly delayed: DelayedMessages;
   private readonly settling: Settling;
   private readonly topicEnd: TopicEnd;
-  /** Undefined: it knows all leases of the queue. */
+  /** Divides `maxOutstanding` among partitions; undefined: no division is needed at present. */
   private cap: LeaseCap | undefined;
-  /** Unix milliseconds: since when it holds messages back, and has handed out none. */
+  /** Since when the queue has held messages back and handed out none, in Unix milliseconds. */
   private heldSince: number | undefined;
 
   constructor(
@@ -121,12 +121,12 @@ export class PullSubscriber extends Subscriber {
     return this.readsUntil !== undefined;
   }
 
-  /** The next worker that asks wakes the lanes. */
+  /** The lanes' readers stop while no worker asks. The next request starts them again. */
   override get rests(): boolean {
     return !this.readsOn;
   }
 
-  /** Whether results can be saved at present. Otherwise workers get no events. */
+  /** Whether checkpoints can be saved at present. Otherwise workers get no events. */
   get saves(): boolean {
     return this.services.saves();
   }
@@ -136,12 +136,12 @@ export class PullSubscriber extends Subscriber {
     return this.services.assignedOf(this.state.topic);
   }
 
-  /** Whether it has the lanes of all assigned partitions. Otherwise some are being acquired. */
+  /** Whether each assigned partition has its lane. Otherwise some are still being acquired. */
   get isComplete(): boolean {
     return this.assigned.every((partition) => this.partitions.has(partition));
   }
 
-  /** Of the whole topic; 0: not known yet. */
+  /** The number of the topic's partitions, including those of other owners; 0: not known yet. */
   get partitionCount(): number {
     return this.services.partitionCount(this.state.topic) ?? 0;
   }
@@ -160,7 +160,7 @@ export class PullSubscriber extends Subscriber {
     const delayMs = this.policy.delayMsOf(event.event);
     if (delayMs === 0) return null;
     if (typeof delayMs !== 'number') return delayMs;
-    // A producer's timestamp may lie in any future.
+    // A producer may set a future timestamp, which would lengthen the delay.
     const due = Math.min(event.timestamp, this.now) + delayMs;
     return due > this.now ? due : null;
   }
@@ -179,7 +179,7 @@ export class PullSubscriber extends Subscriber {
 
   override attach(owned: SubscriberLane): void {
     super.attach(owned);
-    // Another process may have been the only owner meanwhile.
+    // Count leases anew: another process may have owned all partitions, and leased without a cap.
     if (this.partitions.size === 0) this.cap = undefined;
     const leases = new LaneLeases(owned, this.services, () => this.policy, this.state);
     this.partitions.set(owned.owner.name.partition, leases);
@@ -189,15 +189,15 @@ export class PullSubscriber extends Subscriber {
 
   override detach(owned: SubscriberLane): void {
     super.detach(owned);
-    // A seek ends the lane's leases. Otherwise its successor restores them.
+    // Free the places of running leases too. A seek ends them, or the next lane restores them.
     owned.lane.limits.close(true);
     this.partitions.delete(owned.owner.name.partition);
-    // The callers must look for the partition's next owner.
+    // End the waiting polls and watches, so that their callers look for the partition's next owner.
     this.polls.serve(() => []);
     this.watchers.serve(() => false);
   }
 
-  /** Stores the young leases of lanes above their part, so that the other owners count them. */
+  /** Stores the leases of lanes above their part of `maxOutstanding`, for other owners to count. */
   override beforeHandOver(): void {
     if (this.busy === 0 || !this.isShared) return;
     for (const { lane, owned } of this.partitions.values()) {
@@ -251,7 +251,6 @@ export class PullSubscriber extends Subscriber {
     return this.settling.settle(runs, settlement);
   }
 
-  /** Stores the present state. @returns whether that succeeded */
   save(): Promise<boolean> {
     return this.services.save();
   }
@@ -275,7 +274,7 @@ export class PullSubscriber extends Subscriber {
     };
   }
 
-  /** Why a worker would get nothing although messages wait; null: none wait, or it would get one. */
+  /** Why a worker would get nothing although messages wait; null: nothing is held back. */
   hold(): Hold | null {
     const { now } = this;
     const mono = this.services.clock.monotonicMs();
@@ -299,7 +298,7 @@ export class PullSubscriber extends Subscriber {
     return { reason: hold.reason, message: hold.message, stalledSince };
   }
 
-  /** The events that wait for a worker. They stay where they are. @throws like `counts` */
+  /** Lists the events that wait for a worker, without leasing them. @throws like `counts` */
   async *peek(): AsyncGenerator<ReadEvent> {
     await this.readToEnd();
     await this.readAhead();
@@ -359,8 +358,8 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Waits until the events that Kafka has now are read, unless `enough` are ready. A producer gets its
-   * response before the live reader gets its event, so its next request could overtake that.
+   * Waits until the lanes have read to the topic's end, unless `enough` events are ready. Otherwise
+   * a producer could miss its own event: it may get its response before the live reader reads.
    */
   private async readToEnd(enough = Infinity): Promise<void> {
     const lanes = (): LaneLeases[] => [...this.partitions.values()];
@@ -382,7 +381,7 @@ export class PullSubscriber extends Subscriber {
     return [...this.partitions.values()].some((leases) => leases.catchesUp);
   }
 
-  /** Whether a lane is missing whose leases count against a limit. */
+  /** Whether a lane is still missing, so that unknown leases may count against the limits. */
   private get lacksLeases(): boolean {
     return this.needsOneOwner
       ? this.partitions.size < this.totalPartitions
@@ -464,7 +463,7 @@ export class PullSubscriber extends Subscriber {
           break;
         }
         delivery.startedAt = mono;
-        // Without a limit, only the retention ends a message that always fails.
+        // Without `maxDeliveries`, only retention ends a failing message, so check the log again.
         leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
         bytes += delivery.bytes || (delivery.unloaded?.bytes ?? 0);
         this.rate.started(mono);
@@ -501,7 +500,8 @@ export class PullSubscriber extends Subscriber {
   ): Promise<readonly LeasedRun[]> {
     const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
     const isBulk = count >= BULK_EVENTS;
-    // Leases that must be stored wait afterwards, or they would miss the commit of their request's acks.
+    // With flow control, `whenStored` waits for `BulkPace` instead. Waiting here would make the
+    // leases miss the checkpoint that stores the same request's acks.
     if (isBulk && !this.hasFlowControl) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
     const tokens = this.takeShared(count);
@@ -514,7 +514,7 @@ export class PullSubscriber extends Subscriber {
       const refused = new Set(granted.splice(allowed));
       allowed -= granted.length;
       leases.taken -= deliveries.length;
-      // Backwards, because each goes to the front of its lane.
+      // Each delivery goes to the front of its lane, so going backwards keeps their order.
       for (const delivery of deliveries.toReversed()) {
         if (mayGrant && leases.mayGrant(delivery) && !refused.has(delivery)) continue;
         leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);

@@ -1,4 +1,4 @@
-/** Counts and lists the messages of a queue, and leaves them where they are. */
+/** Counts and lists the messages of a queue, without leasing them. */
 import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
@@ -30,7 +30,7 @@ export async function countsOf(
     const { position, limits } = leases.lane;
     const { name } = leases.owned.owner;
     unreadFrom[name.partition] = leases.unreadFrom;
-    // Due messages join the lines of their limits only when somebody looks for the next one.
+    // `hasNext` moves due messages into the lines of their limits, so that they count as limited.
     if (limits.isOn) leases.lane.hasNext(now, false);
     const { limited } = limitWaitsOf(leases.owned.lane);
     if (limits.isOn) waits.limited = (waits.limited ?? 0) + limited;
@@ -40,7 +40,7 @@ export async function countsOf(
       counts[state] += ofLane[state];
     const flooded = leases.lane.floods.count;
     const limitedFloods = limited - limits.size;
-    // The other floods wait for earlier messages of their groups, or remain from former limits.
+    // A flood that waits for no limit waits for earlier messages, or remains from a former limit.
     counts.ready += limitedFloods;
     counts[limits.isOn ? 'blocked' : 'ready'] += flooded - limitedFloods;
     if (!limits.isOn && !isFull) counts.available += flooded;
@@ -85,7 +85,10 @@ export async function* readyEventsOf(
   }
 }
 
-/** Counts need no schema, so it decodes nothing. Undefined: the event is gone. Its next delivery records the gap. */
+/**
+ * Returns a delivery's event without decoding it, because counts need no schema.
+ * @returns undefined if the event is gone. Its next attempt records the gap.
+ */
 async function eventOf(
   { owned }: LaneLeases,
   delivery: Delivery,
@@ -116,7 +119,7 @@ export function laneFactsOf(
   );
   const isBusy = ({ lane }: LaneLeases): boolean => lane.wantsMore || lane.isInterrupted;
   const cannotRead = unread.length > 0 && !unread.some(isBusy);
-  // Without room for rows, a flood is not fed.
+  // A flood is not fed while the row budget is used up, so its messages wait without being ready.
   const hasWaiting = ({ lane }: LaneLeases): boolean =>
     lane.hasReady(now) || (budget.exhausted && !lane.floods.isEmpty);
   for (const { lane } of lanes) lane.advance(now);
@@ -135,7 +138,7 @@ export function laneFactsOf(
   };
 }
 
-/** Dead letters are the rows that count although no lane has their deliveries. */
+/** Splits the budget's rows. A row without a delivery in memory is a dead letter. */
 function rowsOf(lanes: readonly LaneLeases[], held: number, now: number): LaneFacts['fullRows'] {
   let others = 0;
   for (const { lane } of lanes) {

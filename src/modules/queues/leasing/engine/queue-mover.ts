@@ -24,34 +24,34 @@ export interface MoverPorts {
   partitions(): readonly number[];
   /** Stores the queue's state. @returns false if that failed, or this process is not its owner */
   save(): Promise<boolean>;
-  /** The event to publish. It rejects if the letter must stay. */
+  /** Builds the event to publish. Rejects if the dead letter must stay in the queue. */
   eventOf(read: ReadEvent, letter: DeadLetterSummary): Promise<CloudEvent>;
   /** Like `IngestClient.publish`. */
   publish(event: CloudEvent, deduplicationKey: string): Promise<unknown>;
   /** How long the last error of a moved letter is kept. */
   errorSeconds(): number;
-  /** Gets the numbers of letters after each page. */
+  /** Reports after each page how many dead letters have moved, and how many have failed. */
   count(moved: number, failed: number): void;
   warn(reason: string): void;
   monotonicMs(): number;
 }
 
-/** A letter that the topic refuses frees its key. A missing topic says nothing about the letter. */
+/** Whether later letters of the key must wait. Only a final refusal other than 404 lets them go. */
 const holdsKey = (error: unknown): boolean => !isFinal(error) || problemOf(error).status === 404;
 
 /**
- * Moves the dead letters of one queue to its dead-letter topic, oldest first. It passes those that
- * fail, and begins again with them after a pause.
+ * Moves the dead letters of one queue to its dead-letter topic, oldest first. It skips letters that
+ * fail, and retries them after a pause.
  */
 export class QueueMover {
   private hasNews = true;
   private partitions: readonly number[] = [];
-  /** The letters up to here have failed. */
+  /** The cursor of the next page. The letters that remain before it have failed to move. */
   private after = FIRST_DEAD;
-  /** The errors of failed letters that the later ones of their keys wait for. */
+  /** The errors of failed letters by order key. Later letters of a key wait, to keep the order. */
   private readonly held = new Map<string, unknown>();
   private hasFailed = false;
-  /** Monotonic. */
+  /** When to retry the failed letters, in monotonic milliseconds. */
   private retryAt = Infinity;
   private pauseMs = FIRST_PAUSE_MS;
   private warnedAt = -Infinity;
@@ -67,11 +67,11 @@ export class QueueMover {
   }
 
   /**
-   * Moves what is new or due. Without either, it makes no query. Calls must not overlap.
+   * Moves new letters, and failed ones whose pause is over. Calls must not overlap.
    * @throws an error of the store; the next run goes on
    */
   async run(stopped: AbortSignal): Promise<void> {
-    // A new partition may have letters before those that have failed.
+    // Start over if the partitions have changed: a new one may have letters before the cursor.
     const isRetry = this.ports.monotonicMs() >= this.retryAt || this.isReassigned;
     if (!isRetry && !this.hasNews) return;
     if (isRetry) {
@@ -105,7 +105,7 @@ export class QueueMover {
       const { uid, after, partitions } = this;
       const letters = await this.ports.store.listWithRecords(uid, PAGE, after, partitions);
       if (letters.length === 0) return true;
-      // A checkpoint whose response was lost is written again, and would bring a removed row back.
+      // Save first. An unconfirmed checkpoint is written again, and would restore a removed row.
       if (!(await this.ports.save()) || stopped.aborted || this.isReassigned) return false;
       const moved = await this.record(letters, await this.publish(letters));
       if (isRetry && moved > 0) this.pauseMs = FIRST_PAUSE_MS;
@@ -116,7 +116,7 @@ export class QueueMover {
 
   private async publish(letters: readonly StoredDeadLetter[]) {
     const reads = letters.map(({ record, position }) => ReadEvent.at(record, position));
-    // All events first, so that the calls below keep the order of the letters.
+    // Build all events first, so that they are published in the order of the letters.
     const events = await Promise.allSettled(
       reads.map((read, at) => this.ports.eventOf(read, letters[at]!.summary)),
     );
@@ -126,7 +126,7 @@ export class QueueMover {
       try {
         if (orderKey !== null && this.held.has(orderKey)) throw this.held.get(orderKey);
         if (event.status === 'rejected') throw event.reason;
-        // A redriven event keeps its row, so the id alone would drop its next dead letter.
+        // A redrive keeps the row's id. Without `deadAt`, its next letter would count as a repeat.
         await this.ports.publish(event.value, `dead letter ${this.uid} ${id} ${deadAt}`);
         return event.value;
       } catch (error) {

@@ -35,12 +35,12 @@ interface Receipt extends EventPosition {
   /** The end of the message's id. It shows whether the offset still has the same event. */
   readonly mark?: string | undefined;
   result?: AckResult | null | undefined;
-  /** The lane that takes it; undefined: none in this process. */
+  /** The lane of the receipt's partition; undefined: this process cannot settle the receipt. */
   leases: LaneLeases | undefined;
   verdict: Verdict;
 }
 
-/** Above 0: the first lease came later. */
+/** Orders leases by age. The result is positive if `one` began after `other`. */
 const compare = (one: LeaseId, other: LeaseId): number =>
   one.ownerEpoch - other.ownerEpoch || one.number - other.number;
 
@@ -69,7 +69,7 @@ export class Settling {
     await this.save(receipts);
     const absent = receipts.filter(({ verdict }) => verdict === 'not-in-memory');
     if (absent.length > 0) await this.ackRows(absent);
-    // Such a message has moved twice during this call. The worker repeats its ack.
+    // A message that is still `not-in-memory` has left memory again. `not-saved` asks for a retry.
     return receipts.map(({ verdict }) => (verdict === 'not-in-memory' ? 'not-saved' : verdict));
   }
 
@@ -84,13 +84,13 @@ export class Settling {
   private laneOf({ lease, offsets }: LeasedOffsets, { verb }: Settlement): LaneLeases | undefined {
     const leases = this.queue.partitions.get(lease.partition);
     if (verb !== 'extend' || !this.queue.lacksLeases()) return leases;
-    // A late `extend` counts against the queue's limits again. That must wait until all leases are known.
+    // A late `extend` revives a lease, which could exceed the limits while some leases are unknown.
     const isRunning = (offset: number) =>
       leases?.lane.find({ topicId: lease.topicId, offset })?.lease;
     return offsets.every(isRunning) ? leases : undefined;
   }
 
-  /** A stored result names its tenant. Finding that may take a read, during which lanes can change. */
+  /** Adds the event's tenant to each result. Lanes can change meanwhile, so it finds them again. */
   private async addTenants(receipts: readonly Receipt[]): Promise<void> {
     for (const receipt of receipts) {
       const { leases, result } = receipt;
@@ -99,7 +99,7 @@ export class Settling {
     for (const receipt of receipts) receipt.leases &&= this.queue.partitions.get(receipt.partition);
   }
 
-  /** Waits for a checkpoint. A verdict that promises a change holds only if that has stored it. */
+  /** Waits for a checkpoint, and withdraws each verdict whose change may not be stored. */
   private async save(receipts: readonly Receipt[]): Promise<void> {
     for (const leases of new Set(receipts.map((each) => each.leases)))
       leases?.owned.deliveryEnded();
@@ -109,12 +109,12 @@ export class Settling {
       const { verdict, partition, leases } = receipt;
       if (verdict !== 'done' && verdict !== 'cancelled' && verdict !== 'not-in-memory') continue;
       if (!isSaved) receipt.verdict = 'not-saved';
-      // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
+      // If the lane was closed meanwhile, the checkpoint may not have stored its changes.
       else if (this.queue.partitions.get(partition) !== leases) receipt.verdict = 'elsewhere';
     }
   }
 
-  /** Asks Postgres about acks whose messages are not in memory. A `delayed` row is recalled and ended. */
+  /** Decides acks of messages that are not in memory by their rows. Ends their `delayed` rows. */
   private async ackRows(receipts: readonly Receipt[]): Promise<void> {
     const rows = await this.services.deadLetters.unfinishedAmong(this.queue.uid, receipts);
     const waiting = receipts.filter((receipt) => rows.get(receipt) === 'ended');
@@ -153,7 +153,7 @@ function receiptsOf(
   });
 }
 
-/** Sets the verdicts. @returns the work of those that must load their events first; none rejects */
+/** Sets the verdicts. @returns a promise for each receipt that must load its event; none rejects */
 function applyAll(
   receipts: readonly Receipt[],
   settlement: Settlement,
@@ -177,7 +177,7 @@ function apply(
   const { leases, lease } = receipt;
   if (leases === undefined) return 'elsewhere';
   const { lane, owned } = leases;
-  // Without this process's heartbeat, or with a newer owner's lease, another process may own the lane.
+  // Another process may own the lane: ownership is uncertain, or a newer owner gave the lease.
   if (!owned.mayDeliver || lease.ownerEpoch > owned.owner.ownerEpoch) return 'elsewhere';
   if (lease.seek !== lane.position.seek || lease.incarnation !== owned.owner.topicId)
     return 'outdated';
@@ -226,21 +226,22 @@ function change(
   }
 }
 
-/** Whether a worker may still say this about a delivery whose newest lease has ended. */
+/** Whether a settlement other than an ack still applies after the newest lease has ended. */
 function mayChangeLate(
   { state, due }: QueueDelivery,
   { by }: EndedLease,
   settlement: Settlement,
   now: number,
 ): boolean {
-  // In other states, another delivery has its key, or it is on its way to a worker.
+  // Otherwise the message is blocked behind its key, on its way to a worker, or ending.
   if (state !== 'retrying' && state !== 'ready') return false;
   const { verb } = settlement;
-  // Millrace itself rejects a message that it cannot hand out. A lease of 0 seconds has ended by then.
+  // Only Millrace may reject late: a lease of 0 seconds has ended before a transform can fail.
   if (verb === 'reject') return settlement.ownCode !== undefined;
   // An extension that a nack has overtaken must not replace the pause.
   if (verb === 'extend') return by !== 'nack' || (due ?? 0) <= now;
-  // Messages that do not fit into the response are released, and must not count.
+  // Millrace releases messages that do not fit into the response. That must use up no attempt, even
+  // if their lease of 0 seconds has ended.
   return verb === 'nack' || (verb === 'release' && by === 'receive');
 }
 
@@ -265,8 +266,8 @@ function ackLate(leases: LaneLeases, receipt: Receipt, event?: GroupedEvent): Ve
 }
 
 /**
- * Whether a late ack must read its event first. Since a former owner's lease, a truncated log may
- * have given the offset to another event. And only an event's tenant and key show if a flood has it.
+ * Whether a late ack must read its event first. A truncation since a former owner's lease may have
+ * given the offset to another event. Also, only tenant and key show if an event is in a flood.
  */
 function needsEvent({ lane, owned: { owner } }: LaneLeases, receipt: Receipt): boolean {
   if (receipt.topicId !== owner.topicId) return false;

@@ -14,14 +14,14 @@ export interface ReportedQueue extends Pick<StallReport, 'partitions'> {
 function stallOf(hold: Hold | null): Stall | null {
   if (hold?.stalledSince == null || hold.reason === 'rate-limit' || hold.reason === 'limited')
     return null;
-  // The kit detects this stall, in the same way for all kinds.
+  // `DecodingReports` reports waits for the registry, in the same way for all delivery kinds.
   if (hold.reason === 'registry-unavailable') return null;
   return { reason: hold.reason, message: hold.message, since: hold.stalledSince };
 }
 
 /** Stores the changes in the stalls of the queues that this process owns. */
 export class StallReporter {
-  /** The reports that this process has stored, by uid: its partitions, and a stall's message. */
+  /** Each queue's last stored report by uid, as text: the partitions and the stall's message. */
   private stored = new Map<string, string>();
   private reports = 0;
 
@@ -34,14 +34,14 @@ export class StallReporter {
     const changes = new Map<string, StallReport>();
     for (const { uid, hold, partitions } of queues) {
       const before = this.stored.get(uid);
-      // A former owner's stall stays until this one knows whether it goes on.
+      // Keep a former owner's stored stall until this process knows whether the stall continues.
       if (before === undefined && hold?.stalledSince === null) continue;
       const stall = stallOf(hold);
       const state = [...partitions, stall?.message].join();
       stored.set(uid, state);
       if (state !== before || (renews && stall !== null)) changes.set(uid, { stall, partitions });
     }
-    // After a failure, the store may have the old state or the new one.
+    // A failed write may or may not be stored. Forget these entries, so they are written again.
     for (const uid of changes.keys()) this.stored.delete(uid);
     if (changes.size > 0) await this.put(changes);
     this.stored = stored;

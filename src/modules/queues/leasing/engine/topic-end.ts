@@ -23,9 +23,9 @@ export class TopicEnd {
     private readonly services: TopicEndServices,
   ) {}
 
-  /** The readable end at some moment after the call; undefined: Kafka does not say in time. Never rejects. */
+  /** The topic's readable end after this call; undefined: Kafka fails or is late. Never rejects. */
   async find(withinMs: number): Promise<TopicOffsets | undefined> {
-    // One caller is enough to wait for a silent broker.
+    // While Kafka fails, only one caller waits for it. Otherwise every short poll would be delayed.
     if (this.isFailing && !this.lookups.isIdle) return undefined;
     try {
       const late = (): Error => new LogUnavailable('Kafka is slow to say where the topic ends.');

@@ -37,9 +37,9 @@ import type { LeasedRun } from '../engine/lane-leases.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import type { QueueSpans } from './queue-spans.js';
 
-/** After its own workers have emptied it, an owner keeps new messages for them for this long. */
+/** An owner that local workers have emptied hides new messages from other processes this long. */
 const KEEP_MS = 100;
-/** After a response, polls wait this long for lanes that read on, instead of asking another process. */
+/** After a response, polls wait this long for local lanes to read, before they ask other owners. */
 const REFILL_MS = 250;
 
 /** This process as an owner of a queue. It turns the engine's events into messages. */
@@ -80,7 +80,7 @@ export class LocalOwner implements Owner {
     return this.subscriber.hold();
   }
 
-  /** For other processes. @param withHold whether they may have to explain an empty response */
+  /** The status for other processes. @param withHold whether to add why no message is available */
   status(withHold: boolean): OwnerStatus {
     const { processId, partitions, partitionCount } = this;
     const isReady = performance.now() >= this.keepsUntil && this.isReady;
@@ -102,7 +102,7 @@ export class LocalOwner implements Owner {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
     const runs = await this.shapedRuns(await this.subscriber.receive(demand, signal));
     const messages = leasedMessages(this.subscriber.state, runs, this.receipts, demand.maxBytes);
-    // The engine has counted the bytes of records, and their JSON is longer.
+    // The engine counted record bytes, but their JSON is longer. Release messages that do not fit.
     const { surplus, count } = messages;
     if (surplus.length > 0) await this.subscriber.settle(surplus, { verb: 'release' });
     this.counter.inc({ verb: 'receive' }, count);
@@ -124,7 +124,7 @@ export class LocalOwner implements Owner {
     return !this.subscriber.saves || this.subscriber.whenReady(waitMs);
   }
 
-  /** Like `watch`, for another process. It announces no message while the workers here keep up. */
+  /** Like `watch`, for another process. Announces no message while local workers keep up. */
   async offer(): Promise<boolean> {
     const until = performance.now() + WATCH_MS;
     const partitions = String(this.partitions);
@@ -175,13 +175,13 @@ export class LocalOwner implements Owner {
   /** @throws OwnerUnavailable */
   async counts(): Promise<QueueCounts> {
     const counts = await this.unlessMoved(() => this.subscriber.counts());
-    // A lane may still be on its way here, or to its next owner.
+    // The counts are wrong if the lanes differ from the assigned partitions, as during a handover.
     if (String(Object.keys(counts.unreadFrom)) !== String(this.partitions))
       throw new OwnerUnavailable();
     return counts;
   }
 
-  /** An event that cannot be shaped becomes a dead letter, because a worker's ack would lose it. */
+  /** Applies the transform. If it fails, the event becomes a dead letter: an ack would lose it. */
   private async shapedRuns(runs: readonly LeasedRun[]): Promise<readonly LeasedRun[]> {
     const rejections: Promise<unknown>[] = [];
     const shapedRuns = runs.map((run) => {
@@ -212,7 +212,7 @@ export class LocalOwner implements Owner {
     return { event, messageId, timestamp, headers, offset };
   }
 
-  /** A partition that has moved to another process meanwhile looks empty here. */
+  /** Throws `OwnerUnavailable` if partitions move during `read`, because they would look empty. */
   private async unlessMoved<Contents>(read: () => Promise<Contents>): Promise<Contents> {
     const partitions = String(this.partitions);
     const contents = await read();

@@ -79,7 +79,6 @@ export class QueueOwners implements OnModuleDestroy {
     for (const verb of VERBS) this.counter.inc({ verb }, 0);
   }
 
-  /** Whether this process is shutting down. */
   get isEnding(): boolean {
     return this.directory.isEnding;
   }
@@ -139,7 +138,7 @@ export class QueueOwners implements OnModuleDestroy {
     return (await this.of(queueUid).polls.take(demand, lease, signal)) ?? noMessages();
   }
 
-  /** Returns messages that no worker got, uncounted. Never rejects. */
+  /** Releases messages that reached no worker, without using up an attempt. Never rejects. */
   async release(queueUid: string, leases: readonly LeasedOffsets[]): Promise<void> {
     let open = leases.length;
     if (open === 0) return;

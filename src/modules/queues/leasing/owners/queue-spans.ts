@@ -13,9 +13,9 @@ import {
 } from '#shared/telemetry/tracing/event-tracer.js';
 import type { LeasedRun } from '../engine/lane-leases.js';
 
-/** A lease that expires is never settled, so the oldest ones are forgotten beyond this number. */
+/** The most leases whose traces are kept. Expired leases are never settled, and would pile up. */
 export const MOST_TRACED_LEASES = 10_000;
-/** W3C Trace Context asks to pass on this much. A longer state would stay in memory with its lease. */
+/** W3C Trace Context asks to pass on this much. A longer `tracestate` is dropped to save memory. */
 const LONGEST_TRACESTATE = 512;
 
 type Queue = Pick<SubscriptionState, 'uid' | 'id' | 'topic'>;
@@ -28,7 +28,7 @@ const keyOf = ({ uid }: Queue, { partition, seek, ownerEpoch, number }: LeaseNam
  * names no trace, so the queue's owner remembers the traces of leased messages.
  */
 export class QueueSpans {
-  /** By run and offset, oldest first. */
+  /** The traces of leased messages, by run and offset, oldest first. */
   private readonly leased = new Map<string, Map<number, TracedEvent>>();
   private count = 0;
 
@@ -59,7 +59,7 @@ export class QueueSpans {
       for (const { span, index, key, offset } of spans) {
         const result = resultAt(index);
         span?.end(result === 'done' || result === 'cancelled' ? undefined : result);
-        // After `not-saved`, the worker tries again.
+        // Keep the trace after `extend` and `not-saved`, because the worker will settle again.
         if (verb !== 'extend' && result !== 'not-saved') this.forget(key, offset);
       }
     };
@@ -81,7 +81,7 @@ export class QueueSpans {
     const span = this.tracer.start(operation, { ...event, attributes });
     if (span === undefined) return;
     span.end();
-    // An event without a trace has just begun one.
+    // If the event has no trace, its settlements join the trace that this span has begun.
     const { traceparent = span.traceparent, tracestate = '' } = event.parent;
     const kept = tracestate.length > LONGEST_TRACESTATE ? undefined : event.parent.tracestate;
     const parent = { traceparent, tracestate: kept };

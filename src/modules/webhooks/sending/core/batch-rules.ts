@@ -1,7 +1,7 @@
 import type { StoredBatch } from '#shared/delivery/core/checkpoint.js';
 import type { RetrySchedule } from '#shared/delivery/core/retry-schedule.js';
 
-/** The first of these limits closes a batch. */
+/** A batch closes as soon as it reaches one of these limits. */
 export interface BatchLimits {
   readonly maxEvents: number;
   /** The sum of the events' sizes. A larger event is sent alone. */

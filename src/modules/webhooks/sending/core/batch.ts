@@ -4,10 +4,10 @@ import { Delivery } from '#shared/delivery/core/delivery.js';
 /** A webhook's delivery, which may be sent in a batch. */
 export class BatchMember extends Delivery {
   batch: Batch | undefined = undefined;
-  /** Its size in a batch; 0: not measured yet. */
+  /** The bytes that the event adds to a batch; 0: not measured yet. */
   batchBytes = 0;
 
-  /** The failure of a batch uses up no attempt of its members. */
+  /** A batch's failure leaves `attempts` unchanged, so a member's pause also shows a failure. */
   protected override get hasFailed(): boolean {
     return this.attempts > 0 || (this.pause !== null && this.batch !== undefined);
   }
@@ -23,11 +23,11 @@ export class BatchMember extends Delivery {
 export class Batch {
   /** By ascending offset. Undefined, or a `finished` delivery: the lane must read it again. */
   readonly members = new Map<number, BatchMember | undefined>();
-  /** Failed attempts. They do not count for its events. */
+  /** The batch's failed attempts. They use up no attempts of its events. */
   failures = 0;
-  /** Whether it is a half of a batch that failed repeatedly. */
+  /** Whether this is one half of a batch that failed repeatedly, and so may have a bad event. */
   suspected = false;
-  /** Whether the store has its present members. */
+  /** Whether a checkpoint has stored the batch with its present members. */
   saved = false;
   /** How many requests the receiver had accepted at the last failure. Infinity: unknown. */
   acceptedBefore = Infinity;
@@ -51,7 +51,7 @@ export class Batch {
     );
   }
 
-  /** Whether the lane has none of its members, and reads none again. */
+  /** Whether the batch can be forgotten: no member is in memory, and none will be read again. */
   isGone(topicId: string, readsFrom: number): boolean {
     for (const [offset, member] of this.members) {
       if (member !== undefined && member.state !== 'finished') return false;

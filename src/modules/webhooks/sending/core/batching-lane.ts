@@ -49,7 +49,6 @@ class LaneBatches implements LaneRule {
     return batch;
   }
 
-  /** Takes a delivery out of its batch. */
   remove(delivery: BatchMember): void {
     const { batch } = delivery;
     if (batch === undefined) return;
@@ -92,7 +91,7 @@ export interface BatchRules {
 /** Deliveries that may be sent together. */
 interface NextBatch {
   readonly members: readonly BatchMember[];
-  /** How long to wait for more members, from the reading of the first one. */
+  /** How long to wait for more members, counted from when the first member was read. */
   readonly waitMs: number;
 }
 
@@ -106,16 +105,16 @@ function nextBatch(first: BatchMember, ready: Iterable<BatchMember>, rules: Batc
   const members: BatchMember[] = [];
   for (const each of ready) {
     if (each.batch !== undefined || each.topicId !== first.topicId) continue;
-    // A lane that falls behind drops only deliveries without a row, which would tear a mixed batch.
+    // Do not mix deliveries with and without rows. Going behind would drop only part of the batch.
     if ((each.rowState === 'none') !== (first.rowState === 'none')) continue;
-    // A batch is cut to its limit again when its records are loaded.
+    // An unloaded record counts as 0 bytes. `BatchRequest.load` cuts the batch to its limit later.
     if (!fill.add(each.record === undefined ? 0 : rules.sizeOf(each))) break;
     members.push(each);
   }
   return { members, waitMs: fill.isFull || first.rowState !== 'none' ? 0 : rules.limits.maxWaitMs };
 }
 
-/** How long the events of batches hold the partition's floor, and so the window of other lanes. */
+/** A batching lane goes behind after this time. A held floor could pause the live reader. */
 const HOLDS_FLOOR_MS = 100;
 /** How much later a batch is due if its sample has no result yet. */
 const SAMPLE_MS = 250;
@@ -137,9 +136,9 @@ export interface BatchMoment {
 }
 
 /**
- * A lane that can send its events in batches. Events that wait for a batch, or for its response,
- * get no rows: the lane leaves live and keeps them in memory. Without limits it is a plain lane,
- * which reads further ahead and stays behind while the breaker is open. Pure.
+ * A lane that can send its events in batches. Events that wait for a batch or its response get no
+ * rows: the lane goes behind and keeps them in memory. Without `batchLimits` it is a plain lane,
+ * except that it reads further ahead and stays behind while the breaker is open. Pure.
  */
 export class BatchingLane extends Lane {
   readonly batches: LaneBatches;
@@ -187,7 +186,7 @@ export class BatchingLane extends Lane {
     const { waiting } = batch;
     if (batch.sample?.state === 'in-flight') {
       for (const member of [first, ...waiting]) order.wait(member, moment.now + SAMPLE_MS);
-      // Other batches may be ready.
+      // Make the subscriber ask again at once, because other batches may be ready.
       this.closesAt = moment.now;
       return [];
     }
@@ -235,7 +234,7 @@ export class BatchingLane extends Lane {
     if (batchLimits === undefined) return reading.canRejoin(liveOffset, readBefore);
     if (!reading.hasCaughtUp(liveOffset)) return false;
     const { reason } = position;
-    // With events in memory it leaves live again soon, but its former reason has ended.
+    // A lane with waiting events soon goes behind again. It rejoins to clear an outdated reason.
     return contents.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
   }
 
@@ -257,7 +256,7 @@ export class BatchingLane extends Lane {
     journal.rowMoved();
   }
 
-  /** Whether as many events wait in memory as may. */
+  /** Whether the waiting events fill one batch plus the limits for catching up. */
   private isCrowded({ maxEvents, maxBytes }: BatchLimits): boolean {
     const { catchUpWaiting, catchUpBytes } = this.options.limits;
     const { size, bytes } = this.order;

@@ -48,7 +48,6 @@ export class Breaker {
     return this.current === 'closed' || (this.current === 'open' && now >= this.probeAt);
   }
 
-  /** Allows the next probe at once. */
   probeNow(): void {
     this.probeAt = 0;
   }
@@ -82,7 +81,7 @@ export class Breaker {
     if (this.current === 'probing') {
       this.pauseMs = Math.min(this.pauseMs * 2, this.options.longestPauseMs);
     }
-    // A late failure of an attempt that started before the breaker opened changes nothing.
+    // A late failure of an attempt from before the breaker opened must not postpone the probe.
     if (this.current !== 'open') this.probeAt = now + this.pauseMs;
     this.current = 'open';
     return true;
@@ -97,29 +96,28 @@ export class ProbeSearch {
   private newestTurn = true;
   /** How many events the receiver had accepted when each delivery first failed. */
   private readonly acceptedBefore = new WeakMap<Delivery, number>();
-  /** The offset with which each lane last probed as its newest. */
+  /** The offset of each lane's last probe with its newest event, to avoid choosing it twice. */
   private readonly tried = new WeakMap<Lane, number>();
 
-  /** Records that the receiver accepted an event. */
   succeeded(): void {
     this.accepted += 1;
     this.newestTurn = true;
   }
 
-  /** Records a failure. @returns whether the receiver has accepted others since its first one */
+  /** Records a failure. @returns whether any event was accepted since this delivery first failed */
   failed(delivery: Delivery): boolean {
     if (delivery.attempts === 0) this.acceptedBefore.set(delivery, this.accepted);
     return this.accepted > (this.acceptedBefore.get(delivery) ?? 0);
   }
 
-  /** Leaves the next probe to the lanes' turns, which include retries. */
+  /** Makes the next `choose` return undefined, so that the probe can be a retry. */
   passTurn(): void {
     this.newestTurn = false;
   }
 
   /**
-   * The lane whose newest event is the next probe; undefined: the lanes take turns. They do so at
-   * least every second time, because the new events may be the bad ones.
+   * The lane whose newest event is the next probe; undefined: the lanes take turns as usual. At
+   * most every second probe is a newest event, because the new events may be the bad ones.
    * @param random 0 to 1
    */
   choose<Owned extends { readonly lane: Lane }>(

@@ -1,12 +1,11 @@
-/** The result of an attempt, and the limit's part in it. */
+/** The facts about an ended attempt from which `ConcurrencyLimit` adapts. */
 export interface EndedAttempt {
   readonly delivered: boolean;
   readonly tookMs: number;
-  /** The longest time that it could have taken, in milliseconds. */
   readonly timeoutMs: number;
-  /** Running attempts when it started, including itself. */
+  /** How many attempts were running when this one started, including itself. */
   readonly among: number;
-  /** Whether an event was waiting at its end that only the limit held back. */
+  /** Whether another event waited only for the concurrency limit when the attempt ended. */
   readonly heldBack: boolean;
 }
 
@@ -20,16 +19,16 @@ interface Measured {
 /** A measurement lasts at least this long, so that one pause of this process does not decide it. */
 const MEASURED_MS = 250;
 const MEASURED_ROUNDS = 2;
-/** Twice the limit must deliver at least this much more, or else requests only wait elsewhere. */
+/** A doubled limit must raise the rate by this factor. Otherwise requests only wait elsewhere. */
 const WORTHWHILE = 1.25;
 /** The longest pause between two trials that changed nothing, in measurements. */
 const LONGEST_PAUSE = 64;
 
 /**
  * Finds the limit that a receiver can use, by trials: it doubles or halves the limit, and keeps the
- * higher one only if that delivers clearly more per second. Time alone would mislead: attempts also
- * wait in this process, and then a higher limit helps. Rates show for every queue whether it does.
- * The rate follows from the time of attempts (Little's law), so idle times do not count. Pure.
+ * higher one only if that delivers clearly more per second. Comparing response times would mislead,
+ * because a busy process would take its own delay for a slow receiver. The rate follows from the
+ * duration of attempts (Little's law), so idle times do not count. Pure.
  */
 class LimitSearch {
   private attempts = 0;
@@ -66,7 +65,7 @@ class LimitSearch {
     return best.limit === limit ? this.tryAnother(best, isSlow) : best.limit;
   }
 
-  /** The receiver asked for less, or answers too slowly: ends the trial, and waits before the next. */
+  /** Ends the trial and pauses the search, because the limit was lowered for another reason. */
   interrupt(): void {
     this.forget();
     this.before = undefined;
@@ -91,7 +90,7 @@ class LimitSearch {
     const best = high.rate >= low.rate * WORTHWHILE ? high : low;
     const { from, to } = this.range;
     if (best === now && best.limit > from && best.limit < to) {
-      // The same direction may help further.
+      // The trial was better, so try a further step in the same direction without a pause.
       this.pause = 0;
       this.nextPause = 1;
     } else {
@@ -150,7 +149,6 @@ export class ConcurrencyLimit {
     this.search = new LimitSearch(range);
   }
 
-  /** An attempt ended with any result. */
   ended(attempt: EndedAttempt): void {
     const { from } = this.range;
     if (this.limit >= from) this.limit = this.search.next(this.limit, attempt);

@@ -13,7 +13,7 @@ import { BatchingLane, type BatchRules } from '../core/batching-lane.js';
 import type { AttemptOutcome, BatchTarget, DeliveredOutcome, FailedOutcome } from './ports.js';
 import { PushSubscriber } from './push-subscriber.js';
 
-/** The sizes of stored records are unknown, so this bounds what is loaded beyond a batch's limit. */
+/** Records load in groups of this size. That bounds what is loaded beyond a batch's limit. */
 const LOADED_AT_ONCE = 16;
 
 /** The subscription's state at the end of a request. */
@@ -33,7 +33,6 @@ const rulesOf = (owned: SubscriberLane, target: BatchTarget): BatchRules => ({
 
 /** One attempt of a batched subscription: a whole batch, or one event that is sent alone. */
 class BatchRequest {
-  /** The batch that its events belong to, if any. */
   readonly batch: Batch | undefined;
   /** Whether its one event tests the receiver for the rest of the batch. */
   readonly isSample: boolean;
@@ -50,7 +49,7 @@ class BatchRequest {
     this.isSample = this.batch?.sample === members[0];
   }
 
-  /** Whether all its events can be sent. */
+  /** Whether all members are still in flight. A member whose record was lost has ended as a gap. */
   get isWhole(): boolean {
     return this.members.every(({ state }) => state === 'in-flight');
   }
@@ -74,18 +73,18 @@ class BatchRequest {
     }
   }
 
-  /** The attempt does not count. */
+  /** Returns the members to the lane, in their order, without using up an attempt. */
   putBack(due: number, members = this.members): void {
     for (const member of members.toReversed()) this.lane.outcomes.putBack(member, due);
   }
 
-  /** The receiver takes no request of this size. */
+  /** Halves the batch and retries at once, because the receiver has rejected its size. */
   tooLarge(now: number): void {
     this.halve(this.members);
     this.putBack(now);
   }
 
-  /** The receiver works, so an event of the batch is the cause of its failures. */
+  /** Halves the rest of the batch and retries it: the receiver works, so an event is to blame. */
   sampleAccepted({ now, accepted }: RequestEnd): void {
     const rest = this.batch?.waiting ?? [];
     this.halveSuspects(rest, accepted);
@@ -124,7 +123,7 @@ class BatchRequest {
     if (step === 'halve') this.halveSuspects(members, accepted);
     if (step !== 'sample') return;
     batch.sample = members[Math.floor(Math.random() * members.length)]!;
-    // Ahead of its batch, even if the schedule has no pause.
+    // The sample must be due before its batch, even if the schedule has no pause.
     lane.setDue(batch.sample, Math.min(soon, pause.due - 1));
   }
 
@@ -155,8 +154,8 @@ class BatchRequest {
 }
 
 /**
- * Sends batches for as long as the subscription asks for them. Breaker and limits see a request as
- * one attempt of its first delivery. This class applies each step to the other ones.
+ * Sends batches if the subscription asks for them. The breaker and the limits see a request as one
+ * attempt of its first delivery. This class applies each step to the batch's other deliveries.
  */
 export class BatchingSubscriber extends PushSubscriber {
   /** Running requests by their first deliveries. Undefined until the first batch. */
@@ -169,7 +168,7 @@ export class BatchingSubscriber extends PushSubscriber {
     return this.target.batches?.limits;
   }
 
-  /** A batch has the events of its partition by offset. */
+  /** Tenants take no turns with batches, because a batch has its events in the order of offsets. */
   override get takesTurns(): boolean {
     return super.takesTurns && this.target.batches === undefined;
   }
@@ -191,7 +190,7 @@ export class BatchingSubscriber extends PushSubscriber {
     if (batches === undefined) return super.take(owned, now, probe);
     const lane = owned.lane as BatchingLane;
     const moment = { now, mono: this.services.clock.monotonicMs(), atOnce: probe !== undefined };
-    // If each batch has a bad event, only a single event can close the breaker.
+    // Probe with a single event. If every batch has a bad event, no batch could close the breaker.
     const alone = probe !== undefined && this.blamesEvents ? lane.next(now, probe) : undefined;
     const members = alone
       ? [alone as BatchMember]
@@ -273,7 +272,7 @@ export class BatchingSubscriber extends PushSubscriber {
     return { now: this.services.clock.now().getTime(), accepted, schedule };
   }
 
-  /** A stored batch has the same events after a crash. Delivery goes on while the store is down. */
+  /** Loads a batch, and stores it unless Postgres is down, so that a crash keeps its members. */
   private async loadAndSave(owned: SubscriberLane, request: BatchRequest): Promise<void> {
     const now = this.services.clock.monotonicMs();
     for (const member of request.members) owned.dropStaleRecord(member, now);
@@ -293,7 +292,7 @@ export class BatchingSubscriber extends PushSubscriber {
     this.succeeded();
     request.members.forEach((member, index) => {
       if (rejected?.indexes.has(index) !== true) return owned.lane.outcomes.delivered(member);
-      // From now on it is retried alone, even if this was a requested retry of its batch.
+      // A rejected event is retried alone from now on, even after a requested retry of its batch.
       (owned.lane as BatchingLane).batches.remove(member);
       const failed = { outcome: 'failed', error: rejected.error, slowDown: false } as const;
       super.waitAgain(owned, member, failed, true);

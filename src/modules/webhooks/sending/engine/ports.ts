@@ -50,7 +50,7 @@ export interface BatchTarget {
 /** The receiver of one version of a subscription, prepared once and used for each event. */
 export interface DeliveryTarget {
   readonly policy: PushPolicy;
-  /** A change of it ends the pause of an open breaker. */
+  /** When the URL changes, an open breaker allows a probe at once. */
   readonly url?: string;
   /** Set if the subscription asks for batches. */
   readonly batches?: BatchTarget | undefined;
@@ -68,6 +68,6 @@ export interface DeliveryTargets extends DeliveryPolicies<PushPolicy> {
 export interface DeliveryListener {
   /** An attempt ended. @param heldMs how long the breaker or the receiver now stops all requests */
   attempted(subscription: SubscriptionState, outcome: AttemptOutcome, heldMs: number): void;
-  /** The receiver is gone. Disables the subscription, and rejects to be called again. */
+  /** Disables the subscription, whose receiver is gone. If this rejects, the engine calls again. */
   gone(subscription: SubscriptionState): Promise<void>;
 }

@@ -14,7 +14,7 @@ import { BatchingSubscriber } from './batching-subscriber.js';
 import type { DeliveryListener, AttemptOutcome } from './ports.js';
 import { ShareQueues } from './share-queues.js';
 
-/** Sends the events of subscriptions to their receivers, and reports those that fail or are gone. */
+/** Sends events to webhook receivers, and reports the receivers that fail or are gone. */
 @Injectable()
 export class PushDelivery implements DeliveryMode, DeliveryListener {
   private readonly shareQueues = new ShareQueues();
@@ -49,7 +49,6 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     return this.targets.close();
   }
 
-  /** Exports the engine's state as metrics. */
   watch(engine: DeliveryEngine): void {
     showGauge(
       this.registry,

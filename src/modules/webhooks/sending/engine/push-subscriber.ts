@@ -18,9 +18,9 @@ interface Taken {
 
 /** The longest time for which one response of a receiver can stop the whole subscription. */
 const LONGEST_HOLD_MS = 300_000;
-/** After a longer time of loading its record, an attempt needs a new start under the rate limit. */
+/** An attempt that loads for longer is cancelled under a rate limit, or late ones would burst. */
 const LONGEST_LOAD_MS = 100;
-/** A longer or failed attempt offers its place in the quota to its tenant's other subscribers. */
+/** An attempt that fails or takes longer passes its place in the quota to another subscriber. */
 const LONGEST_TURN_MS = 1_000;
 const LOAD_AGAIN_MS = 1_000;
 const WARN_EVERY_MS = 10_000;
@@ -35,7 +35,7 @@ export class PushSubscriber extends Subscriber {
   private hasEnded = false;
   protected target: DeliveryTarget;
   private readonly holder: Holder;
-  /** Whether the last check for room found the share of the process's attempts used up. */
+  /** Whether the last `hasRoom` found this subscriber's share of `webhook_requests` used up. */
   private waitsForShare = false;
   private inFlight = 0;
   /** The number of running attempts above the initial concurrency limit. */
@@ -100,7 +100,7 @@ export class PushSubscriber extends Subscriber {
     this.retryNow();
   }
 
-  /** The breaker allows a probe now, and the receiver's pause ends. */
+  /** Allows a probe at once, and ends the pause that the receiver has asked for. */
   retryNow(): void {
     this.holdUntil = 0;
     this.loadAgainAt = 0;
@@ -109,30 +109,32 @@ export class PushSubscriber extends Subscriber {
     this.proceed();
   }
 
-  /** A breaker that closed with each restart would use up attempts during an outage. */
+  /** Reopens a former owner's breaker, or each restart in an outage would use up attempts. */
   override restored(owned: SubscriberLane): void {
     if (owned.lane.position.reason === 'breaker') this.breaker.restoreOpen();
     if (this.breaker.state !== 'closed') this.retryEarly([owned]);
   }
 
-  /** Each retry of an ordered webhook blocks a key, so there may be no other event to probe with. */
+  /** Lets an ordered webhook probe with retries, because they may block all other events. */
   private retryEarly(lanes: Iterable<SubscriberLane>): void {
     if (!this.policy.ordered) return;
     const now = this.services.clock.now().getTime();
     for (const { lane } of lanes) lane.outcomes.retryEarly(now);
   }
 
-  /** The next owner uses the whole limit, so requests that outlast the hand-over must end. */
+  /**
+   * A sole owner aborts its requests when it loses its last lane. The next owner uses the whole
+   * limit, so requests that kept running would exceed that limit.
+   */
   override detach(owned: SubscriberLane): void {
     super.detach(owned);
     if (this.lanes.size > 0 || !this.needsOneOwner) return;
-    // A seek closes a lane too, and waits for its requests to keep the order.
+    // The partition is still here, as in a seek. A seek waits for the requests, to keep the order.
     if (this.services.assignedOf(owned.state.topic).length > 0) return;
     this.running.abort(new Error('Its partition has moved.'));
     this.running = new AbortController();
   }
 
-  /** Aborts running attempts. */
   override end(): void {
     super.end();
     this.hasEnded = true;
@@ -364,7 +366,6 @@ export class PushSubscriber extends Subscriber {
     }
   }
 
-  /** The receiver accepted a request. */
   protected succeeded(): void {
     this.breaker.succeeded();
     this.probeSearch.succeeded();
@@ -384,7 +385,7 @@ export class PushSubscriber extends Subscriber {
     const endsRequestedRetries = delivery.isRequestedAttempt || delivery === this.probe;
     this.waitAgain(owned, delivery, failed, wasClosed);
     if (!isOpen) return;
-    // A receiver that has just recovered may not bear as much as before.
+    // Return to the initial concurrency, because a recovering receiver may bear less than before.
     this.limit.restrict(0);
     for (const each of this.lanes) each.goBehind('breaker');
     if (endsRequestedRetries) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
@@ -480,7 +481,7 @@ export class PushSubscriber extends Subscriber {
     let at = blockedUntil > mono ? blockedUntil : Infinity;
     if (this.waitsForShare) {
       this.services.shareQueues.join(this);
-      // Fast attempts and other tenants make room too, and they do not call this one's `pump`.
+      // Poll too: fast attempts and other tenants free the quota without waking this subscriber.
       at = Math.min(at, mono + RECHECK_MS);
     }
     for (const owned of this.lanes) {

@@ -6,8 +6,8 @@ interface Waiter {
 }
 
 /**
- * The subscribers of each tenant that found its share of attempts used up, longest wait first.
- * Without this order, a subscriber would take again each place that it frees.
+ * The subscribers that wait for their tenant's share of attempts, longest wait first. Without this
+ * order, a subscriber would take back each place that it frees, and starve the others.
  */
 export class ShareQueues {
   private readonly byTenant = new Map<string | null, Set<Waiter>>();
@@ -25,14 +25,14 @@ export class ShareQueues {
     if (queue?.size === 0) this.byTenant.delete(tenant);
   }
 
-  /** Offers the place that a subscriber has freed to the first of its siblings that wants one. */
+  /** Offers a freed place to the first waiting subscriber of the same tenant that can use it. */
   passOn(from: Waiter): void {
     const queue = this.byTenant.get(from.state.tenant);
     if (queue === undefined) return;
     queue.delete(from);
     for (const sibling of queue) {
       queue.delete(sibling);
-      // A sibling that is refused again joins at the end. So no call walks the whole queue.
+      // A sibling that the quota refuses joins the queue again. Stop then, or the loop never ends.
       if (sibling.pump() || queue.has(sibling)) return;
     }
   }

@@ -3,15 +3,15 @@ import type { Burst } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneOptions } from '../lane/lane-options.js';
 
-/** A lane debounces at most this many times its `lookAhead` in deliveries. */
+/** A lane stops reading when it debounces this many times `lookAhead` deliveries. */
 const MOST_WINDOWS = 5;
 /** An estimate of the memory of a delivery whose record is not loaded. */
 const bytesOf = ({ recordKey }: Delivery): number => 1024 + (recordKey?.length ?? 0);
 
-/** A subscription, as debouncing uses it. */
+/** The view of a subscription that debouncing needs. */
 interface DebouncedSubscription {
   settings(): Debounce | null | undefined;
-  /** The live reader's next offset, and the end of the log; undefined: the subscription rests. */
+  /** The live reader's next offset and the log's end; undefined: the lanes do not read now. */
   log(): { readonly liveOffset: number; readonly endOffset: number } | undefined;
   /** Unix milliseconds. */
   now(): number;
@@ -20,14 +20,14 @@ interface DebouncedSubscription {
 
 /** The settings of a lane's debouncing. */
 export interface DebounceOptions extends LaneOptions {
-  /** Default: it never debounces. */
+  /** Without this option, the lane never debounces. */
   readonly debounce?: DebouncedSubscription;
 }
 
-/** The bursts of a lane's deliveries, and their memory. A delivery loses its burst when it fails. Pure. */
+/** Tracks a lane's bursts and their memory. A delivery loses its burst when it fails. Pure. */
 export class Bursts {
   readonly all = new Map<Delivery, Burst>();
-  /** Those that `LaneDebounce` has not given a row yet, oldest first. */
+  /** The debounced deliveries that have no row yet, oldest first. */
   readonly fresh = new Set<Delivery>();
   /** The size of the records that no stored checkpoint has taken out of memory yet. */
   private unsavedBytes = 0;
@@ -43,26 +43,26 @@ export class Bursts {
     return this.options.debounce?.settings() != null;
   }
 
-  /** Their rows do not count against the subscription's limit, because `isFull` bounds them. */
+  /** The number of debounced deliveries with rows. `isFull` limits these rows, not `maxPending`. */
   get rows(): number {
     return this.all.size - this.fresh.size;
   }
 
-  /** Their memory, as it counts against the quota `look_ahead_bytes`. A few are always allowed. */
+  /** The bytes that count against `look_ahead_bytes`; 0 for up to `catchUpWaiting` deliveries. */
   get lookAheadBytes(): number {
-    // Held deliveries wait for the reader, so they alone must never stop it.
+    // Held deliveries wait for the reader. If they alone could stop it, they would wait for ever.
     const free = this.all.size - this.held.size;
     return free > this.options.limits.catchUpWaiting ? this.bytes : 0;
   }
 
-  /** Whether the lane must stop reading until some of them have ended. */
+  /** Whether the lane must stop reading until some debounced deliveries have ended. */
   get isFull(): boolean {
     if (this.lookAheadBytes === 0) return false;
     const { limits, mayLookAhead } = this.options;
     return this.all.size >= MOST_WINDOWS * limits.lookAhead || mayLookAhead?.() === false;
   }
 
-  /** Whether catching up waits for a checkpoint, which takes their records out of memory. */
+  /** Whether catching up must wait until a checkpoint takes debounced records out of memory. */
   get awaitsCheckpoint(): boolean {
     return this.unsavedBytes >= this.options.limits.maxWaitingBytes;
   }
@@ -73,7 +73,7 @@ export class Bursts {
 
   /** Gives a burst to a new delivery with a key. @param timestamp of its record; -1: unknown */
   begin(delivery: Delivery, timestamp: number): void {
-    // A producer's timestamp may lie in any future.
+    // A producer may set a future timestamp, which would delay the key until then.
     const at = Math.min(timestamp < 0 ? Infinity : timestamp, this.options.debounce!.now());
     const notBefore = delivery.due ?? 0;
     this.add(delivery, { firstAt: Math.max(at, notBefore), lastAt: at, notBefore });
@@ -94,7 +94,7 @@ export class Bursts {
     return true;
   }
 
-  /** A checkpoint is stored, so only the records of deliveries without rows still wait in memory. */
+  /** Recounts `unsavedBytes` after a checkpoint. Only waiting deliveries without rows remain. */
   stored(): void {
     this.unsavedBytes = 0;
     for (const { state, bytes } of this.fresh)

@@ -6,14 +6,14 @@ import type { LaneParts } from '../lane/lane-parts.js';
 import type { LaneRule } from '../lane/lane-rules.js';
 import { Bursts, type DebounceOptions } from './bursts.js';
 
-/** A due key waits for the readers, and they wake nobody for events that do not match. */
+/** How often a due key checks the readers' progress. Events that do not match wake no lane. */
 const CHECK_AGAIN_MS = 50;
 const BACKLOG_ROW_DELAY_MS = 10_000;
 
 /** Whether the lane's readers will bring further events soon. */
 interface Readers {
   catchesUp(): boolean;
-  /** @param before an offset that the lane's position may have passed already */
+  /** Whether the flood reader is about to bring events from before this offset. */
   feeds(before: number): boolean;
 }
 
@@ -31,12 +31,12 @@ interface Stretch {
  */
 export class LaneDebounce implements LaneRule {
   readonly bursts: Bursts;
-  /** New deliveries whose keys have a ready one, which must not go in their place. */
+  /** New deliveries directly behind a ready one of their key. They must supersede the ready one. */
   private readonly behindReady: Delivery[] = [];
   private checksAgainAt = 0;
   /** No key becomes ready before the lane has read up to here; undefined: not chosen yet. */
   private readTo: number | undefined;
-  /** A new lane has read nothing without debouncing, so this starts as true. */
+  /** Whether debounce was on at the last `switchOn`. A new lane has nothing to line up, so true. */
   private wasOn = true;
 
   constructor(
@@ -64,7 +64,7 @@ export class LaneDebounce implements LaneRule {
     return this.bursts.isFull || this.bursts.awaitsCheckpoint;
   }
 
-  /** Debounced deliveries get rows whatever the budget says, so reading must stop instead. */
+  /** Debounced deliveries get rows even beyond `maxPending`, so a full lane must go behind. */
   get overflows(): boolean {
     return this.bursts.isOn && (this.bursts.isFull || this.parts.rows.full);
   }
@@ -84,10 +84,10 @@ export class LaneDebounce implements LaneRule {
     if (this.bursts.delete(delivery)) this.parts.order.keptBack.delete(delivery);
   }
 
-  /** A dropped event may supersede a ready one, so ready keys wait until it is read again. */
+  /** A dropped event may supersede a ready one, so ready keys wait until the lane reads again. */
   dropped(deliveries: ReadonlySet<Delivery>): void {
     for (const delivery of deliveries) this.left(delivery);
-    // A full lane cannot read again before it has delivered some keys.
+    // A full lane reads again only after it has delivered some keys, so ready keys must stay ready.
     if (this.bursts.isFull || this.parts.rows.full) return;
     this.readTo = undefined;
     this.parts.order.keepBack([...this.bursts.all.keys()].filter(({ state }) => state === 'ready'));
@@ -113,7 +113,10 @@ export class LaneDebounce implements LaneRule {
     return nextDue === undefined ? undefined : Math.max(nextDue, this.checksAgainAt);
   }
 
-  /** Rows can wait while the lane reads a backlog: it holds no floor, and successors may follow. */
+  /**
+   * The extra time before a delivery needs a row. A lane that reads a backlog holds no floor, and a
+   * newer event may yet supersede the delivery.
+   */
   get rowDelayMs(): number {
     const log = this.bursts.isOn && this.options.debounce!.log();
     const isReading =
@@ -121,7 +124,7 @@ export class LaneDebounce implements LaneRule {
     return isReading ? BACKLOG_ROW_DELAY_MS : 0;
   }
 
-  /** Notes an event that the lane has just read. */
+  /** Checks whether an event that the lane has just read supersedes earlier ones of its key. */
   offered({ offset, recordKey }: Offer): void {
     if (this.bursts.all.size === 0 || recordKey === null) return;
     const { contents, order, rows, kind } = this.parts;
@@ -131,7 +134,8 @@ export class LaneDebounce implements LaneRule {
       ? !this.isUntried(delivery) && delivery.keepsOrder && rows.has(delivery)
       : contents.skips(offset);
     if (!wasSent || kind.mayCancel || !this.bursts.isOn) return;
-    // The lane reads again, for example for a new filter. No older event may follow this one.
+    // The lane has sent this event before, and now reads it again, for example for a new filter.
+    // Older events of the key are superseded, or they would arrive after the newer one.
     const older = [...order.lastFirst(recordKey)].filter((each) => each.offset < offset);
     for (const each of older.filter((one) => this.isUntried(one))) {
       order.withdraw(each);
@@ -162,7 +166,7 @@ export class LaneDebounce implements LaneRule {
    */
   review(readBefore: number): void {
     const { fresh, awaitsCheckpoint } = this.bursts;
-    // The size includes records that have gone, and only a stored checkpoint resets it.
+    // Force a checkpoint. Only a stored one resets `awaitsCheckpoint`, which stops the reader.
     if (awaitsCheckpoint) this.parts.journal.rowMoved();
     if (fresh.size + this.behindReady.length === 0) return;
     const { position, contents } = this.parts;
@@ -184,8 +188,8 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Puts the deliveries into the lines of their keys, if debouncing was just switched on.
-   * @returns whether it was. The lane must then read its waiting events again, so that they collapse.
+   * Puts the deliveries into the lines of their keys, if debounce was just switched on.
+   * @returns true in that case. The lane must then read its waiting events again to debounce them.
    */
   switchOn(): boolean {
     const isNew = this.bursts.isOn && !this.wasOn;
@@ -204,8 +208,8 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Whether the lane has read what the log had when a key became due, or cannot read on before it
-   * has delivered some keys. The goal is fixed, because a busy log always has a further event.
+   * Whether due keys may go: the lane has read up to `readTo`, or must deliver before it can read
+   * on. `readTo` does not move with the log's end, or a busy log would delay the keys for ever.
    */
   private knowsNewest(): boolean {
     const { bursts } = this;
@@ -250,8 +254,8 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Splits a key's untried deliveries, oldest first, into stretches that may each collapse. A delivery
-   * begins a new stretch if its delay would keep the earlier ones waiting beyond `maxSeconds`.
+   * Splits a key's untried deliveries, oldest first, into stretches that may each collapse. A
+   * delivery begins a new stretch if its delay would make earlier ones wait beyond `maxSeconds`.
    */
   private stretchesOf(orderKey: string | null, now: number): readonly Stretch[] {
     const maxMs = this.options.debounce!.settings()!.maxSeconds * 1_000;
@@ -269,8 +273,8 @@ export class LaneDebounce implements LaneRule {
   }
 
   /**
-   * Whether a delivery may supersede others, or be superseded. A due time without a burst may belong
-   * to an attempt of a former owner.
+   * Whether a delivery may supersede others, or be superseded. One with a due time but no burst may
+   * not, because a former owner may have sent it.
    */
   private isUntried(delivery: Delivery): boolean {
     const { isWaiting, keepsOrder, attempts, leased, due } = delivery;
@@ -280,7 +284,7 @@ export class LaneDebounce implements LaneRule {
 
   private supersede(delivery: Delivery, newest: Delivery): void {
     const { order } = this.parts;
-    // At the end of the ready list, a key that keeps changing would never get its turn.
+    // The successor takes over the turn. Otherwise a key that keeps changing would never be sent.
     const isNext = order.before(newest) === delivery && newest.tenant === delivery.tenant;
     if (delivery.state === 'ready' && this.bursts.of(delivery) && isNext)
       order.replace(delivery, newest);
@@ -290,12 +294,12 @@ export class LaneDebounce implements LaneRule {
 
   private end(delivery: Delivery, successorOffset: number): void {
     this.parts.outcomes.endEarly(delivery, successorOffset);
-    // Nobody has had it, so its key need not wait for a checkpoint.
+    // The superseded event was never handed out, so its key need not wait for a checkpoint.
     this.parts.contents.leave(delivery);
     this.options.debounce!.onSuperseded();
   }
 
-  /** Gives rows to a delivery and to all others of its key, so that a new owner keeps their order. */
+  /** Gives rows to all deliveries of a key, so that a new owner keeps their order. */
   private store(delivery: Delivery): void {
     const { order, rows, journal } = this.parts;
     this.bursts.fresh.delete(delivery);
@@ -306,11 +310,11 @@ export class LaneDebounce implements LaneRule {
       this.bursts.fresh.delete(each);
       if (each.rowState === 'none' && each.state !== 'finished') rows.renew(each);
     }
-    // A new owner must not repeat a delivered event of the key after this one.
+    // Store the settled offsets too, or a new owner could repeat an older event after this one.
     journal.rowMoved();
   }
 
-  /** Held deliveries are left out, because the lane may yet find events before them. */
+  /** A key's deliveries, last first. Omits held ones: the lane may yet find events before them. */
   private lineOf(orderKey: string | null): Delivery[] {
     const { order } = this.parts;
     return orderKey === null

@@ -22,7 +22,7 @@ export interface StoredFloods {
 /** Keys of one tenant that begin with this many equal bytes share a flood, so rows stay small. */
 const KEY_BYTES = 256;
 
-/** The name of an event's group; undefined: it has none in this scope. */
+/** The tenant or the key prefix that names an event's group; undefined: the event has none. */
 export function groupOf(scope: Scope, { tenant, recordKey }: GroupedEvent) {
   if (scope === 'perTenant') return tenant;
   return recordKey?.slice(0, recordKey.indexOf('\0') + KEY_BYTES);
@@ -43,13 +43,13 @@ export const rangeOf = (all: readonly Flood[]): Pick<Flood, 'from' | 'until'> =>
   until: Math.max(...all.map(({ until }) => until)),
 });
 
-/** The same floods, without the offsets from `end` on. */
+/** Cuts stored floods off before `end`. @returns undefined if no flood remains */
 export function floodsBefore(stored: StoredFloods | undefined, end: number) {
   const all = stored?.all
     .filter(({ from }) => from < end)
     .map((flood) => {
       const until = Math.min(flood.until, end);
-      // Each removed offset may have an event, which counts anew when the lane reads it again.
+      // Assume one event for each removed offset. The lane counts them anew when it reads again.
       return { ...flood, until, count: Math.max(1, flood.count - (flood.until - until)) };
     });
   return all?.length ? { all, except: stored!.except.filter((each) => each < end) } : undefined;

@@ -13,14 +13,17 @@ import { GroupSizes } from './group-sizes.js';
 
 /** The lane's row lists all floods, so their number has a limit. */
 const MOST_FLOODS = 1_000;
-/** The groups of a lane share the room of this many full windows. */
+/** A window is the deliveries that one tenant or key may have. A lane has room for this many. */
 const SHARED_WINDOWS = 16;
-/** A group gets this part of the free room, and a key this part of its tenant's window. */
+/**
+ * A window is at most this part of the lane's free room. Under `perTenant`, a key's window is this
+ * part of a tenant's.
+ */
 const SHARE = 1 / 8;
 /** A window never shrinks below this part of a full one. */
 const LEAST = 1 / 32;
 
-/** With this many times its `lookAhead` in pinned rows, a lane stops reading, or also feeding. */
+/** The pinned rows, in multiples of `lookAhead`, at which a lane stops reading and feeding. */
 const MOST_PINNED = { reading: 2, feeding: 3 };
 
 /** What floods need from their lane, besides its parts. */
@@ -45,7 +48,7 @@ interface FloodedLane {
  * the checkpoint that shortens a flood also stores the events that have left it.
  */
 export class LaneFloods implements LaneRule {
-  /** The flood that was fed last is last. */
+  /** Ordered by the last feeding, so the flood that has waited longest comes first. */
   private readonly floods = new Set<Flood>();
   private readonly byName = {
     perTenant: new Map<string | undefined, Flood>(),
@@ -56,7 +59,7 @@ export class LaneFloods implements LaneRule {
     perKey: new GroupSizes('perKey'),
   };
   private except = new Set<number>();
-  /** No flood starts before this offset, because later events of its keys may have rows or floods. */
+  /** No flood starts before this offset, or later events with rows or floods could overtake it. */
   private startsFrom = 0;
 
   constructor(
@@ -71,7 +74,6 @@ export class LaneFloods implements LaneRule {
     return this.floods.size === 0;
   }
 
-  /** Whether a tenant has a flood. */
   get hasTenants(): boolean {
     return this.byName.perTenant.size > 0;
   }
@@ -149,19 +151,19 @@ export class LaneFloods implements LaneRule {
     return this.holding(event) !== undefined;
   }
 
-  /** Whether the event at an offset waits in a flood if it has the right tenant or key. */
+  /** Whether an offset lies in the range of any flood. `has` also checks the tenant and the key. */
   mayHave(offset: number): boolean {
     return !this.except.has(offset) && this.all.some((flood) => spans(flood, offset));
   }
 
-  /** Takes an event out of its flood, if it has one, because it has ended or has a row. */
+  /** Keeps floods from feeding an event, because the event has ended or has a row. */
   exclude(offset: number, event?: GroupedEvent): void {
     const flood = event && this.holding(event);
     if (flood !== undefined && flood.count > 0) flood.count -= 1;
     if (this.mayHave(offset)) this.addException(offset);
   }
 
-  /** Tracks all deliveries, for example because the subscription has got limits. */
+  /** Counts all deliveries towards their windows, for example after limits were switched on. */
   trackAll(): void {
     if (this.isOn) for (const delivery of this.parts.contents.deliveries) this.track(delivery);
   }
@@ -180,9 +182,9 @@ export class LaneFloods implements LaneRule {
   }
 
   /**
-   * Where to read for the floods; undefined: none needs events.
+   * The offset at which the flood reader should read next; undefined: no flood needs events.
    * @param end feeding stops before this offset
-   * @param preferred the result, if a flood with room goes on there
+   * @param preferred is returned if a flood starts at this offset and its window has room
    */
   nextOffset(end: number, preferred?: number): number | undefined {
     let next: number | undefined;
@@ -196,9 +198,9 @@ export class LaneFloods implements LaneRule {
   }
 
   /**
-   * Feeds the floods that go on in a range of the log, as far as their windows have room.
-   * @param offers the events of that range for which `has` may return true, by offset. It takes no
-   *   more of them once all windows are full.
+   * Gives events of the floods that start in `from`..`until` to the lane, while windows have room.
+   * @param offers the events of that range that may be in a flood, by offset. The iteration stops
+   *   once all windows are full.
    */
   feed(from: number, until: number, offers: Iterable<Offer>, readAt: number): void {
     const moving = new Set(this.all.filter((flood) => flood.from >= from && flood.from < until));
@@ -240,11 +242,11 @@ export class LaneFloods implements LaneRule {
     return { all: all.map((flood) => ({ ...flood })), except };
   }
 
-  /** Looks at an event of the live or the catch-up reader. @returns whether a flood takes it */
+  /** Adds an event to a flood if its group has or needs one. @returns whether it is in a flood */
   private takes(event: GroupedEvent): boolean {
     const { offset } = event;
     if (this.parts.contents.knows(offset)) {
-      // A flood of its group may yet grow beyond it.
+      // The group's flood may grow past this offset, and would then feed the event a second time.
       const isAfter = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
       if (isAfter && !this.has(event)) this.addException(offset);
       return false;
@@ -265,7 +267,7 @@ export class LaneFloods implements LaneRule {
     if (delivery === undefined) return;
     const { perTenant, perKey } = this.sizes;
     perKey.add(delivery);
-    // Reminders for next week must not keep the tenant's other events in the log.
+    // Long delays do not count for a tenant, or they would keep its due events in the log.
     if (!this.lane.waitsForDelay(delivery)) perTenant.add(delivery);
     if (!this.isEmpty) this.parts.rows.pin(delivery);
   }
@@ -296,7 +298,7 @@ export class LaneFloods implements LaneRule {
     return spans(flood, offset) && !this.except.has(offset) ? flood : undefined;
   }
 
-  /** How full a group's window is; 1: full. Windows shrink as the lane fills, so many floods fit. */
+  /** How full a group's window is; 1: full. Windows shrink as the lane fills, so that many fit. */
   private filled(scope: Scope, name: string): number {
     const { floodWindow } = this.options.limits;
     const { deliveries } = this.parts.contents;
@@ -305,14 +307,14 @@ export class LaneFloods implements LaneRule {
     if (scope === 'perKey' && limits?.perTenant) window *= SHARE;
     const running = limits?.[scope]?.concurrency ?? 0;
     const filled = this.sizes[scope].of(name) / (Math.max(window, floodWindow * LEAST) + running);
-    // A flood from former settings must not act as a limit. It goes on whenever little is ready.
+    // A flood whose limit was removed must not slow its group. It is fed whenever few are ready.
     const isLeftOver = scope === 'perTenant' ? !limits?.perTenant : this.lane.needsEachEvent();
     return isLeftOver ? Math.min(filled, this.parts.order.size / floodWindow) : filled;
   }
 
   private startIfFull(scope: Scope, event: GroupedEvent): Flood | undefined {
     const { limits } = this;
-    // Order by key is a limit of one at a time.
+    // An ordered key runs one event at a time, so it can flood the lane even without `perKey`.
     const isLimited = limits && (limits[scope] ?? (scope === 'perKey' && this.options.ordered()));
     const name = isLimited ? groupOf(scope, event) : undefined;
     if (name === undefined || this.floods.size >= MOST_FLOODS || this.filled(scope, name) < 1)

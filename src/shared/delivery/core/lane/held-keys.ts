@@ -5,7 +5,7 @@ import type { Delivery } from '../delivery.js';
  * their key. That happens after a late change of the filter (docs/design/engine.md). Pure.
  */
 export class HeldKeys {
-  /** The held deliveries that have rows. The others are only later events of their keys. */
+  /** The held deliveries that have rows. The others only wait behind these in their keys. */
   readonly withRow = new Set<Delivery>();
   /** Each list is ordered by offset. */
   private readonly byKey = new Map<string | null, Delivery[]>();
@@ -57,10 +57,10 @@ export class HeldKeys {
   }
 
   /**
-   * Removes the deliveries that need not wait any more. One whose attempt is running stays, because
-   * it must give way if it fails.
+   * Removes the deliveries that need not wait any more. A running delivery stays held, because
+   * earlier events of its key must go first if its attempt fails.
    * @param knownBelow each event before this offset is settled or has a stored row
-   * @returns them, each key in the order of its offsets
+   * @returns the removed deliveries, by offset within each key
    */
   release(knownBelow: number): readonly Delivery[] {
     if (knownBelow === this.releasedAt) return [];

@@ -3,7 +3,7 @@ export interface Keyed {
   readonly offset: number;
   /** Null: the item waits for no other. */
   readonly orderKey: string | null;
-  /** Whether it belongs to a former incarnation of the topic, which comes first. */
+  /** Items of a former topic id go before those of the present one, whatever their offsets. */
   readonly ofFormerTopic: boolean;
 }
 
@@ -11,7 +11,7 @@ const isLater = (one: Keyed, other: Keyed): boolean =>
   one.ofFormerTopic === other.ofFormerTopic ? one.offset > other.offset : other.ofFormerTopic;
 
 interface KeyState<Item> {
-  /** Undefined once the state has left the table: old tables of the Map may still hold it. */
+  /** The item whose turn it is. Cleared with the key, or V8's old Map tables could retain it. */
   current: Item | undefined;
   readonly waiting: Item[];
 }

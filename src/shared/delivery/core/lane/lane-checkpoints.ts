@@ -36,7 +36,7 @@ export class LaneCheckpoints {
     return this.journal.hasChanges || this.position.fromOffset !== this.storedFrom;
   }
 
-  /** Whether nothing can change without a call that offers events or changes its state. */
+  /** Whether the lane has no deliveries and nothing to store, so that checkpoints may skip it. */
   get isIdle(): boolean {
     return this.contents.deliveries.size === 0 && !this.hasChanges && !this.journal.hasDone;
   }
@@ -47,8 +47,8 @@ export class LaneCheckpoints {
   }
 
   /**
-   * Copies records that wait long out of Kafka's responses, which they keep in memory. A delivery
-   * that gets a row does so then.
+   * Copies records that wait long out of Kafka's responses, so that the responses can be freed.
+   * `stored` does the same for deliveries with rows.
    */
   detachOld(readBefore: number): void {
     if (readBefore < this.detachedBefore + DETACH_EVERY_MS) return;
@@ -66,7 +66,7 @@ export class LaneCheckpoints {
   reviewSettled(floor: number): void {
     const from = this.position.fromOffset ?? floor;
     this.journal.unsaved = this.journal.unsaved.filter((offset) => offset >= from);
-    // A lane that is behind may keep its position for hours, which would hide successes from fates.
+    // A lane that is behind may not move for hours. Until then, fates would miss unsaved successes.
     const allowed = this.position.followsLive ? this.options.limits.maxRepeated : 0;
     if (this.journal.unsaved.length > allowed) this.journal.rowMoved();
   }
@@ -77,7 +77,7 @@ export class LaneCheckpoints {
    */
   collect({ floor, sequence, inFlightDue }: CheckpointMoment): LaneChanges {
     const { fromOffset } = this.position;
-    // This reason tells the next owner to hold the rows too.
+    // The reason `filter` makes the next owner hold the same deliveries. See `Lane.restored`.
     const reason = this.order.held.isEmpty ? this.position.reason : 'filter';
     if (fromOffset !== this.storedFrom) this.journal.rowMoved();
     this.storedFrom = fromOffset;
@@ -122,14 +122,14 @@ export class LaneCheckpoints {
     this.journal.restore(changes);
   }
 
-  /** Adds the end of an event to the next checkpoint. @returns false if there is none to store */
+  /** Makes the next checkpoint store an event's end. @returns false if there is none to store */
   savesEnd(offset: number): boolean {
     const isUnsaved = this.journal.hasUnsavedEnd(offset);
     if (isUnsaved) this.journal.rowMoved();
     return isUnsaved;
   }
 
-  /** A record that the row or the log has need not stay in memory until its turn. */
+  /** Whether a record may leave memory, to be loaded from its row or the log at its turn. */
   private mayUnload(delivery: Delivery): boolean {
     return delivery.isWaiting && this.rules.schedules(delivery)
       ? delivery.rowHasRecord || this.kind.reliesOnLog

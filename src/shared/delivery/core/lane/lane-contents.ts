@@ -31,7 +31,7 @@ export class LaneContents {
     this.deliveries = new LaneDeliveries(options.topicId);
   }
 
-  /** Whether it reads far ahead to find the events of other tenants, or because a rule wants that. */
+  /** Whether the lane reads far ahead: to find other tenants' events, or because a rule asks. */
   get looksAhead(): boolean {
     const takesTurns = this.hasTenants && this.options.takesTurns?.() === true;
     return takesTurns || this.rules.readsAhead === 'offsets';
@@ -68,14 +68,14 @@ export class LaneContents {
     // not stored yet, that end would remove a new row too. So the row is written again instead.
     if (!this.journal.revived(delivery)) return;
     this.rows.renew(delivery);
-    // The delivery has a row now, so it could overtake an earlier event of its key that is dropped.
+    // The lane may yet read an earlier event of the key again, which this row must not overtake.
     if (!isFed && !this.position.followsLive && delivery.keepsOrder) {
       this.order.hold([delivery]);
       this.journal.rowMoved();
     }
   }
 
-  /** Restores a row, in the order of offsets. Finished and `delayed` ones only mark offsets to skip. */
+  /** Restores a row, in offset order. `done`, `dead` and `delayed` only mark offsets to skip. */
   restore(stored: PendingRecord, readAt: number): void {
     const { offset, topicId, state } = stored;
     const current = topicId === this.options.topicId;
@@ -86,7 +86,7 @@ export class LaneContents {
     }
     const present = current ? this.deliveries.at(offset) : undefined;
     if (present !== undefined) return this.joinRow(present, stored);
-    // The row is live again, whatever its state was.
+    // Cancel any planned end of this row, or a checkpoint would delete it although it is needed.
     this.journal.revived(stored);
     this.enter(this.addStored(stored, readAt), stored);
   }
@@ -115,12 +115,12 @@ export class LaneContents {
     return this.deliveries.at(offset) !== undefined || this.isSettled(offset, offset);
   }
 
-  /** Whether the lane has had the event, and ignores it when it reads it again. */
+  /** Whether the lane ignores this offset, because the event has ended or only its row remains. */
   skips(offset: number): boolean {
     return this.skip.has(offset);
   }
 
-  /** Whether an event without a delivery is settled, or stored by a rule. Otherwise the lane will read it. */
+  /** Whether an event without a delivery is settled or in a flood. If not, it is still unread. */
   isSettled(offset: number, liveOffset: number): boolean {
     const { position } = this;
     if ((position.followsLive && offset < liveOffset) || this.skip.has(offset)) return true;
@@ -133,15 +133,15 @@ export class LaneContents {
     return dueUnder(this.options.schedule(), attempts, { ...pause, due });
   }
 
-  /** Ends a delivery that was delivered or lost. The next one of its key may proceed. */
+  /** Ends a delivery and its row. The key goes on at once, or in a queue after the checkpoint. */
   close(delivery: Delivery): void {
-    // A row that is not confirmed may not exist, and then its end stores nothing.
+    // Without a confirmed row, only the lane's settled offsets can record that the event has ended.
     if (delivery.rowState !== 'stored') this.journal.unsaved.push(delivery.offset);
     this.rows.end(delivery);
     this.order.limits.release(delivery);
     this.release(delivery);
     const { topicId, offset } = delivery;
-    // The reader will still reach an event that was restored from its row, or read before a jump.
+    // The reader has yet to reach this offset, and would deliver the event again.
     if (topicId === this.options.topicId && !this.position.isSettled(offset)) this.skip.add(offset);
     this.forget(delivery);
     if (!this.kind.keysWaitForCheckpoint) this.leave(delivery);
@@ -162,7 +162,7 @@ export class LaneContents {
     for (const rule of this.rules.all) rule.left?.(delivery);
   }
 
-  /** The next delivery of its key may proceed. */
+  /** Takes a delivery out of its key's line, so that the next delivery of the key may go. */
   leave(delivery: Delivery): void {
     const next = this.order.leave(delivery);
     if (next !== undefined) this.rows.unpark(next);
@@ -175,7 +175,7 @@ export class LaneContents {
     this.position.settle(delivery.offset);
   }
 
-  /** The position is about to forget what it waits for, so running attempts need rows. */
+  /** A jump forgets unsettled offsets. Running attempts get rows, or a crash could lose them. */
   beforeJump(): void {
     for (const delivery of this.withoutRow) {
       if (delivery.state === 'in-flight') this.rows.keep(delivery);
@@ -195,7 +195,7 @@ export class LaneContents {
     for (const rule of this.rules.all) rule.dropped?.(dropped);
   }
 
-  /** The lane may have gone back since the checkpoint began. It still skips what it reads again. */
+  /** Forgets skipped offsets that no reader will reach. The lane may have jumped back meanwhile. */
   stopSkipping(coveredBelow: number): void {
     const readBelow = Math.min(coveredBelow, this.position.fromOffset ?? coveredBelow);
     for (const offset of this.skip) if (offset < readBelow) this.skip.delete(offset);
@@ -214,7 +214,7 @@ export class LaneContents {
     if (delivery.state === 'blocked' && !this.rules.schedules(delivery)) this.rows.park(delivery);
   }
 
-  /** Keeps only the offset of a new delivery, because the lane has as many bytes as it may. */
+  /** Unloads a new delivery's record if the lane reads far ahead or has pinned rows. */
   private limitBytes(delivery: Delivery): void {
     const readsFar = !this.position.followsLive && this.looksAhead;
     if (readsFar || this.options.budget.pinned.size > 0)
@@ -240,7 +240,7 @@ export class LaneContents {
     delivery.record?.detach?.();
   }
 
-  /** Restarts a delivery whose dead letter was redriven before the lane knew that it is stored. */
+  /** Restarts a delivery whose dead letter a user redrove before its checkpoint was confirmed. */
   private revive(delivery: Delivery): void {
     delivery.resetAttempts();
     this.order.putFirst(delivery);

@@ -112,7 +112,7 @@ export class LaneDeliveries {
   }
 }
 
-/** The size of the texts that a publisher chooses and a delivery keeps, at two bytes per character. */
+/** The size of a delivery's ids, key and tenant, at two bytes per character. */
 function textBytesOf({ summary, recordKey, tenant }: Delivery): number {
   const key = summary?.key ?? summary?.keyBase64;
   const texts = [summary?.eventId, summary?.source, summary?.type, key, recordKey, tenant];
@@ -130,7 +130,7 @@ export class DeliveryList {
   private first: Delivery | undefined;
   private last: Delivery | undefined;
   private count = 0;
-  /** The size of the texts of those that came without a record. Their length has no limit. */
+  /** The `textBytesOf` of all deliveries added without a record. Such texts can have any length. */
   summaryBytes = 0;
 
   get size(): number {

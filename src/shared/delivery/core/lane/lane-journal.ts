@@ -31,9 +31,9 @@ export interface LaneChanges {
   readonly failedRetries: readonly FailedRetry[];
   /** The deliveries of `writes`, in the same order. */
   readonly written: readonly Delivery[];
-  /** Deliveries that have ended. Their keys go on once this is stored. */
+  /** Deliveries that have ended. Their keys go on once the checkpoint is stored. */
   readonly ended: readonly Delivery[];
-  /** Once this is stored, a new owner reads no lower offset again. */
+  /** Once the checkpoint is stored, no new owner reads an offset below this one. */
   readonly coveredBelow: number;
 }
 
@@ -74,7 +74,7 @@ const stateOf = (
   if (delivery.state === 'dead-lettering') return 'dead';
   if (delivery.state === 'acknowledged') return 'done';
   if (delivery.state === 'deferring') return 'delayed';
-  // A new owner would look for the record of a `retry` in its row.
+  // The record is only in the log. For a `retry`, a new owner would look in the row and miss it.
   if (keepsRecords && !delivery.rowHasRecord && delivery.record === undefined) return 'parked';
   const waits =
     delivery.state === 'blocked' || (delivery.state === 'ready' && pinned.has(delivery));
@@ -123,7 +123,7 @@ export class LaneJournal {
     return this.done.size > 0;
   }
 
-  /** How many rows the next checkpoint adds to those that count against the limit. */
+  /** By how much the next checkpoint changes the number of rows that count against `maxPending`. */
   get newRows(): number {
     let count = 0;
     for (const { state, rowState } of this.dirty) {
@@ -145,7 +145,6 @@ export class LaneJournal {
     this.dirty.add(delivery);
   }
 
-  /** Cancels the write of a delivery. */
   dropWrite(delivery: Delivery): void {
     this.dirty.delete(delivery);
   }
@@ -166,7 +165,7 @@ export class LaneJournal {
     this.rowMoved();
   }
 
-  /** The key of a delivery that has ended waits until that is stored. */
+  /** Keeps the key of an ended delivery blocked until a checkpoint has stored the end. */
   keyWaits(delivery: Delivery): void {
     this.waitingKeys.push(delivery);
   }
@@ -176,7 +175,7 @@ export class LaneJournal {
     this.done.set(`${topicId}/${offset}`, { offset, topicId });
   }
 
-  /** Cancels the end of a row that is needed again. @returns whether there was one */
+  /** Cancels the end of a row that is needed again. @returns whether it was ending or `done` */
   revived({ offset, topicId }: Position): boolean {
     if (this.done.size === 0 && this.ended.length === 0) return false;
     const wasDone = this.done.delete(`${topicId}/${offset}`);
@@ -209,7 +208,6 @@ export class LaneJournal {
     this.failedRetries.push({ subscriptionUid, topicId, offset, operationId });
   }
 
-  /** Returns the changes for a checkpoint. */
   collect(row: () => LaneRow, moment: JournalMoment): LaneChanges {
     const { coveredBelow, topicId, inFlightDue, sequence: since } = moment;
     const written = [...this.dirty].filter(({ state }) => state !== 'finished');

@@ -8,7 +8,7 @@ import type { PendingShare } from './pending-budget.js';
 
 /** Limits of one lane. */
 export interface LaneLimits {
-  /** Deliveries, and their bytes, that may wait in memory while the lane follows live. */
+  /** Deliveries, and their bytes, that may wait in memory while the lane is not behind. */
   readonly maxWaiting: number;
   readonly maxWaitingBytes: number;
   /** Deliveries, and their bytes, that may wait in memory while the lane catches up. */
@@ -16,15 +16,15 @@ export interface LaneLimits {
   readonly catchUpBytes: number;
   /** Queues only: with this many ready deliveries, catching up waits unless workers want more. */
   readonly catchUpReady: number;
-  /** Deliveries among which tenants take turns. Beyond `catchUpBytes`, they have no records. */
+  /** How many deliveries a lane may read ahead. Beyond `catchUpBytes`, it may unload records. */
   readonly lookAhead: number;
   /** Under limits, the deliveries that a tenant or key may have besides its concurrency. */
   readonly floodWindow: number;
-  /** A delivery that is not settled after this time becomes a row, so no floor waits longer. */
+  /** After this time, a delivery must release the floor: it gets a row, or its lane goes behind. */
   readonly settleWithinMs: number;
-  /** Deliveries beyond the floor that a crash may repeat, besides those since the last checkpoint. */
+  /** The most deliveries that a crash may repeat, besides those since the last checkpoint. */
   readonly maxRepeated: number;
-  /** The pause of a reader after the schema registry has failed it. */
+  /** How long a reader pauses after a failed request to the schema registry. */
   readonly askRegistryAgainMs: number;
 }
 
@@ -51,7 +51,6 @@ export interface LaneOptions {
   readonly takesTurns?: () => boolean;
   /** Whether `lookAheadBytes` may grow; default: yes. */
   readonly mayLookAhead?: () => boolean;
-  /** The current retry schedule. */
   readonly schedule: () => RetrySchedule;
   readonly budget: PendingShare;
   /** The subscription's limits for each tenant and key; default: none. */
@@ -70,16 +69,16 @@ export interface LaneOptions {
 /** An event for the lane. */
 export interface Offer {
   readonly offset: number;
-  /** Its tenant and key, from `orderKeyOf`. */
+  /** The event's tenant and key, from `orderKeyOf`. */
   readonly recordKey: string | null;
-  /** Set only if the lane's tenants take turns. */
+  /** Set only if the lane's tenants take turns, or a tenant has a flood. */
   readonly tenant?: string | undefined;
   readonly record: KeptRecord;
-  /** When it may be delivered, Unix milliseconds; null or missing: at once. */
+  /** When the event may be delivered, Unix milliseconds; null or missing: at once. */
   readonly due?: number | null;
-  /** Queues only: why its delay cannot be obeyed. */
+  /** Queues only: why the event's delay is invalid. The event then becomes a dead letter. */
   readonly fault?: AttemptFault | undefined;
-  /** Whether the lane's position has passed it already, and a rule feeds it to the lane now. */
+  /** Whether the event comes from a flood, so that the lane's position has passed it already. */
   readonly isFed?: boolean;
 }
 

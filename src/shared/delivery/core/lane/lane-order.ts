@@ -33,7 +33,7 @@ export class LaneOrder {
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
   private readonly dues = new DueHeap<Delivery>();
-  /** These run although they still wait in the lines of their keys. See `resume`. */
+  /** Running deliveries that are not first in the line of their key. See `resume` and `lineUp`. */
   private readonly outOfTurn = new Set<Delivery>();
   private retryTurn = false;
   private blockedBytes = 0;
@@ -75,7 +75,7 @@ export class LaneOrder {
     return this.budget.exhausted ? [...this.ready].find(hasRow) : this.ready.first;
   }
 
-  /** The delivery that became ready last, unless there is no room for its row. */
+  /** The delivery that became ready last; undefined if the row budget or a limit stops it. */
   get newest(): Delivery | undefined {
     const { last } = this.ready;
     return this.budget.exhausted || (last && this.limits.permitOf(last)?.mayStart) === false
@@ -101,8 +101,8 @@ export class LaneOrder {
   }
 
   /**
-   * Lets earlier events of their keys pass these deliveries, until `releaseHeld`. Each has a row. A
-   * running attempt keeps its key until it ends.
+   * Blocks deliveries until `releaseHeld`, so that earlier events of their keys can go first. Each
+   * delivery must have a row. A running attempt keeps its key until it ends.
    */
   hold(deliveries: readonly Delivery[]): void {
     const waiting = new Set(deliveries.filter(({ isWaiting }) => isWaiting));
@@ -120,7 +120,7 @@ export class LaneOrder {
     }
   }
 
-  /** Puts deliveries that have kept no order into the lines of their keys. Running ones go on. */
+  /** Puts unordered deliveries into the lines of their keys. Running attempts continue. */
   lineUp(deliveries: Iterable<Delivery>): void {
     const blocked: Delivery[] = [];
     for (const each of [...deliveries].sort((one, other) => one.offset - other.offset)) {
@@ -191,7 +191,7 @@ export class LaneOrder {
     if (this.limits.request(delivery)) this.ready.putFirst(delivery);
   }
 
-  /** Waits until `due`, unless its retry is requested or early. Other deliveries of the key wait too. */
+  /** Schedules a delivery for `due`, or sooner for a requested or early retry. Its key waits. */
   wait(delivery: Delivery, due: number): void {
     this.limits.release(delivery);
     delivery.due = due;
@@ -231,13 +231,13 @@ export class LaneOrder {
     delivery.start();
   }
 
-  /** The first delivery of a key has nothing more to wait for, except its limits and its turn. */
+  /** Makes the first delivery of a key ready. It may still wait for `perKey` or `perTenant`. */
   makeReady(delivery: Delivery): void {
     delivery.makeReady();
     if (this.limits.request(delivery)) this.ready.put(delivery);
   }
 
-  /** Withdraws a ready delivery, and gives its key, its places and its turn to the next of its key. */
+  /** Withdraws a ready delivery. `next`, of the same key, takes over its permit and its turn. */
   replace(delivery: Delivery, next: Delivery): void {
     this.keys.leave(delivery);
     this.blockedBytes -= next.bytes;
@@ -283,7 +283,7 @@ export class LaneOrder {
     return this.keys.followers(delivery);
   }
 
-  /** Removes a finished delivery. @returns the next one of its key, which waits no more */
+  /** Frees a delivery's key and limits. @returns the next delivery of the key, now unblocked */
   leave(delivery: Delivery): Delivery | undefined {
     this.limits.release(delivery);
     this.dues.delete(delivery);
@@ -330,7 +330,7 @@ export class LaneOrder {
     return false;
   }
 
-  /** Lets due deliveries wait for their limits, up to the first that may go. */
+  /** Moves due deliveries into the lines of their limits, until one is found that may start. */
   private limitDue(now: number): void {
     while (this.limits.isOn && (this.nextDue ?? Infinity) <= now) {
       const delivery = this.dues.first!;
@@ -339,7 +339,7 @@ export class LaneOrder {
     }
   }
 
-  /** A probe may be any ready delivery, because the receiver may never accept the first. */
+  /** Takes a random ready delivery as a probe, because the receiver may never accept the first. */
   private takeAny(random: number): Delivery | undefined {
     const skipped = Math.floor(random * this.ready.size);
     let seen = 0;
@@ -377,7 +377,6 @@ export class LaneOrder {
     this.keptBack.set(delivery, due);
   }
 
-  /** @returns whether the delivery ran out of turn */
   private endOutOfTurn(delivery: Delivery): boolean {
     return this.outOfTurn.size > 0 && this.outOfTurn.delete(delivery);
   }
@@ -387,7 +386,7 @@ export class LaneOrder {
     this.blockedBytes += delivery.bytes;
   }
 
-  /** The attempt of a held delivery has ended without a success, so it gives up its key. */
+  /** Blocks a held delivery after an unsuccessful attempt, so earlier events of its key can go. */
   private giveWay(delivery: Delivery): void {
     this.leave(delivery);
     this.held.add(delivery, true);

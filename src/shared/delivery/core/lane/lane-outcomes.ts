@@ -42,7 +42,8 @@ export class LaneOutcomes {
   putBack(delivery: Delivery, due: number): void {
     if (delivery.state !== 'in-flight') return;
     const isEarly = delivery.isEarly(due);
-    // It goes behind the other early retries. A cancelled attempt keeps its time, and so its turn.
+    // An early retry moves behind the others. A cancelled attempt passes its own `due`, and so
+    // keeps its `earlyAt`.
     if (isEarly) delivery.earlyAt = due;
     else if (due !== delivery.due) delivery.earlyAt = null;
     const waitsUntil = delivery.isRequestedAttempt || isEarly ? (delivery.due ?? due) : due;
@@ -51,7 +52,7 @@ export class LaneOutcomes {
     else this.order.putFirst(delivery);
   }
 
-  /** Records a failed attempt and schedules the next one. @param counts whether it uses up an attempt */
+  /** Records a failure and schedules the retry. @param counts whether it uses up an attempt */
   retry(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault, counts = true): void {
     if (delivery.state === 'finished') return;
     this.fail(delivery, counts);
@@ -67,8 +68,8 @@ export class LaneOutcomes {
   }
 
   /**
-   * Makes a running or withdrawn delivery a dead letter. Its record must be in memory or in its row.
-   * @param counts whether an attempt has just failed; false: a rule refuses it without one
+   * Makes a running or withdrawn delivery a dead letter. Memory or its row must have the record.
+   * @param counts whether an attempt has just failed; false: the event is refused without one
    */
   deadLetter(delivery: Delivery, error: AttemptFault, counts = true): void {
     if (delivery.state === 'finished') return;
@@ -83,7 +84,8 @@ export class LaneOutcomes {
   skipAsGap(delivery: Delivery, reason: GapReason, liveOffset: number): void {
     if (delivery.state === 'finished') return;
     if (delivery.unloaded !== null && delivery.leased === 'never' && !this.rows.has(delivery)) {
-      // Thousands may be gone with it. The reader records one gap for all, and none for compaction.
+      // Thousands of events may be gone with this one, so the lane reads again. The reader records
+      // one gap for all of them, and none for compacted records.
       this.order.putFirst(delivery);
       return this.reading.goBehind(this.position.reason ?? 'full', liveOffset);
     }
@@ -107,8 +109,8 @@ export class LaneOutcomes {
   }
 
   /**
-   * Lets waiting retries go before their time, but not before their Retry-After. Each keeps its
-   * schedule, and returns to it with `retryFailed`.
+   * Lets waiting retries start before their due time, but not before their Retry-After. If an early
+   * retry fails, `retryFailed` makes the delivery wait for its original due time.
    */
   retryEarly(now: number): void {
     for (const delivery of this.contents.deliveries) {

@@ -7,7 +7,7 @@ import type { LanePosition } from './lane-position.js';
 import type { LaneRows } from './lane-rows.js';
 import type { LaneRules } from './lane-rules.js';
 
-/** The inside of a lane. `Lane` gives it only to its rules. */
+/** The internal parts of a lane. `Lane` shares them only with its rules and subclasses. */
 export interface LaneParts {
   readonly kind: LaneKind;
   readonly position: LanePosition;

@@ -2,16 +2,16 @@ import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import { Floor } from '../floor.js';
 import type { FormerlySettled, SettledOffsets } from '../settled-offsets.js';
 
-/** The lane and its window already limit the offsets in memory. */
+/** The lane's floor needs no capacity, because `LaneLimits` and `ReadWindow` bound the reading. */
 const UNBOUNDED = Number.MAX_SAFE_INTEGER;
 
 /**
- * A subscription's position in a partition. Either it follows live, and its unsettled events hold
- * the partition's floor. Or it is behind: it reads everything from the offset in its row on itself,
- * and does not hold the floor. A change between the two skips no offset and repeats none. Pure.
+ * A subscription's position in a partition. A lane that follows the live reader holds the
+ * partition's floor with its unsettled events. A lane that is behind reads from its own offset, and
+ * does not hold the floor. A change between the two skips no offset and repeats none. Pure.
  */
 export class LanePosition {
-  /** Events that the former owner has settled. The lane reads them again, but does not send them. */
+  /** Offsets settled by a former owner, or before a jump. The lane does not deliver them again. */
   formerlySettled: FormerlySettled | undefined;
   /** The number of the newest filter that the lane has applied. */
   filterRevision = 0;
@@ -19,16 +19,16 @@ export class LanePosition {
   isSearching = false;
   private floor: Floor;
   private why: BehindReason | null;
-  /** Where it rejoined live, while its row still covers earlier offsets. */
+  /** The offset at which the lane rejoined the live reader. Its row covers the events before. */
   private rejoinedAt: number | undefined;
-  /** The next offset to read while it is behind. */
+  /** The next offset to read while the lane is behind. */
   private catchUp: number;
   private put: { readonly from: number; readonly leaderEpoch: number } | undefined;
   /** Offsets that were read but not settled, and must be read again. */
   private readonly dropped = new Set<number>();
 
   /**
-   * @param fromOffset from the stored row; null: it follows live
+   * @param fromOffset from the stored row; null: the lane follows the live reader
    * @param liveOffset the next offset of the live reader
    * @param putEpoch see `LaneRow`, also for `putAt` and `seek`
    */
@@ -47,12 +47,12 @@ export class LanePosition {
       this.put = { from: fromOffset, leaderEpoch: putEpoch };
   }
 
-  /** The leader epoch of the start or the seek, while the lane is still there. */
+  /** The leader epoch of the start or seek offset; undefined once the lane has moved on. */
   get putEpoch(): number | undefined {
     return this.fromOffset === this.put?.from ? this.put.leaderEpoch : undefined;
   }
 
-  /** The log was truncated below the start or the seek, and that gap is recorded. */
+  /** Clears `putEpoch` after a truncation was found, so that the gap is not recorded twice. */
   forgetPut(): void {
     this.put = undefined;
   }
@@ -80,7 +80,7 @@ export class LanePosition {
     return this.floor.size > 0 ? this.floor.value : undefined;
   }
 
-  /** The lowest unsettled offset; if there is none and it is behind, the next offset to read. */
+  /** The lowest unsettled offset. Without one, a lane that is behind returns its next offset. */
   get lowestUnsettled(): number | undefined {
     return this.fromOffset ?? this.liveBound;
   }
@@ -89,12 +89,12 @@ export class LanePosition {
     return this.catchUp;
   }
 
-  /** How many events it has read from the lowest unsettled one on. */
+  /** How many events the lane has read from the lowest unsettled one on. */
   get span(): number {
     return this.floor.size;
   }
 
-  /** The offset before which everything was read. It may read some of that again. */
+  /** The lane has read all offsets before this one. It may read dropped events again. */
   get readUntil(): number {
     return this.floor.nextOffset;
   }
@@ -108,14 +108,15 @@ export class LanePosition {
   settledOffsets(former = this.formerlySettled): SettledOffsets {
     const { floor } = this;
     const { nextOffset } = floor;
-    // The floor misses a settled event that a newer filter excludes. Its repeated ack must stay stale.
+    // Keep the former range: a newer filter may exclude a settled event, so the floor never sees
+    // it. A repeated ack of that event would otherwise count as new.
     const until = Math.max(floor.settledUntil, former?.until ?? 0);
     if (former === undefined || nextOffset >= former.until)
       return { until, except: floor.unsettledBefore(until) };
     return former.and(until, floor.unsettledBefore(nextOffset), nextOffset);
   }
 
-  /** Whether it is behind, and has yet to read offsets before this one. */
+  /** Whether the lane is behind, and has yet to read offsets before this one. */
   isBefore(offset: number): boolean {
     return this.why !== null && this.catchUp < offset;
   }
@@ -130,14 +131,14 @@ export class LanePosition {
     else this.dropped.delete(offset);
   }
 
-  /** Records that an event was read that a former owner has settled. */
+  /** Records an event as read and settled in one step, unless the lane has read it before. */
   readSettled(offset: number): void {
     if (offset < this.floor.nextOffset) return;
     this.floor.read(offset);
     this.floor.settle(offset);
   }
 
-  /** Records that an event was read, for the first time or again, and that a rule stores it. */
+  /** Lets the position pass an event that waits in a flood, also one that was dropped before. */
   passOver(offset: number): void {
     if (this.dropped.delete(offset)) this.floor.settle(offset);
     else this.readSettled(offset);
@@ -166,7 +167,7 @@ export class LanePosition {
     this.floor.passTo(offset);
   }
 
-  /** Leaves live, or starts again at the lowest unsettled offset. */
+  /** Leaves the live reader. Catching up starts, or restarts, at the lowest unsettled offset. */
   goBehind(reason: BehindReason, liveOffset: number): void {
     if (this.why === null) this.floor.passTo(liveOffset);
     this.why = reason;
@@ -174,7 +175,7 @@ export class LanePosition {
     this.catchUp = this.floor.value;
   }
 
-  /** Follows live again; its row still covers earlier events. @throws RangeError before that */
+  /** Follows the live reader again. @throws RangeError unless `nextOffset` equals `liveOffset` */
   rejoin(liveOffset: number): void {
     if (this.catchUp !== liveOffset) {
       throw new RangeError(`Cannot rejoin at ${liveOffset}: ${this.catchUp} is next.`);
@@ -185,7 +186,7 @@ export class LanePosition {
 
   /** Continues at another offset, and stops waiting for events that were read but not settled. */
   jump(offset: number, reason: BehindReason): void {
-    // A start or a seek that nobody has checked against the log yet must still be checked.
+    // Keep the leader epoch, so that `CatchUp` still checks the start or seek for a truncation.
     const leaderEpoch = this.putEpoch;
     this.put = leaderEpoch === undefined ? undefined : { from: offset, leaderEpoch };
     this.dropped.clear();

@@ -11,7 +11,7 @@ import type { LaneRules } from './lane-rules.js';
 
 /** An estimate of the memory of a delivery, without its record and texts. */
 const DELIVERY_BYTES = 1024;
-/** A lane reads this many times its `lookAhead` beyond events that get no row. */
+/** A lane reads at most this many times `lookAhead` events past an event that has no row. */
 export const MOST_WINDOWS = 5;
 
 /** Decides how far a lane reads, and when it leaves and rejoins the live reader. Pure. */
@@ -48,7 +48,7 @@ export class LaneReading {
     if (mayLookAhead?.() === false && this.lookAheadBytes > 0) return false;
     if (this.position.followsLive || this.rows.full || this.rules.stopsReading) return false;
     const { size } = this.contents.withoutRow;
-    // Events that cannot be parked hold the position, and the lane remembers each event after them.
+    // An event without a row holds the position. Reading on would grow the floor's list unbounded.
     const isFar = this.position.span >= MOST_WINDOWS * limits.lookAhead;
     if (isFar && size > 0 && !budget.mayPark) return false;
     if (this.contents.looksAhead) return size < limits.lookAhead;
@@ -82,14 +82,15 @@ export class LaneReading {
       if (!this.rows.has(delivery)) late = true;
     }
     const { followsLive, reason } = this.position;
-    // Without room for rows, deliveries without one would block those of their key that have one.
+    // At `maxPending`, a delivery without a row cannot start. Drop it, or it would block the
+    // deliveries of its key that have rows.
     const stuck = late && this.rows.full;
     if (stuck || (followsLive && (late || behind))) {
       this.goBehind(reason ?? 'full', liveOffset);
     }
   }
 
-  /** Leaves live, or stays behind for another reason. Waiting events are dropped and read again. */
+  /** Leaves the live reader, or changes the reason. Waiting events without rows are read again. */
   goBehind(reason: BehindReason, liveOffset: number): void {
     this.position.goBehind(reason, liveOffset);
     this.journal.rowMoved();
@@ -97,13 +98,13 @@ export class LaneReading {
   }
 
   /**
-   * Whether catching up has reached live, and the receiver keeps up.
-   * @param readBefore no delivery that still waits to be sent may have been read earlier
+   * Whether catching up has reached the live reader, and the receiver keeps up.
+   * @param readBefore a ready delivery that was read earlier shows that the receiver is too slow
    */
   canRejoin(liveOffset: number, readBefore: number): boolean {
     if (!this.hasCaughtUp(liveOffset) || this.rules.overflows) return false;
     const isOutOfOrder = this.contents.hasTenants || this.order.limits.isOn;
-    // Otherwise the next review would leave live again.
+    // A crowded lane would go behind again at the next review.
     if (isOutOfOrder && this.contents.isCrowded) return false;
     const oldest = this.order.first;
     if (oldest?.rowState === 'none' && oldest.readAt < readBefore) return false;
@@ -111,7 +112,7 @@ export class LaneReading {
     for (const delivery of this.contents.withoutRow) {
       const getsNoRow = this.startedLate(delivery) || (delivery.state === 'blocked' && !mayPark);
       if (getsNoRow && !this.rows.has(delivery)) return false;
-      // The next in turn may not be the oldest.
+      // Tenants' turns and limits reorder deliveries, so `order.first` may not be the oldest.
       const isOld = delivery.state === 'ready' && delivery.readAt < readBefore;
       if (isOld && isOutOfOrder && !this.rows.has(delivery)) return false;
     }
@@ -123,10 +124,7 @@ export class LaneReading {
     return !followsLive && !this.halted && nextOffset === liveOffset && this.order.held.isEmpty;
   }
 
-  /**
-   * Reads again from an offset.
-   * @param settledBefore what is settled before this offset stays so
-   */
+  /** Reads again from `offset`. Settled events before `settledBefore` are not delivered again. */
   jump(offset: number, reason: BehindReason, settledBefore: number): void {
     const settled = new FormerlySettled(this.position.settledOffsets());
     this.contents.beforeJump();
@@ -154,8 +152,8 @@ export class LaneReading {
   }
 
   /**
-   * Whether a running attempt had to wait for its start. A row would give rows to all events that
-   * wait behind its key, although the receiver may answer in time.
+   * Whether a running attempt waited long for its start. `review` gives it more time: its row would
+   * cause rows for all later events of its key, although the receiver may answer soon.
    */
   private startedLate({ state, readAt, startedAt }: Delivery): boolean {
     const waitedMs = startedAt - readAt;

@@ -14,7 +14,7 @@ export class LaneRows {
     private readonly budget: PendingShare,
   ) {}
 
-  /** The number of pinned rows. Those of held deliveries must not stop the reader they wait for. */
+  /** Pinned rows minus held ones. Held deliveries wait for the reader, so they must not stop it. */
   get pinned(): number {
     return this.budget.pinned.size - this.order.held.withRow.size;
   }
@@ -42,7 +42,10 @@ export class LaneRows {
     if (this.order.held.has(delivery)) this.order.held.add(delivery, true);
   }
 
-  /** Like `ensure`, but the row counts against the limit only after a failure. The caller bounds these. */
+  /**
+   * Like `ensure`, but the row counts against `maxPending` only after a failure. Until then it is
+   * "pinned", and `LaneFloods` limits the number of such rows.
+   */
   pin(delivery: Delivery): void {
     if (this.budget.pinned.has(delivery) || !delivery.isActive) return;
     this.ensure(delivery);
@@ -91,7 +94,7 @@ export class LaneRows {
     delivery.rowHasRecord ||= withRecord;
   }
 
-  /** A row stops counting (-1) because it becomes `done` or `delayed`, or it counts again (1). */
+  /** Changes the budget's count: -1 for a row that becomes `done` or `delayed`, 1 if it returns. */
   count(change: 1 | -1): void {
     this.budget.rows += change;
   }

@@ -9,15 +9,15 @@ import type { Offer } from './lane-options.js';
  */
 export interface LaneRule {
   /**
-   * Until when does it keep a delivery back, in Unix milliseconds? Undefined: it does not. A rule
-   * that answers also gives the delivery its row, and takes it out of `LaneOrder.keptBack`.
+   * Until when does the rule keep a delivery back, in Unix milliseconds? Undefined: not at all. A
+   * rule that answers must give the delivery its row, and take it out of `LaneOrder.keptBack`.
    */
   dueOf?(delivery: Delivery): number | undefined;
-  /** Should a lane that is behind read `lookAhead` events ahead, and what must it keep of them? */
+  /** Should a lane that is behind read `lookAhead` events ahead, keeping offsets or records? */
   readonly readsAhead?: 'offsets' | 'records' | undefined;
   /** Must a lane that is behind stop reading for now? */
   readonly stopsReading?: boolean;
-  /** Does it hold too much for a lane that follows the live reader? */
+  /** Must the lane leave the live reader, because the rule holds too much? */
   readonly overflows?: boolean;
 
   /** A delivery was read or restored, and is about to enter `LaneOrder`. */
@@ -32,7 +32,7 @@ export interface LaneRule {
   dropped?(deliveries: ReadonlySet<Delivery>): void;
   /** A checkpoint begins. @returns its changes, with those of the rule */
   collect?(changes: LaneChanges): LaneChanges;
-  /** Postgres has confirmed that checkpoint. */
+  /** Postgres has confirmed the checkpoint with these changes. */
   stored?(changes: LaneChanges): void;
 }
 

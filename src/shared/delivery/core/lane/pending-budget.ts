@@ -23,7 +23,7 @@ export class PendingBudget {
   }
 
   get exhausted(): boolean {
-    // Each checkpoint asks this for each active lane, and the first test is much cheaper.
+    // `held` goes first: it is much cheaper than `room`, and each checkpoint asks for each lane.
     return this.held >= this.maximum && this.room <= 0;
   }
 
@@ -45,7 +45,7 @@ export class PendingShare {
   rows = 0;
   /** The deliveries whose rows do not count yet. See `LaneRows.pin`. */
   readonly pinned = new Set<Delivery>();
-  /** Rows that wait for the lane's reader. If they counted, that reader could wait for them. */
+  /** Held and debounced rows do not count. They wait for the reader, which a full budget stops. */
   exempt = (): number => 0;
 
   constructor(

@@ -2,7 +2,7 @@ import type { Delivery } from '../delivery.js';
 
 /** Deliveries that may be sent, first in, first out. Pure. */
 export class ReadyList {
-  /** The places before `start` are empty: a taken delivery would keep its response in memory. */
+  /** Entries before `start` are cleared, or taken deliveries would keep Kafka's responses alive. */
   private items: (Delivery | undefined)[] = [];
   private start = 0;
   private heldBytes = 0;
@@ -44,7 +44,6 @@ export class ReadyList {
     return delivery;
   }
 
-  /** Removes and returns the first delivery for which `fits` returns true. */
   takeFirst(fits: (delivery: Delivery) => boolean): Delivery | undefined {
     for (let at = this.start; at < this.items.length; at += 1) {
       const delivery = this.items[at];
@@ -56,7 +55,7 @@ export class ReadyList {
     return undefined;
   }
 
-  /** Puts a delivery in the place of one that the list has. The caller calls `resize`. */
+  /** Puts `next` in the place of `delivery`. The caller must correct `bytes` with `resize`. */
   replace(delivery: Delivery, next: Delivery): void {
     this.items[this.items.lastIndexOf(delivery)] = next;
   }
@@ -65,7 +64,6 @@ export class ReadyList {
     this.heldBytes += byBytes;
   }
 
-  /** Keeps only the deliveries for which `stays` returns true. */
   prune(stays: (delivery: Delivery) => boolean): void {
     const kept = this.items.filter((item): item is Delivery => item !== undefined && stays(item));
     this.items = kept;

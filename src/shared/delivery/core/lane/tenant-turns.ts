@@ -38,7 +38,7 @@ export class TenantTurns {
     return this.head?.list.first;
   }
 
-  /** The newest delivery of the tenant that got one last. */
+  /** The newest delivery of the tenant of the last `put`, or else of the tenant last in turn. */
   get last(): Delivery | undefined {
     return this.newest.list.last ?? this.tail?.list.last;
   }
@@ -66,7 +66,6 @@ export class TenantTurns {
     return head && this.taken(head.list.take()!, head, undefined);
   }
 
-  /** Removes and returns the first delivery for which `fits` returns true. */
   takeFirst(fits: (delivery: Delivery) => boolean): Delivery | undefined {
     let before: Turn | undefined;
     for (let turn = this.head; turn !== undefined; before = turn, turn = turn.next) {
@@ -82,13 +81,12 @@ export class TenantTurns {
     this.resize(delivery, next.bytes - delivery.bytes);
   }
 
-  /** Notes that the record of one of its deliveries takes more or less memory now. */
+  /** Corrects `bytes` after the size of a listed delivery has changed. */
   resize(delivery: Delivery, byBytes: number): void {
     this.heldBytes += byBytes;
     this.listOf(delivery).resize(byBytes);
   }
 
-  /** Keeps only the deliveries for which `stays` returns true. */
   prune(stays: (delivery: Delivery) => boolean): void {
     const turns = [...this.turns()];
     this.head = this.tail = undefined;

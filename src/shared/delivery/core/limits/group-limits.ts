@@ -2,7 +2,7 @@ import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import { DueHeap } from '../due-heap.js';
 import { Group, type Permit, type Scope } from './limit-group.js';
 
-/** Of each scope, this many groups without deliveries remember that their bucket is empty. */
+/** The most idle groups with an empty bucket that each scope keeps. `refill` forgets the rest. */
 const MOST_RESTING = 100_000;
 const SCOPES = ['perKey', 'perTenant'] as const;
 
@@ -31,12 +31,12 @@ export class GroupLimits {
   };
   /** Groups whose line waits for a token. */
   private readonly refilling = new DueHeap<Group>();
-  /** Groups without permits, until their bucket has a token again, as that of a new group has. */
+  /** Idle groups with an empty bucket. Forgetting one early would give it a new bucket's token. */
   private readonly resting = { perKey: new DueHeap<Group>(), perTenant: new DueHeap<Group>() };
 
   constructor(private readonly options: GroupLimitsOptions) {}
 
-  /** Applies new settings. Running attempts go on, and count. */
+  /** Applies new settings. Running attempts continue, and count against the new limits. */
   configure({ perTenant, perKey }: FlowSettings): void {
     this.settings = { perTenant, perKey };
     this.isOn = perTenant != null || perKey != null;
@@ -65,7 +65,7 @@ export class GroupLimits {
     for (const scope of SCOPES) this.groupOf(permit, scope)?.admit(permit);
   }
 
-  /** Whether one more attempt of these groups may run, if it goes before all that have not started. */
+  /** Whether the running attempts of a delivery's tenant and key are below their concurrency. */
   hasRoomFor(delivery: Permit['delivery']): boolean {
     return SCOPES.every((scope) => {
       const name = this.nameOf(delivery, scope);
@@ -96,7 +96,7 @@ export class GroupLimits {
     if (perKey !== undefined) this.serve(perKey);
   }
 
-  /** Serves the lines whose tokens have come, and forgets the groups that have rested. */
+  /** Serves the groups whose buckets have tokens again, and forgets those that are idle. */
   refill(now: number): void {
     if (!this.isOn) return;
     for (let group; (group = this.refilling.take(now));) this.serve(group);
@@ -117,7 +117,7 @@ export class GroupLimits {
     return scope === 'perKey' ? recordKey : (this.options.tenant ?? tenant ?? null);
   }
 
-  /** A scope without a limit has groups too, so that a later limit knows what runs. */
+  /** Finds or creates a group, even without a limit: a later limit must count running attempts. */
   private groupOf({ delivery }: Permit, scope: Scope): Group | undefined {
     const name = this.nameOf(delivery, scope);
     if (name === null) return undefined;
@@ -140,7 +140,7 @@ export class GroupLimits {
     this.plan(group);
   }
 
-  /** Notes when time alone changes a group. */
+  /** Schedules a group for its next token, or forgets the group if it is idle and has a token. */
   private plan(group: Group): void {
     const { scope, placeAt } = group;
     if (group.waiting > 0 && placeAt < Infinity) {

@@ -4,7 +4,7 @@ import { Permit, type Group } from './limit-group.js';
 
 /** Makes and ends the permits of one lane's deliveries under `perTenant` and `perKey`. Pure. */
 export class LaneLimiter {
-  /** The deliveries that wait for a limit, and the bytes of those that are `ready`. */
+  /** How many deliveries wait for a limit. `bytes` is the size of the `ready` ones among them. */
   size = 0;
   bytes = 0;
   private readonly permits = new Map<Delivery, Permit<Delivery>>();
@@ -30,7 +30,7 @@ export class LaneLimiter {
     return this.permitOf(delivery)?.waitsIn;
   }
 
-  /** Requests places for a delivery that is ready or due. @returns false if it must wait for them */
+  /** Requests places for a ready or due delivery. @returns false if it must wait for them */
   request(delivery: Delivery): boolean {
     if (!this.isOn || this.permitOf(delivery)?.mayStart) return true;
     this.release(delivery);
@@ -38,12 +38,12 @@ export class LaneLimiter {
     this.permits.set(delivery, permit);
     if (this.groups!.request(permit)) return true;
     this.countWaiting(permit, 1);
-    // It no longer counts against a queue's `maxOutstanding`.
+    // A retry that waits for a limit leaves a queue's `maxOutstanding`, so another message may go.
     if (permit.wasScheduled) this.groups!.wake();
     return false;
   }
 
-  /** `GroupLimits` calls this. */
+  /** `GroupLimits` calls this when a waiting permit has got all its places. */
   granted(permit: Permit<Delivery>): void {
     this.countWaiting(permit, -1);
     this.onGranted(permit.delivery);
@@ -97,7 +97,7 @@ export class LaneLimiter {
     this.permits.delete(delivery);
   }
 
-  /** Like `release`. Those that wait go first, so that they do not get the places of the others. */
+  /** Releases waiting deliveries first, or they would get the places that the others free. */
   releaseAll(deliveries: Iterable<Delivery>): void {
     for (const each of deliveries) if (this.waitsFor(each)) this.release(each);
     for (const each of deliveries) this.release(each);

@@ -10,12 +10,12 @@ interface Member {
   readonly tenant: string | undefined;
 }
 
-/** A delivery's places in its groups, from its turn until the end of one attempt. */
+/** A delivery's right to one attempt under `perKey` and `perTenant`: a place in each group. */
 export class Permit<Item extends Member = Member> {
-  /** The groups in which it has a place. */
+  /** The groups in which the permit has a place. */
   perKey: Group | undefined;
   perTenant: Group | undefined;
-  /** The group in whose line it waits, and its neighbours there. */
+  /** The group in whose line the permit waits. `previous` and `next` link that line. */
   waitsIn: Group | undefined;
   previous: Permit | undefined;
   next: Permit | undefined;
@@ -30,7 +30,7 @@ export class Permit<Item extends Member = Member> {
     readonly wasScheduled: boolean,
   ) {}
 
-  /** Its places may have become too many: a limit was lowered, or an old lease went on. */
+  /** Checks the limits again: since admission, one may have been lowered, or a lease resumed. */
   get mayStart(): boolean {
     return this.perKey?.mayStart !== false && this.perTenant?.mayStart !== false;
   }
@@ -44,8 +44,8 @@ interface Line {
 
 /**
  * The places of one tenant or key: a counting semaphore with a token bucket. Permits of all lanes
- * wait first in, first out, and scheduled ones alternate with new ones. A place needs a token
- * in the bucket, but only the attempt's start takes it. So attempts that start late make no burst. Pure.
+ * wait first in, first out, and scheduled ones alternate with new ones. A place needs a token in
+ * the bucket, but only the attempt's start takes the token. So late starts make no burst. Pure.
  */
 export class Group {
   running = 0;
@@ -74,7 +74,7 @@ export class Group {
     return !this.isFull && (this.bucket === undefined || this.bucket.nextAt <= this.time.now());
   }
 
-  /** The limit that its line waits for. */
+  /** The setting that keeps the group's waiting permits from starting. */
   get limit(): keyof GroupLimit {
     return this.running + this.admitted >= this.concurrency ? 'concurrency' : 'maxPerSecond';
   }
@@ -104,7 +104,7 @@ export class Group {
     permit[this.scope] = this;
   }
 
-  /** Gives a place to the next in line. There must be one. */
+  /** Gives a place to the next waiting permit. At least one permit must be waiting. */
   admitNext(): Permit {
     const [{ first: fresh }, { first: scheduled }] = this.lines!;
     const permit = (this.isScheduledTurn ? (scheduled ?? fresh) : (fresh ?? scheduled))!;

@@ -1,6 +1,6 @@
 /**
- * After an idle time, one attempt may start at once, and those that this many milliseconds allow.
- * So a timer that is late by less than this loses nothing of the rate.
+ * A bucket holds one token, plus the tokens of this many milliseconds. So a timer that is late by
+ * less than this does not lower the rate.
  */
 export const BURST_MS = 100;
 
@@ -20,7 +20,7 @@ export class RateLimit {
     private tokens = 0,
   ) {}
 
-  /** When the next attempt may start. Only `started` and `setRate` change it. */
+  /** When the next attempt may start. The passing of time alone does not change this value. */
   get nextAt(): number {
     return this.hasTokensAt(1);
   }
@@ -36,7 +36,7 @@ export class RateLimit {
   setRate(perSecond: number | null, now: number): void {
     const perMs = perSecond === null ? null : perSecond / 1_000;
     if (perMs === this.perMs) return;
-    // The change may have happened at any time since `at`, so all that time has the lower rate.
+    // The setting may have changed at any time since `at`. The lower rate exceeds neither limit.
     this.fill(now, Math.min(perMs ?? 0, this.perMs ?? 0));
     this.perMs = perMs;
   }
@@ -48,7 +48,7 @@ export class RateLimit {
     this.tokens -= 1;
   }
 
-  /** Returns the token of a start, unless time has replaced it. Old tokens would make a burst. */
+  /** Returns an unused token, unless time has replaced it. A later refund would allow a burst. */
   refund(startedAt: number, now: number): void {
     if (this.perMs !== null && (now - startedAt) * this.perMs < 1) this.tokens += 1;
   }
