@@ -41,7 +41,6 @@ const batchPartition = s.object({
   endOffset: progressSchema.properties.endOffset,
   lag: progressSchema.properties.lag,
 });
-export type BatchProgress = s.Infer<typeof batchPartition>;
 
 /** A batch subscription's progress, and the state of its destination. */
 export const batchStatsFields = {

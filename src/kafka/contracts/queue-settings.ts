@@ -8,7 +8,6 @@ export const DEFAULT_OUTSTANDING = 20_000;
 
 /** `key`: only one message of each key is out at a time, in the order of the topic. */
 export const queueOrderings = ['none', 'key'] as const;
-export type QueueOrdering = (typeof queueOrderings)[number];
 
 const TWELVE_HOURS = 43_200;
 const SEVEN_DAYS = 604_800;

@@ -14,7 +14,6 @@ const streamPartition = s.object({
   lag: s.integer('Offsets from the cursor to the end.'),
   leased: s.boolean('Whether a reader has its lease now.'),
 });
-export type StreamPartitionStats = s.Infer<typeof streamPartition>;
 
 /** A stream subscription's progress. */
 export const streamStatsFields = {

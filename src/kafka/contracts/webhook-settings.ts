@@ -121,7 +121,6 @@ const secretSchema = s.object({
   encrypted: s.string(),
   expiresAt: s.nullable(s.time('Set: a former secret, which also signs until then.')),
 });
-export type EncryptedSecret = s.Infer<typeof secretSchema>;
 
 /** The delivery settings of a webhook subscription. */
 export const webhookSettingsSchema = s.object({

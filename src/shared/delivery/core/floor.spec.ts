@@ -41,7 +41,7 @@ describe('the floor', () => {
   it('is the lowest unsettled offset, whatever the gaps and the order of settling', () => {
     fc.assert(
       fc.property(fc.nat({ max: 1000 }), steps, (from, script) => {
-        const floor = new Floor(from, 1_000);
+        const floor = new Floor(from);
         const naive = new NaiveFloor(from);
         for (const step of script) {
           apply(floor, naive, step);
@@ -64,7 +64,7 @@ describe('the floor', () => {
   it('never goes back', () => {
     fc.assert(
       fc.property(steps, (script) => {
-        const floor = new Floor(0, 1_000);
+        const floor = new Floor(0);
         const naive = new NaiveFloor(0);
         let last = floor.value;
         for (const step of script) {
@@ -77,7 +77,7 @@ describe('the floor', () => {
   });
 
   it('reaches the next offset once everything is settled, past offsets without a record', () => {
-    const floor = new Floor(5, 10);
+    const floor = new Floor(5);
     floor.read(7);
     floor.passTo(12);
     expect(floor.value).toBe(7);
@@ -85,20 +85,8 @@ describe('the floor', () => {
     expect(floor.value).toBe(12);
   });
 
-  it('rejects a read beyond its window', () => {
-    const floor = new Floor(0, 2);
-    floor.read(0);
-    floor.read(1);
-    expect(floor.full).toBe(true);
-    expect(() => floor.read(2)).toThrow(RangeError);
-    floor.settle(1);
-    expect(floor.full).toBe(true);
-    floor.settle(0);
-    expect(floor.full).toBe(false);
-  });
-
   it('rejects settling an unread offset, and reading backwards', () => {
-    const floor = new Floor(0, 10);
+    const floor = new Floor(0);
     floor.read(3);
     expect(() => floor.settle(4)).toThrow(RangeError);
     expect(() => floor.read(3)).toThrow(RangeError);

@@ -12,14 +12,8 @@ export class Floor {
   private highestSettled = -1;
   private position: number;
 
-  /**
-   * @param from the first offset to read
-   * @param capacity most offsets between the floor and the newest one read
-   */
-  constructor(
-    from: number,
-    readonly capacity: number,
-  ) {
+  /** @param from the first offset to read */
+  constructor(from: number) {
     this.position = from;
   }
 
@@ -52,20 +46,11 @@ export class Floor {
     return this.open.length - this.head;
   }
 
-  /** Whether the floor must move before another offset can be read. */
-  get full(): boolean {
-    return this.size >= this.capacity;
-  }
-
-  /**
-   * Records that the event at `offset` was read. @throws RangeError if `offset` is below
-   * `nextOffset`, or the window is full
-   */
+  /** Records that the event at `offset` was read. @throws RangeError below `nextOffset` */
   read(offset: number): void {
     if (offset < this.position) {
       throw new RangeError(`Offset ${offset} was read before; ${this.position} is next.`);
     }
-    if (this.full) throw new RangeError(`The window of ${this.capacity} offsets is full.`);
     this.open.push(offset);
     this.settled.push(false);
     this.position = offset + 1;

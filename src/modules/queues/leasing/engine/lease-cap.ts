@@ -36,6 +36,7 @@ export class LeaseCap {
     this.countAt = clock.monotonicMs() + COUNT_AGAIN_MS;
     try {
       this.divide(await storedLeases(uid, clock.now()));
+      this.isFailing = false;
     } catch (error) {
       if (!this.isFailing) log.warn(`The leases of ${uid} cannot be counted: ${String(error)}`);
       this.isFailing = true;

@@ -2,9 +2,6 @@ import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import { Floor } from '../floor.js';
 import type { FormerlySettled, SettledOffsets } from '../settled-offsets.js';
 
-/** The lane's floor needs no capacity, because `LaneLimits` and `ReadWindow` bound the reading. */
-const UNBOUNDED = Number.MAX_SAFE_INTEGER;
-
 /**
  * A subscription's position in a partition. A lane that follows the live reader holds the
  * partition's floor with its unsettled events. A lane that is behind reads from its own offset, and
@@ -40,7 +37,7 @@ export class LanePosition {
     readonly putAt = 0,
     readonly seek = 0,
   ) {
-    this.floor = new Floor(fromOffset ?? liveOffset, UNBOUNDED);
+    this.floor = new Floor(fromOffset ?? liveOffset);
     this.why = fromOffset === null ? null : (reason ?? 'full');
     this.catchUp = this.floor.value;
     if (fromOffset !== null && putEpoch >= 0)
@@ -190,7 +187,7 @@ export class LanePosition {
     const leaderEpoch = this.putEpoch;
     this.put = leaderEpoch === undefined ? undefined : { from: offset, leaderEpoch };
     this.dropped.clear();
-    this.floor = new Floor(offset, UNBOUNDED);
+    this.floor = new Floor(offset);
     this.why = reason;
     this.rejoinedAt = undefined;
     this.catchUp = offset;
