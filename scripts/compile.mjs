@@ -15,7 +15,9 @@ export const PACKAGES = ['.', ...WORKSPACES];
 export const MANIFEST = 'dist/.compiled.json';
 
 const isForTests = (path) => path.endsWith('.spec.ts') || /(^|[\\/])testing[\\/]/.test(path);
-const isCompiled = (path) => path.endsWith('.ts') && !path.endsWith('.d.ts') && !isForTests(path);
+/** Whether a file of a src/ is production code. */
+export const isCompiled = (path) =>
+  path.endsWith('.ts') && !path.endsWith('.d.ts') && !isForTests(path);
 const outputOf = (path) => path.replace(/\.ts$/, '.js');
 
 /** Relative paths of the matching files in a folder. */
