@@ -29,10 +29,12 @@ describe('requests in Node', () => {
   it.each(['POST', 'DELETE'])(
     "carry a long text by %s, under the address's path",
     async (method) => {
-      const { connection } = await serve(
-        async (request, response) => response.end(`${request.url} ${await text(request)}`),
-        '/ü/',
-      );
+      const { connection } = await serve((request, response) => {
+        text(request).then(
+          (body) => response.end(`${request.url} ${body}`),
+          (error: Error) => response.destroy(error),
+        );
+      }, '/ü/');
       const body = '€'.repeat(100_000);
       const answer = await connection.attempt({ method, path: '/a', query: { b: 1 }, body });
       expect(answer).toBe(`/%C3%BC/a?b=1 ${body}`);

@@ -58,7 +58,7 @@ function formOf(range: ByteRange, contentType: string | undefined): DataForm {
       return range.isUtf8() ? 'text' : 'bytes';
     case 'unknown':
       return detect(range);
-    default:
+    case 'binary':
       return 'bytes';
   }
 }

@@ -23,6 +23,7 @@ export function parserError(error: ClientError): MillraceError {
       return new HeadersTooLarge('The headers are larger than 16 KiB.');
     case 'HPE_INVALID_EOF_STATE':
       return new BodyIncomplete('The connection ended before the request was complete.');
+    case undefined:
     default:
       return new MalformedHttp('This is not a valid HTTP/1.1 request.');
   }

@@ -64,6 +64,7 @@ function checksOf(schema: s.Schema, each = false): PropertyDecorator[] {
       const size = [...limit('maxItems', ArrayMaxSize), ...limit('minItems', ArrayMinSize)];
       return [...checksOf(items!, true), ...size, IsArray()];
     }
+    case undefined:
     default:
       return [Allow()];
   }

@@ -265,8 +265,8 @@ export interface OffsetToCommit extends TopicPartition {
  * a call fails, the process logs a warning and continues.
  */
 export interface PartitionGroupListener {
-  /** The group assigned these partitions in addition to the present ones. */
-  onAssigned(partitions: readonly TopicPartition[]): void;
+  /** The group assigned these partitions in addition to the present ones. The next call waits for it. */
+  onAssigned(partitions: readonly TopicPartition[]): void | Promise<void>;
   /**
    * The member must give up these partitions. Finish the work on them: their next owner waits for the
    * promise, up to the rebalance timeout. Until then this member owns them and may commit.

@@ -74,6 +74,7 @@ describe('a pool of one connection', () => {
   it('lends no new connection to a read-only server', async () => {
     open({
       options: '-c default_transaction_read_only=on',
+      // oxlint-disable-next-line typescript/no-misused-promises -- pg awaits it, despite its type
       onConnect: (client) => configureSession(client, 'public', 0),
     });
     await expect(borrow(pool).then((lent) => lent.release())).rejects.toThrow(DatabaseReadOnly);

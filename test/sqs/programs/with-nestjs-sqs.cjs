@@ -18,6 +18,7 @@ const sqs = SqsModule.register({ consumers: [{ ...queue, batchSize: 10 }], produ
 Module({ imports: [sqs], providers: [Worker] })(App);
 
 const jobs = Array.from({ length: 12 }, (_, job) => ({ id: `job-${job}`, body: { job } }));
-NestFactory.createApplicationContext(App, { logger: ['error'] }).then((app) =>
+// A rejection ends this program, and so fails the test.
+void NestFactory.createApplicationContext(App, { logger: ['error'] }).then((app) =>
   app.get(SqsService).send('jobs', jobs),
 );

@@ -21,7 +21,7 @@ export function CopyButton({ text, label = 'Copy' }: { text: string; label?: str
         icon={outcome === COPIED ? 'check' : 'copy'}
         aria-label={label}
         title={label}
-        onClick={copy}
+        onClick={() => void copy()}
         onBlur={() => setOutcome('')}
       />
       <span aria-live="polite">{outcome}</span>

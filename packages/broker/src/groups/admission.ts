@@ -79,7 +79,9 @@ export function needsRebalance(group: GroupView, member: Member, request: JoinRe
       return !member.hasSameProtocols(request.protocols);
     case 'Stable':
       return group.roster.leaderId === member.id || !member.hasSameProtocols(request.protocols);
-    default:
+    case 'Dead':
+    case 'Empty':
+    case 'PreparingRebalance':
       return true;
   }
 }

@@ -33,16 +33,14 @@ export function receiver<Data>(
 ): Receiver {
   requireSecrets(secrets);
   return async (headers, body) => {
+    let messages: WebhookMessage<Data>[];
     try {
-      return handleAll(
-        verifyWebhook<Data>(secrets, await body, headers, options),
-        handler,
-        options,
-      );
+      messages = verifyWebhook<Data>(secrets, await body, headers, options);
     } catch (error) {
       if (!(error instanceof MillraceError && error.status)) throw error;
       return [error.status, { code: error.code, detail: error.message }];
     }
+    return handleAll(messages, handler, options);
   };
 }
 

@@ -189,7 +189,7 @@ export class MillraceKafka extends ClientKafka {
     this.consumer.on(this.consumer.events.CRASH, ({ payload }) => {
       crash = payload.error;
       // The next message connects again, and creates a reply topic that somebody has deleted.
-      return this.disconnect();
+      this.disconnect().catch((error: unknown) => this.logger.error(error));
     });
     await super.bindTopics();
     // kafkajs resolves `run` also if it could not join the group.

@@ -111,7 +111,10 @@ function valueTest(condition: DataCondition): Test {
       return someElement([isOneOf(condition.values)]);
     case 'elemMatch':
       return someElement(condition.of.map(fieldTest));
-    default:
+    case 'gt':
+    case 'gte':
+    case 'lt':
+    case 'lte':
       return compares(condition.test, condition.value);
   }
 }

@@ -58,7 +58,8 @@ export function indexEntriesOf(node: FilterNode, costOf: Cost): Entries {
       return dataEntries(node, [], costOf);
     case 'not':
       return undefined;
-    default: {
+    case 'all':
+    case 'any': {
       const parts = node.of.map((part) => indexEntriesOf(part, costOf));
       if (node.op === 'all') return cheapest(parts, costOf);
       return parts.every((part) => part !== undefined) ? parts.flat() : undefined;

@@ -8,7 +8,8 @@ const costOf = (node: FilterNode): number => {
       return node.test === 'arrayContains' || node.test === 'elemMatch' ? 200 : 100;
     case 'not':
       return costOf(node.of);
-    default:
+    case 'all':
+    case 'any':
       return node.of.reduce((sum, part) => sum + costOf(part), 0);
   }
 };
@@ -36,7 +37,8 @@ export const normaliseFilter = (node: FilterNode, negated = false): FilterNode =
         (node.op === 'all') === negated ? 'any' : 'all',
         node.of.map((part) => normaliseFilter(part, negated)),
       );
-    default:
+    case 'attribute':
+    case 'data':
       return negated ? { op: 'not', of: node } : node;
   }
 };

@@ -109,7 +109,10 @@ class FilterParser {
             const of = this.data(value, at, depth + 1, true);
             return { op: 'data', test, path, of, written: JSON.stringify(value) };
           }
-          default: {
+          case 'gt':
+          case 'gte':
+          case 'lt':
+          case 'lte': {
             const digits = digitsOf(value, at);
             if (digits === undefined) throw invalid(`"${test}" takes a number, without quotes`, at);
             return { op: 'data', test, path, value: numberValue(digits, at) };

@@ -95,7 +95,7 @@ describe("a module's consumer", () => {
   afterEach(() => consumer.stop());
 
   it('reads a partition from the committed offset, and commits before it hands it back', async () => {
-    fake.options!.listener.onAssigned([address]);
+    await fake.options!.listener.onAssigned([address]);
     await until(() => handled.length === 3);
     expect(handled).toEqual([2, 3, 4]);
     await fake.options!.listener.onRevoked([address]);
@@ -104,7 +104,7 @@ describe("a module's consumer", () => {
 
   it('commits by a timer, which exists only while there is work', async () => {
     expect(consumer['commits']['timer']).toBeUndefined();
-    fake.options!.listener.onAssigned([address]);
+    await fake.options!.listener.onAssigned([address]);
     await until(() => fake.committed === 5);
     expect(consumer['commits']['timer']).toBeUndefined();
   });
@@ -112,7 +112,7 @@ describe("a module's consumer", () => {
   it('reports why a partition cannot be read', async () => {
     expect(consumer.health()).toEqual({ ok: true });
     fake.readError = new LogUnavailable('No leader.');
-    fake.options!.listener.onAssigned([address]);
+    await fake.options!.listener.onAssigned([address]);
     await until(() => !consumer.health().ok);
     expect(consumer.health().detail).toBe('t/0 cannot be read: No leader.');
   });
@@ -135,7 +135,7 @@ describe("a module's consumer", () => {
   it('skips unreadable records once they are recorded', async () => {
     const range = { ...address, offset: 2, nextOffset: 4, reason: 'damaged' };
     fake.readError = new LogUnreadable(range);
-    fake.options!.listener.onAssigned([address]);
+    await fake.options!.listener.onAssigned([address]);
     await until(() => handled.length === 1);
     expect([lost, handled]).toEqual([[3], [4]]);
     await fake.options!.listener.onRevoked([address]);
@@ -143,7 +143,7 @@ describe("a module's consumer", () => {
   });
 
   it('commits nothing for a lost partition', async () => {
-    fake.options!.listener.onAssigned([address]);
+    await fake.options!.listener.onAssigned([address]);
     fake.options!.listener.onLost([address]);
     await fake.options!.listener.onRevoked([address]);
     expect(fake.commits).toEqual([]);

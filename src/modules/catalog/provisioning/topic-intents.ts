@@ -72,7 +72,8 @@ export class TopicIntents {
           await this.kafka.remove(topic.name, topic.kafkaTopicId ?? '');
           await this.forget(tx, topic, true);
           return undefined;
-        default:
+        case undefined:
+        case 'active':
           return topic;
       }
     });

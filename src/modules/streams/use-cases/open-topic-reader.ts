@@ -65,7 +65,7 @@ export class OpenTopicReader {
 
   /** Checks the topic for changes until the reader ends. */
   private repeat(reader: TopicReader, follows: boolean, check: () => Promise<void>): void {
-    setTimeout(async () => {
+    const checkOnce = async (): Promise<void> => {
       if (reader.ended !== undefined) return;
       try {
         await check();
@@ -76,6 +76,7 @@ export class OpenTopicReader {
         if (!follows) reader.end('shutdown');
       }
       this.repeat(reader, follows, check);
-    }, this.limits.topicRefreshMs).unref();
+    };
+    setTimeout(() => void checkOnce(), this.limits.topicRefreshMs).unref();
   }
 }

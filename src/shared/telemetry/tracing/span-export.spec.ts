@@ -19,10 +19,14 @@ afterEach(() => {
 async function setUp(env: Record<string, string> = {}) {
   const answer = { status: 200, held: Promise.resolve() };
   const requests: { url?: string; headers: IncomingHttpHeaders; body: Buffer }[] = [];
-  server = createServer(async (request, response) => {
-    requests.push({ url: request.url, headers: request.headers, body: await buffer(request) });
-    await answer.held;
-    response.writeHead(answer.status).end();
+  server = createServer((request, response) => {
+    buffer(request)
+      .then(async (body) => {
+        requests.push({ url: request.url, headers: request.headers, body });
+        await answer.held;
+        return response.writeHead(answer.status).end();
+      })
+      .catch((error: Error) => response.destroy(error));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

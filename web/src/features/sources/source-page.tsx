@@ -120,7 +120,7 @@ function Actions({ stored }: { stored: { body: Source; etag: string } }) {
     <>
       <Button
         icon="replay"
-        onClick={() => queryClient.invalidateQueries({ queryKey: [QUERY_KEY] })}
+        onClick={() => void queryClient.invalidateQueries({ queryKey: [QUERY_KEY] })}
       >
         Refresh
       </Button>

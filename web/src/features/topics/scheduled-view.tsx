@@ -148,7 +148,7 @@ export function ScheduledView() {
           param="status"
           options={{ waiting: 'Waiting', failed: 'Failed' }}
         />
-        <Button className="topic-action" onClick={() => events.refetch()}>
+        <Button className="topic-action" onClick={() => void events.refetch()}>
           Refresh
         </Button>
       </div>

@@ -237,7 +237,10 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
       )}
       {deliveries.hasNextPage && (
         <div className="row">
-          <Button busy={deliveries.isFetchingNextPage} onClick={() => deliveries.fetchNextPage()}>
+          <Button
+            busy={deliveries.isFetchingNextPage}
+            onClick={() => void deliveries.fetchNextPage()}
+          >
             Show more
           </Button>
         </div>

@@ -110,7 +110,12 @@ function describe(
         { health: { state, reason, since } },
       ];
     }
-    default: {
+    case 'certificate-expiring':
+    case 'expiring':
+    case 'failing':
+    case 'gap':
+    case 'recovered':
+    case 'stalled': {
       // Only an active subscription fails, stalls or recovers, whatever its status is by now.
       const needsActive = ['failing', 'stalled', 'recovered'].includes(incident.type);
       const status = needsActive ? 'active' : subscription.status;
@@ -165,7 +170,8 @@ export function reportedNotificationOf(incident: ReportedIncident): CloudEvent {
       const text = `Schedule ${id} (topic ${topic}) ${what}${end}`;
       return about(id, text, { schedule: id, scheduleUid: uid });
     }
-    default: {
+    case 'source.recovered':
+    case 'source.refusing': {
       const state = type === 'source.refusing' ? 'refuses requests' : 'accepts requests again';
       const text = `Source ${id} (topic ${topic}) ${state}${end}`;
       return about(id, text, { source: id, sourceUid: uid });

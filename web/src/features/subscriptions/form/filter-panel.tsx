@@ -74,7 +74,7 @@ export function FilterPanel({ form }: { form: Form }) {
           !obstacle && (
             <Button
               busy={trial.pending}
-              onClick={() => Promise.all([trial.refetch(), rehearsal?.refetch()])}
+              onClick={() => void Promise.all([trial.refetch(), rehearsal?.refetch()])}
             >
               Refresh
             </Button>
