@@ -59,7 +59,6 @@ export class PostgresCheckpointStore implements CheckpointStore {
     partitions: readonly PartitionName[],
     rows = ROWS_PER_STATEMENT,
   ): Promise<readonly AcquiredPartition[]> {
-    if (partitions.length === 0) return [];
     const acquired = await this.dataSource.transaction(async (manager) => {
       const raised = await raiseEpochs(manager, partitions);
       const pages = await readPages(manager, partitions, rows);
@@ -83,7 +82,6 @@ export class PostgresCheckpointStore implements CheckpointStore {
    * that were stored before. Writing the same checkpoint again changes nothing.
    */
   async write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]> {
-    if (checkpoints.length === 0) return [];
     const stored =
       checkpoints.every(movesOnlyPositions) && hasFewLanes(checkpoints)
         ? await storeFloorsAndLanes(this.dataSource.manager, checkpoints)

@@ -5,6 +5,7 @@ import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
+import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
 import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
 import {
@@ -57,6 +58,29 @@ describe('the pending records of a subscription', () => {
     );
     return rows.map(({ offset, state }) => [Number(offset), state]);
   };
+
+  it('show a late ack which events are unfinished, also just after a redrive', async () => {
+    const uid = randomUUID();
+    const writes = [dead(uid, 1), retry(uid, 2), retry(uid, 3), dead(randomUUID(), 4)];
+    const { write } = await written({ writes });
+    await write({ ends: [end(uid, 3, false)] });
+    const names = [4, 3, 2, 1].map((offset) => ({ topicId: TOPIC_ID, partition: 0, offset }));
+    const verdicts = async () => {
+      const found = await deadLetters.unfinishedAmong(uid, names);
+      return names.map((name) => found.get(name));
+    };
+    expect(await verdicts()).toEqual([undefined, undefined, 'ended', 'dead']);
+    const operation = { id: randomUUID(), subscriptionUid: uid, type: 'redrive' } as const;
+    await new RedriveStore(schema.dataSource).redrive(operation, null);
+    expect(await verdicts()).toEqual([undefined, undefined, 'ended', 'dead']);
+  });
+
+  it('return no record if their event is only in the log', async () => {
+    const uid = randomUUID();
+    const writes = [retry(uid, 1, { record: null }), dead(uid, 2)];
+    const { partition } = await written({ writes });
+    expect(await store.records(partition, writes)).toEqual([undefined, keptAt(2)]);
+  });
 
   it('list dead letters in pages, oldest first, without their events', async () => {
     const uid = randomUUID();

@@ -2,9 +2,10 @@ import { randomUUID } from 'node:crypto';
 
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
+import { RateBucketStore } from '#shared/delivery/persistence/rate-buckets.js';
 import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
-import { deleteRows, forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { eventually } from '../../../support/eventually.js';
 import {
   checkpoint,
@@ -181,6 +182,15 @@ describe('a deleted subscription', () => {
     expect(await rowsOf(uid)).toEqual([1, 2, 1, 1]);
   });
 
+  it('gets no tokens for its rate limit', async () => {
+    const { uid } = await subscription();
+    const buckets = new RateBucketStore(schema.dataSource);
+    const take = () => buckets.take({ uid, perSecond: 1, capacity: 7, wanted: 3 });
+    expect(await take()).toMatchObject({ granted: 3 });
+    await forgetIt(uid);
+    expect(await take()).toEqual({ granted: 0, left: 0 });
+  });
+
   it('whose deletion was never reported is found, and its rows can be deleted', async () => {
     const known = await subscription();
     const orphan = await subscription();
@@ -197,7 +207,7 @@ describe('a deleted subscription', () => {
       [orphan.uid],
     );
     expect(await found()).toMatchObject([{ deadLetters: 1, otherPending: 1 }]);
-    await schema.dataSource.transaction((manager) => deleteRows(manager, laneTables, orphan.uid));
+    await new RowSweep(schema.dataSource).removeRows(orphan.uid);
     expect(await rowsOf(orphan.uid)).toEqual([0, 0, 0, 0]);
     expect(await rowsOf(known.uid)).toEqual([1, 2, 1, 1]);
     expect(await found()).toEqual([]);

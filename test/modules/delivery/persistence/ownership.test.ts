@@ -43,6 +43,16 @@ describe('an acquisition', () => {
   const offsetsOf = (pending: readonly { readonly offset: number }[]) =>
     pending.map(({ offset }) => offset);
 
+  it('loads the floods of a lane as the former owner stored them', async () => {
+    const all = [
+      { scope: 'perTenant', name: 'acme', from: 3, until: 2 ** 40, count: 9 },
+      { scope: 'perKey', name: 'acme\0ÿ"', from: 5, until: 90, count: 2 },
+    ] as const;
+    const floods = { all, except: [4, 5, 6, 7, 80, 2 ** 39] };
+    const { partition } = await written({ lanes: [lane(randomUUID(), { floods })] });
+    expect((await acquireOne(store, partition)).lanes).toMatchObject([{ floods }]);
+  });
+
   it('loads pages of whole subscriptions, limited by lanes and by pending records', async () => {
     const uids = Array.from({ length: 6 }, () => randomUUID()).sort();
     const { partition } = await written({

@@ -1,0 +1,47 @@
+import { DataSource } from 'typeorm';
+
+import { newUid } from '#common/entities/ids.js';
+import { FileStore, LISTED_FILES } from '#modules/batches/persistence/file.store.js';
+import { CreateBatches1798588800015 } from '#modules/batches/persistence/migrations/1798588800015-create-batches.js';
+import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
+
+describe("the list of a subscription's files", () => {
+  let database: TestDatabase;
+  let dataSource: DataSource;
+
+  beforeAll(async () => {
+    database = await freshDatabase();
+    const schema = { migrations: [CreateBatches1798588800015], migrationsRun: true };
+    dataSource = await new DataSource({
+      type: 'postgres',
+      url: database.url,
+      ...schema,
+    }).initialize();
+  });
+  afterAll(async () => {
+    await dataSource.destroy();
+    await database.drop();
+  });
+
+  /** A subscription that has written so many files. Only the oldest three get rows. */
+  async function subscription(files: number): Promise<string> {
+    const uid = newUid();
+    await dataSource.query(`INSERT INTO subscriptions VALUES ($1, $2)`, [uid, files]);
+    await dataSource.query(
+      `INSERT INTO files
+       SELECT $1, id, 'file:' || id, 0, id, id + 1, 1, 1, now() FROM generate_series(1, 3) AS id`,
+      [uid],
+    );
+    return uid;
+  }
+
+  it('loses only the oldest files beyond its limit in a sweep', async () => {
+    const [full, over] = [await subscription(LISTED_FILES), await subscription(LISTED_FILES + 2)];
+    const store = new FileStore(dataSource);
+    await store.sweep();
+    const urlsOf = async (subscriptionUid: string) =>
+      (await store.page({ subscriptionUid, limit: 9, after: null })).files.map(({ url }) => url);
+    expect(await urlsOf(full)).toEqual(['file:1', 'file:2', 'file:3']);
+    expect(await urlsOf(over)).toEqual(['file:3']);
+  });
+});
