@@ -1,3 +1,4 @@
+import { DecryptionFailed } from '#common/encryption/cipher.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { OutgoingEvent } from '../domain/payload.js';
 import { storedEvent } from './engine/testing/stored-event.js';
@@ -73,6 +74,37 @@ describe("a tenant's webhook with several topics", () => {
         await target.deliver(event, new AbortController().signal);
       }
       expect(sent).toEqual([{ b: 2 }, { a: 1 }, { a: 1, b: 2 }]);
+    },
+  );
+});
+
+describe('a webhook whose secret cannot be decrypted', () => {
+  it.each([null, settings.batch])(
+    'fails its attempts without a request (batch: %j)',
+    async (batch) => {
+      const sent: unknown[] = [];
+      const decrypt = () => {
+        throw new DecryptionFailed('it has another key');
+      };
+      const targets = new WebhookTargets(
+        { of: () => ({ send: async (request: unknown) => sent.push(request) }) } as never,
+        { decrypt } as never,
+        { now: () => new Date() } as never,
+        new Map() as never,
+        undefined as never,
+      );
+      const secrets = [{ encrypted: 'secret', expiresAt: null }];
+      const target = targets.prepare({
+        kind: 'webhook',
+        recordHeaders: [],
+        settings: { ...settings, batch, secrets },
+      } as never);
+      const result = await target.deliver(storedEvent('a', '{}'), new AbortController().signal);
+      expect(result).toMatchObject({
+        outcome: 'failed',
+        error: { code: 'ENCRYPTION.DECRYPTION_FAILED' },
+      });
+      expect(sent).toEqual([]);
     },
   );
 });

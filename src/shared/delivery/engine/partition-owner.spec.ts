@@ -127,6 +127,23 @@ describe('a partition with idle lanes', () => {
     return subscriber;
   }
 
+  it('keeps a redriven event until the process knows its subscription', () => {
+    const row = {
+      ...name,
+      subscriptionUid: 'late',
+      topicId: 'former',
+      offset: 7,
+      state: 'redrive',
+    } as const;
+    owner.redrive([
+      { ...row, orderKey: null, attempts: 0, due: null, pause: null, operationId: 'o' },
+    ]);
+    const subscriber = know('late');
+    owner.add(subscriber);
+    subscriber.deliver();
+    expect(save()?.ends).toMatchObject([{ subscriptionUid: 'late', offset: 7 }]);
+  });
+
   describe('whose lanes take long to create', () => {
     let lanesAtRead: number | undefined;
 

@@ -215,7 +215,8 @@ describe('waiting messages in a queue with an order', () => {
     expect(await work()).toEqual([...Array(20).keys()].slice(1));
   });
 
-  it('take the late ack of a lease that a crash has ended, also during a search', async () => {
+  /** Leases the first message. After a crash, it waits in a delayed row. */
+  async function leaseBeforeCrash() {
     await start(true);
     publish(2, () => ({ tenant: 'x', key: 'k2756' }));
     await counts();
@@ -227,6 +228,28 @@ describe('waiting messages in a queue with an order', () => {
     await settleDown();
     await crash();
     await settleDown();
+    return given;
+  }
+
+  it('confirm no late ack that the store has not saved', async () => {
+    const given = await leaseBeforeCrash();
+    const { store } = queue;
+    const { find } = store;
+    store.find = (...parameters) => {
+      store.outcome = 'failed';
+      return find(...parameters);
+    };
+    let respond!: () => void;
+    store.searching = new Promise((resolve) => (respond = resolve));
+    await counts();
+    const acking = settle(given);
+    await settleDown();
+    respond();
+    expect(await acking).toEqual(['not-saved']);
+  });
+
+  it('take the late ack of a lease that a crash has ended, also during a search', async () => {
+    const given = await leaseBeforeCrash();
     let respond!: () => void;
     queue.store.searching = new Promise((resolve) => (respond = resolve));
     await counts();

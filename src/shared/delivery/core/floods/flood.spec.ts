@@ -7,4 +7,9 @@ describe('a flood that is cut', () => {
       { ...flood, until: 60, count: 60 },
     ]);
   });
+
+  it('forgets the exceptions after the cut, because other events get these offsets', () => {
+    const flood = { scope: 'perKey', name: 'k', from: 0, until: 100, count: 98 } as const;
+    expect(floodsBefore({ all: [flood], except: [59, 60] }, 60)?.except).toEqual([59]);
+  });
 });

@@ -82,6 +82,10 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   readMs: number[] = [];
   /** Readers get their records only after this. */
   fetching: Promise<void> | undefined;
+  /** While it is set, readers get this error instead of records. */
+  readError: Error | undefined;
+  /** What the processes have logged as warnings. */
+  readonly warnings: string[] = [];
 
   constructor(private readonly limits: DeliveryLimits) {}
 
@@ -165,7 +169,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       decoder: this.registry,
       decodingListener: this.registry,
       clock: { now: () => new Date(this.now), monotonicMs: () => this.now },
-      log: { log: ignore, warn: ignore },
+      log: { log: ignore, warn: (text) => void this.warnings.push(text) },
       limits: { ...this.limits, lane: { ...this.limits.lane, askRegistryAgainMs: 1 } },
       lookAhead: this.lookAhead,
     });
@@ -198,6 +202,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     const next: PartitionReader['next'] = async ({ signal } = {}) => {
       if (nextOffset === this.records.length) await once(this.appends, 'append', { signal });
       if (this.fetching !== undefined) await this.fetching;
+      if (this.readError !== undefined) throw this.readError;
       const bounds = { startOffset: this.startOffset, endOffset: this.records.length };
       if (nextOffset < this.startOffset)
         throw new LogOffsetOutOfRange({ requested: nextOffset, ...bounds });

@@ -40,6 +40,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
     attemptTimeoutMs: 15_000,
   };
   reply: (offsets: readonly number[]) => Reply = () => 200;
+  /** Disables the subscription after a 410. */
+  disable = async (): Promise<void> => undefined;
   /** The delay that each failure asks for. */
   retryAfterMs = 0;
   /** The offsets of each request. */
@@ -111,7 +113,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
         prepare: () => this.target,
         policyOf: () => this.policy,
       },
-      listener: { attempted: ignore, gone: async () => undefined },
+      listener: { attempted: ignore, gone: () => this.disable() },
       countsOf: () => new DeliveryCounts(),
       attempts: new Quota(Infinity),
       shareQueues: new ShareQueues(),
