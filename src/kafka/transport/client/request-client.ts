@@ -1,4 +1,5 @@
 import { Patience, SLOW_WITHIN_MS } from '#common/async/patience.js';
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { newUid } from '#common/entities/ids.js';
 import { errorCode } from '#common/errors/error-code.js';
 import type { HealthState } from '#common/health/health-registry.js';
@@ -239,8 +240,8 @@ export async function sendUses<Request extends { readonly uses: readonly unknown
   contract: RequestContract<Request, unknown>,
   all: Request,
 ): Promise<void> {
-  for (let start = 0; start < all.uses.length; start += USES_PER_REQUEST) {
-    const payload = { ...all, uses: all.uses.slice(start, start + USES_PER_REQUEST) };
+  for (const uses of chunksOf(all.uses, USES_PER_REQUEST)) {
+    const payload = { ...all, uses };
     assertFits(contract.name, contract.schema, payload);
     const deadline = Date.now() + (contract.timeoutMs ?? SLOW_WITHIN_MS);
     const value = Buffer.from(JSON.stringify(payload));

@@ -1,4 +1,5 @@
 import { Injectable, Inject } from '@nestjs/common';
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
 import { withoutHidden } from '#common/events/transform/hidden-fields.js';
@@ -151,8 +152,8 @@ export class DeliverAgain {
       wasSubscribedAt(requireTopic(subscription, record.topic), logs.get(record.topic)!.id, record);
     const found: ChosenRecord[] = [];
     let bytes = 0;
-    for (let first = 0; first < events.length; first += READ_AT_ONCE) {
-      const part = events.slice(first, first + READ_AT_ONCE);
+    for (const part of chunksOf(events, READ_AT_ONCE)) {
+      const first = found.length;
       const records = await Promise.all(
         part.map((chosen, at) => this.recordAt(logs.get(names[first + at]!), chosen)),
       );

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import pLimit, { type LimitFunction } from 'p-limit';
 
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { decodePageCursor, encodePageCursor, type Page } from '#common/collections/paging.js';
 import { isMessageId, messageId } from '#common/events/message-id.js';
@@ -205,10 +206,8 @@ export class ListDeliveries {
     const at = recordTime(stored.record?.timestamp ?? -1) ?? null;
     const statuses: CustomerStatus[] = [];
     if (hasTime)
-      for (let first = 0; first < webhooks.length; first += MAX_STATUSES)
-        statuses.push(
-          ...(await this.statuses(stored, webhooks.slice(first, first + MAX_STATUSES))),
-        );
+      for (const part of chunksOf(webhooks, MAX_STATUSES))
+        statuses.push(...(await this.statuses(stored, part)));
     const event = { ...names, ...stored.position, at };
     return webhooks.map(({ id, topics }, index) => ({
       ...event,
