@@ -3,6 +3,7 @@ import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
 import type { DeliveryRequests, KindRequests } from '#kafka/contracts/delivery-requests.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Progress } from '#shared/subscriptions/domain/progress.js';
 import type { KindOptions } from '#shared/subscriptions/subscription-kit.module.js';
 import type { DeliveryLimits, CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
 import type { DeliveryPolicies } from './engine/ports.js';
@@ -18,7 +19,11 @@ export interface DeliveryMode {
 
 /** Returns the stats of a subscription, in the format of its kind. */
 export interface StatsSource {
-  execute(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object>;
+  execute(
+    subscription: SubscriptionState,
+    progress: Progress,
+    ownEventsOnly?: boolean,
+  ): Promise<object>;
 }
 
 /** These options adapt the shared delivery module to webhooks or to queues. */

@@ -28,7 +28,6 @@ import { RequestedRetryStore } from './persistence/requested-retries.js';
 import { RowSweep } from './persistence/row-sweep.js';
 import { SeekStore } from './persistence/seeks.js';
 import { WaitingStore } from './persistence/waiting.store.js';
-import { SubscriptionProgress } from './status/subscription-progress.js';
 import { AnnounceDeadLetters } from './use-cases/announce-dead-letters.js';
 import { DeliverAgain } from './use-cases/deliver-again.js';
 import { ListWaitingEvents } from './use-cases/list-waiting-events.js';
@@ -83,7 +82,6 @@ export class DeliveryModule {
         DeliveryProcess,
         ListWaitingEvents,
         DeliverAgain,
-        SubscriptionProgress,
         SweepExpired,
         SweepRows,
       ],

@@ -15,6 +15,7 @@ import {
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { oneOwnerStats } from '#shared/subscriptions/domain/one-owner.js';
+import type { Progress } from '#shared/subscriptions/domain/progress.js';
 import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
@@ -36,7 +37,6 @@ import { LimitReportStore } from './persistence/limit-reports.js';
 import { SeekStore } from './persistence/seeks.js';
 import { laneStatus, type LaneStatusRow } from './status/lane-status.js';
 import { limitAmong } from './status/limit-waits.js';
-import { SubscriptionProgress } from './status/subscription-progress.js';
 
 const SEEK_WAIT_MS = 3_000;
 const READ_WITHIN_MS = 1_000;
@@ -52,7 +52,6 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     @Inject(DELIVERY_LIMITS) private readonly limits: DeliveryLimits,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(EVENT_LOG) private readonly log: EventLog,
-    private readonly progress: SubscriptionProgress,
     private readonly seeks: SeekStore,
     private readonly operations: OperationStore,
     private readonly delivery: DeliveryProcess,
@@ -64,17 +63,16 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     return this.options.reportsStalls ? undefined : this.limits.maxPending;
   }
 
-  async stats(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object> {
-    const stats = await this.statsSource.execute(subscription, ownEventsOnly);
+  async stats(
+    subscription: SubscriptionState,
+    progress: Progress,
+    ownEventsOnly?: boolean,
+  ): Promise<object> {
+    const stats = await this.statsSource.execute(subscription, progress, ownEventsOnly);
     const reported = await this.limitReports.stats(subscription.uid, flowSettingsOf(subscription));
     const owners = ownEventsOnly ? {} : oneOwnerStats(subscription, this.directory.values());
     // A queue's own count of `limited` is newer.
     return { ...reported, ...owners, ...stats };
-  }
-
-  async nextOffsets(subscription: SubscriptionState): Promise<ReadonlyMap<number, number>> {
-    const partitions = await this.progress.of(subscription);
-    return new Map(partitions.map((each) => [each.partition, each.floorOffset]));
   }
 
   /** Makes the partitions' owners move the subscription. See also `awaitsSeeks`. */

@@ -11,6 +11,7 @@ import type {
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from './domain/backlog.js';
 import type { StatusRow } from './domain/delivery-status.js';
+import type { Progress } from './domain/progress.js';
 import type { PendingFacts } from './domain/undelivered.js';
 
 /** A seek to start. A purge also ends the events that were redriven or resent before it. */
@@ -49,9 +50,11 @@ export interface KindAdapter<Row extends StatusRow = StatusRow> {
    * The reply to the kind's `stats` request.
    * @param ownEventsOnly whether only the fields of `OffsetStats` may count offsets. The kit removes them.
    */
-  stats(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object>;
-  /** The offset at which the subscription continues, by partition. */
-  nextOffsets(subscription: SubscriptionState): Promise<ReadonlyMap<number, number>>;
+  stats(
+    subscription: SubscriptionState,
+    progress: Progress,
+    ownEventsOnly?: boolean,
+  ): Promise<object>;
   /** Starts a seek, unless its operation exists. @returns undefined if the subscription was deleted */
   seek(subscription: SubscriptionState, seek: Seek): Promise<OperationState | undefined>;
   /** Stores the event's results that this process has only in memory. Never rejects. */

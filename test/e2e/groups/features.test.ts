@@ -8,3 +8,4 @@ import '../scheduling.test.js';
 import '../tenants.test.js';
 import '../tenant-deletion.test.js';
 import '../hidden-fields.test.js';
+import '../progress.test.js';

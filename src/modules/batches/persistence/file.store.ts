@@ -3,7 +3,6 @@ import { MoreThan, type DataSource } from 'typeorm';
 import { byInteger, readPage } from '#common/collections/paging.js';
 import type { FilePage, WrittenFile } from '#kafka/contracts/batches.contracts.js';
 import type { PageRequest } from '#kafka/contracts/delivery-requests.js';
-import type { Progress } from '../domain/progress.js';
 import { FileEntity, type SubscriptionEntity } from './batch.entity.js';
 import { findSubscription, lockSubscription, progressOf } from './subscription-rows.js';
 
@@ -26,13 +25,9 @@ export class FileStore {
     return { files: page.data.map(fileOf), next: page.nextCursor };
   }
 
-  /** The progress of a subscription by partition, and its totals, which are not older. */
-  async summary(uid: string): Promise<{
-    readonly progress: ReadonlyMap<number, Progress>;
-    readonly row: SubscriptionEntity | undefined;
-  }> {
-    const { manager } = this.dataSource;
-    return { progress: await progressOf(manager, uid), row: await findSubscription(manager, uid) };
+  /** What a subscription has written, and the state of its destination. */
+  totals(uid: string): Promise<SubscriptionEntity | undefined> {
+    return findSubscription(this.dataSource.manager, uid);
   }
 
   /**

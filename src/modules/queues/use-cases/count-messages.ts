@@ -5,7 +5,7 @@ import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
-import { SubscriptionProgress } from '#shared/delivery/status/subscription-progress.js';
+import { lagFrom, type Progress } from '#shared/subscriptions/domain/progress.js';
 import { sumCounts } from '../domain/whole-queue.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 
@@ -14,7 +14,6 @@ import { QueueOwners } from '../leasing/owners/queue-owners.js';
 export class CountMessages {
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
-    private readonly progress: SubscriptionProgress,
     private readonly rows: ProgressQueries,
     private readonly owners: QueueOwners,
   ) {}
@@ -23,16 +22,19 @@ export class CountMessages {
    * @param ownEventsOnly whether `backlog` leaves out the unread offsets
    * @throws OwnerUnavailable, LogUnavailable, DatabaseUnavailable
    */
-  async execute(queue: SubscriptionState, ownEventsOnly = false): Promise<QueueStats> {
-    const partitions = queue.status === 'broken' ? [] : await this.progress.of(queue);
+  async execute(
+    queue: SubscriptionState,
+    { partitions }: Progress,
+    ownEventsOnly = false,
+  ): Promise<QueueStats> {
     const { unreadFrom, oldestAt, available, stopped, ...counts } = sumCounts(
       partitions.length === 0 ? [] : await this.askOwners(queue),
     );
     const { deadLetters } = await this.rows.pending(queue.uid);
     let unread = 0;
     let obtainable = available;
-    for (const { partition, floorOffset, endOffset } of partitions) {
-      const offsets = Math.max(0, endOffset - (unreadFrom[partition] ?? floorOffset));
+    for (const { partition, floorOffset, ...bounds } of partitions) {
+      const offsets = lagFrom(unreadFrom[partition] ?? floorOffset, bounds);
       unread += offsets;
       if (!ownEventsOnly && !stopped.includes(partition)) obtainable += offsets;
     }

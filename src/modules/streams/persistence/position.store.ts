@@ -4,7 +4,6 @@ import { DataSource, type EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import type { EpochEnd } from '#kafka/client/event-log.js';
-import type { Position } from '#kafka/client/position.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -99,13 +98,6 @@ export interface CommitResult {
   readonly lost: readonly number[];
 }
 
-/** The stored progress of a subscription in one partition. */
-export interface PartitionProgress {
-  readonly partition: number;
-  readonly position: Position | null;
-  readonly leased: boolean;
-}
-
 /** Readers' rows of a process that disappeared remain until another process removes them. */
 const LIVE_READERS = `SELECT r.id FROM readers r JOIN instances i ON i.id = r.instance_id
   WHERE r.subscription_uid = $1 AND i.expires_at > clock_timestamp()`;
@@ -180,25 +172,16 @@ export class PositionStore {
     });
   }
 
-  /** Progress in all partitions that were ever leased or committed, and the number of readers. */
-  async progress(
-    subscriptionUid: string,
-  ): Promise<{ readonly readers: number; readonly partitions: readonly PartitionProgress[] }> {
-    const [{ readers }] = await this.dataSource.query<[{ readers: number }]>(
-      `SELECT count(*)::int AS readers FROM (${LIVE_READERS}) AS live`,
+  /** The number of a stream's readers, and the partitions that they have leased. */
+  async readers(subscriptionUid: string) {
+    const [found] = await this.dataSource.query<[{ readers: number; leased: number[] }]>(
+      `WITH live AS (${LIVE_READERS})
+       SELECT (SELECT count(*)::int FROM live) AS readers, ARRAY(
+         SELECT partition FROM leases JOIN live ON live.id = reader_id
+         WHERE subscription_uid = $1) AS leased`,
       [subscriptionUid],
     );
-    const partitions = await this.dataSource.query<PartitionProgress[]>(
-      `SELECT partition, coalesce(leased, false) AS leased, CASE WHEN topic_id IS NOT NULL
-         THEN json_build_object('topicId', topic_id, 'offset', next_offset) END AS "position"
-       FROM (SELECT l.partition, live.id IS NOT NULL AS leased
-             FROM leases l LEFT JOIN (${LIVE_READERS}) AS live ON live.id = l.reader_id
-             WHERE l.subscription_uid = $1) AS held
-       FULL JOIN (SELECT partition, topic_id, next_offset
-                  FROM positions WHERE subscription_uid = $1) AS stored USING (partition)`,
-      [subscriptionUid],
-    );
-    return { readers, partitions };
+    return found;
   }
 }
 

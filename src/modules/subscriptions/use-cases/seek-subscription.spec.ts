@@ -2,7 +2,6 @@ import { Cipher } from '#common/encryption/cipher.js';
 import type { Clock } from '#common/time/clock.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { soughtPartitions } from '#shared/subscriptions/domain/operation.js';
 import type { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { Confirmations } from '../kinds/confirmations.js';
 import type { DeliveryKinds } from '../kinds/delivery-kinds.js';
@@ -17,7 +16,7 @@ async function previewed(to: unknown, change: object) {
   const fixStart = async () => ({ kafkaTopicId: harness.topicId, offsets: harness.ends });
   const ask = async (_kind: string, _name: string, { offsets, dryRun }: SeekRequest) => {
     if (!dryRun) moves.push(offsets);
-    return { partitions: soughtPartitions(offsets, new Map([[0, harness.position]])) };
+    return { partitions: [{ partition: 0, from: harness.position, to: offsets[0] }] };
   };
   const useCase = new SeekSubscription(
     { get } as unknown as ReadSubscriptions,

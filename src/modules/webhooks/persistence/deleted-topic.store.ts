@@ -1,5 +1,6 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { LANE_POSITIONS } from '#shared/delivery/persistence/lane-positions.js';
 import { notingDeadLetters } from '#shared/delivery/persistence/new-dead-letters.js';
 import { stepsOf, type EndedRetry } from '#shared/delivery/persistence/requested-retries.js';
 import { failedStep } from '#shared/delivery/persistence/seeks.js';
@@ -75,10 +76,9 @@ const GIVE_UP = `
 
 async function endLanes(manager: EntityManager, { uid, topic, at }: UsedTopic): Promise<void> {
   const lanes = await manager.query<{ partition: number; topicId: string; from: number }[]>(
-    `WITH l AS (DELETE FROM lanes WHERE ${OWN} AND updated_at <= $3 RETURNING *)
-     SELECT partition, f.topic_id AS "topicId",
-       least(coalesce(l.from_offset, f.floor), l.floods_from)::float8 AS "from"
-     FROM l JOIN partition_floors f USING (topic, partition)`,
+    `WITH ended AS (DELETE FROM lanes WHERE ${OWN} AND updated_at <= $3 RETURNING partition)
+     SELECT partition, topic_id AS "topicId", lowest::float8 AS "from"
+     FROM ended JOIN ${LANE_POSITIONS} l USING (partition) WHERE ${OWN}`,
     [uid, topic, at],
   );
   const found = lanes.map(({ partition, topicId, from }) => {

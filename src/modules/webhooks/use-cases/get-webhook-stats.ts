@@ -8,7 +8,7 @@ import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
 import { nextRequestOf } from '#shared/delivery/status/next-attempt.js';
-import { SubscriptionProgress } from '#shared/delivery/status/subscription-progress.js';
+import { laneProgressOf, type Progress } from '#shared/subscriptions/domain/progress.js';
 import { EndpointStore } from '../persistence/endpoint.store.js';
 
 /** Returns a webhook's progress, and how many rows it has. */
@@ -19,15 +19,12 @@ export class GetWebhookStats {
     @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly waiting: WaitingStore,
-    private readonly progress: SubscriptionProgress,
     private readonly rows: ProgressQueries,
     private readonly endpoints: EndpointStore,
   ) {}
 
-  /** @throws LogUnavailable, DatabaseUnavailable */
-  async execute(subscription: SubscriptionState): Promise<DeliveryStats> {
-    const progress = await this.progress.known(subscription);
-    // Not earlier: rows that these floors rely on could be missing.
+  /** @throws DatabaseUnavailable */
+  async execute(subscription: SubscriptionState, progress: Progress): Promise<DeliveryStats> {
     const pending = await this.rows.pending(subscription.uid);
     const health = await this.endpoints.find(subscription.uid);
     const mayRetry =
@@ -45,6 +42,7 @@ export class GetWebhookStats {
       : null;
     return {
       ...progress,
+      partitions: progress.partitions.map(laneProgressOf),
       pending,
       maxPending: this.limits.maxPending,
       ...health,

@@ -3,6 +3,7 @@ import type { KeptRecord, PendingName, PendingRecord } from './checkpoint.js';
 import type { DeliveryState } from './delivery-state.js';
 import { ListLinks } from './list-links.js';
 import type { RetryPause } from './retry-schedule.js';
+import { withoutSeek } from './stored-states.js';
 
 /**
  * The states of a delivery's pending record. `writing`: a checkpoint with the row was sent but is
@@ -254,4 +255,4 @@ export class Delivery extends ListLinks<Delivery> {
 
 /** A delivery's topic id, without the suffix `#seek<n>` that a seek adds to dead letters. */
 export const topicIdOf = ({ topicId, ofFormerTopic }: Delivery): string =>
-  ofFormerTopic ? topicId.replace(/#seek\d+$/, '') : topicId;
+  ofFormerTopic ? withoutSeek(topicId) : topicId;

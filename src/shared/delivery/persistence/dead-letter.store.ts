@@ -19,9 +19,9 @@ import {
 import type { KeptRecord } from '../core/checkpoint.js';
 import { shareFloorsOfLanes } from './floors.js';
 import { RECORD_COLUMNS, recordOf, type RecordColumns } from './kept-records.js';
+import { PASSED, WITH_POSITIONS } from './lane-positions.js';
 import { SETTLED } from './pending-records.js';
 import { writeResults } from './results.js';
-import { PASSED, WITH_POSITIONS } from './row-sweep.js';
 
 /** Whether a text from outside can be the id of a row. */
 export const isRowId = (text: string): boolean => /^[1-9]\d{0,17}$/.test(text);

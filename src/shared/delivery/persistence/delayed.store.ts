@@ -15,6 +15,7 @@ import type {
   PendingRecord,
 } from '../core/checkpoint.js';
 import { storedOrderKey } from '../core/order-key.js';
+import { stateIn } from '../core/stored-states.js';
 import type { DelayedCounts, DelayedRows, DueRows } from '../engine/ports.js';
 import { EARLY_ENDS_OF_FLOOR, expireEarlyEnds, removeEarlyEnds } from './early-ends.js';
 import { lockFloor } from './floors.js';
@@ -26,7 +27,7 @@ const REMOVED_AT_ONCE = 5_000;
 const SINGLE_GAPS = 100;
 
 /** Condition of waiting rows `e` that an owner has in memory, and whose events only the log has. */
-const RELIES_ON_LOG = `e.state IN ('retry', 'parked') AND e.record_headers IS NULL`;
+const RELIES_ON_LOG = `${stateIn('fromLog', 'e.state')} AND e.record_headers IS NULL`;
 const NAME = `subscription_uid AS "subscriptionUid", topic_id AS "topicId", "offset"::float8`;
 
 /** Deletes a part of a subscription's `delayed` rows. @returns whether more may remain */

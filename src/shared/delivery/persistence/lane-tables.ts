@@ -3,8 +3,10 @@ import type { EntityManager } from 'typeorm';
 import { isRecent } from '#common/database/deadlines.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 import { removeDelayed } from './delayed.store.js';
 import { EARLY_END, removeEarlyEnds } from './early-ends.js';
+import { LANE_POSITIONS } from './lane-positions.js';
 import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
 import { containsOffset } from './packed-offsets.js';
 import { pendingFacts } from './pending-facts.js';
@@ -27,9 +29,8 @@ const SMALL_TABLES = [
 const milliseconds = (column: string): string => `round(extract(epoch FROM ${column}) * 1000)`;
 
 const JOINS = `
-  LEFT JOIN partition_floors f
-    ON f.topic = asked.topic AND f.partition = asked.partition AND f.topic_id = asked.topic_id
-  LEFT JOIN lanes l ON l.subscription_uid = asked.uid AND l.topic = f.topic AND l.partition = f.partition
+  LEFT JOIN ${LANE_POSITIONS} l ON l.subscription_uid = asked.uid AND l.topic = asked.topic
+    AND l.partition = asked.partition AND l.topic_id = asked.topic_id
   LEFT JOIN endpoints p ON p.subscription_uid = asked.uid
   LEFT JOIN seeks s
     ON s.subscription_uid = asked.uid AND s.partition = asked.partition AND s.topic_id = asked.topic_id`;
@@ -39,9 +40,9 @@ const LANE = `
   s."offset"::float8 AS "requestedSeek",
   CASE WHEN asked."offset" >= l.floods_from THEN l.floods END AS floods,
   CASE WHEN l.subscription_uid IS NOT NULL THEN json_build_object(
-    'offset', coalesce(l.from_offset, f.floor),
+    'offset', l.passed,
     'reason', CASE WHEN l.reason = 'breaker' AND p.failing_since IS NULL THEN 'full' ELSE l.reason END,
-    'filterRevision', l.filter_revision, 'leaderEpoch', coalesce(f.leader_epoch, -1),
+    'filterRevision', l.filter_revision, 'leaderEpoch', coalesce(l.leader_epoch, -1),
     'hasSettled', coalesce(asked."offset" < l.settled_until
       AND NOT ${containsOffset('l.unsettled', 'asked."offset"')}, false)) END AS lane`;
 
@@ -60,12 +61,12 @@ const PENDING = `(
       SELECT min(h."offset") FROM pending_records h
       WHERE h.subscription_uid = e.subscription_uid AND h.topic_id = e.topic_id
         AND h.partition = e.partition AND h.order_key = e.order_key
-        AND h.state IN ('retry', 'redrive', 'delayed')) END) ORDER BY e.id DESC), '[]')
+        AND ${stateIn('blocking', 'h.state')}) END) ORDER BY e.id DESC), '[]')
   FROM pending_records e
   WHERE e.topic = asked.topic AND e.partition = asked.partition AND e."offset" = asked."offset"
-    AND e.state IN ('retry', 'parked', 'redrive', 'dead', 'done', 'delayed')
+    AND ${stateIn('all', 'e.state')}
     AND e.subscription_uid = asked.uid
-    AND split_part(e.topic_id, '#seek', 1) = asked.topic_id) AS pending`;
+    AND ${columnWithoutSeek('e.topic_id')} = asked.topic_id) AS pending`;
 
 const RESULT = `(
   SELECT json_build_object('json', r.value, 'error', r.error, 'failed', r.failed) FROM results r
@@ -92,12 +93,12 @@ const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
 
 /** The oldest event of each partition that a delay has held back. The unique index leads to it. */
 const LOWEST_DELAYED = `(
-  SELECT json_object_agg(f.partition, json_build_array(f.topic_id, "offset", ${milliseconds('due')}))
-  FROM lanes l JOIN partition_floors f USING (topic, partition), LATERAL (
+  SELECT json_object_agg(l.partition, json_build_array(l.topic_id, "offset", ${milliseconds('due')}))
+  FROM ${LANE_POSITIONS} l, LATERAL (
     SELECT "offset", due FROM pending_records e
-    WHERE e.subscription_uid = uid AND e.topic_id = f.topic_id AND e.partition = f.partition
+    WHERE e.subscription_uid = uid AND e.topic_id = l.topic_id AND e.partition = l.partition
       AND (state = 'delayed' OR ${UNTRIED})
-    ORDER BY "offset" LIMIT 1) AS lowest
+    ORDER BY "offset" LIMIT 1) AS first
   WHERE l.subscription_uid = uid)`;
 
 /** The oldest parked event of each partition. The window of a flood is older than its range. */
@@ -108,6 +109,42 @@ const LOWEST_PARKED = `(
     WHERE subscription_uid = uid AND topic = counted.topic AND state = 'parked'
     GROUP BY 1, 2) AS lowest)`;
 
+const POSITIONS = `
+  SELECT subscription_uid AS uid, topic,
+    json_object_agg(partition, json_build_array(topic_id, position)) AS positions,
+    json_object_agg(partition, behind) FILTER (WHERE behind IS NOT NULL) AS behind
+  FROM ${LANE_POSITIONS} l WHERE subscription_uid = ANY ($1::uuid[]) GROUP BY 1, 2`;
+
+const ROW_COUNTS = `
+  SELECT subscription_uid AS uid, topic,
+    count(*) FILTER (WHERE ${stateIn('waiting')})::int AS waiting,
+    count(*) FILTER (WHERE ${stateIn('retrying')} AND error IS NOT NULL)::int AS failed,
+    count(burst)::int AS debounced,
+    count(*) FILTER (WHERE state = 'dead')::int AS "deadLetters",
+    min(due) FILTER (WHERE ${UNTRIED}) AS untried_due
+  FROM pending_records WHERE subscription_uid = ANY ($1) AND state <> 'delayed' GROUP BY 1, 2`;
+
+const FAILING_ENDPOINTS = `
+  SELECT subscription_uid AS uid, failing_since AS "failingSince", error AS failure
+  FROM endpoints WHERE subscription_uid = ANY ($1) AND failing_since IS NOT NULL`;
+
+/**
+ * The `BacklogFacts` of the subscriptions `$1`, all of one moment. Any part can lack a subscription
+ * that another has, so the joins are full. The last three parts hold for all of its topics.
+ */
+const BACKLOGS = `
+  SELECT uid, topic, positions, behind, waiting, failed, debounced, "deadLetters",
+    "limitedAt", "onlyLimitedAt", "failingSince", failure, stall,
+    CASE WHEN waiting > 0 AND limited.uid IS NOT NULL THEN ${LOWEST_PARKED} END AS parked,
+    least(untried_due, delayed_due) AS "firstDue",
+    CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
+  FROM (${POSITIONS}) AS positioned
+  FULL JOIN (${ROW_COUNTS}) AS counted USING (uid, topic)
+  FULL JOIN (${LIMIT_FACTS}) AS limited USING (uid, topic)
+  FULL JOIN (${FAILING_ENDPOINTS}) AS failing USING (uid)
+  FULL JOIN (${FIRST_DELAYED}) AS delayed USING (uid)
+  FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`;
+
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
 export const laneTables: KindTables = {
   status: {
@@ -115,37 +152,7 @@ export const laneTables: KindTables = {
     joins: JOINS,
   },
 
-  backlogs: (manager, uids) =>
-    manager.query(
-      `SELECT uid, topic, positions, waiting, retrying, "deadLetters", "failingSince", failure, stall,
-         "limitedAt", "onlyLimitedAt", debounced,
-         CASE WHEN waiting > 0 AND limited.uid IS NOT NULL THEN ${LOWEST_PARKED} END AS parked,
-         least(untried_due, delayed_due) AS "firstDue",
-         CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
-       FROM (
-         SELECT subscription_uid AS uid, topic,
-           json_object_agg(partition, json_build_array(f.topic_id,
-             least(coalesce(l.from_offset, f.floor), l.floods_from))) AS positions
-         FROM lanes l JOIN partition_floors f USING (topic, partition)
-         WHERE subscription_uid = ANY ($1::uuid[]) AND f.floor IS NOT NULL GROUP BY 1, 2) AS positioned
-       FULL JOIN (
-         SELECT subscription_uid AS uid, topic,
-           count(*) FILTER (WHERE state IN ('retry', 'redrive', 'parked'))::int AS waiting,
-           count(*) FILTER (WHERE state IN ('retry', 'redrive') AND error IS NOT NULL)::int AS retrying,
-           count(burst)::int AS debounced,
-           count(*) FILTER (WHERE state = 'dead')::int AS "deadLetters",
-           min(due) FILTER (WHERE ${UNTRIED}) AS untried_due
-         FROM pending_records WHERE subscription_uid = ANY ($1) AND state <> 'delayed'
-         GROUP BY 1, 2) AS counted USING (uid, topic)
-       FULL JOIN (${LIMIT_FACTS}) AS limited USING (uid, topic)
-       FULL JOIN (
-         SELECT subscription_uid AS uid, failing_since AS "failingSince", error AS failure
-         FROM endpoints WHERE subscription_uid = ANY ($1) AND failing_since IS NOT NULL) AS failing
-         USING (uid)
-       FULL JOIN (${FIRST_DELAYED}) AS delayed USING (uid)
-       FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`,
-      [uids],
-    ),
+  backlogs: (manager, uids) => manager.query(BACKLOGS, [uids]),
 
   pending: pendingFacts,
 

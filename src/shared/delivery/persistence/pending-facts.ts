@@ -1,6 +1,8 @@
 import { columnsOf } from '#common/database/columns-of.js';
 import type { LaneFacts } from '#shared/subscriptions/domain/undelivered.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
+import { stateIn } from '../core/stored-states.js';
+import { LANE_POSITIONS } from './lane-positions.js';
 import { unpackFloods } from './lanes.js';
 import { unpackOffsets } from './packed-offsets.js';
 
@@ -11,31 +13,32 @@ const OWN_ROWS = `pending_records e WHERE e.subscription_uid = asked.uid AND e.t
 
 /** It is one statement, so that no event counts both in the log and as a row. */
 const PENDING_FACTS = `
-  SELECT (SELECT count(*)::int FROM ${OWN_ROWS} AND state IN ('retry', 'redrive', 'parked')) AS waiting,
+  SELECT (SELECT count(*)::int FROM ${OWN_ROWS} AND ${stateIn('waiting')}) AS waiting,
     (SELECT count(*)::int FROM (SELECT FROM ${OWN_ROWS} AND state = 'delayed'
       ORDER BY blocked, due LIMIT ${MOST_DELAYED}) AS first) AS delayed,
-    (SELECT coalesce(json_agg(json_build_object('partition', f.partition, 'topicId', f.topic_id,
-        'offset', coalesce(l.from_offset, f.floor), 'floods', l.floods,
+    (SELECT coalesce(json_agg(json_build_object('partition', l.partition, 'topicId', l.topic_id,
+        'offset', coalesce(sought, passed), 'isSought', sought IS NOT NULL, 'floods', l.floods,
         'settled', CASE WHEN l.settled_until IS NOT NULL
           THEN json_build_object('until', l.settled_until, 'except', l.unsettled) END,
         'rows', ARRAY(SELECT e."offset" FROM pending_records e
-          WHERE e.subscription_uid = asked.uid AND e.topic_id = f.topic_id
-            AND e.partition = f.partition AND e."offset" >= coalesce(l.from_offset, f.floor)))), '[]')
-      FROM lanes l JOIN partition_floors f USING (topic, partition)
-      WHERE l.subscription_uid = asked.uid AND l.topic = asked.topic AND f.floor IS NOT NULL) AS lanes
+          WHERE e.subscription_uid = asked.uid AND e.topic_id = l.topic_id
+            AND e.partition = l.partition AND e."offset" >= coalesce(sought, passed)))), '[]')
+      FROM ${LANE_POSITIONS} l WHERE l.subscription_uid = asked.uid AND l.topic = asked.topic) AS lanes
   FROM unnest($1::uuid[], $2::text[]) WITH ORDINALITY AS asked (uid, topic, place) ORDER BY place`;
 
-interface PackedLane extends Omit<LaneFacts, 'floods'> {
+interface PackedLane extends Omit<LaneFacts, 'leftInLog'> {
   readonly partition: number;
+  /** A requested seek will discard what the lane has read, and end most of its rows. */
+  readonly isSought: boolean;
   readonly floods: string | null;
 }
 
-const unpacked = ({ topicId, offset, rows, settled, floods }: PackedLane): LaneFacts => ({
+const unpacked = ({ topicId, offset, rows, settled, floods, isSought }: PackedLane): LaneFacts => ({
   topicId,
   offset,
   rows,
-  settled: settled && { ...settled, except: unpackOffsets(settled.except) },
-  floods: floods === null ? [] : unpackFloods(floods).all,
+  settled: settled && !isSought ? { ...settled, except: unpackOffsets(settled.except) } : null,
+  leftInLog: floods === null || isSought ? [] : unpackFloods(floods).all,
 });
 
 /** Reads the rows and lanes from which the kit counts undelivered events. */
@@ -45,7 +48,10 @@ export const pendingFacts: NonNullable<KindTables['pending']> = async (manager, 
     columnsOf(subscriptions, 'uid', 'topic'),
   );
   return found.map(({ waiting, delayed, lanes }) => ({
-    rows: { events: waiting + delayed, isExact: delayed < MOST_DELAYED },
+    rows: {
+      events: waiting + delayed,
+      isExact: delayed < MOST_DELAYED && !lanes.some(({ isSought }) => isSought),
+    },
     lanes: Object.fromEntries(lanes.map((lane) => [lane.partition, unpacked(lane)])),
   }));
 };

@@ -18,6 +18,7 @@ import {
   type PendingWrite,
 } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
+import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 import { namesOf } from './floors.js';
 import { recordParameters, statementParts } from './kept-records.js';
 import {
@@ -58,7 +59,7 @@ export async function takePending(
     `WITH p AS MATERIALIZED (
        SELECT p.*, topic_id, floor FROM partition_floors JOIN ${RANGES} USING (topic, partition))
        SELECT ${COLUMNS} FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
-       WHERE e.state IN ('retry', 'parked', 'redrive', 'done')
+       WHERE ${stateIn('loaded', 'e.state')}
          OR (e.state = 'dead' AND e."offset" >= coalesce(p.floor, 0)
            AND e.topic_id = coalesce(p.topic_id, e.topic_id))
        UNION ALL
@@ -100,7 +101,7 @@ export async function pendingOf(
   const rows = await manager.query<PendingRow[]>(
     `SELECT ${COLUMNS} FROM pending_records e
      WHERE subscription_uid = $1 AND topic = $2 AND partition = $3
-       AND state IN ('retry', 'parked', 'redrive') AND ${NOT_TO_BE_TAKEN}`,
+       AND ${stateIn('waiting')} AND ${NOT_TO_BE_TAKEN}`,
     [subscriptionUid, topic, partition],
   );
   return rows.map(pendingRecordOf);
@@ -328,7 +329,7 @@ async function endRows(
      SELECT e.subscription_uid AS "subscriptionUid", history.topic_id AS "topicId", e.partition,
        e."offset"::float8 AS "offset"
      FROM ended e JOIN offset_history history USING (subscription_uid, partition)
-     WHERE history.topic_id = split_part(e.topic_id, '#seek', 1)
+     WHERE history.topic_id = ${columnWithoutSeek('e.topic_id')}
        AND ${recordedAt('e."offset"')} <> 'succeeded'
        AND (SELECT state FROM pending_records WHERE id = e.id) <> 'done'`,
     parametersOf(ends),
@@ -364,7 +365,7 @@ export async function shiftRetries(
 }
 
 /** Condition of rows `e` that count against their subscription's limit. */
-const COUNTS_AGAINST_LIMIT = `e.state IN ('retry', 'parked', 'redrive', 'dead')`;
+const COUNTS_AGAINST_LIMIT = stateIn('limited', 'e.state');
 
 /** The number of a subscription's rows in a partition that count against its limit. */
 interface PendingCount extends PartitionName {

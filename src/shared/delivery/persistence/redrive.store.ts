@@ -9,6 +9,7 @@ import {
   type NewOperation,
 } from '#shared/subscriptions/persistence/operations.js';
 import type { KeptRecord } from '../core/checkpoint.js';
+import { stateIn } from '../core/stored-states.js';
 import { FIRST_DEAD, isRowId, type DeadLetterPosition } from './dead-letter.store.js';
 import { shareFloors, shareFloorsOfLanes } from './floors.js';
 import {
@@ -275,7 +276,7 @@ async function insertRedriven(
        record_value = excluded.record_value, record_headers = excluded.record_headers,
        record_timestamp = excluded.record_timestamp, operation_id = excluded.operation_id,
        dead_at = NULL, updated_at = clock_timestamp()
-     WHERE e.state IN ('dead', 'done')
+     WHERE ${stateIn('finished', 'e.state')}
      RETURNING 1`,
     [
       ...columnsOf(records, 'topic', 'partition', 'topicId', 'offset', 'orderKey'),

@@ -16,6 +16,7 @@ import {
   type PendingName,
   type StoredRetry,
 } from '../core/checkpoint.js';
+import { stateIn } from '../core/stored-states.js';
 import { namesOf, shareFloorsOf } from './floors.js';
 
 /** Operations that request retries in these partitions. */
@@ -198,7 +199,7 @@ async function askForEvents(
        WHERE subscription_uid = $1 AND state = 'delayed' AND id = ANY ($3::bigint[]) RETURNING *
      ), waiting AS (
        SELECT * FROM pending_records
-       WHERE subscription_uid = $1 AND state IN ('retry', 'parked', 'redrive') AND lease IS NULL
+       WHERE subscription_uid = $1 AND ${stateIn('waiting')} AND lease IS NULL
          AND (NOT $4 OR attempts > 0 OR id = ANY ($3::bigint[]))
        UNION ALL SELECT * FROM released
      ), chosen AS (

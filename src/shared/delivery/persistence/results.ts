@@ -3,6 +3,7 @@ import type { EntityManager } from 'typeorm';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
 import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import type { PartitionCheckpoint, ResultWrite } from '../core/checkpoint.js';
+import { withoutSeek } from '../core/stored-states.js';
 
 /** One statement deletes at most so many results. */
 export const RESULTS_AT_ONCE = 1_000;
@@ -41,9 +42,8 @@ export async function storeResults(
       [topicId, partition, retire.fromOffset],
     );
   }
-  // A seek renames the topic id of dead letters, but their offsets still name the same events.
   const all = checkpoints.flatMap(({ partition, results = [] }) =>
-    results.map((each) => ({ ...each, partition, topicId: each.topicId.split('#seek')[0]! })),
+    results.map((each) => ({ ...each, partition, topicId: withoutSeek(each.topicId) })),
   );
   await writeResults(manager, all, { failed: false });
 }

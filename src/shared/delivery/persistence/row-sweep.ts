@@ -9,21 +9,9 @@ import {
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
 import { removeDelayed } from './delayed.store.js';
 import { removeEarlyEnds } from './early-ends.js';
+import { PASSED, WITH_POSITIONS } from './lane-positions.js';
 import { laneTables } from './lane-tables.js';
 import { failedStep } from './seeks.js';
-
-/**
- * Condition of rows `e`, with their floor `f` and lane `l`: the event is not read again, because
- * floor and lane have passed it or it belongs to a former incarnation of the topic.
- */
-export const PASSED = `f.topic_id IS NOT NULL AND (e.topic_id <> f.topic_id OR (
-  e."offset" < f.floor AND (l.from_offset IS NULL OR e."offset" < l.from_offset)))`;
-
-/** Rows `e` with their floor `f` and lane `l`, if these exist. */
-export const WITH_POSITIONS = `pending_records e
-  LEFT JOIN partition_floors f ON f.topic = e.topic AND f.partition = e.partition
-  LEFT JOIN lanes l
-    ON l.subscription_uid = e.subscription_uid AND l.topic = e.topic AND l.partition = e.partition`;
 
 const REMOVED_AT_ONCE = 5_000;
 

@@ -16,6 +16,7 @@ import {
   type NewOperation,
 } from '#shared/subscriptions/persistence/operations.js';
 import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js';
+import { setAsideBy, stateIn } from '../core/stored-states.js';
 import { namesOf } from './floors.js';
 import { storeLanes } from './lanes.js';
 import { stepsOf, type EndedRetry } from './requested-retries.js';
@@ -125,13 +126,7 @@ async function setDeadLettersAside(manager: EntityManager, seek: StoredSeek): Pr
     `UPDATE pending_records SET topic_id = $5
      WHERE subscription_uid = $1 AND topic_id = $2 AND partition = $3 AND "offset" >= $4
        AND state = 'dead'`,
-    [
-      seek.subscriptionUid,
-      seek.topicId,
-      seek.partition,
-      seek.offset,
-      `${seek.topicId}#seek${seek.number}`,
-    ],
+    [seek.subscriptionUid, seek.topicId, seek.partition, seek.offset, setAsideBy(seek)],
   );
 }
 
@@ -201,7 +196,7 @@ const endPart = (condition: string): string => `
     (SELECT coalesce(json_agg(o), '[]') FROM (SELECT ${OFFSET_COLUMNS} FROM ended e) o) AS offsets,
     (SELECT coalesce(json_agg(retries), '[]') FROM retries) AS retries`;
 
-const END_WAITING = endPart(`state IN ('retry', 'parked', 'redrive', 'done')
+const END_WAITING = endPart(`${stateIn('loaded')}
   AND (operation_id IS NULL OR operation_id = ANY ($4))`);
 const END_DELAYED = endPart(`state = 'delayed'
   AND EXISTS (SELECT FROM seeks s WHERE (s.subscription_uid, s.topic, s.partition) = ($1, $2, $3))`);

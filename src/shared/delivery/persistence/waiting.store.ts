@@ -2,18 +2,16 @@ import type { DataSource } from 'typeorm';
 
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
-import type { PendingName, PendingState } from '../core/checkpoint.js';
+import type { PendingName } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
+import { stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
 import { pauseOf, type PauseColumns } from './pending-records.js';
-
-/** States of pending records whose event must still be delivered. */
-export type WaitingState = Exclude<PendingState, 'dead' | 'done'>;
 
 /** A stored event that waits for delivery. */
 export interface StoredWaiting extends RecordPosition, PendingName {
   readonly rowId: number;
-  readonly state: WaitingState;
+  readonly state: StateIn<'undelivered'>;
   /** Failed attempts. */
   readonly attempts: number;
   /** Set for `retry` and `delayed`: time of the next attempt, by the schedule at the time of the failure. */
@@ -37,8 +35,6 @@ export interface WaitingPosition {
 
 /** Before all waiting events. */
 const FIRST_WAITING: WaitingPosition = { partition: 0, offset: 0, rowId: 0 };
-
-const IS_WAITING = `state IN ('retry', 'parked', 'redrive', 'delayed')`;
 
 /** SQL: `RetryPlan.heldUntil`. A success ends the hold. @param uid an SQL expression */
 export const heldUntilOf = (uid: string): string => `(
@@ -80,7 +76,7 @@ export class WaitingStore {
       (Pick<WaitingRow, 'state' | 'attempts' | 'due'> & PauseColumns)[]
     >(
       `SELECT DISTINCT ON (state, attempts) state, attempts, due, waits_since, not_before
-       FROM pending_records WHERE subscription_uid = $1 AND state IN ('retry', 'redrive')
+       FROM pending_records WHERE subscription_uid = $1 AND ${stateIn('retrying')}
        ORDER BY state, attempts, due`,
       [subscriptionUid],
     );
@@ -99,7 +95,7 @@ export class WaitingStore {
   ): Promise<readonly number[]> {
     // The operators of `json` reject a summary that contains a NUL character.
     const rows = await this.dataSource.query<{ id: string }[]>(
-      `SELECT id FROM pending_records WHERE subscription_uid = $1 AND ${IS_WAITING}
+      `SELECT id FROM pending_records WHERE subscription_uid = $1 AND ${stateIn('undelivered')}
          AND substring(summary::text FROM '"messageId":"([^"]*)"') = ANY ($2) ORDER BY id`,
       [subscriptionUid, [...messageIds].filter((id) => !id.includes('\0'))],
     );
@@ -111,13 +107,13 @@ export class WaitingStore {
 const LIST = `
   WITH page AS (
     SELECT * FROM pending_records
-    WHERE subscription_uid = $1 AND ${IS_WAITING} AND summary IS NOT NULL
+    WHERE subscription_uid = $1 AND ${stateIn('undelivered')} AND summary IS NOT NULL
       AND (partition, "offset", id) > ($3::bigint, $4::bigint, $5::bigint)
     ORDER BY partition, "offset", id LIMIT $2
   ), heads AS (
     SELECT DISTINCT ON (topic, partition, order_key) topic, partition, order_key, summary
     FROM pending_records
-    WHERE subscription_uid = $1 AND state IN ('retry', 'redrive')
+    WHERE subscription_uid = $1 AND ${stateIn('retrying')}
       AND order_key IN (SELECT order_key FROM page WHERE state = 'parked' OR blocked)
     ORDER BY topic, partition, order_key, "offset"
   )

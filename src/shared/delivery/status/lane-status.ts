@@ -11,6 +11,7 @@ import {
 } from '#shared/subscriptions/domain/delivery-status.js';
 import { rematchOffset } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { EarlyCause, LeaseId } from '../core/checkpoint.js';
+import { isIn } from '../core/stored-states.js';
 import { nextAttemptOf, type ScheduledRecord, type SchedulingPolicy } from './next-attempt.js';
 
 /** A pending record of the event in question. */
@@ -80,7 +81,7 @@ export function laneStatus(question: LaneQuestion, row: LaneStatusRow): Delivery
 const MAY_BE_LIMITED = new Set<DeliveryStatus['state']>(['pending', 'due', 'retrying', 'parked']);
 
 function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatus {
-  const waiting = row.pending.find(({ state }) => state !== 'dead' && state !== 'done');
+  const waiting = row.pending.find(({ state }) => isIn('undelivered', state));
   const dead = row.pending.find(({ state }) => state === 'dead');
   const error = (waiting ?? dead)?.error;
   const facts = { deadLetterId: dead?.id, error: error ? briefError(error) : undefined };

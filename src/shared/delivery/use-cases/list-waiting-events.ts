@@ -4,7 +4,9 @@ import { CursorInvalid } from '#common/http/request-errors.js';
 import type { PageRequest, WaitingPage } from '#kafka/contracts/delivery-requests.js';
 import type { WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { laneProgressOf } from '#shared/subscriptions/domain/progress.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { ReadBacklogs } from '#shared/subscriptions/use-cases/read-backlogs.js';
 import { DELIVERY_POLICIES } from '../delivery-module.options.js';
 import type { DeliveryPolicies } from '../engine/ports.js';
 import {
@@ -13,7 +15,6 @@ import {
   type WaitingPosition,
 } from '../persistence/waiting.store.js';
 import { nextAttemptOf } from '../status/next-attempt.js';
-import { SubscriptionProgress } from '../status/subscription-progress.js';
 
 /** Returns a page of the events that wait for delivery, and why, without payloads. */
 @Injectable()
@@ -21,14 +22,17 @@ export class ListWaitingEvents {
   constructor(
     @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
     private readonly directory: SubscriptionDirectory,
-    private readonly progress: SubscriptionProgress,
+    private readonly read: ReadBacklogs,
     private readonly store: WaitingStore,
   ) {}
 
   /** @throws SubscriptionNotFound, CursorInvalid, LogUnavailable, DatabaseUnavailable */
   async execute({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<WaitingPage> {
     const subscription = await this.directory.require(subscriptionUid);
-    const { partitions, offlinePartitions } = await this.progress.known(subscription);
+    const { partitions, offlinePartitions } = await this.read.progress(
+      subscription,
+      'highWatermark',
+    );
     // The rows are read after the floors. Otherwise a row that a floor has passed could be missing.
     const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
       this.store.list(subscriptionUid, count, after),
@@ -39,7 +43,7 @@ export class ListWaitingEvents {
     const waiting = data
       .filter(isOnline)
       .map((row) => shown(row, this.nextAttemptAt(subscription, row)));
-    const behind = partitions.filter(({ lag }) => lag > 0);
+    const behind = partitions.filter(({ lag }) => lag > 0).map(laneProgressOf);
     return { waiting, partitions: behind, offlinePartitions, next: nextCursor };
   }
 

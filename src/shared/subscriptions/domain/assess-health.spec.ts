@@ -246,7 +246,7 @@ describe("a subscription's health", () => {
     ['behind slow', { kind: 'stream' }, { hasReader: true }],
     ['healthy', { kind: 'batch', settings: { maxSeconds: 3_600 } }, {}],
     ['stalled too-many-pending', { kind: 'webhook' }, { waiting: 1, deadLetters: 9 }],
-    ['behind retrying', { start: { 0: 10 } }, { retrying: 1 }],
+    ['behind retrying', { start: { 0: 10 } }, { failed: 1 }],
     ['failing destination', { kind: 'batch' }, { failingSince: new Date(START) }],
     ['stalled too-many-waiting', {}, { stall: { reason: 'too-many-waiting', message: 'Full.' } }],
     ['paused requested', { status: 'paused' }, { failingSince: new Date(START) }],

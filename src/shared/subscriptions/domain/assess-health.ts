@@ -213,7 +213,7 @@ function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
     return now - (facts.onlyLimitedAt ?? -Infinity) < limits.behindAfterMs
       ? verdict('behind', 'limited', LIMITED)
       : verdict('behind', 'slow', SLOW[subscription.kind]);
-  if (facts.retrying)
+  if (facts.failed)
     return verdict('behind', 'retrying', 'Events have failed, and wait for their next attempt.');
   if (!isExpiring(seen)) return undefined;
   return verdict(

@@ -3,7 +3,7 @@ import { backlogOf, type BacklogFacts } from './backlog.js';
 
 const at = (...offsets: number[]) => ({ topicId: 'log', offsets: new Map(offsets.entries()) });
 
-function backlog(facts: Partial<BacklogFacts>, more: object = {}, starts = at(0, 0)) {
+function backlog(facts: Partial<BacklogFacts>, more: object = {}) {
   const state = {
     kind: 'webhook',
     status: 'active',
@@ -14,7 +14,7 @@ function backlog(facts: Partial<BacklogFacts>, more: object = {}, starts = at(0,
   return backlogOf(
     state as unknown as SubscriptionState,
     { uid: 'a', ...facts },
-    { starts, ends: at(10, 100) },
+    { starts: at(0, 0), ends: at(10, 100) },
     { undelivered: { events: 0, isExact: true }, byTopic: [0] },
   );
 }
@@ -23,11 +23,6 @@ describe("a subscription's backlog", () => {
   it('counts from the stored position, or else from the start', () => {
     expect(backlog({})?.lag).toBe(106);
     expect(backlog({ positions: { 1: ['log', 90] } })?.lag).toBe(16);
-  });
-
-  it('leaves out expired events, and counts all of a recreated topic', () => {
-    expect(backlog({}, {}, at(9, 99))?.lag).toBe(2);
-    expect(backlog({ positions: { 1: ['old', 90] } }, { kafkaTopicId: 'old' })?.lag).toBe(110);
   });
 
   it('is absent unless something waits', () => {

@@ -1,10 +1,10 @@
 import type { TopicOffsets } from '#kafka/client/event-log.js';
-import type { Position } from '#kafka/client/position.js';
 import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
-import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import type { Stall } from '#kafka/contracts/stall.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { lagOf } from './progress.js';
 
 /** What a delivery kind has stored about a subscription. Each kind sets the fields that it has. */
 export interface BacklogFacts {
@@ -15,11 +15,13 @@ export interface BacklogFacts {
   readonly positions?: Readonly<
     Record<string, readonly [topicId: string, offset: number, leaderEpoch?: number]>
   > | null;
+  /** By partition: why a lane reads on its own. */
+  readonly behind?: Readonly<Record<string, BehindReason>> | null;
   readonly waiting?: number | null;
   /** Those of `waiting` that wait for their key to be quiet. They count against no limit of rows. */
   readonly debounced?: number | null;
   /** Those of `waiting` whose last attempt has failed. */
-  readonly retrying?: number | null;
+  readonly failed?: number | null;
   readonly deadLetters?: number | null;
   /** The earliest due time of messages that no worker has had. The positions have passed them. */
   readonly firstDue?: Date | null;
@@ -66,53 +68,24 @@ export interface TopicReading {
   readonly bounds: TopicBounds;
 }
 
+/** Picks the facts of one topic from those of a subscription. */
+export const factsIn = (topic: string, all: readonly BacklogFacts[]): Partial<BacklogFacts> =>
+  all.find((facts) => !facts.topic || facts.topic === topic) ?? {};
+
 /** Adds up the facts of a webhook's topics. The result has no positions. Pure. */
 export function sumOfFacts(all: readonly BacklogFacts[]): Omit<BacklogFacts, 'uid'> {
-  const sum = (field: 'waiting' | 'debounced' | 'retrying' | 'deadLetters'): number =>
+  const sum = (field: 'waiting' | 'debounced' | 'failed' | 'deadLetters'): number =>
     all.reduce((total, facts) => total + (facts[field] ?? 0), 0);
   return {
     waiting: sum('waiting'),
     debounced: sum('debounced'),
-    retrying: sum('retrying'),
+    failed: sum('failed'),
     deadLetters: sum('deadLetters'),
     onlyLimitedAt: Math.max(0, ...all.map(({ onlyLimitedAt }) => onlyLimitedAt ?? 0)) || null,
     failingSince: all[0]?.failingSince,
     failure: all[0]?.failure,
     stall: all[0]?.stall,
   };
-}
-
-/** Where a subscription continues in a partition. */
-export function positionOf(
-  state: SubscriptionState,
-  { positions }: BacklogFacts,
-  partition: number,
-): Position {
-  const [topicId, offset, leaderEpoch] = positions?.[partition] ?? [
-    state.kafkaTopicId,
-    state.start[partition] ?? 0,
-    state.startEpochs?.[partition],
-  ];
-  return { topicId, offset, leaderEpoch };
-}
-
-/** Events that retention has removed do not count. A recreated topic is read from its start. */
-export function lagOf(
-  state: SubscriptionState,
-  facts: BacklogFacts,
-  { starts, ends }: TopicBounds,
-): number {
-  if (ends === undefined || state.status === 'broken') return 0;
-  let lag = 0;
-  for (const [partition, end] of ends.offsets) {
-    const { topicId, offset } = positionOf(state, facts, partition);
-    const from = Math.max(
-      topicId === ends.topicId ? offset : 0,
-      starts?.offsets.get(partition) ?? 0,
-    );
-    lag += Math.max(0, end - from);
-  }
-  return lag;
 }
 
 /** Compares a subscription with its topic. Pure. @returns undefined if there is nothing to report */
@@ -124,7 +97,7 @@ export function backlogOf(
   health: DeliveryHealth | null = null,
   parts: readonly TopicReading[] = [{ state, facts, bounds }],
 ): Backlog | undefined {
-  const lag = parts.reduce((sum, part) => sum + lagOf(part.state, part.facts, part.bounds), 0);
+  const lag = parts.reduce((sum, part) => sum + lagOf(part), 0);
   const waiting = facts.waiting ?? 0;
   const deadLetters = facts.deadLetters ?? 0;
   const isEmpty = lag + waiting + deadLetters + undelivered.events === 0 && undelivered.isExact;

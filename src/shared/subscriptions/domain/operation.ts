@@ -1,8 +1,6 @@
 import { newUid } from '#common/entities/ids.js';
-import type { SoughtPartition } from '#kafka/contracts/delivery-shapes.js';
 import {
   subscriptionKinds,
-  type PartitionOffsets,
   type SubscriptionKind,
 } from '#kafka/contracts/subscriptions.contracts.js';
 
@@ -23,13 +21,3 @@ export interface OperationStep {
   readonly delivered: number;
   readonly failed: number;
 }
-
-/** Describes a seek. @param present the next offset of each partition before it */
-export const soughtPartitions = (
-  offsets: PartitionOffsets,
-  present: ReadonlyMap<number, number>,
-): readonly SoughtPartition[] =>
-  Object.entries(offsets).map(([key, to]) => {
-    const partition = Number(key);
-    return { partition, from: present.get(partition) ?? 0, to };
-  });

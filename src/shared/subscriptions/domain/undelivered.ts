@@ -1,6 +1,7 @@
 import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { positionOf, type BacklogFacts, type TopicBounds } from './backlog.js';
+import type { BacklogFacts, TopicBounds } from './backlog.js';
+import { positionOf } from './progress.js';
 import { Tally, type Span } from './tally.js';
 
 /** The count of a subscription that has delivered everything. */
@@ -15,13 +16,14 @@ export const sumUndelivered = (counts: readonly Undelivered[]): Undelivered => (
 /** The stored progress of a lane in its partition. */
 export interface LaneFacts {
   readonly topicId: string;
-  /** The events before it are finished, or have a row, or wait in a flood. */
+  /** The events before it are finished, or have a row, or are counted in `leftInLog`. */
   readonly offset: number;
   /** The same holds before `until`, except for these events. */
   readonly settled: { readonly until: number; readonly except: readonly number[] } | null;
   /** The offsets of its rows in any state, from `offset` on. */
   readonly rows: readonly number[];
-  readonly floods: readonly { readonly from: number; readonly count: number }[];
+  /** Events that the lane has passed and will read later: the first offset of each group, and its size. */
+  readonly leftInLog: readonly { readonly from: number; readonly count: number }[];
 }
 
 /** The stored state of a webhook or a queue in one topic, at one moment. */
@@ -43,7 +45,7 @@ export class UndeliveredCount {
   private readonly known: Undelivered[];
   /** How many events of each tally have rows. */
   private readonly withRows = new Map<Tally, number>();
-  /** By partition: the lowest offset that its lane names as open, as a row or as a flood. */
+  /** By partition: the lowest offset that its lane names as open, as a row or in `leftInLog`. */
   private readonly firstInLane = new Map<number, number>();
 
   constructor(
@@ -101,12 +103,12 @@ export class UndeliveredCount {
     const stored = lane ?? positionOf(this.state, this.facts, partition);
     // A recreated topic is read from its start.
     const present: Partial<LaneFacts> = stored.topicId === this.bounds.ends?.topicId ? stored : {};
-    const { offset = 0, settled, rows = [], floods = [] } = present;
+    const { offset = 0, settled, rows = [], leftInLog = [] } = present;
     const logStart = this.bounds.starts?.offsets.get(partition) ?? 0;
     const start = Math.max(offset, logStart);
-    for (const { from, count } of floods) {
+    for (const { from, count } of leftInLog) {
       const expired = Math.max(0, logStart - from);
-      // A flood's count misses events that leave it unread, as by expiry, a resend or a cancellation.
+      // The group's count misses events that leave it unread, as by expiry, a resend or a cancellation.
       this.known.push({ events: Math.max(0, count - expired), isExact: false });
     }
     if (settled) {
@@ -114,7 +116,7 @@ export class UndeliveredCount {
       const open = settled.except.filter((each) => each >= start && !hasRow.has(each));
       this.known.push({ events: open.length, isExact: true });
     }
-    const named = [...rows, ...(settled?.except ?? []), ...floods.map(({ from }) => from)];
+    const named = [...rows, ...(settled?.except ?? []), ...leftInLog.map(({ from }) => from)];
     this.firstInLane.set(
       partition,
       named.reduce((a, b) => Math.min(a, b), end),

@@ -1,7 +1,8 @@
 import { isSamePosition, reconcile, type Gap, type Position } from '#kafka/client/position.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { positionOf, type BacklogFacts, type TopicBounds } from './backlog.js';
+import type { BacklogFacts, TopicBounds } from './backlog.js';
 import type { HealthLimits, Wait } from './assess-health.js';
+import { nextOffsetOf, positionOf } from './progress.js';
 
 /** A later time counts as never. */
 const A_CENTURY_MS = 100 * 365 * 86_400_000;
@@ -100,8 +101,7 @@ export class WaitWatch {
   needsCount(state: SubscriptionState, facts: BacklogFacts): boolean {
     const isPrompt = state.kind === 'queue' || state.kind === 'webhook';
     return this.standings.some(({ partition, range, startOffset }) => {
-      const { topicId, offset } = positionOf(state, facts, partition);
-      const from = Math.max(topicId === range.topicId ? offset : 0, startOffset);
+      const from = nextOffsetOf(positionOf(state, facts, partition), range.topicId, startOffset);
       return from < (isPrompt ? range.to : range.from);
     });
   }
@@ -133,8 +133,7 @@ export class WaitWatch {
       const position = positionOf(state, facts, partition);
       const startOffset = starts.offsets.get(partition) ?? 0;
       const from = Math.max(
-        position.topicId === topicId ? position.offset : 0,
-        startOffset,
+        nextOffsetOf(position, topicId, startOffset),
         firstOwn?.get(partition) ?? 0,
       );
       const isSame = before !== undefined && isSamePosition(before.position, position);

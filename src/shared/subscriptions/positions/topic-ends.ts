@@ -2,6 +2,7 @@ import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
 import type { OfflinePartitions } from '#kafka/contracts/delivery-shapes.js';
 import type { LeaderEpochs } from '#kafka/contracts/subscriptions.contracts.js';
+import type { TopicBounds } from '../domain/backlog.js';
 
 /**
  * The epoch of each partition's leader; nothing for a topic that is gone. Ask for the offsets first,
@@ -14,22 +15,32 @@ export async function leaderEpochsOf(log: EventLog, topic: string): Promise<Lead
 }
 
 /**
- * The end of each partition that has a leader; nothing for a topic that is gone.
- * @param needed the partitions that must have one; default: all
- * @param at `latest` ends before the first open transaction
- * @throws LogUnavailable
+ * `latest` ends before the first open transaction, and needs a leader in each partition.
+ * `highWatermark` is for display: it shows a transaction that hangs, and partitions may be offline.
  */
-export async function endsOf(
+export type EndsAt = 'highWatermark' | 'latest';
+
+/** The start and the end of each partition; nothing for a topic that is gone. @throws LogUnavailable */
+export async function boundsOf(
   log: EventLog,
   topic: string,
-  needed?: readonly number[],
-  at: 'highWatermark' | 'latest' = 'highWatermark',
-): Promise<OfflinePartitions & { readonly ends: ReadonlyMap<number, number> }> {
+  at: EndsAt,
+): Promise<TopicBounds & OfflinePartitions> {
+  const gone = { starts: undefined, ends: undefined };
   try {
-    const ends = await log.admin.offsets(topic, at, needed);
-    return { ends, offlinePartitions: offlineOf(log, topic, ends) };
+    const [described, starts, ends] = await Promise.all([
+      log.admin.describeTopic(topic),
+      log.admin.offsets(topic, 'earliest', []),
+      log.admin.offsets(topic, at, at === 'latest' ? undefined : []),
+    ]);
+    if (described === undefined) return gone;
+    return {
+      starts: { topicId: described.id, offsets: starts },
+      ends: { topicId: described.id, offsets: ends },
+      offlinePartitions: offlineOf(log, topic, ends),
+    };
   } catch (error) {
-    if (error instanceof LogTopicGone) return { ends: new Map() };
+    if (error instanceof LogTopicGone) return gone;
     throw error;
   }
 }

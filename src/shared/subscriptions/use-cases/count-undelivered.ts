@@ -7,7 +7,7 @@ import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import { decodesFor } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { LogCounter, type CountBudget } from '../counting/log-counter.js';
-import { lagOf } from '../domain/backlog.js';
+import { lagOf } from '../domain/progress.js';
 import { newestRevision } from '../domain/subscription-matcher.js';
 import { sumUndelivered, UndeliveredCount } from '../domain/undelivered.js';
 import { EventSampler } from '../health/event-sampler.js';
@@ -41,8 +41,8 @@ export const isHeldUp = ({ state, facts, stored }: BacklogReading): boolean =>
   (state.kind === 'stream' && !facts.hasReader) ||
   (stored?.assessment.health.state ?? 'healthy') !== 'healthy';
 
-const lagIn = ({ state, facts, bounds }: BacklogReading): number =>
-  facts.isOnlyWatched ? 0 : lagOf(state, facts, bounds);
+const lagIn = (reading: BacklogReading): number =>
+  reading.facts.isOnlyWatched ? 0 : lagOf(reading);
 
 /** Counts the own undelivered events of subscriptions, from their stored state and the log (ADR 244). */
 @Injectable()

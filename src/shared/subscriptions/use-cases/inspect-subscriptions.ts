@@ -4,7 +4,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import {
   isUnfinished,
   type DeliveryStatus,
@@ -12,7 +11,6 @@ import {
   type DeliveryStatusRequest,
 } from '#kafka/contracts/delivery-status.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { backlogOf } from '../domain/backlog.js';
 import { ownStats } from '../domain/own-stats.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
@@ -50,23 +48,20 @@ export class InspectSubscriptions {
    */
   async stats({ subscriptionUid, ownEventsOnly }: StatsRequest): Promise<object> {
     const subscription = await this.directory.require(subscriptionUid);
-    const [stats, undecodable, undelivered] = await Promise.all([
-      this.adapter.stats(subscription, ownEventsOnly),
+    const { kind, tenant } = subscription;
+    // Autoscalers read a queue's stats, so these count only what a worker can get.
+    const at = kind === 'queue' ? 'latest' : 'highWatermark';
+    const { reading, ...progress } = await this.read.progress(subscription, at);
+    const [stats, undecodable, [count]] = await Promise.all([
+      this.adapter.stats(subscription, progress, ownEventsOnly),
       this.decoding.undecodable(subscriptionUid),
-      this.undelivered(subscription),
+      this.count.execute([reading], tenant === null ? 'operator' : `tenant ${tenant}`),
     ]);
     return {
       ...(ownEventsOnly ? ownStats(stats) : stats),
-      undelivered,
+      undelivered: count!.undelivered,
       ...(undecodable && { undecodable }),
     };
-  }
-
-  private async undelivered(subscription: SubscriptionState): Promise<Undelivered> {
-    const { tenant } = subscription;
-    const readings = await this.read.execute([subscription]);
-    const payer = tenant === null ? 'operator' : (`tenant ${tenant}` as const);
-    return (await this.count.execute(readings, payer))[0]!.undelivered;
   }
 
   /**

@@ -4,10 +4,12 @@ import { groupBy } from '#common/collections/group-by.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { sumOfFacts, type BacklogFacts, type TopicReading } from '../domain/backlog.js';
+import { factsIn, sumOfFacts, type BacklogFacts, type TopicReading } from '../domain/backlog.js';
+import { progressOf, type Progress } from '../domain/progress.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { HealthStore, type StoredHealth } from '../persistence/health.store.js';
 import { KindStore } from '../persistence/kind.store.js';
+import { boundsOf, type EndsAt } from '../positions/topic-ends.js';
 
 /** Subscriptions per call. Their backlogs with the longest messages still fit into one reply. */
 export const PAGE_SIZE = 1_000;
@@ -58,13 +60,33 @@ export class ReadBacklogs {
     });
     return page.map((state) => {
       const rows = byUid.get(state.uid) ?? [];
-      const readingIn = (view: SubscriptionState) =>
-        readingOf(
-          view,
-          rows.find(({ topic }) => !topic || topic === view.topic),
-        );
+      const readingIn = (view: SubscriptionState) => readingOf(view, factsIn(view.topic, rows));
       if (!state.topics) return readingIn(state);
       return { ...readingOf(state, sumOfFacts(rows)), parts: topicViews(state).map(readingIn) };
     });
+  }
+
+  /**
+   * Reads one subscription, with its progress in each partition. `execute` leaves out a partition
+   * whose leader does not answer. This waits for the leader, or fails.
+   * @throws LogUnavailable, DatabaseUnavailable
+   */
+  async progress(
+    subscription: SubscriptionState,
+    at: EndsAt,
+  ): Promise<Progress & { readonly reading: BacklogReading }> {
+    const [[reading], logs] = await Promise.all([
+      this.execute([subscription]),
+      Promise.all(topicViews(subscription).map(({ topic }) => boundsOf(this.log, topic, at))),
+    ]);
+    const partitions = partsOf(reading!).flatMap((part, index) =>
+      progressOf({ ...part, bounds: logs[index]! }),
+    );
+    const offline = [...new Set(logs.flatMap(({ offlinePartitions }) => offlinePartitions ?? []))];
+    return {
+      reading: reading!,
+      partitions,
+      offlinePartitions: offline.length > 0 ? offline : undefined,
+    };
   }
 }

@@ -2,15 +2,14 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { SeekPositions, SeekReply, StartedSeek } from '#kafka/contracts/delivery-shapes.js';
-import type {
-  PartitionOffsets,
-  SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { recording } from '#shared/telemetry/audit/record-action.js';
-import { soughtPartitions } from '../domain/operation.js';
+import { factsIn } from '../domain/backlog.js';
+import { nextOffsetOf, positionOf } from '../domain/progress.js';
 import { requireTopic } from '../domain/require-topic.js';
 import { KIND_ADAPTER, type KindAdapter, type Seek } from '../kind-adapter.js';
+import { KindStore } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { SubscriptionNotFound } from '../subscription.errors.js';
 
@@ -20,13 +19,14 @@ export class SeekSubscription {
   constructor(
     @Inject(KIND_ADAPTER) private readonly adapter: KindAdapter,
     private readonly directory: SubscriptionDirectory,
+    private readonly store: KindStore,
     private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /** @throws SubscriptionNotFound, TopicRequired, LogUnavailable, DatabaseUnavailable */
   async execute({ dryRun, ...seek }: SeekRequest): Promise<SeekReply> {
     if (!dryRun) return this.start({ ...seek, type: 'seek' });
-    return this.positionsOf(await this.viewOf(seek), seek.offsets);
+    return this.positionsOf(await this.viewOf(seek), seek);
   }
 
   /** Starts the operation. @throws the errors of `execute` */
@@ -35,7 +35,7 @@ export class SeekSubscription {
     ...seek
   }: Omit<Seek, 'onStart'> & Pick<SeekRequest, 'audit'>): Promise<StartedSeek> {
     const subscription = await this.viewOf(seek);
-    const positions = await this.positionsOf(subscription, seek.offsets);
+    const positions = await this.positionsOf(subscription, seek);
     const onStart = audit && recording(this.unitOfWork, audit);
     const operation = await this.adapter.seek(subscription, { ...seek, onStart });
     if (operation === undefined) throw new SubscriptionNotFound(subscription.id);
@@ -48,8 +48,14 @@ export class SeekSubscription {
 
   private async positionsOf(
     subscription: SubscriptionState,
-    offsets: PartitionOffsets,
+    { topicId, offsets }: Pick<Seek, 'topicId' | 'offsets'>,
   ): Promise<SeekPositions> {
-    return { partitions: soughtPartitions(offsets, await this.adapter.nextOffsets(subscription)) };
+    const facts = factsIn(subscription.topic, await this.store.backlogs([subscription.uid]));
+    const partitions = Object.entries(offsets).map(([key, to]) => {
+      const partition = Number(key);
+      const from = nextOffsetOf(positionOf(subscription, facts, partition), topicId);
+      return { partition, from, to };
+    });
+    return { partitions };
   }
 }

@@ -229,12 +229,10 @@ describe('the pending records of a subscription', () => {
     expect(rest).toMatchObject([{ offset: 5, waitsFor: summaryAt(2) }]);
   });
 
-  it('are counted by state, and returned with the positions of floor and lane', async () => {
-    const [uid, live] = [randomUUID(), randomUUID()];
+  it('are counted by state', async () => {
+    const uid = randomUUID();
     const progress = new ProgressQueries(schema.dataSource);
-    const { partition } = await written({
-      floor: 10,
-      lanes: [lane(uid, { fromOffset: 4, reason: 'breaker' }), lane(live)],
+    await written({
       writes: [
         retry(uid, 1),
         retry(uid, 2, { state: 'redrive' }),
@@ -246,13 +244,6 @@ describe('the pending records of a subscription', () => {
       ],
       ends: [end(uid, 7, false)],
     });
-    await acquireOne(store, { ...partition, partition: 1 });
     expect(await progress.pending(uid)).toEqual({ retrying: 2, parked: 1, deadLetters: 3 });
-    const at = { partition: 0, topicId: TOPIC_ID, floor: 10 };
-    expect(await progress.partitions(uid, partition.topic)).toEqual([
-      { ...at, behind: { fromOffset: 4, reason: 'breaker' } },
-    ]);
-    expect(await progress.partitions(live, partition.topic)).toEqual([{ ...at, behind: null }]);
-    expect(await progress.partitions(randomUUID(), partition.topic)).toEqual([]);
   });
 });

@@ -48,7 +48,7 @@ describe("a webhook's count of undelivered events", () => {
           const dead = run.rows.filter(([, state]) => state === 'dead');
           const events = published - new Set(run.accepted).size - dead.length;
           const isExact = Object.values(run.store.pendingFacts.lanes).every(
-            ({ floods }) => floods.length === 0,
+            ({ leftInLog }) => leftInLog.length === 0,
           );
           expect(await run.undelivered()).toEqual({ events, isExact });
         }

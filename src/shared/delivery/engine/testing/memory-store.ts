@@ -26,10 +26,10 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     if (lane === undefined || partition === undefined) return { rows, lanes: {} };
     const { topicId } = partition;
     const offsets = all.filter((row) => row.topicId === topicId).map((row) => row.offset);
-    const floods = lane.floods?.all ?? [];
+    const leftInLog = lane.floods?.all ?? [];
     return {
       rows,
-      lanes: { 0: { topicId, offset, settled: lane.settled, floods, rows: offsets } },
+      lanes: { 0: { topicId, offset, settled: lane.settled, leftInLog, rows: offsets } },
     };
   }
 

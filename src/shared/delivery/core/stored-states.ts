@@ -1,0 +1,51 @@
+/** What the columns `state` and `topic_id` of a pending record mean. Pure. */
+import type { PendingState } from './checkpoint.js';
+
+const retrying = ['retry', 'redrive'] as const;
+const waiting = [...retrying, 'parked'] as const;
+
+const STATE_SETS = {
+  /** An attempt runs, or is the next step. The event need not have failed. */
+  retrying,
+  /** Undelivered, and in the memory of the partition's owner. */
+  waiting,
+  undelivered: [...waiting, 'delayed'],
+  finished: ['dead', 'done'],
+  /** Later events of the same key wait for these. */
+  blocking: [...retrying, 'delayed'],
+  /** These count against `maxPending`. */
+  limited: [...waiting, 'dead'],
+  /** A new owner loads all of these, and a seek ends them. */
+  loaded: [...waiting, 'done'],
+  /** These rows may lack the record, which only the log has then. */
+  fromLog: ['retry', 'parked'],
+  all: [...waiting, 'delayed', 'dead', 'done'],
+} as const satisfies Record<string, readonly PendingState[]>;
+
+type StateSet = keyof typeof STATE_SETS;
+
+/** The states of a set. */
+export type StateIn<Name extends StateSet> = (typeof STATE_SETS)[Name][number];
+
+/** Whether a state belongs to a set. */
+export const isIn = (name: StateSet, state: PendingState): boolean =>
+  STATE_SETS[name].some((each) => each === state);
+
+/** SQL: `isIn`. The states are literals, so that Postgres can use the partial indexes. */
+export const stateIn = (name: StateSet, column = 'state'): string =>
+  `${column} IN ('${STATE_SETS[name].join("', '")}')`;
+
+const SEEK = '#seek';
+
+/**
+ * The topic id that a seek gives to dead letters whose events it delivers again. So each event can
+ * get a second row.
+ */
+export const setAsideBy = (seek: { readonly topicId: string; readonly number: number }): string =>
+  `${seek.topicId}${SEEK}${seek.number}`;
+
+/** Undoes `setAsideBy`: the offsets of those rows still name the same events. */
+export const withoutSeek = (topicId: string): string => topicId.split(SEEK, 1)[0]!;
+
+/** SQL: `withoutSeek`. */
+export const columnWithoutSeek = (column: string): string => `split_part(${column}, '${SEEK}', 1)`;

@@ -1,0 +1,33 @@
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { BacklogFacts } from './backlog.js';
+import { progressOf } from './progress.js';
+
+const at = (offset: number) => ({ topicId: 'log', offsets: new Map([[0, offset]]) });
+
+function progress(positions: BacklogFacts['positions'], more: object = {}) {
+  const state = { status: 'active', kafkaTopicId: 'log', start: { 0: 4 }, ...more };
+  return progressOf({
+    state: state as unknown as SubscriptionState,
+    facts: { uid: 'a', positions, behind: { 0: 'halted' } },
+    bounds: { starts: at(2), ends: at(10) },
+  });
+}
+
+describe('the progress in a partition with the offsets 2 to 9', () => {
+  it.each([
+    ['begins at the start of the subscription', {}, 4, 6],
+    ['follows a seek to before that start', { 0: ['log', 3] }, 3, 7],
+    ['has no lag for expired events', { 0: ['log', 1] }, 1, 8],
+    ['has no negative lag after a truncation', { 0: ['log', 12] }, 12, 0],
+    ["ignores a former topic's partitions", { 0: ['old', 9], 1: ['old', 1] }, 0, 8],
+  ] as const)('%s', (_, positions, floorOffset, lag) => {
+    expect(progress(positions)).toMatchObject([{ floorOffset, lag }]);
+  });
+
+  it('ignores the start of a subscription that is older than the topic', () => {
+    expect(progress({}, { kafkaTopicId: 'old' })).toMatchObject([{ lag: 8, behind: null }]);
+    expect(progress({ 0: ['log', 3] }, { kafkaTopicId: 'old' })).toMatchObject([
+      { lag: 7, behind: { fromOffset: 3, reason: 'halted' } },
+    ]);
+  });
+});

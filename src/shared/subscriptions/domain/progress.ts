@@ -1,0 +1,64 @@
+/** The position and the lag of a subscription of any kind. All figures use these rules. Pure. */
+import type { Position } from '#kafka/client/position.js';
+import type { DeliveryProgress, OfflinePartitions } from '#kafka/contracts/delivery-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { BacklogFacts, TopicReading } from './backlog.js';
+
+/** A subscription's progress in one partition. The `floorOffset` of a stream is its cursor. */
+export interface PartitionProgress extends DeliveryProgress {
+  /** The first offset that the log still has. */
+  readonly startOffset: number;
+}
+
+/** A subscription's progress in all of its topics. */
+export interface Progress extends OfflinePartitions {
+  readonly partitions: readonly PartitionProgress[];
+}
+
+/** Where a subscription continues in a partition. Without a stored position, that is its start. */
+export function positionOf(
+  state: SubscriptionState,
+  { positions }: Pick<BacklogFacts, 'positions'>,
+  partition: number,
+): Position {
+  const [topicId, offset, leaderEpoch] = positions?.[partition] ?? [
+    state.kafkaTopicId,
+    state.start[partition] ?? 0,
+    state.startEpochs?.[partition],
+  ];
+  return { topicId, offset, leaderEpoch };
+}
+
+/** The next offset to read in the topic with this id. A recreated topic is read from its start. */
+export const nextOffsetOf = (position: Position, topicId: string, startOffset = 0): number =>
+  Math.max(position.topicId === topicId ? position.offset : 0, startOffset);
+
+/** The offsets from this one to the end. Those that retention has removed do not count. */
+export const lagFrom = (
+  offset: number,
+  { startOffset, endOffset }: Pick<PartitionProgress, 'startOffset' | 'endOffset'>,
+): number => Math.max(0, endOffset - Math.max(offset, startOffset));
+
+/** The progress in each partition whose end is known. A broken subscription has no topic. */
+export function progressOf({ state, facts, bounds }: TopicReading): readonly PartitionProgress[] {
+  const { starts, ends } = bounds;
+  if (ends === undefined || state.status === 'broken') return [];
+  const topic = state.topics && { topic: state.topic };
+  return Array.from(ends.offsets, ([partition, endOffset]) => {
+    const position = positionOf(state, facts, partition);
+    const floorOffset = nextOffsetOf(position, ends.topicId);
+    const startOffset = starts?.offsets.get(partition) ?? 0;
+    const lag = lagFrom(floorOffset, { startOffset, endOffset });
+    const reason = position.topicId === ends.topicId && facts.behind?.[partition];
+    const behind = reason ? { fromOffset: floorOffset, reason } : null;
+    return { partition, floorOffset, startOffset, endOffset, lag, behind, ...topic };
+  });
+}
+
+/** The lag in all partitions of a topic. */
+export const lagOf = (reading: TopicReading): number =>
+  progressOf(reading).reduce((sum, { lag }) => sum + lag, 0);
+
+/** The fields that the API shows for a webhook or a queue. */
+export const laneProgressOf = ({ startOffset: _, ...shown }: PartitionProgress): DeliveryProgress =>
+  shown;
