@@ -28,9 +28,15 @@ const SMALL_TABLES = [
 
 const milliseconds = (column: string): string => `round(extract(epoch FROM ${column}) * 1000)`;
 
+/**
+ * The OFFSET hides the topic from the lookup of a lane. Without statistics, Postgres would otherwise
+ * scan all lanes of the partition.
+ */
 const JOINS = `
-  LEFT JOIN ${LANE_POSITIONS} l ON l.subscription_uid = asked.uid AND l.topic = asked.topic
-    AND l.partition = asked.partition AND l.topic_id = asked.topic_id
+  LEFT JOIN LATERAL (
+    SELECT * FROM ${LANE_POSITIONS} l
+    WHERE subscription_uid = asked.uid AND partition = asked.partition
+    OFFSET 0) l ON l.topic = asked.topic AND l.topic_id = asked.topic_id
   LEFT JOIN endpoints p ON p.subscription_uid = asked.uid
   LEFT JOIN seeks s
     ON s.subscription_uid = asked.uid AND s.partition = asked.partition AND s.topic_id = asked.topic_id`;
