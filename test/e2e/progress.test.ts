@@ -72,7 +72,7 @@ describe("the figures of a subscription's progress", () => {
   }
 
   /** @param inMemory expired events that the queue has read, and can still hand out */
-  async function allShow(events: number, expired?: number, inMemory = 0): Promise<void> {
+  async function expectEverywhere(events: number, expired?: number, inMemory = 0): Promise<void> {
     const undelivered = { events, isExact: true };
     const expectedOf = (kind: Kind) => {
       // The webhook has a tenant, which must not learn a number of offsets.
@@ -106,15 +106,15 @@ describe("the figures of a subscription's progress", () => {
 
   it('agree everywhere after a pause, an expiry and a seek', async () => {
     for (const kind of kinds) await millrace().must('POST', `${pathOf(kind)}/pause`);
-    await allShow(0);
+    await expectEverywhere(0);
     for (let count = 0; count < 10; count += 1) await millrace().publish(topic, count, { tenant });
-    await allShow(10);
+    await expectEverywhere(10);
     await untilMatches(() => millrace().must('GET', `${pathOf('queue')}/stats`), { ready: 10 });
     await expire(topic, 4);
-    await allShow(6, 4, 4);
+    await expectEverywhere(6, 4, 4);
     await seek('latest');
-    await allShow(0, 4);
+    await expectEverywhere(0, 4);
     await seek('earliest');
-    await allShow(6, 4);
+    await expectEverywhere(6, 4);
   });
 });

@@ -44,8 +44,8 @@ export const webhookBugs: readonly Bug[] = [
     name: 'parked events that are forgotten at a restart',
     plant: {
       file: 'shared/delivery/persistence/pending-records.js',
-      text: `IN ('retry', 'parked', 'redrive', 'done')`,
-      becomes: `IN ('retry', 'redrive', 'done')`,
+      text: `OR (e.state = 'dead' AND e."offset" >= coalesce`,
+      becomes: `AND e.state <> 'parked' OR (e.state = 'dead' AND e."offset" >= coalesce`,
     },
     fault: /^stuck-.*: lost/m,
   },

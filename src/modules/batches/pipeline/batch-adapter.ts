@@ -31,7 +31,7 @@ export class BatchAdapter implements KindAdapter<BatchStatusRow> {
     const row = await this.files.totals(uid);
     const { files = 0, events = 0, sizeBytes = 0, completeBefore = 0 } = row ?? {};
     return {
-      partitions: partitions.map(({ startOffset: _, behind: __, ...shown }) => shown),
+      partitions: partitions.map(({ startOffset: _start, behind: _behind, ...shown }) => shown),
       offlinePartitions,
       written: { files, events, sizeBytes },
       conditionalWrites: row?.conditionalWrites ?? null,

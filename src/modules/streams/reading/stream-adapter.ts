@@ -23,7 +23,7 @@ export class StreamAdapter implements KindAdapter<StreamStatusRow> {
   async stats({ uid }: SubscriptionState, progress: Progress): Promise<StreamStats> {
     const { readers, leased } = await this.positions.readers(uid);
     const partitions = progress.partitions.map(
-      ({ partition, floorOffset, behind: _, ...offsets }) => ({
+      ({ partition, floorOffset, behind: _behind, ...offsets }) => ({
         partition,
         committedOffset: floorOffset,
         ...offsets,

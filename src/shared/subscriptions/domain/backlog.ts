@@ -1,10 +1,7 @@
 import type { TopicOffsets } from '#kafka/client/event-log.js';
-import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import type { Stall } from '#kafka/contracts/stall.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { lagOf } from './progress.js';
 
 /** What a delivery kind has stored about a subscription. Each kind sets the fields that it has. */
 export interface BacklogFacts {
@@ -86,21 +83,4 @@ export function sumOfFacts(all: readonly BacklogFacts[]): Omit<BacklogFacts, 'ui
     failure: all[0]?.failure,
     stall: all[0]?.stall,
   };
-}
-
-/** Compares a subscription with its topic. Pure. @returns undefined if there is nothing to report */
-export function backlogOf(
-  state: SubscriptionState,
-  facts: BacklogFacts,
-  bounds: TopicBounds,
-  { undelivered, byTopic }: Pick<Backlog, 'undelivered' | 'byTopic'>,
-  health: DeliveryHealth | null = null,
-  parts: readonly TopicReading[] = [{ state, facts, bounds }],
-): Backlog | undefined {
-  const lag = parts.reduce((sum, part) => sum + lagOf(part), 0);
-  const waiting = facts.waiting ?? 0;
-  const deadLetters = facts.deadLetters ?? 0;
-  const isEmpty = lag + waiting + deadLetters + undelivered.events === 0 && undelivered.isExact;
-  if (isEmpty && health === null) return undefined;
-  return { uid: facts.uid, undelivered, byTopic, lag, waiting, deadLetters, health };
 }

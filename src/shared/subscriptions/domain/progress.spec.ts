@@ -1,17 +1,19 @@
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from './backlog.js';
-import { progressOf } from './progress.js';
+import { backlogOf, progressOf } from './progress.js';
 
 const at = (offset: number) => ({ topicId: 'log', offsets: new Map([[0, offset]]) });
 
-function progress(positions: BacklogFacts['positions'], more: object = {}) {
+function reading(positions: BacklogFacts['positions'], more: object = {}) {
   const state = { status: 'active', kafkaTopicId: 'log', start: { 0: 4 }, ...more };
-  return progressOf({
+  return {
     state: state as unknown as SubscriptionState,
-    facts: { uid: 'a', positions, behind: { 0: 'halted' } },
+    facts: { uid: 'a', positions, behind: { 0: 'halted' as const } },
     bounds: { starts: at(2), ends: at(10) },
-  });
+  };
 }
+
+const progress = (...given: Parameters<typeof reading>) => progressOf(reading(...given));
 
 describe('the progress in a partition with the offsets 2 to 9', () => {
   it.each([
@@ -29,5 +31,22 @@ describe('the progress in a partition with the offsets 2 to 9', () => {
     expect(progress({ 0: ['log', 3] }, { kafkaTopicId: 'old' })).toMatchObject([
       { lag: 7, behind: { fromOffset: 3, reason: 'halted' } },
     ]);
+  });
+});
+
+describe("a subscription's backlog", () => {
+  const own = { undelivered: { events: 0, isExact: true }, byTopic: [0] };
+
+  it('adds the lag of all partitions and topics', () => {
+    const ends = { topicId: 'log', offsets: new Map([10, 100].entries()) };
+    const wide = { ...reading({}), bounds: { starts: at(2), ends } };
+    expect(backlogOf({ uid: 'a' }, [reading({}), wide], own)?.lag).toBe(112);
+  });
+
+  it('is absent unless something waits', () => {
+    const atEnd = [reading({ 0: ['log', 10] })];
+    expect(backlogOf({ uid: 'a' }, atEnd, own)).toBeUndefined();
+    expect(backlogOf({ uid: 'a' }, [reading({}, { status: 'broken' })], own)).toBeUndefined();
+    expect(backlogOf({ uid: 'a', deadLetters: 2 }, atEnd, own)).toMatchObject({ deadLetters: 2 });
   });
 });

@@ -1,6 +1,8 @@
 /** The position and the lag of a subscription of any kind. All figures use these rules. Pure. */
 import type { Position } from '#kafka/client/position.js';
+import type { Backlog } from '#kafka/contracts/backlog.contracts.js';
 import type { DeliveryProgress, OfflinePartitions } from '#kafka/contracts/delivery-shapes.js';
+import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts, TopicReading } from './backlog.js';
 
@@ -60,5 +62,22 @@ export const lagOf = (reading: TopicReading): number =>
   progressOf(reading).reduce((sum, { lag }) => sum + lag, 0);
 
 /** The fields that the API shows for a webhook or a queue. */
-export const laneProgressOf = ({ startOffset: _, ...shown }: PartitionProgress): DeliveryProgress =>
-  shown;
+export const laneProgressOf = ({
+  startOffset: _start,
+  ...shown
+}: PartitionProgress): DeliveryProgress => shown;
+
+/** A subscription's figures for the overview. @returns undefined if there is nothing to report */
+export function backlogOf(
+  facts: BacklogFacts,
+  parts: readonly TopicReading[],
+  { undelivered, byTopic }: Pick<Backlog, 'undelivered' | 'byTopic'>,
+  health: DeliveryHealth | null = null,
+): Backlog | undefined {
+  const lag = parts.reduce((sum, part) => sum + lagOf(part), 0);
+  const waiting = facts.waiting ?? 0;
+  const deadLetters = facts.deadLetters ?? 0;
+  const isEmpty = lag + waiting + deadLetters + undelivered.events === 0 && undelivered.isExact;
+  if (isEmpty && health === null) return undefined;
+  return { uid: facts.uid, undelivered, byTopic, lag, waiting, deadLetters, health };
+}

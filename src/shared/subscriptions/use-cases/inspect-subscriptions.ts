@@ -11,8 +11,8 @@ import {
   type DeliveryStatusRequest,
 } from '#kafka/contracts/delivery-status.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
-import { backlogOf } from '../domain/backlog.js';
 import { ownStats } from '../domain/own-stats.js';
+import { backlogOf } from '../domain/progress.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { KindStore } from '../persistence/kind.store.js';
@@ -20,7 +20,7 @@ import { OperationStore } from '../persistence/operations.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { OperationNotFound } from '../subscription.errors.js';
 import { CountUndelivered } from './count-undelivered.js';
-import { PAGE_SIZE, ReadBacklogs } from './read-backlogs.js';
+import { PAGE_SIZE, partsOf, ReadBacklogs } from './read-backlogs.js';
 
 const MAX_RESULTS_BYTES = 400_000;
 const RESULT_LEFT_OUT = 'The response has no room for this result. Ask for this queue alone.';
@@ -114,10 +114,12 @@ export class InspectSubscriptions {
     const page = remaining.slice(0, PAGE_SIZE);
     const readings = await this.read.execute(page);
     const counts = await this.count.execute(readings, 'lists');
-    const backlogs = readings.flatMap(({ state, facts, bounds, stored, parts }, index) => {
+    const backlogs = readings.flatMap((reading, index) => {
       const { undelivered, topics } = counts[index]!;
       const own = { undelivered, byTopic: topics.map(({ estimate }) => estimate) };
-      return backlogOf(state, facts, bounds, own, stored?.assessment.health, parts) ?? [];
+      return (
+        backlogOf(reading.facts, partsOf(reading), own, reading.stored?.assessment.health) ?? []
+      );
     });
     return { backlogs, next: remaining.length > PAGE_SIZE ? page.at(-1)!.uid : null };
   }
