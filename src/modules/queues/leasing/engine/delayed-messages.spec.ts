@@ -262,6 +262,19 @@ describe('waiting messages in a queue with an order', () => {
     expect(queue.owner.subscriber.budget.held).toBe(0);
   });
 
+  it('take the late ack of a message that no search has recalled', async () => {
+    const given = await leaseBeforeCrash();
+    const { store } = queue;
+    const { dueUntil } = store;
+    store.dueUntil = async () => ({ records: [], nextDue: null });
+    await counts();
+    expect(store.model.row(TOPIC_ID, 0)?.state).toBe('delayed');
+    expect(await settle([...given, ...given])).toEqual(['done', 'done']);
+    store.dueUntil = dueUntil;
+    await crash();
+    expect(await work()).toEqual([1]);
+  });
+
   it('count as delayed until their own time has come', async () => {
     await start(true);
     publish(3, () => ({ key: 'k', delayMs: 4_000 }));

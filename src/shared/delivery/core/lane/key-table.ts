@@ -23,10 +23,6 @@ interface KeyState<Item> {
 export class KeyTable<Item extends Keyed> {
   private readonly keys = new Map<string, KeyState<Item>>();
 
-  has(orderKey: string): boolean {
-    return this.keys.has(orderKey);
-  }
-
   /** Adds an item. @returns whether it may proceed now; false: it waits for its key */
   enter(item: Item): boolean {
     if (item.orderKey === null) return true;
