@@ -19,3 +19,8 @@ export function DialogButton({
     </>
   );
 }
+
+/** The main action of a list: it opens the dialog for a new entry. */
+export function CreateButton(props: ComponentProps<typeof DialogButton>) {
+  return <DialogButton variant="primary" icon="plus" {...props} />;
+}

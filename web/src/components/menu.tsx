@@ -18,13 +18,11 @@ export interface Action {
 interface MenuProps {
   /** Names the button. In a row, it names the row too: "Actions of orders". */
   label?: string;
-  /** Replaces the three dots. */
-  text?: string;
   items: readonly (Action | false | null | undefined)[];
 }
 
 /** A button with further actions. Without any, it is absent. */
-export function Menu({ label = 'More actions', text, items }: MenuProps) {
+export function Menu({ label = 'More actions', items }: MenuProps) {
   const actions = items.filter((item) => !!item);
   const trigger = useRef<HTMLButtonElement>(null);
   // A dialog stays open even if a refresh takes its action away.
@@ -39,13 +37,8 @@ export function Menu({ label = 'More actions', text, items }: MenuProps) {
     <>
       {actions.length > 0 && (
         <MenuTrigger>
-          <Button
-            ref={trigger}
-            className={classes('button menu-button', !text && 'square')}
-            aria-label={text ? undefined : label}
-          >
-            {text}
-            <Icon name={text ? 'down' : 'more'} />
+          <Button ref={trigger} className="button menu-button square" aria-label={label}>
+            <Icon name="more" />
           </Button>
           <Popover className="popover" placement="bottom end" offset={4}>
             <Items className="options">

@@ -7,7 +7,7 @@ export { ConfirmRequest } from './confirm-request';
 export { CopyButton, Id } from './copy-button';
 export { DateTimeField } from './date-time-field';
 export { Confirm, Dialog, SidePanel } from './dialog';
-export { DialogButton, type Closable } from './dialog-button';
+export { CreateButton, DialogButton, type Closable } from './dialog-button';
 export { Checkbox, Field, SearchInput, TextField } from './fields';
 export { Facts, Progress, Stat, Stats } from './figures';
 export { Icon, type IconName } from './icon';

@@ -5,21 +5,13 @@ interface TabPanelsProps {
   label: string;
   /** The content of each tab, by its name. It leaves out undefined, null and false. */
   tabs: Record<string, ReactNode>;
-  /** With `onSelect`, the caller keeps the choice, for example in the URL. */
-  selected?: string;
-  onSelect?: (name: string) => void;
 }
 
 /** Tabs that change a part of the page. For views with their own address, use `Tabs`. */
-export function TabPanels({ label, tabs, selected, onSelect }: TabPanelsProps) {
+export function TabPanels({ label, tabs }: TabPanelsProps) {
   const names = Object.keys(tabs).filter((name) => (tabs[name] ?? false) !== false);
-  const current = names.find((name) => name === selected) ?? names[0];
   return (
-    <Tabs
-      className="tab-panels"
-      selectedKey={onSelect && current}
-      onSelectionChange={(name) => onSelect?.(String(name))}
-    >
+    <Tabs className="tab-panels">
       <TabList className="tabs" aria-label={label}>
         {names.map((name) => (
           <Tab key={name} id={name}>

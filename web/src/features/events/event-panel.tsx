@@ -106,14 +106,13 @@ interface Props {
   known?: { type: string; eventId: string; messageId: string };
   /** Narrows the deliveries to this subscription, and shows its attempts. */
   subscription?: string;
-  actions?: ReactNode;
   onClose: () => void;
   /** Follows the payload. */
   children?: ReactNode;
 }
 
 /** An event beside a list: its payload, what became of it, and its attributes. */
-export function EventPanel({ position, known, subscription, actions, onClose, children }: Props) {
+export function EventPanel({ position, known, subscription, onClose, children }: Props) {
   const { can, readsTopic } = useSession();
   const { stored, show } = useStoredEvent(position, known?.messageId);
   const id = known?.eventId ?? stored?.event['id'];
@@ -121,12 +120,7 @@ export function EventPanel({ position, known, subscription, actions, onClose, ch
     <SidePanel
       title={titleOf(known?.type ?? stored?.event['type'])}
       subtitle={typeof id === 'string' && <Id value={id} label="Copy the event's id" />}
-      actions={
-        <>
-          <OpenEventButton position={position} />
-          {actions}
-        </>
-      }
+      actions={<OpenEventButton position={position} />}
       onClose={onClose}
     >
       <Section title="Payload">

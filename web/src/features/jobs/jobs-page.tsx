@@ -3,7 +3,7 @@ import { Link, useSearch } from '@tanstack/react-router';
 import { api } from '../../api/client';
 import {
   ChoiceField,
-  DialogButton,
+  CreateButton,
   Empty,
   Loaded,
   Name,
@@ -97,13 +97,7 @@ export function JobsPage() {
         title="Batch jobs"
         actions={
           useSession().can('manage') && (
-            <DialogButton
-              variant="primary"
-              icon="plus"
-              dialog={(close) => <JobDialog onClose={close} />}
-            >
-              New job
-            </DialogButton>
+            <CreateButton dialog={(close) => <JobDialog onClose={close} />}>New job</CreateButton>
           )
         }
       />

@@ -4,7 +4,7 @@ import { api } from '../../api/client';
 import {
   Chip,
   ConfirmRequest,
-  DialogButton,
+  CreateButton,
   Empty,
   Facts,
   Loaded,
@@ -264,13 +264,9 @@ export function SchedulesPage() {
         actions={
           can('manage') &&
           can('publish') && (
-            <DialogButton
-              variant="primary"
-              icon="plus"
-              dialog={(close) => <ScheduleDialog onClose={close} />}
-            >
+            <CreateButton dialog={(close) => <ScheduleDialog onClose={close} />}>
               New schedule
-            </DialogButton>
+            </CreateButton>
           )
         }
       />

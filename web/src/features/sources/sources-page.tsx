@@ -2,7 +2,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { api } from '../../api/client';
 import {
-  DialogButton,
+  CreateButton,
   Empty,
   Loaded,
   Name,
@@ -101,13 +101,9 @@ export function SourcesPage() {
         actions={
           can('manage') &&
           can('publish') && (
-            <DialogButton
-              variant="primary"
-              icon="plus"
-              dialog={(close) => <SourceDialog onClose={close} />}
-            >
+            <CreateButton dialog={(close) => <SourceDialog onClose={close} />}>
               New source
-            </DialogButton>
+            </CreateButton>
           )
         }
       />

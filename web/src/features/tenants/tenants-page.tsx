@@ -3,7 +3,7 @@ import { Link, useSearch } from '@tanstack/react-router';
 import { api } from '../../api/client';
 import {
   ChoiceField,
-  DialogButton,
+  CreateButton,
   Empty,
   ListChanged,
   Loaded,
@@ -135,13 +135,9 @@ export function TenantsPage() {
         title="Tenants"
         actions={
           useManagesTenants() && (
-            <DialogButton
-              variant="primary"
-              icon="plus"
-              dialog={(close) => <TenantDialog onClose={close} />}
-            >
+            <CreateButton dialog={(close) => <TenantDialog onClose={close} />}>
               New tenant
-            </DialogButton>
+            </CreateButton>
           )
         }
       />

@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useSearch } from '@tanstack/react-router';
 import { api, type RequestOptions } from '../../api/client';
 import {
-  DialogButton,
+  CreateButton,
   Empty,
   Failure,
   Loaded,
@@ -105,13 +105,7 @@ function TopicList() {
 export function TopicsPage() {
   const session = useSession();
   const create = useChangesCatalog() && session.topics?.length !== 0 && (
-    <DialogButton
-      variant="primary"
-      icon="plus"
-      dialog={(close) => <NewTopicDialog onClose={close} />}
-    >
-      New topic
-    </DialogButton>
+    <CreateButton dialog={(close) => <NewTopicDialog onClose={close} />}>New topic</CreateButton>
   );
   return (
     <>

@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import {
   Button,
-  DialogButton,
+  CreateButton,
   Empty,
   Loaded,
   PageHeader,
@@ -55,14 +55,12 @@ export function EndpointsPage() {
         description="Each endpoint is a URL of yours that receives events as signed POST requests."
         actions={
           !readOnly && (
-            <DialogButton
-              variant="primary"
-              icon="plus"
+            <CreateButton
               disabled={isFull || !endpoints.data}
               dialog={(close) => <EndpointDialog onClose={close} />}
             >
               Add endpoint
-            </DialogButton>
+            </CreateButton>
           )
         }
       />

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import {
   Badge,
-  DialogButton,
+  CreateButton,
   Empty,
   Loaded,
   SearchField,
@@ -76,14 +76,12 @@ export function TypesView() {
       <search className="toolbar">
         <SearchField label="Search event types" />
         {mayChange && (
-          <DialogButton
+          <CreateButton
             className="topic-action"
-            variant="primary"
-            icon="plus"
             dialog={(close) => <TypeDialog topic={topic} onClose={close} />}
           >
             New event type
-          </DialogButton>
+          </CreateButton>
         )}
       </search>
       <Loaded query={types} what="the event types">
