@@ -1,5 +1,5 @@
 import { applyDecorators, Injectable, type PipeTransform } from '@nestjs/common';
-import { Matches, type ValidationOptions } from 'class-validator';
+import { Matches } from 'class-validator';
 
 import { ENTITY_ID } from '#common/entities/ids.js';
 import * as s from '#common/json/schema.js';
@@ -10,8 +10,8 @@ const RULE =
   'must have 1 to 64 characters from a-z, 0-9, ".", "_" and "-", and start with a letter or digit';
 
 /** Validates a DTO field with an id that a user chooses. */
-export const IsEntityId = (options: ValidationOptions = {}): PropertyDecorator =>
-  Matches(ENTITY_ID, { message: `$property ${RULE}`, ...options });
+export const IsEntityId = (): PropertyDecorator =>
+  Matches(ENTITY_ID, { message: `$property ${RULE}` });
 
 /** The optional DTO field `name`: one line of text for people. */
 export const EntityName = (description: string): PropertyDecorator =>

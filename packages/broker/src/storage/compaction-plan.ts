@@ -1,5 +1,5 @@
 import { type LogConfig } from './log-config.js';
-import { MAX_RELATIVE_OFFSET, type SegmentFacts } from './segment-facts.js';
+import { MAX_RELATIVE_OFFSET, sizeOfSegments, type SegmentFacts } from './segment-facts.js';
 
 /** A completed compaction: at this time (Unix ms), everything before `endOffset` was clean. */
 export interface CompactionPass {
@@ -37,10 +37,10 @@ export function planCompaction(input: {
   const cleanTo = segments[last]!.baseOffset;
   // A pass ends within a segment if its keys did not fit into memory.
   const dirty = cleanable.filter((_, index) => segments[index + 1]!.baseOffset > dirtyFrom);
-  const dirtyBytes = sum(dirty);
+  const dirtyBytes = sizeOfSegments(dirty);
   const tombstonesBefore = expiredTombstones(passes, now - config.deleteRetentionMs);
   const enoughDirty =
-    dirtyBytes > 0 && dirtyBytes / sum(cleanable) >= config.minCleanableDirtyRatio;
+    dirtyBytes > 0 && dirtyBytes / sizeOfSegments(cleanable) >= config.minCleanableDirtyRatio;
   const overdue = dirty.some((segment) => isOverdue(segment, config, now));
   const freshlyExpired = passes.some(({ at }) => at >= 0 && at <= now - config.deleteRetentionMs);
   if (!enoughDirty && !overdue && !freshlyExpired) return undefined;
@@ -116,8 +116,4 @@ function cleanableSegments(input: {
 /** End of the latest pass that is old enough. */
 function expiredTombstones(passes: readonly CompactionPass[], before: number): number {
   return passes.findLast(({ at }) => at <= before)?.endOffset ?? 0;
-}
-
-function sum(segments: readonly SegmentFacts[]): number {
-  return segments.reduce((total, { sizeBytes }) => total + sizeBytes, 0);
 }

@@ -1,5 +1,5 @@
 import { type LogConfig } from './log-config.js';
-import { type SegmentFacts } from './segment-facts.js';
+import { sizeOfSegments, type SegmentFacts } from './segment-facts.js';
 
 /** The decision of retention. */
 export interface RetentionPlan {
@@ -25,7 +25,8 @@ export function planRetention(input: {
   const byPolicy = config.cleanupPolicy !== 'compact';
   const expired = (segment: SegmentFacts): boolean =>
     byPolicy && config.retentionMs >= 0 && newestTime(segment) < now - config.retentionMs;
-  let excess = byPolicy && config.retentionBytes >= 0 ? total(segments) - config.retentionBytes : 0;
+  let excess =
+    byPolicy && config.retentionBytes >= 0 ? sizeOfSegments(segments) - config.retentionBytes : 0;
   let deleteCount = 0;
   for (; deleteCount < segments.length - 1; deleteCount++) {
     const segment = segments[deleteCount]!;
@@ -43,8 +44,4 @@ export function planRetention(input: {
 /** The latest record's timestamp; without timestamps, the time when the segment was created. */
 function newestTime({ maxTimestamp, createdAt }: SegmentFacts): number {
   return maxTimestamp < 0 ? createdAt : maxTimestamp;
-}
-
-function total(segments: readonly SegmentFacts[]): number {
-  return segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }

@@ -12,3 +12,6 @@ export interface SegmentFacts {
   /** The broker's time at the first append, Unix ms. */
   readonly createdAt: number;
 }
+
+export const sizeOfSegments = (segments: readonly SegmentFacts[]): number =>
+  segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);

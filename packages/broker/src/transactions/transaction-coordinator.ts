@@ -6,7 +6,7 @@ import {
 } from '@millrace/kafka-protocol/records/batch-header.js';
 import { Serial } from '../concurrency/serial.js';
 import type { CommitOrder } from '../groups/commit-order.js';
-import type { PartitionOffset } from '../groups/committed-offsets.js';
+import type { PartitionOffset, TopicPartition } from '../groups/committed-offsets.js';
 import type { TopicIdOf } from '../groups/topic-identity.js';
 import type { KeyValueLog } from '../storage/key-value-log.js';
 import { isOpenIn, TransactionEnding, type EndingServices } from './transaction-ending.js';
@@ -28,7 +28,6 @@ import {
   requireProducer,
   type ProducerIdentity,
   type Transaction,
-  type TransactionPartition,
 } from './transaction.js';
 
 /** What the coordinator needs from the broker. */
@@ -124,11 +123,11 @@ export class TransactionCoordinator {
   addPartitions(
     transactionalId: string,
     producer: ProducerIdentity,
-    partitions: readonly TransactionPartition[],
+    partitions: readonly TopicPartition[],
   ): Promise<void> {
     return this.runForProducer(transactionalId, producer, async () => {
       const transaction = await this.requireEnded(transactionalId);
-      const isKnown = ({ topic, partition }: TransactionPartition): boolean =>
+      const isKnown = ({ topic, partition }: TopicPartition): boolean =>
         hasPartition(transaction, topic, partition);
       if (transaction.status === 'Ongoing' && partitions.every(isKnown)) return;
       await this.store.saveMore(extended(transaction, { partitions }, this.services.now()));

@@ -1,8 +1,12 @@
 import type { CommitOrder } from '../groups/commit-order.js';
-import { growthOf, type PartitionOffset } from '../groups/committed-offsets.js';
+import {
+  growthOf,
+  type PartitionOffset,
+  type TopicPartition,
+} from '../groups/committed-offsets.js';
 import { isOfCurrentTopic, type TopicIdOf } from '../groups/topic-identity.js';
 import { bytesOfEntry, type KeyValueLog } from '../storage/key-value-log.js';
-import type { Transaction, TransactionPartition } from './transaction.js';
+import type { Transaction } from './transaction.js';
 
 const STATE = 'transaction';
 const OFFSET = 'pending-offset';
@@ -157,7 +161,7 @@ export class TransactionStore {
   }
 
   /** Removes the pending offsets of some partitions. @throws StorageError */
-  forgetOffsets(group: string, partitions: readonly TransactionPartition[]): Promise<void> {
+  forgetOffsets(group: string, partitions: readonly TopicPartition[]): Promise<void> {
     const partitionKeys = new Set(partitions.map((one) => partitionKeyOf({ group, ...one })));
     return this.log.delete(this.forgetWhere((one) => partitionKeys.has(partitionKeyOf(one))));
   }

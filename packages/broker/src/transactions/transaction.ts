@@ -1,4 +1,5 @@
 import { ErrorCode, KafkaError } from '@millrace/kafka-protocol/error-codes.js';
+import type { TopicPartition } from '../groups/committed-offsets.js';
 
 /** The states of a transaction in Kafka (KIP-98). */
 export const transactionStatuses = [
@@ -12,12 +13,6 @@ export const transactionStatuses = [
 
 export type TransactionStatus = (typeof transactionStatuses)[number];
 
-/** A partition that a transaction writes to. */
-export interface TransactionPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
-
 /** The stored state of a transactional id. Times are Unix milliseconds. */
 export interface Transaction {
   readonly transactionalId: string;
@@ -29,7 +24,7 @@ export interface Transaction {
   readonly formerProducerId?: number;
   readonly timeoutMs: number;
   readonly status: TransactionStatus;
-  readonly partitions: readonly TransactionPartition[];
+  readonly partitions: readonly TopicPartition[];
   /** Groups whose offsets the transaction commits. */
   readonly groups: readonly string[];
   /** -1 before the transaction begins. */
@@ -133,7 +128,7 @@ export const initialisedAgain = (
 /** Adds partitions or a group. The first addition begins the transaction. */
 export const extended = (
   transaction: Transaction,
-  more: { readonly partitions?: readonly TransactionPartition[]; readonly group?: string },
+  more: { readonly partitions?: readonly TopicPartition[]; readonly group?: string },
   now: number,
 ): Transaction => {
   const open = transaction.status === 'Ongoing';
@@ -168,10 +163,9 @@ export const hasPartition = (
 };
 
 /** The partitions of each checked list as a set, because a transaction can have very many. */
-const partitionKeys = new WeakMap<readonly TransactionPartition[], ReadonlySet<string>>();
+const partitionKeys = new WeakMap<readonly TopicPartition[], ReadonlySet<string>>();
 
-const partitionKeyOf = ({ topic, partition }: TransactionPartition): string =>
-  `${topic}/${partition}`;
+const partitionKeyOf = ({ topic, partition }: TopicPartition): string => `${topic}/${partition}`;
 
 /** Decides how the transaction ends. */
 export const prepared = (

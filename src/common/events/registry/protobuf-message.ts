@@ -1,5 +1,6 @@
 /** Converts a Protobuf message to JSON: https://protobuf.dev/programming-guides/encoding/. */
 import { Fragment } from '#common/json/json-writer.js';
+import type { Range } from '../codec/json-scan.js';
 import { RecordDoesNotFit } from './decoding.errors.js';
 import { LIMITS } from './limits.js';
 import {
@@ -45,14 +46,8 @@ export interface Field {
   readonly oneof?: object;
 }
 
-/** Some bytes of the input. */
-export interface Span {
-  readonly start: number;
-  readonly end: number;
-}
-
 /** One value of a field, or several packed ones. */
-export interface Occurrence extends Span {
+export interface Occurrence extends Range {
   readonly field: Field;
   readonly wireType: number;
 }
@@ -124,7 +119,7 @@ export function enumOf(symbols: ReadonlyMap<number, string>): Scalar {
 }
 
 /** Limits the next reads to a span. */
-export function seek(io: Transcoder, { start, end }: Span): Transcoder {
+export function seek(io: Transcoder, { start, end }: Range): Transcoder {
   io.at = start;
   io.end = end;
   return io;
@@ -185,7 +180,7 @@ function withoutCleared(found: Occurrence[]): Occurrence[] {
 export function scan(
   io: Transcoder,
   message: Message,
-  spans: readonly Span[],
+  spans: readonly Range[],
   from = 0,
   to = spans.length,
 ): Occurrence[] {
@@ -280,7 +275,7 @@ function writeMap(
 function writeSingle(
   io: Transcoder,
   type: Field['type'],
-  found: readonly Span[],
+  found: readonly Range[],
   from: number,
   to: number,
 ): void {
@@ -329,7 +324,7 @@ export function writeMembers(
 export function writeMessage(
   io: Transcoder,
   message: Message,
-  spans: readonly Span[],
+  spans: readonly Range[],
   from = 0,
   to = spans.length,
 ): void {

@@ -1,6 +1,5 @@
 import { Injectable } from '@nestjs/common';
 
-import { errorCode } from '#common/errors/error-code.js';
 import type { CommandContract } from '#kafka/contracts/contract.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
@@ -23,10 +22,3 @@ export class Commands {
     return this.requests.request(command, payload, { onBehalfOf: keyUid, timeoutMs: TIMEOUT_MS });
   }
 }
-
-/** For `catch`: turns errors with these codes into undefined, and throws the others. */
-export const expecting =
-  (...codes: readonly string[]) =>
-  (error: unknown): undefined => {
-    if (!codes.includes(errorCode(error) ?? '')) throw error;
-  };

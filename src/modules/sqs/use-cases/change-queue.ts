@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
+import { expecting } from '#common/errors/error-code.js';
 import { putTopic, deleteTopic, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import {
   updateSubscription,
@@ -18,7 +19,7 @@ import {
 } from '../domain/queue-attributes.js';
 import { ownsTopic } from '../domain/queue.js';
 import { invalid, missing } from '../domain/sqs.errors.js';
-import { Commands, expecting } from '../front/commands.js';
+import { Commands } from '../front/commands.js';
 import { QueueDirectory } from '../front/queue-directory.js';
 import { QueuesClient } from '../front/queues-client.js';
 import { MetadataStore } from '../persistence/metadata.store.js';

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { errorCode } from '#common/errors/error-code.js';
+import { errorCode, expecting } from '#common/errors/error-code.js';
 import { putTopic } from '#kafka/contracts/catalog.contracts.js';
 import { createSubscription } from '#kafka/contracts/subscription-commands.contracts.js';
 import { requireSubscription, requireTopic } from '#shared/auth/permissions.js';
@@ -20,7 +20,7 @@ import {
 import { idOf, MAX_EVENT_BYTES, ownsTopic, requireQueueName } from '../domain/queue.js';
 import type { Input } from '../domain/requests.js';
 import { SqsError } from '../domain/sqs.errors.js';
-import { Commands, expecting } from '../front/commands.js';
+import { Commands } from '../front/commands.js';
 import { QueueDirectory } from '../front/queue-directory.js';
 import { MetadataStore } from '../persistence/metadata.store.js';
 

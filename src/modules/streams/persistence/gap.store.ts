@@ -2,17 +2,14 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
+import type { UnreadGap } from '#shared/subscriptions/persistence/health.store.js';
 
-import type { Gap, Position } from '#kafka/client/position.js';
+import type { Position } from '#kafka/client/position.js';
 import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
 
 /** A gap that a reader found in a partition that it leases. */
-export interface MetGap {
-  readonly subscriptionUid: string;
-  readonly topic: string;
-  readonly partition: number;
+export interface MetGap extends UnreadGap {
   readonly epoch: number;
-  readonly gap: Gap;
   /** Where reading resumes. */
   readonly resumeAt: Position;
   /** The subscription's start in this partition, valid while nothing is committed. */

@@ -113,8 +113,8 @@ export interface Burst {
   readonly notBefore: number;
 }
 
-/** The new state of a pending record. */
-export interface PendingWrite extends PendingName {
+/** The fields of a pending record that are both written and loaded. */
+interface PendingFields extends PendingName {
   readonly state: PendingState;
   /** Tenant and key, see order-key.ts; null: the delivery waits for no other event. */
   readonly orderKey: Buffer | null;
@@ -134,6 +134,11 @@ export interface PendingWrite extends PendingName {
   readonly firstDeliveredAt?: number | undefined;
   readonly endedLease?: EndedLease | undefined;
   readonly burst?: Burst | undefined;
+  readonly operationId: string | null;
+}
+
+/** The new state of a pending record. */
+export interface PendingWrite extends PendingFields {
   /** Null keeps the stored record. If there is none, the log has it. */
   readonly record: KeptRecord | null;
   /** Null keeps the stored summary. The same applies to `error`. */
@@ -141,7 +146,6 @@ export interface PendingWrite extends PendingName {
   readonly error: AttemptFault | null;
   /** Only a queue's dead letter has it. */
   readonly debug?: DebugInfo | undefined;
-  readonly operationId: string | null;
 }
 
 /** Replaces an event's stored result. Without `json` and `error`, the old one is only removed. */
@@ -260,25 +264,9 @@ export interface PartitionCheckpoint extends PartitionName {
 }
 
 /** A pending record as the store returns it, without its Kafka record. */
-export interface PendingRecord extends PendingName {
-  readonly partition: number;
-  readonly topic: string;
-  readonly state: PendingState;
+export interface PendingRecord extends PartitionName, PendingFields {
   /** Whether `unpackLeases` created this record. Such a record has no summary yet. */
   readonly wasPacked?: boolean;
-  readonly tenant?: string | undefined;
-  readonly orderKey: Buffer | null;
-  readonly keySlot?: number | undefined;
-  readonly attempts: number;
-  readonly due: number | null;
-  readonly lease?: LeaseId | undefined;
-  readonly expiredLeases?: number | undefined;
-  readonly firstDeliveredAt?: number | undefined;
-  readonly endedLease?: EndedLease | undefined;
-  readonly burst?: Burst | undefined;
-  /** The pause since the last failed attempt; null: no attempt has failed. */
-  readonly pause: RetryPause | null;
-  readonly operationId: string | null;
 }
 
 /** A requested retry. */

@@ -4,7 +4,7 @@ import { link, lstat, mkdir, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { errorCode } from '#common/errors/error-code.js';
+import { errorCode, expecting } from '#common/errors/error-code.js';
 import { makeDurableDirectory, syncDirectory } from '#common/files/durable-directory.js';
 import {
   directoryPathOf,
@@ -16,13 +16,6 @@ import { DirectoryUnwritable, MarkerMissing } from './destination.errors.js';
 import { OWN_FOLDER } from './probed-destination.js';
 
 /** Steps in a file system that survive a power cut, and follow no symbolic link below the root. */
-
-/** For `catch`: turns the expected errors into undefined, and throws the others. */
-const expecting =
-  (...codes: readonly string[]) =>
-  (error: unknown): undefined => {
-    if (!codes.includes(errorCode(error) ?? '')) throw error;
-  };
 
 /** Whether a path exists. @throws PathOutsideRoot if one of `names` is a symbolic link */
 async function existsBelow(base: string, names: readonly string[]): Promise<boolean> {
