@@ -1,6 +1,7 @@
 import { DataSource } from 'typeorm';
 
 import { newUid } from '#common/entities/ids.js';
+import { FileEntity } from '#modules/batches/persistence/batch.entity.js';
 import { FileStore, LISTED_FILES } from '#modules/batches/persistence/file.store.js';
 import { CreateBatches1798588800015 } from '#modules/batches/persistence/migrations/1798588800015-create-batches.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
@@ -15,6 +16,7 @@ describe("the list of a subscription's files", () => {
     dataSource = await new DataSource({
       type: 'postgres',
       url: database.url,
+      entities: [FileEntity],
       ...schema,
     }).initialize();
   });

@@ -26,6 +26,18 @@ describe('the progress in a partition with the offsets 2 to 9', () => {
     expect(progress(positions)).toMatchObject([{ floorOffset, lag }]);
   });
 
+  it.each([
+    ['webhook', 4],
+    ['queue', 4],
+    ['stream', 3],
+  ])('of a %s at a floor or cursor before its start is %d', (kind, floorOffset) => {
+    const given = reading({ 0: ['log', 3] }, { kind });
+    expect(progressOf({ ...given, facts: { ...given.facts, behind: null } })).toMatchObject([
+      { floorOffset },
+    ]);
+    expect(progressOf(given)).toMatchObject([{ floorOffset: 3 }]);
+  });
+
   it('ignores the start of a subscription that is older than the topic', () => {
     expect(progress({}, { kafkaTopicId: 'old' })).toMatchObject([{ lag: 8, behind: null }]);
     expect(progress({ 0: ['log', 3] }, { kafkaTopicId: 'old' })).toMatchObject([

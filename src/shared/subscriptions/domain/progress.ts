@@ -48,10 +48,13 @@ export function progressOf({ state, facts, bounds }: TopicReading): readonly Par
   const topic = state.topics && { topic: state.topic };
   return Array.from(ends.offsets, ([partition, endOffset]) => {
     const position = positionOf(state, facts, partition);
-    const floorOffset = nextOffsetOf(position, ends.topicId);
+    const reason = position.topicId === ends.topicId && facts.behind?.[partition];
+    // Others may hold the shared floor before this subscription's start.
+    const followsFloor = !reason && (state.kind === 'webhook' || state.kind === 'queue');
+    const start = followsFloor ? nextOffsetOf(positionOf(state, {}, partition), ends.topicId) : 0;
+    const floorOffset = nextOffsetOf(position, ends.topicId, start <= endOffset ? start : 0);
     const startOffset = starts?.offsets.get(partition) ?? 0;
     const lag = lagFrom(floorOffset, { startOffset, endOffset });
-    const reason = position.topicId === ends.topicId && facts.behind?.[partition];
     const behind = reason ? { fromOffset: floorOffset, reason } : null;
     return { partition, floorOffset, startOffset, endOffset, lag, behind, ...topic };
   });

@@ -75,12 +75,14 @@ export class ReadBacklogs {
     subscription: SubscriptionState,
     at: EndsAt,
   ): Promise<Progress & { readonly reading: BacklogReading }> {
+    // A broken subscription's topic is gone, and a new one of that name must not fail this call.
+    const views = subscription.status === 'broken' ? [] : topicViews(subscription);
     const [[reading], logs] = await Promise.all([
       this.execute([subscription]),
-      Promise.all(topicViews(subscription).map(({ topic }) => boundsOf(this.log, topic, at))),
+      Promise.all(views.map(({ topic }) => boundsOf(this.log, topic, at))),
     ]);
-    const partitions = partsOf(reading!).flatMap((part, index) =>
-      progressOf({ ...part, bounds: logs[index]! }),
+    const partitions = logs.flatMap((bounds, index) =>
+      progressOf({ ...partsOf(reading!)[index]!, bounds }),
     );
     const offline = [...new Set(logs.flatMap(({ offlinePartitions }) => offlinePartitions ?? []))];
     return {
