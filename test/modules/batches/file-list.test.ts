@@ -1,5 +1,6 @@
 import { DataSource } from 'typeorm';
 
+import { SnakeCaseColumns } from '#common/database/entities.js';
 import { newUid } from '#common/entities/ids.js';
 import { FileEntity } from '#modules/batches/persistence/batch.entity.js';
 import { FileStore, LISTED_FILES } from '#modules/batches/persistence/file.store.js';
@@ -17,6 +18,7 @@ describe("the list of a subscription's files", () => {
       type: 'postgres',
       url: database.url,
       entities: [FileEntity],
+      namingStrategy: new SnakeCaseColumns(),
       ...schema,
     }).initialize();
   });

@@ -1,0 +1,59 @@
+import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
+import { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
+import '#shared/delivery/core/testing/check-transitions.js';
+import { LeasingLane } from './leasing-lane.js';
+
+const record = { key: null, value: null, headers: [], timestamp: 0 };
+const FAULT = { code: 'TEST.REFUSED', message: 'refused' };
+const ignore = (): void => undefined;
+
+/** A lane with one ready message. */
+function laneOf(): LeasingLane {
+  const options = {
+    subscriptionUid: 'u',
+    topicId: 't',
+    ordered: () => true,
+    schedule: () => ({ pausesMs: [], jitter: 0 }),
+    budget: new PendingBudget(100).share(),
+    limits: defaultLaneLimits,
+    summarise: () => ({ messageId: 'm', eventId: 'e', source: 's', type: 't', key: null }),
+    row: undefined,
+    startOffset: 0,
+    liveOffset: 9,
+    filterRevision: 1,
+  };
+  const lane = new LeasingLane(
+    options,
+    { nearUntil: 0, deferred: ignore },
+    ignore,
+    () => 0,
+    ignore,
+  );
+  lane.offer({ offset: 0, recordKey: 'k', record }, 0);
+  return lane;
+}
+
+const collect = ({ checkpoints }: LeasingLane) =>
+  checkpoints.collect({ floor: 0, sequence: 1, inFlightDue: 0 });
+
+describe("a queue's lane", () => {
+  it('hands out nothing until the ack of an unread message is stored', () => {
+    const lane = laneOf();
+    lane.settleUnread(5);
+    const changes = collect(lane);
+    expect([lane.hasNext(0, false), lane.take(0, false)]).toEqual([false, undefined]);
+    lane.checkpoints.stored(changes);
+    expect([lane.hasNext(0, false), lane.take(0, false)?.offset]).toEqual([true, 0]);
+  });
+
+  it.each([
+    [false, [{ state: 'dead', attempts: 0, error: FAULT }]],
+    [true, []],
+  ])('refuses a taken message, unless a late ack has ended it: %s', (isAcked, writes) => {
+    const lane = laneOf();
+    const delivery = lane.take(0, false)!;
+    if (isAcked) lane.ack(delivery);
+    lane.refuse(delivery, record, FAULT);
+    expect(collect(lane).writes).toMatchObject(writes);
+  });
+});
