@@ -103,7 +103,7 @@ export const scenarios = {
     rows: [rate('a backlog, concurrency 500', { graphile: 1.5 })],
   },
   'per-key': {
-    systems: ['millrace', 'pg-boss-12'],
+    systems: ['millrace', 'before', 'pg-boss-12'],
     measure: limitedByKey,
     rows: [
       {
