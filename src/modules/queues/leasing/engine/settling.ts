@@ -160,27 +160,39 @@ function applyAll(
   moment: Moment,
 ): Promise<unknown>[] {
   const loading: Promise<unknown>[] = [];
+  let checked: LeaseName | undefined;
+  let refusal: Verdict | undefined;
   // Each released message goes to the front of its lane, so going backwards keeps their order.
   for (const receipt of settlement.verb === 'release' ? receipts.toReversed() : receipts) {
-    const verdict = apply(receipt, settlement, moment);
+    // The check reads the clock, so the receipts of one lease share it.
+    if (receipt.lease !== checked) refusal = refusalOf(receipt);
+    checked = receipt.lease;
+    const verdict =
+      refusal ??
+      (receipt.leases ? apply(receipt.leases, receipt, settlement, moment) : 'elsewhere');
     if (typeof verdict === 'string') receipt.verdict = verdict;
     else loading.push(verdict.then((known) => (receipt.verdict = known)));
   }
   return loading;
 }
 
+/** Why the lane takes no receipt of this lease; undefined: it does. */
+function refusalOf({ leases, lease }: Receipt): Verdict | undefined {
+  if (!leases?.owned.mayDeliver) return 'elsewhere';
+  const { owner, lane } = leases.owned;
+  if (lease.ownerEpoch > owner.ownerEpoch) return 'elsewhere';
+  const isCurrent = lease.seek === lane.position.seek && lease.incarnation === owner.topicId;
+  return isCurrent ? undefined : 'outdated';
+}
+
 function apply(
+  leases: LaneLeases,
   receipt: Receipt,
   settlement: Settlement,
   moment: Moment,
 ): Verdict | Promise<Verdict> {
-  const { leases, lease } = receipt;
-  if (leases === undefined) return 'elsewhere';
-  const { lane, owned } = leases;
-  // Another process may own the lane: ownership is uncertain, or a newer owner gave the lease.
-  if (!owned.mayDeliver || lease.ownerEpoch > owned.owner.ownerEpoch) return 'elsewhere';
-  if (lease.seek !== lane.position.seek || lease.incarnation !== owned.owner.topicId)
-    return 'outdated';
+  const { lane } = leases;
+  const { lease } = receipt;
   const delivery = lane.find(receipt);
   if (delivery?.lease && compare(delivery.lease, lease) === 0) {
     if (settlement.verb === 'ack') return leases.ack(delivery, moment, receipt.result);
