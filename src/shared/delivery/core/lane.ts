@@ -1,6 +1,6 @@
 import type { Gap } from '#kafka/client/position.js';
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { PendingRecord } from './checkpoint.js';
+import type { LaneRow, PendingRecord } from './checkpoint.js';
 import type { DebounceOptions } from './debounce/bursts.js';
 import { LaneDebounce } from './debounce/lane-debounce.js';
 import type { Delivery } from './delivery.js';
@@ -216,6 +216,17 @@ export class Lane {
   /** Corrects the lane's count of rows for `maxPending`. @param stored the count in Postgres */
   recount(stored: number): void {
     this.options.budget.rows = stored + this.journal.newRows;
+  }
+
+  /**
+   * The lane's row, if a new lane built from that row alone would behave like this one.
+   * @param floor the partition's stored floor
+   */
+  wholeRow(floor: number): LaneRow | undefined {
+    const readsFrom = Math.min(floor, this.position.fromOffset ?? floor);
+    const isWhole =
+      this.checkpoints.isIdle && this.floods.isEmpty && !this.contents.skipsFrom(readsFrom);
+    return isWhole ? this.checkpoints.row(readsFrom) : undefined;
   }
 
   // Requests of users

@@ -1,5 +1,4 @@
-import type { TopicLists, TopicPartition } from '#kafka/client/event-log.js';
-import type { Subscriber } from './subscriber.js';
+import type { TopicPartition } from '#kafka/client/event-log.js';
 
 const NONE: readonly number[] = [];
 
@@ -26,12 +25,4 @@ export class Assignment {
     if (left.length > 0) this.topics.set(topic, left);
     else this.topics.delete(topic);
   }
-}
-
-/** Lists of topics that need one owner. Sorted and distinct, as any change causes a rebalance. */
-export function topicsTogether(subscribers: Iterable<Subscriber>): TopicLists {
-  const lists = new Set<string>();
-  for (const { needsOneOwner, topics } of subscribers)
-    if (needsOneOwner) lists.add([...topics.keys()].sort().join(' '));
-  return [...lists].sort().map((list) => list.split(' '));
 }

@@ -23,7 +23,7 @@ class MovingFloor {
     const { floor, name } = this;
     return this.isIdle
       ? undefined
-      : { checkpoint: { ...name, floor } as PartitionCheckpoint, parts: [] };
+      : { checkpoint: { ...name, floor } as PartitionCheckpoint, parts: [], sleeperGaps: 0 };
   }
 
   stored({ checkpoint }: OwnedCheckpoint): void {

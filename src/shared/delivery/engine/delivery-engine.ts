@@ -26,10 +26,11 @@ import {
 import { defaultLaneLimits, type LaneLimits } from '../core/lane/lane-options.js';
 import type { WindowLimits } from '../core/read-window.js';
 import { Acquisitions, type AcquireLimits } from './acquisitions.js';
-import { Assignment, topicsTogether } from './assignment.js';
+import { Assignment } from './assignment.js';
 import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
 import { finishAttempts } from './finish-attempts.js';
+import { KnownSubscriptions, type KnownSubscription } from './known-subscriptions.js';
 import { partitionCounts } from './partition-counts.js';
 import { PartitionOwner, type Ownership } from './partition-owner.js';
 import type { Decoder, DecodingListener, DeliveryLog, SubscriptionSource } from './ports.js';
@@ -82,6 +83,9 @@ const COMMIT_EVERY_MS = 5_000;
 const POLL_EVERY_MS = 1_000;
 /** How often a seek checks whether the lane's attempts have ended. */
 const SEEK_AGAIN_MS = 100;
+const LANES_SLEEP_EVERY_MS = 1_000;
+/** A subscriber outlasts its lanes, so that a short pause does not cost its concurrency limit. */
+const SUBSCRIBERS_SLEEP_EVERY_MS = 15_000;
 const RECOUNTED_AT_ONCE = 20;
 
 /**
@@ -92,7 +96,7 @@ const RECOUNTED_AT_ONCE = 20;
  */
 export class DeliveryEngine implements PartitionGroupListener {
   private readonly limits: DeliveryLimits;
-  private readonly subscribers = new Map<string, Subscriber>();
+  private readonly known: KnownSubscriptions;
   private readonly topics = new Map<string, TopicSubscribers>();
   private readonly owners = new Map<string, PartitionOwner>();
   private readonly assigned = new Assignment();
@@ -103,11 +107,13 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly tasks = [
     new PeriodicTask({ everyMs: COMMIT_EVERY_MS, run: () => this.mirrorFloors() }),
     new PeriodicTask({ everyMs: POLL_EVERY_MS, run: () => this.pollRequests() }),
+    new PeriodicTask({ everyMs: LANES_SLEEP_EVERY_MS, run: () => this.letLanesSleep() }),
+    new PeriodicTask({ everyMs: SUBSCRIBERS_SLEEP_EVERY_MS, run: async () => this.known.sleep() }),
   ];
   private stopListening = (): void => undefined;
   private stopped = false;
   private polling = false;
-  /** `wanted` visits all subscriptions, so changes that arrive together share one call. */
+  /** `wanted` visits all topics, so changes that arrive together share one call. */
   private readonly resubscribe = coalesced(() => this.group?.subscribe(...this.wanted()));
   /** Whether the last poll succeeded. This shows an outage while there is nothing to write. */
   private storeResponds = true;
@@ -122,6 +128,10 @@ export class DeliveryEngine implements PartitionGroupListener {
   constructor(private readonly options: DeliveryEngineOptions) {
     const { store, eventLog, log } = options;
     this.limits = options.limits ?? defaultDeliveryLimits;
+    this.known = new KnownSubscriptions(
+      (state) => options.createSubscriber(state, this.services),
+      this.limits.lane.sleepAfterMs < Infinity,
+    );
     this.checkpointer = new Checkpointer(store, (owner) => this.onFenced(owner), log);
     this.acquisitions = new Acquisitions(
       {
@@ -152,7 +162,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   /** Running attempts. */
   get inFlight(): number {
     let count = 0;
-    for (const { busy } of this.subscribers.values()) count += busy;
+    for (const { busy } of this.known.subscribers) count += busy;
     return count;
   }
 
@@ -179,11 +189,12 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   subscriber(uid: string): Subscriber | undefined {
-    return this.subscribers.get(uid);
+    return this.known.get(uid)?.subscriber;
   }
 
+  /** The subscribers that are awake. A queue's always is. */
   get allSubscribers(): Iterable<Subscriber> {
-    return this.subscribers.values();
+    return this.known.subscribers;
   }
 
   /** Whether a partition of the topic is assigned to this process. It may not be acquired yet. */
@@ -212,7 +223,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const task of this.tasks) void task.stop();
     await this.group?.leave();
     this.checkpointer.stop();
-    for (const subscriber of this.subscribers.values()) subscriber.end();
+    for (const subscriber of this.known.subscribers) subscriber.end();
   }
 
   /** Polls for requested redrives, retries and seeks now, instead of at the next interval. */
@@ -224,7 +235,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   async saveResults(request: DeliveryStatusRequest): Promise<void> {
     const owner = this.owners.get(nameOf(request));
     const due = request.subscriptionUids.filter((uid) =>
-      owner?.laneOf(uid)?.savesEnd(request.offset),
+      owner?.lanes.ifAwake(uid)?.savesEnd(request.offset),
     );
     if (due.length > 0 && this.checkpointer.healthy) await this.checkpointer.save();
   }
@@ -246,7 +257,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const partition of partitions) this.unassign(partition);
     await finishAttempts(owners, this.options.clock, this.limits.handOverMs);
     for (const owner of owners) owner.separateLanes();
-    for (const subscriber of this.subscribers.values()) subscriber.beforeHandOver?.();
+    for (const subscriber of this.known.subscribers) subscriber.beforeHandOver?.();
     // Two checkpoints are needed, because the floor passes a row only after the row is stored.
     if (await this.checkpointer.flush()) await this.checkpointer.flush();
     await this.mirrorFloors();
@@ -271,47 +282,39 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   private wanted(): Parameters<PartitionGroup['subscribe']> {
-    return [this.wantedTopics(), topicsTogether(this.subscribers.values())];
+    return [this.wantedTopics(), this.known.topicsTogether];
   }
 
-  private onChange(uid: string, state: SubscriptionState | undefined): void {
-    const known = this.subscribers.get(uid);
-    if (state === undefined || state.status === 'broken') this.forget(known);
-    else if (known === undefined) this.addSubscriber(state);
-    else {
-      for (const topic of known.topics.keys()) if (!inTopic(state, topic)) this.leave(known, topic);
-      known.update(state);
-      this.joinTopics(known);
-    }
+  private onChange(uid: string, changed: SubscriptionState | undefined): void {
+    const state = changed?.status === 'broken' ? undefined : changed;
+    const known = this.known.get(uid);
+    for (const topic of known?.topics ?? [])
+      if (!state || !inTopic(state, topic)) this.leave(known!, topic);
+    if (state !== undefined) this.joinTopics(this.known.put(state));
+    else if (known !== undefined) this.known.delete(known);
     this.resubscribe();
   }
 
-  private addSubscriber(state: SubscriptionState): void {
-    const subscriber = this.options.createSubscriber(state, this.services);
-    this.subscribers.set(state.uid, subscriber);
-    this.joinTopics(subscriber);
-  }
-
-  private joinTopics(subscriber: Subscriber): void {
-    for (const topic of subscriber.topics.keys()) {
-      const isNew = !this.topicOf(topic).has(subscriber.state.uid);
-      this.topicOf(topic).put(subscriber);
-      if (!isNew) continue;
-      for (const owner of this.ownersOf(topic)) owner.add(subscriber);
-      this.retried = new Set();
+  private joinTopics(known: KnownSubscription): void {
+    for (const topic of known.topics) {
+      const isNew = !this.topicOf(topic).has(known.state.uid);
+      this.topicOf(topic).put(known);
+      for (const { lanes } of this.ownersOf(topic)) {
+        if (isNew) lanes.add(known);
+        else lanes.update(known);
+      }
+      if (isNew) this.retried = new Set();
     }
   }
 
-  private leave(subscriber: Subscriber, topic: string): void {
-    this.topics.get(topic)?.delete(subscriber);
-    for (const owner of this.ownersOf(topic)) owner.remove(subscriber.state.uid);
+  private leave(known: KnownSubscription, topic: string): void {
+    this.topics.get(topic)?.delete(known);
+    for (const owner of this.ownersOf(topic)) owner.remove(known.state.uid);
   }
 
-  private forget(subscriber: Subscriber | undefined): void {
-    if (subscriber === undefined) return;
-    this.subscribers.delete(subscriber.state.uid);
-    for (const topic of subscriber.topics.keys()) this.leave(subscriber, topic);
-    subscriber.end();
+  private letLanesSleep(): Promise<void> {
+    const now = this.options.clock.monotonicMs();
+    return forEachYielding(this.owners.values(), ({ lanes }) => lanes.sleep(now));
   }
 
   private ownersOf(topic: string): readonly PartitionOwner[] {
@@ -362,6 +365,8 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   private disown(owner: PartitionOwner): void {
     owner.drop();
+    for (const each of this.known.subscribers)
+      if (each.topics.has(owner.name.topic)) each.partitionLost();
     this.checkpointer.remove(owner);
     if (this.owners.get(nameOf(owner.name)) === owner) this.owners.delete(nameOf(owner.name));
   }

@@ -12,7 +12,12 @@ const laneOf = (inFlight: number, subscriber = { pump: jest.fn() }) => ({
 
 function move(...allLanes: ReturnType<typeof laneOf>[]) {
   let stage = 'running';
-  const partition = { allLanes, cancelStart: () => {}, stopTaking: () => (stage = 'stopped') };
+  const partition = {
+    allLanes,
+    lanes: { holds: undefined },
+    cancelStart: () => {},
+    stopTaking: () => (stage = 'stopped'),
+  };
   void finishAttempts([partition], { monotonicMs: Date.now }, 5_000).then(() => (stage = 'free'));
   return (ms: number) => jest.advanceTimersByTimeAsync(ms).then(() => stage);
 }

@@ -1,6 +1,7 @@
 import { forEachYielding } from '#common/async/for-each-yielding.js';
 import type { Clock } from '#common/time/clock.js';
 import type { OwnedLane } from './owned-lane.js';
+import type { PartitionLanes } from './partition-lanes.js';
 
 type HeldLane = Pick<OwnedLane, 'inFlight' | 'isHeld' | 'isIdle' | 'progressed'> & {
   readonly subscriber: { pump(): unknown };
@@ -9,6 +10,7 @@ type HeldLane = Pick<OwnedLane, 'inFlight' | 'isHeld' | 'isIdle' | 'progressed'>
 /** A partition that moves to another process. */
 interface MovingPartition {
   readonly allLanes: readonly HeldLane[];
+  readonly lanes: Pick<PartitionLanes, 'holds'>;
   cancelStart(): void;
   stopTaking(): void;
 }
@@ -36,14 +38,16 @@ export async function finishAttempts(
       await new Promise((resolve) => void setTimeout(resolve, POLL_MS));
   };
 
-  // A lane that appeared later would not be held, and nobody would wait for its attempts.
   for (const partition of partitions) partition.cancelStart();
+  for (const { lanes } of partitions) lanes.holds = () => true;
   const held = allLanes();
   for (const lane of held) lane.isHeld = true;
   await untilIdle(held, Math.min(SLOW_AFTER_MS, withinMs));
   const slow = new Set(held.filter(isBusy).map(({ subscriber }) => subscriber));
   const others = () => allLanes().filter(({ subscriber }) => !slow.has(subscriber));
   if (slow.size > 0) {
+    // Nobody would wait for the attempts of a slow subscriber's lane that wakes from now on.
+    for (const { lanes } of partitions) lanes.holds = (subscriber) => slow.has(subscriber);
     await forEachYielding(others(), (lane) => {
       lane.isHeld = false;
       if (lane.isIdle) return;

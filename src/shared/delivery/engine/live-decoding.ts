@@ -1,11 +1,11 @@
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import { BRIEFLY_MS, tryToResolve } from './decoding.js';
+import type { KnownSubscription } from './known-subscriptions.js';
 import type { LaneServices } from './lane-owner.js';
-import type { OwnedLane } from './owned-lane.js';
+import type { PartitionLanes } from './partition-lanes.js';
 import type { Decoder } from './ports.js';
 import type { ReadEvent } from './read-event.js';
-import type { Subscriber } from './subscriber.js';
 import type { TopicSubscribers } from './topic-subscribers.js';
 
 interface LiveServices extends LaneServices {
@@ -25,7 +25,7 @@ export class LiveDecoding {
 
   constructor(
     private readonly services: LiveServices,
-    private readonly lanes: ReadonlyMap<string, OwnedLane>,
+    private readonly lanes: PartitionLanes,
   ) {}
 
   /** Waits briefly for new schemas. Otherwise each new schema would send decoding lanes behind. */
@@ -42,7 +42,7 @@ export class LiveDecoding {
    * @returns a function to call with each event, in order. It passes the decoded event to `offer`.
    */
   slice(
-    offer: (decoded: ReadEvent, candidates: readonly Subscriber[]) => void,
+    offer: (decoded: ReadEvent, candidates: readonly KnownSubscription[]) => void,
   ): (read: ReadEvent) => void {
     const { decoder, laneLimits, subscribers } = this.services;
     const { decoding } = subscribers;
@@ -67,14 +67,18 @@ export class LiveDecoding {
     };
   }
 
-  private hasLive(subscribers: Iterable<Subscriber>): boolean {
-    for (const { state } of subscribers) if (this.lanes.get(state.uid)?.followsLive) return true;
+  private hasLive(subscribers: Iterable<KnownSubscription>): boolean {
+    for (const { state } of subscribers) if (this.lanes.followsLive(state.uid)) return true;
     return false;
   }
 
-  private leave(subscribers: Iterable<Subscriber>, reason: BehindReason, offset: number): void {
+  private leave(
+    subscribers: Iterable<KnownSubscription>,
+    reason: BehindReason,
+    offset: number,
+  ): void {
     for (const { state } of subscribers) {
-      const owned = this.lanes.get(state.uid);
+      const owned = this.lanes.followsLive(state.uid) ? this.lanes.wake(state.uid) : undefined;
       if (owned?.followsLive !== true) continue;
       owned.lane.goBehind(reason, offset);
       owned.owner.laneChanged(state.uid);

@@ -27,6 +27,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   inFlight = 0;
   /** Set during a handover, so that the lane starts no further attempt. Unrelated to `HeldKeys`. */
   isHeld = false;
+  /** When a checkpoint last found it idle, in monotonic milliseconds. */
+  idleSince = Infinity;
   private readonly topic: SubscriberTopic;
   private readonly budget: PendingShare;
   private readonly catchUp: CatchUp;
@@ -128,6 +130,12 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const start = startOffsetOf(state, { ...name, topicId });
     const mixed = floods.isEmpty ? undefined : rangeOf(floods.all);
     return { start, until: rematchOffset(state, name.partition, matched), except, mixed };
+  }
+
+  /** The lane's row, if that is all there is to know of the lane. @param floor the stored one */
+  wholeRow(floor: number): LaneRow | undefined {
+    const isEmpty = !this.closed && this.inFlight === 0 && this.budget.rows === 0;
+    return isEmpty ? this.lane.wholeRow(floor) : undefined;
   }
 
   /** Makes the next checkpoint store an event's end. @returns false if there is none to store */

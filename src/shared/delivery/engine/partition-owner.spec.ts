@@ -10,6 +10,7 @@ import { OF_LANE, type PartitionCheckpoint } from '../core/checkpoint.js';
 import { defaultLaneLimits } from '../core/lane/lane-options.js';
 import { BulkPace } from './bulk-pace.js';
 import { finishAttempts } from './finish-attempts.js';
+import { KnownSubscription } from './known-subscriptions.js';
 import { PartitionOwner } from './partition-owner.js';
 import { Subscriber, type SubscriberLane, type SubscriberServices } from './subscriber.js';
 import { SimulatedRegistry } from './testing/simulated-registry.js';
@@ -114,14 +115,14 @@ describe('a partition with idle lanes', () => {
     const services = { clock, decoder, maxPending: 10 } as unknown as SubscriberServices;
     const subscriber = new ManualSubscriber(state as unknown as SubscriptionState, services);
     subscriber.readsOn = readsOn;
-    owner.services.subscribers.put(subscriber);
+    owner.services.subscribers.put(new KnownSubscription(subscriber.state, () => subscriber));
     return subscriber;
   }
 
   /** Like `know`, with an idle lane. */
   function subscribe(...parameters: Parameters<typeof know>): ManualSubscriber {
     const subscriber = know(...parameters);
-    owner.add(subscriber);
+    owner.lanes.add(owner.services.subscribers.get(subscriber.state.uid)!);
     save();
     expect(owner.isIdle).toBe(true);
     return subscriber;
@@ -139,7 +140,7 @@ describe('a partition with idle lanes', () => {
       { ...row, orderKey: null, attempts: 0, due: null, pause: null, operationId: 'o' },
     ]);
     const subscriber = know('late');
-    owner.add(subscriber);
+    owner.lanes.add(owner.services.subscribers.get(subscriber.state.uid)!);
     subscriber.deliver();
     expect(save()?.ends).toMatchObject([{ subscriptionUid: 'late', offset: 7 }]);
   });
@@ -159,15 +160,15 @@ describe('a partition with idle lanes', () => {
     afterEach(() => void jest.restoreAllMocks());
 
     it('lets other work run between them, and reads only when it has all', async () => {
-      const [, deleted] = ['a', 'b', 'c'].map((uid) => know(uid));
+      for (const uid of ['a', 'b', 'c']) know(uid);
       const starting = owner.start();
       expect(owner.unservedReason).toBe('1 of 3 subscriptions started');
-      owner.services.subscribers.delete(deleted!);
+      owner.services.subscribers.delete(owner.services.subscribers.get('b')!);
       for (const uid of ['d', 'e']) know(uid);
       await nextTurn();
       expect(lanesAtRead).toBeUndefined();
       await starting;
-      expect([lanesAtRead, owner.laneOf('b'), owner.unservedReason]).toEqual([
+      expect([lanesAtRead, owner.lanes.ifAwake('b'), owner.unservedReason]).toEqual([
         4,
         undefined,
         undefined,
@@ -232,12 +233,62 @@ describe('a partition with idle lanes', () => {
     expect([save()?.floor, owner.isIdle]).toEqual([1, true]);
   });
 
-  it('stores their gaps, even after a failed checkpoint', () => {
+  it('wakes none of them for the events of others, and holds the floor for their own', () => {
     subscribe('a');
-    owner.onLost(new LogOffsetOutOfRange({ requested: 0, startOffset: 5, endOffset: 5 }));
-    owner.notStored(owner.nextCheckpoint()!);
-    expect(save()?.gaps).toMatchObject([{ subscriptionUid: 'a', gap: { from: 0, to: 5 } }]);
+    subscribe('b', { byTenant: true });
+    owner.lanes.sleep(defaultLaneLimits.sleepAfterMs - 1);
+    expect(owner.allLanes).toHaveLength(2);
+    owner.lanes.sleep(defaultLaneLimits.sleepAfterMs);
+    owner.take(sliceOf(0, 'c'));
+    owner.take(sliceOf(1, 'b'));
+    expect([owner.allLanes.map(({ state }) => state.uid), save()?.floor]).toEqual([['b'], 1]);
   });
+
+  it('wakes one for a resend, a requested retry, or rows that others have stored', () => {
+    const [resent] = ['a', 'b', 'c', 'd'].map((uid) => subscribe(uid));
+    owner.lanes.sleep(Infinity);
+    const row = {
+      ...name,
+      topicId,
+      offset: 7,
+      orderKey: null,
+      attempts: 0,
+      due: null,
+      pause: null,
+    };
+    owner.redrive([{ ...row, subscriptionUid: 'a', state: 'redrive', operationId: 'o' }]);
+    owner.retryNow([{ ...name, ...OF_LANE, subscriptionUid: 'b', operationId: 'p' }]);
+    owner.recount('c', 1);
+    owner.recount('d', 0);
+    resent!.deliver();
+    expect(save()).toMatchObject({ ends: [{ offset: 7 }], failedRetries: [{ operationId: 'p' }] });
+    expect(owner.allLanes.map(({ state }) => state.uid)).toEqual(['a', 'b', 'c']);
+  });
+
+  it('lets one that wakes during a handover start no attempt', async () => {
+    const [busy, quiet] = ['a', 'b'].map((uid) => subscribe(uid));
+    busy!.owned.attemptStarted();
+    owner.lanes.sleep(Infinity);
+    const finishing = finishAttempts([owner], clock, 1);
+    owner.take(sliceOf(0, 'b'));
+    const { mayDeliver } = quiet!.owned;
+    busy!.owned.attemptEnded();
+    await finishing;
+    expect(mayDeliver).toBe(false);
+  });
+
+  it.each([0, Infinity])(
+    'stores their gaps once after %d ms, even if a checkpoint fails',
+    (now) => {
+      subscribe('a');
+      owner.lanes.sleep(now);
+      owner.onLost(new LogOffsetOutOfRange({ requested: 0, startOffset: 5, endOffset: 5 }));
+      owner.notStored(owner.nextCheckpoint()!);
+      expect(save()?.gaps).toMatchObject([{ subscriptionUid: 'a', gap: { from: 0, to: 5 } }]);
+      owner.take(sliceOf(5, 'b'));
+      expect(save()?.gaps).toEqual([]);
+    },
+  );
 
   it('stores their pauses and the ends of their requested retries', () => {
     const paused = subscribe('a');

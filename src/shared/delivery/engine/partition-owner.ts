@@ -1,7 +1,5 @@
-/** Long because starting, reading and checkpointing share the partition's lanes and its floor. */
 import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { WakeUp } from '#common/async/wake-up.js';
-import { groupBy } from '#common/collections/group-by.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { LogSlice } from '#kafka/client/event-log.js';
 import {
@@ -15,6 +13,7 @@ import { newestRevision } from '#shared/subscriptions/domain/subscription-matche
 import {
   nameOf,
   type CheckpointStore,
+  type LaneGap,
   type LaneRow,
   type PartitionCheckpoint,
   type PartitionName,
@@ -25,9 +24,11 @@ import {
 import type { LaneChanges } from '../core/lane/lane-journal.js';
 import { ReadWindow, type WindowLimits } from '../core/read-window.js';
 import type { ReconciledState } from '../core/reconcile.js';
+import type { KnownSubscription } from './known-subscriptions.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';
 import { LiveDecoding } from './live-decoding.js';
-import { OwnedLane } from './owned-lane.js';
+import type { OwnedLane } from './owned-lane.js';
+import { PartitionLanes } from './partition-lanes.js';
 import type { Decoder } from './ports.js';
 import { detachIfFew, ReadEvent } from './read-event.js';
 import { RecentEvents } from './recent-events.js';
@@ -66,24 +67,12 @@ export interface PartitionServices extends LaneServices {
   readonly onFull: (subscriber: Subscriber) => void;
 }
 
-/** The stored state of a subscription in a partition. */
-interface StoredLane {
-  readonly row?: LaneRow | undefined;
-  readonly pending: PendingRecord[];
-}
-
-function storedLanesOf({ reconciled }: Ownership): Map<string, StoredLane> {
-  const stored = new Map<string, StoredLane>();
-  for (const row of reconciled.lanes) stored.set(row.subscriptionUid, { row, pending: [] });
-  const kept = groupBy(reconciled.pending, ({ subscriptionUid }) => subscriptionUid);
-  for (const [uid, pending] of kept) stored.set(uid, { ...stored.get(uid), pending });
-  return stored;
-}
-
 /** A checkpoint and the lanes' parts of it. */
 export interface OwnedCheckpoint {
   readonly checkpoint: PartitionCheckpoint;
   readonly parts: readonly (readonly [OwnedLane, LaneChanges])[];
+  /** How many of its gaps belong to sleeping lanes. */
+  readonly sleeperGaps: number;
 }
 
 /** A partition that this process owns. It reads the partition once for all subscriptions. */
@@ -93,16 +82,13 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   readonly ownerEpoch: number;
   endOffset: number;
   recentEvents: RecentEvents | undefined;
-  private readonly lanes = new Map<string, OwnedLane>();
-  /** The lanes that may have events or changes. Checkpoints skip all other lanes. */
-  private readonly active = new Set<OwnedLane>();
-  private readonly rowCounts: Ownership['counts'];
+  readonly lanes: PartitionLanes;
   private readonly live: PartitionLoop;
   private readonly window: ReadWindow;
   private readonly decoding: LiveDecoding;
   private readonly roomMade = new WakeUp();
-  /** Stored state of subscriptions that this process does not know yet. */
-  private readonly unattached: Map<string, StoredLane>;
+  /** The gaps of sleeping lanes. Each checkpoint has them until one is confirmed. */
+  private readonly sleeperGaps: LaneGap[] = [];
   private nextOffset: number;
   private sequence = FIRST_SEQUENCE;
   private storedFloor: number;
@@ -127,7 +113,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.topicId = ownership.topicId;
     this.ownerEpoch = ownership.ownerEpoch;
     this.endOffset = ownership.endOffset;
-    this.rowCounts = ownership.counts;
+    this.lanes = new PartitionLanes(this, services.subscribers, reconciled, ownership.counts);
     this.nextOffset = reconciled.floor;
     this.window = new ReadWindow(services.windowLimits);
     this.decoding = new LiveDecoding(services, this.lanes);
@@ -135,7 +121,6 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const taken = { topicId: ownership.topicId, offset, leaderEpoch };
     this.live = new PartitionLoop(services.eventLog, this, taken, readUntil);
     this.storedFloor = reconciled.floor;
-    this.unattached = storedLanesOf(ownership);
   }
 
   get liveOffset(): number {
@@ -148,8 +133,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   get floor(): number {
     return this.storedFloor;
   }
+  /** The lanes that are awake. */
   get allLanes(): readonly OwnedLane[] {
-    return [...this.lanes.values()];
+    return this.lanes.allAwake;
   }
   /** Events read beyond the stored floor. */
   get beyondFloor(): number {
@@ -162,12 +148,12 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
   /** Whether there are changes that should be stored soon. */
   get hasChanges(): boolean {
-    for (const { lane } of this.active) if (lane.checkpoints.hasChanges) return true;
+    for (const { lane } of this.lanes.active) if (lane.checkpoints.hasChanges) return true;
     return false;
   }
   /** Whether nothing changes until the next call of `onChange`. */
   get isIdle(): boolean {
-    return this.storedFloor === this.nextOffset && this.active.size === 0;
+    return this.storedFloor === this.nextOffset && this.lanes.active.size === 0;
   }
 
   /** Why the partition's new events are not delivered; undefined: there is no problem. */
@@ -180,14 +166,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     return this.live.leaderEpochAt({ topicId: this.topicId, offset: offset + 1 });
   }
 
-  laneOf(subscriptionUid: string): OwnedLane | undefined {
-    return this.lanes.get(subscriptionUid);
-  }
-
   laneChanged(subscriptionUid: string): void {
-    const lane = this.lanes.get(subscriptionUid);
+    const lane = this.lanes.ifAwake(subscriptionUid);
     if (lane === undefined) return;
-    this.active.add(lane);
+    this.lanes.active.add(lane);
     this.changed();
   }
 
@@ -203,31 +185,15 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const { subscribers } = this.services;
     await forEachYielding(
       subscribers,
-      (each) => this.add(each),
+      (each) => this.lanes.add(each),
       () => this.isStartCancelled,
     );
     this.hasAllLanes = !this.isStartCancelled;
     if (this.hasAllLanes) void this.live.run();
   }
 
-  /** Adds a subscription that is new, or that this process learns of late. */
-  add(subscriber: Subscriber): void {
-    const { uid } = subscriber.state;
-    if (this.lanes.has(uid)) return;
-    const stored = this.unattached.get(uid);
-    this.unattached.delete(uid);
-    this.addLane(subscriber, stored?.row, stored?.pending ?? []);
-  }
-
   remove(uid: string): void {
-    // Forget the stored position. The floor moves on, so a subscription that returns would
-    // otherwise miss events. It reads from its start instead.
-    this.unattached.delete(uid);
-    const lane = this.lanes.get(uid);
-    if (lane === undefined) return;
-    lane.close();
-    this.active.delete(lane);
-    this.lanes.delete(uid);
+    this.lanes.remove(uid);
     this.changed();
   }
 
@@ -235,22 +201,23 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   redrive(stored: readonly PendingRecord[]): void {
     const now = this.services.clock.monotonicMs();
     for (const one of stored) {
-      const owned = this.lanes.get(one.subscriptionUid);
+      const owned = this.lanes.wake(one.subscriptionUid);
       if (owned !== undefined) owned.lane.restore(one, now);
-      else this.keepUnattached(one);
+      else this.lanes.keepUnattached(one);
       this.laneChanged(one.subscriptionUid);
     }
-    for (const { subscriptionUid } of stored) this.lanes.get(subscriptionUid)?.subscriber.pump();
+    for (const { subscriptionUid } of stored)
+      this.lanes.ifAwake(subscriptionUid)?.subscriber.pump();
   }
 
   /** Takes requested retries, except those of subscriptions that this process does not know yet. */
   retryNow(retries: readonly StoredRetry[]): void {
     const touched = new Set<Subscriber>();
     for (const one of retries) {
-      const owned = this.lanes.get(one.subscriptionUid);
+      const owned = this.lanes.wake(one.subscriptionUid);
       if (owned === undefined) continue;
       owned.lane.retryNow(one, one.operationId);
-      this.active.add(owned);
+      this.lanes.active.add(owned);
       touched.add(owned.subscriber);
     }
     for (const subscriber of touched) subscriber.retryNow();
@@ -265,7 +232,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
    */
   async seek(seek: StoredSeek, store: Pick<CheckpointStore, 'seek'>): Promise<boolean> {
     const { subscriptionUid, offset } = seek;
-    const owned = this.lanes.get(subscriptionUid);
+    const owned = this.lanes.wake(subscriptionUid);
     if (owned === undefined || seek.topicId !== this.topicId) return false;
     if (!owned.stopForSeek(seek)) return true;
     const row: LaneRow = {
@@ -280,14 +247,14 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       putEpoch: seek.leaderEpoch ?? undefined,
     };
     const kept = await store.seek({ seek, ownerEpoch: this.ownerEpoch, row, passed: owned.passed });
-    if (kept === undefined || this.lanes.get(subscriptionUid) !== owned) return true;
+    if (kept === undefined || this.lanes.ifAwake(subscriptionUid) !== owned) return true;
     this.remove(subscriptionUid);
-    this.addLane(owned.subscriber, row, kept);
+    this.lanes.open(owned.subscriber, row, kept);
     return false;
   }
 
   recount(uid: string, rows: number): void {
-    this.lanes.get(uid)?.recount(rows);
+    (rows > 0 ? this.lanes.wake(uid) : this.lanes.ifAwake(uid))?.recount(rows);
   }
 
   /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
@@ -321,13 +288,13 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const touched = new Set<Subscriber>();
     const taken: ReadEvent[] = [];
     let bytes = 0;
-    const offer = (read: ReadEvent, candidates: readonly Subscriber[]): void => {
+    const offer = (read: ReadEvent, candidates: readonly KnownSubscription[]): void => {
       let isTaken = false;
-      for (const subscriber of candidates) {
-        const lane = this.lanes.get(subscriber.state.uid);
+      for (const known of candidates) {
+        const lane = this.lanes.wakeFor(known, read);
         if (lane?.followsLive !== true || !lane.offer(read, readAt)) continue;
-        this.active.add(lane);
-        touched.add(subscriber);
+        this.lanes.active.add(lane);
+        touched.add(lane.subscriber);
         isTaken = true;
       }
       if (!isTaken) return;
@@ -346,7 +313,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.endOffset = slice.endOffset;
     this.window.add({ nextOffset: this.nextOffset, records: slice.records.length, bytes });
     for (const subscriber of touched) subscriber.pump();
-    for (const lane of this.active) if (!lane.followsLive) lane.progressed();
+    for (const lane of this.lanes.active) if (!lane.followsLive) lane.progressed();
     this.changed();
   }
 
@@ -358,10 +325,12 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       this.services.onLogLost(this);
       return true;
     }
-    for (const lane of this.lanes.values()) {
+    for (const subscriptionUid of this.lanes.liveSleepers())
+      this.sleeperGaps.push({ subscriptionUid, gap });
+    for (const lane of this.allLanes) {
       if (!lane.followsLive) continue;
       lane.lane.recordGap(gap);
-      this.active.add(lane);
+      this.lanes.active.add(lane);
     }
     this.nextOffset = gap.to;
     this.changed();
@@ -378,26 +347,30 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   nextCheckpoint(): OwnedCheckpoint | undefined {
     if (this.dropped) return undefined;
     const { laneLimits, clock } = this.services;
-    const readBefore = clock.monotonicMs() - laneLimits.settleWithinMs;
-    for (const lane of this.active) lane.review(readBefore);
+    const now = clock.monotonicMs();
+    const readBefore = now - laneLimits.settleWithinMs;
+    for (const lane of this.lanes.active) lane.review(readBefore);
     const floor = this.presentFloor();
-    for (const lane of this.active) {
+    for (const lane of this.lanes.active) {
       lane.lane.checkpoints.reviewSettled(floor);
       if (lane.subscriber.budget.exhausted) this.services.onFull(lane.subscriber);
       // A lane with a part in this checkpoint is not idle, so it stays until the next one.
-      if (lane.isIdle) this.active.delete(lane);
+      if (!lane.isIdle) continue;
+      this.lanes.active.delete(lane);
+      lane.idleSince = now;
     }
     this.reviewRecentEvents();
     this.recentEvents?.forgetIfUnusedSince(readBefore);
     const moved = floor !== this.storedFloor;
-    const changed = [...this.active].filter(({ lane }) => lane.checkpoints.hasPart(moved));
+    const changed = [...this.lanes.active].filter(({ lane }) => lane.checkpoints.hasPart(moved));
     if (!moved && changed.length === 0) return undefined;
     this.collectedAttempts += this.endedAttempts;
     this.endedAttempts = 0;
     return this.checkpointOf(floor, changed);
   }
 
-  stored({ checkpoint, parts }: OwnedCheckpoint): void {
+  stored({ checkpoint, parts, sleeperGaps }: OwnedCheckpoint): void {
+    this.sleeperGaps.splice(0, sleeperGaps);
     this.storedFloor = checkpoint.floor;
     this.collectedAttempts = 0;
     this.window.passed(checkpoint.floor);
@@ -429,7 +402,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
    * floor can then advance, so the next owner does not repeat the events of the other lanes.
    */
   separateLanes(): void {
-    for (const { lane } of this.active) {
+    for (const { lane } of this.lanes.active) {
       lane.review(Infinity, this.nextOffset);
       const { followsLive, lowestUnsettled } = lane.position;
       if (followsLive && lowestUnsettled !== undefined) lane.goBehind('full', this.nextOffset);
@@ -441,51 +414,24 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   drop(): void {
     this.dropped = true;
     this.stopTaking();
-    for (const lane of this.lanes.values()) lane.close();
     this.lanes.clear();
-    this.active.clear();
   }
 
   private changed(): void {
     if (!this.dropped) this.services.onChange(this);
   }
 
-  private keepUnattached(one: PendingRecord): void {
-    const stored: StoredLane = this.unattached.get(one.subscriptionUid) ?? { pending: [] };
-    stored.pending.push(one);
-    this.unattached.set(one.subscriptionUid, stored);
-  }
-
-  private addLane(
-    subscriber: Subscriber,
-    row: LaneRow | undefined,
-    pending: readonly PendingRecord[],
-  ): void {
-    const { uid } = subscriber.state;
-    const lane = new OwnedLane(this, subscriber, { row, rows: this.rowCounts.get(uid) ?? 0 });
-    const now = this.services.clock.monotonicMs();
-    // Restore leases first, or a redriven event with a lower offset would take a leased key's turn.
-    const rank = ({ lease }: PendingRecord): number => (lease === undefined ? 1 : 0);
-    const inOrder = pending.toSorted(
-      (one, other) => rank(one) - rank(other) || one.offset - other.offset,
-    );
-    for (const one of inOrder) lane.lane.restore(one, now);
-    this.lanes.set(uid, lane);
-    lane.start();
-    subscriber.pump();
-  }
-
   /** Keeps a cache of parsed events only while several lanes catch up and can share it. */
   private reviewRecentEvents(): void {
     let readers = 0;
-    for (const { lane, subscriber } of this.active)
+    for (const { lane, subscriber } of this.lanes.active)
       if (!lane.position.followsLive && subscriber.readsOn) readers += 1;
     this.recentEvents = readers > 1 ? (this.recentEvents ?? new RecentEvents()) : undefined;
   }
 
   private presentFloor(): number {
     let floor = this.nextOffset;
-    for (const { lane } of this.active) {
+    for (const { lane } of this.lanes.active) {
       const bound = lane.position.liveBound;
       if (bound !== undefined && bound < floor) floor = bound;
     }
@@ -523,10 +469,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       shifts: parts.flatMap(([{ lane }, { shifts }]) =>
         shifts.map((shift) => ({ ...shift, subscriptionUid: lane.subscriptionUid })),
       ),
-      gaps: changes.flatMap(({ gaps }) => gaps),
+      gaps: [...this.sleeperGaps, ...changes.flatMap(({ gaps }) => gaps)],
       operations: changes.flatMap(({ operations }) => operations),
       failedRetries: changes.flatMap(({ failedRetries }) => failedRetries),
     };
-    return { checkpoint, parts };
+    return { checkpoint, parts, sleeperGaps: this.sleeperGaps.length };
   }
 }

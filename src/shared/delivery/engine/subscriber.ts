@@ -75,6 +75,8 @@ export abstract class Subscriber {
   readonly topics = new Map<string, SubscriberTopic>();
   readonly groups: GroupLimits;
   readonly limitWatch: LimitWatch;
+  /** `PartitionLanes` counts them. Unlike `lanes`, this includes those that have stopped for a seek. */
+  awakeLanes = 0;
   protected readonly lanes = new Set<SubscriberLane>();
   protected readonly rate: RateLimit;
   private readonly sharedRate: SharedRate;
@@ -138,8 +140,10 @@ export abstract class Subscriber {
     return this.current;
   }
 
-  get filters(): SubscriptionState['filters'] {
-    return this.current.filters;
+  /** Whether a new subscriber would do as well as this one, so that this one may leave memory. */
+  get maySleep(): boolean {
+    const hasLimits = this.policy.maxPerSecond !== null || this.hasFlowControl;
+    return this.awakeLanes === 0 && this.busy === 0 && !hasLimits;
   }
 
   get ordered(): boolean {
@@ -197,13 +201,20 @@ export abstract class Subscriber {
 
   attach(lane: SubscriberLane): void {
     this.lanes.add(lane);
+  }
+
+  /** This process has acquired a partition of the subscription. Its lane there may sleep. */
+  partitionGained(): void {
     // The partition's former owner may have used the rate until now. Saved tokens would exceed it.
     this.rate.empty(this.services.clock.monotonicMs());
   }
 
+  partitionLost(): void {
+    this.isGathered = false;
+  }
+
   detach(lane: SubscriberLane): void {
     this.lanes.delete(lane);
-    this.isGathered = false;
     lane.lane.limits.close();
   }
 

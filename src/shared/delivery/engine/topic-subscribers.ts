@@ -1,7 +1,7 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { withoutHidden } from '#common/events/transform/hidden-fields.js';
 import { SubscriptionIndex } from '../core/subscription-index.js';
-import type { Subscriber } from './subscriber.js';
+import type { KnownSubscription } from './known-subscriptions.js';
 
 /** An event that is parsed at the first access. */
 interface Read {
@@ -11,8 +11,9 @@ interface Read {
 
 /** The subscribers of one tenant. */
 interface Group {
-  readonly members: Set<Subscriber>;
-  readonly index: SubscriptionIndex<Subscriber>;
+  readonly members: Set<KnownSubscription>;
+  /** Undefined: the tenant has had only one subscriber, as most have. An index would triple its memory. */
+  index?: SubscriptionIndex<KnownSubscription>;
 }
 
 /** Subscribers that see the same form of an event, indexed by tenant and by their filters. */
@@ -24,7 +25,7 @@ class TenantIndex {
     return this.byTenant.size === 0;
   }
 
-  *[Symbol.iterator](): IterableIterator<Subscriber> {
+  *[Symbol.iterator](): IterableIterator<KnownSubscription> {
     for (const { members } of this.byTenant.values()) yield* members;
   }
 
@@ -32,26 +33,26 @@ class TenantIndex {
     return this.byTenant.has(tenant);
   }
 
-  of(tenant: string | null): Iterable<Subscriber> {
+  of(tenant: string | null): Iterable<KnownSubscription> {
     return this.byTenant.get(tenant)?.members ?? [];
   }
 
-  put(subscriber: Subscriber): void {
+  put(subscriber: KnownSubscription): void {
     const { tenant } = subscriber.state;
-    const group = this.byTenant.get(tenant) ?? {
-      members: new Set(),
-      index: new SubscriptionIndex(),
-    };
+    const group = this.byTenant.get(tenant) ?? { members: new Set() };
     this.byTenant.set(tenant, group);
     group.members.add(subscriber);
-    group.index.add(subscriber);
+    if (group.index !== undefined) return group.index.add(subscriber);
+    if (tenant !== null && group.members.size === 1) return;
+    group.index = new SubscriptionIndex();
+    for (const member of group.members) group.index.add(member);
   }
 
-  delete(subscriber: Subscriber): void {
+  delete(subscriber: KnownSubscription): void {
     const { tenant } = subscriber.state;
     const group = this.byTenant.get(tenant);
     if (group?.members.delete(subscriber) !== true) return;
-    group.index.delete(subscriber);
+    group.index?.delete(subscriber);
     if (group.members.size === 0) this.byTenant.delete(tenant);
   }
 
@@ -62,8 +63,8 @@ class TenantIndex {
   }
 
   /** The subscribers that may want the event. It reads the event only for a tenant or a filter. */
-  candidates(read: Read): readonly Subscriber[] {
-    const common = this.byTenant.get(null)?.index.candidates(read) ?? [];
+  candidates(read: Read): readonly KnownSubscription[] {
+    const common = this.byTenant.get(null)?.index?.candidates(read) ?? [];
     const tenant = this.tenantOf(read);
     const own = tenant === null ? undefined : this.byTenant.get(tenant);
     if (own === undefined) return common;
@@ -73,7 +74,7 @@ class TenantIndex {
       const [member] = own.members;
       return withoutHidden(member!.state, read.event, read.topic);
     };
-    return [...common, ...own.index.candidates(read, cut)];
+    return [...common, ...(own.index?.candidates(read, cut) ?? own.members)];
   }
 }
 
@@ -83,14 +84,18 @@ export class TopicSubscribers {
   readonly decoding = new TenantIndex();
   /** These subscribers always get the raw bytes. */
   readonly raw = new TenantIndex();
-  private readonly members = new Map<string, Subscriber>();
+  private readonly members = new Map<string, KnownSubscription>();
 
   get size(): number {
     return this.members.size;
   }
 
-  [Symbol.iterator](): IterableIterator<Subscriber> {
+  [Symbol.iterator](): IterableIterator<KnownSubscription> {
     return this.members.values();
+  }
+
+  get(uid: string): KnownSubscription | undefined {
+    return this.members.get(uid);
   }
 
   has(uid: string): boolean {
@@ -98,21 +103,21 @@ export class TopicSubscribers {
   }
 
   /** Adds a subscriber. Call this again when it changes. */
-  put(subscriber: Subscriber): void {
+  put(subscriber: KnownSubscription): void {
     const { uid, raw } = subscriber.state;
     this.members.set(uid, subscriber);
     (raw ? this.decoding : this.raw).delete(subscriber);
     (raw ? this.raw : this.decoding).put(subscriber);
   }
 
-  delete(subscriber: Subscriber): void {
+  delete(subscriber: KnownSubscription): void {
     this.members.delete(subscriber.state.uid);
     this.decoding.delete(subscriber);
     this.raw.delete(subscriber);
   }
 
   /** The subscribers that may want an event of a topic that does not decode. */
-  candidates(read: Read): readonly Subscriber[] {
+  candidates(read: Read): readonly KnownSubscription[] {
     const usual = this.decoding.candidates(read);
     return this.raw.isEmpty ? usual : [...usual, ...this.raw.candidates(read)];
   }

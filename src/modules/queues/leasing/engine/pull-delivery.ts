@@ -32,6 +32,8 @@ export const pullLimits: DeliveryLimits = {
     catchUpWaiting: 2_000,
     catchUpBytes: 4 * MiB,
     maxRepeated: 0,
+    // A queue finds its partitions and numbers its leases through its lanes.
+    sleepAfterMs: Infinity,
   },
 };
 

@@ -1,5 +1,5 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type { StoredBatch } from '#shared/delivery/core/checkpoint.js';
+import type { LaneRow, StoredBatch } from '#shared/delivery/core/checkpoint.js';
 import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneChanges, LaneJournal } from '#shared/delivery/core/lane/lane-journal.js';
 import { pushKind, type LaneKind } from '#shared/delivery/core/lane/lane-options.js';
@@ -225,6 +225,14 @@ export class BatchingLane extends Lane {
         this.setDue(member, dueUnder(schedule, 1, { ...pause, due }));
       }
     }
+  }
+
+  override wholeRow(floor: number): LaneRow | undefined {
+    const readsFrom = Math.min(floor, this.position.fromOffset ?? floor);
+    const areGone = this.batches.all.every((batch) =>
+      batch.isGone(this.options.topicId, readsFrom),
+    );
+    return areGone ? super.wholeRow(floor) : undefined;
   }
 
   override canRejoin(liveOffset: number, readBefore: number): boolean {

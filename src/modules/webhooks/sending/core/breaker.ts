@@ -38,6 +38,11 @@ export class Breaker {
     return this.current;
   }
 
+  /** Whether it is closed, and has counted no failure since the last success. */
+  get isClear(): boolean {
+    return this.current === 'closed' && this.failures === 0;
+  }
+
   /** When the next probe may start; undefined unless open. */
   get nextProbeAt(): number | undefined {
     return this.current === 'open' ? this.probeAt : undefined;

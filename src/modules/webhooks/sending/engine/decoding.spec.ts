@@ -52,8 +52,8 @@ describe('a webhook of a topic that decodes', () => {
     const registry = await start();
     registry.state = 'hanging';
     await simulation.add(7, { schema: 1 });
-    const { owner } = [...simulation.owner.subscriber['lanes']][0]!;
-    await until(() => owner.liveOffset === 7);
+    const [owner] = simulation.owner.engine['owners'].values();
+    await until(() => owner!.liveOffset === 7);
     expect(sent()).toEqual([]);
   });
 

@@ -85,6 +85,13 @@ export class PushSubscriber extends Subscriber {
     return this.blockedUntil(this.services.clock.monotonicMs());
   }
 
+  override get maySleep(): boolean {
+    const isHeld = this.gone || this.holdUntil > this.services.clock.monotonicMs();
+    // A new subscriber would ask for a new access token, and providers limit or bill those.
+    const hasToken = this.state.kind === 'webhook' && this.state.settings.oauth2 != null;
+    return super.maySleep && this.breaker.isClear && !isHeld && !hasToken;
+  }
+
   override update(state: SubscriptionState): void {
     const { status, since, settings } = this.state;
     const { url } = this.target;
@@ -112,7 +119,11 @@ export class PushSubscriber extends Subscriber {
   /** Reopens a former owner's breaker, or each restart in an outage would use up attempts. */
   override restored(owned: SubscriberLane): void {
     if (owned.lane.position.reason === 'breaker') this.breaker.restoreOpen();
-    if (this.breaker.state !== 'closed') this.retryEarly([owned]);
+    const isOpen = this.breaker.state !== 'closed';
+    // A lane that slept did not go behind with the others.
+    if (owned.lane.position.followsLive && (isOpen || this.gone))
+      owned.goBehind(this.gone ? 'halted' : 'breaker');
+    if (isOpen) this.retryEarly([owned]);
   }
 
   /** Lets an ordered webhook probe with retries, because they may block all other events. */

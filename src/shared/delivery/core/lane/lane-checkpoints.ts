@@ -1,6 +1,5 @@
 import type { LaneRow } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
-import type { SettledOffsets } from '../settled-offsets.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal, CheckpointMoment, LaneChanges } from './lane-journal.js';
 import type { LaneOptions, LaneKind } from './lane-options.js';
@@ -77,26 +76,36 @@ export class LaneCheckpoints {
    */
   collect({ floor, sequence, inFlightDue }: CheckpointMoment): LaneChanges {
     const { fromOffset } = this.position;
-    // The reason `filter` makes the next owner hold the same deliveries. See `Lane.restored`.
-    const reason = this.order.held.isEmpty ? this.position.reason : 'filter';
     if (fromOffset !== this.storedFrom) this.journal.rowMoved();
     this.storedFrom = fromOffset;
     const coveredBelow = Math.min(floor, fromOffset ?? floor);
-    const row = (): LaneRow => ({
+    const row = (): LaneRow => {
+      this.journal.unsaved = [];
+      return this.row(coveredBelow);
+    };
+    const { topicId } = this.options;
+    const changes = this.journal.collect(row, { sequence, inFlightDue, coveredBelow, topicId });
+    for (const delivery of changes.written) this.rows.writing(delivery);
+    return this.rules.all.reduce((sum, rule) => rule.collect?.(sum) ?? sum, changes);
+  }
+
+  /** The lane's row, without what its rules add. @param coveredBelow see `LaneChanges` */
+  row(coveredBelow: number): LaneRow {
+    const { fromOffset } = this.position;
+    const settled = this.position.settledOffsets();
+    // The reason `filter` makes the next owner hold the same deliveries. See `Lane.restored`.
+    const reason = this.order.held.isEmpty ? this.position.reason : 'filter';
+    return {
       subscriptionUid: this.options.subscriptionUid,
       fromOffset,
       reason: fromOffset === null ? null : (reason ?? 'full'),
       haltedAt: this.reading.haltedAt,
       filterRevision: this.position.filterRevision,
-      settled: this.settledBeyond(coveredBelow),
+      settled: settled.until > coveredBelow ? settled : null,
       seek: this.position.seek,
       putAt: this.position.putAt,
       putEpoch: this.position.putEpoch,
-    });
-    const { topicId } = this.options;
-    const changes = this.journal.collect(row, { sequence, inFlightDue, coveredBelow, topicId });
-    for (const delivery of changes.written) this.rows.writing(delivery);
-    return this.rules.all.reduce((sum, rule) => rule.collect?.(sum) ?? sum, changes);
+    };
   }
 
   /** The checkpoint is stored, so its rows no longer hold the floor, and waiting keys go on. */
@@ -134,11 +143,5 @@ export class LaneCheckpoints {
     return delivery.isWaiting && this.rules.schedules(delivery)
       ? delivery.rowHasRecord || this.kind.reliesOnLog
       : this.kind.mayUnload(delivery);
-  }
-
-  private settledBeyond(offset: number): SettledOffsets | null {
-    this.journal.unsaved = [];
-    const settled = this.position.settledOffsets();
-    return settled.until > offset ? settled : null;
   }
 }

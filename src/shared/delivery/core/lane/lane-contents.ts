@@ -120,6 +120,11 @@ export class LaneContents {
     return this.skip.has(offset);
   }
 
+  /** Whether `skips` holds for this offset or a later one. */
+  skipsFrom(offset: number): boolean {
+    return [...this.skip].some((each) => each >= offset);
+  }
+
   /** Whether an event without a delivery is settled or in a flood. If not, it is still unread. */
   isSettled(offset: number, liveOffset: number): boolean {
     const { position } = this;

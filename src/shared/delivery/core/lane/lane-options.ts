@@ -26,6 +26,8 @@ export interface LaneLimits {
   readonly maxRepeated: number;
   /** How long a reader pauses after a failed request to the schema registry. */
   readonly askRegistryAgainMs: number;
+  /** A lane that has been idle for this long leaves memory; Infinity: no lane or subscriber does. */
+  readonly sleepAfterMs: number;
 }
 
 export const defaultLaneLimits: LaneLimits = {
@@ -39,6 +41,7 @@ export const defaultLaneLimits: LaneLimits = {
   settleWithinMs: 1_000,
   maxRepeated: 16,
   askRegistryAgainMs: 1_000,
+  sleepAfterMs: 1_000,
 };
 
 /** Dependencies and initial state of a lane. */

@@ -53,6 +53,7 @@ export const limits: LaneLimits = {
   settleWithinMs: 1_000,
   askRegistryAgainMs: 0,
   maxRepeated: 0,
+  sleepAfterMs: 0,
 };
 
 /**

@@ -122,6 +122,19 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     return engine.stop();
   }
 
+  /** Lets the lane and the subscriber sleep if they may, however briefly they have been idle. */
+  sleep(): void {
+    const { engine } = this.owner;
+    for (const { lanes } of engine['owners'].values()) lanes.sleep(Infinity);
+    for (let round = 0; round < 2; round += 1) engine['known'].sleep();
+  }
+
+  get awake(): { lanes: number; subscribers: number } {
+    const { engine } = this.owner;
+    const lanes = [...engine['owners'].values()].flatMap(({ allLanes }) => allLanes);
+    return { lanes: lanes.length, subscribers: [...engine.allSubscribers].length };
+  }
+
   async seek(offset: number): Promise<void> {
     this.store.model.wanted = { topicId: TOPIC_ID, offset, number: (this.seeks += 1) };
     while (await this.store.hasRequests()) {
@@ -151,7 +164,6 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   }
 
   private startProcess(): SimulatedProcess<Kind> {
-    let services!: SubscriberServices;
     this.registry.cached.clear();
     const engine = new DeliveryEngine({
       groupId: 'g',
@@ -165,7 +177,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
           return ignore;
         },
       },
-      createSubscriber: (state, shared) => this.createSubscriber(state, (services = shared)),
+      createSubscriber: (state, shared) => this.createSubscriber(state, shared),
       decoder: this.registry,
       decodingListener: this.registry,
       clock: { now: () => new Date(this.now), monotonicMs: () => this.now },
@@ -174,7 +186,13 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       lookAhead: this.lookAhead,
     });
     this.starting = engine.start();
-    return { engine, subscriber: engine.subscriber(UID) as Kind, save: services.save };
+    return {
+      engine,
+      get subscriber() {
+        return engine.subscriber(UID) as Kind;
+      },
+      save: engine['services'].save,
+    };
   }
 
   private get log(): EventLog {

@@ -17,6 +17,8 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   /** Searches for due rows read at once, but respond only after this. */
   searching: Promise<void> | undefined;
   private ownerEpoch = 0;
+  /** Called before each checkpoint gets its answer. */
+  whileWriting: (() => void) | undefined;
 
   get pendingFacts(): PendingFacts {
     const { lane, partition, readsFrom: offset } = this.model;
@@ -41,6 +43,7 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
 
   write: CheckpointStore['write'] = async ([checkpoint]) => {
     const outcome = await this.outcome;
+    this.whileWriting?.();
     if (checkpoint?.ownerEpoch !== this.ownerEpoch) return [PARTITION];
     if (outcome !== 'failed') this.model.write(checkpoint);
     if (outcome !== 'stored') throw new Error('The store does not respond.');

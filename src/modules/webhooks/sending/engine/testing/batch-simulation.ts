@@ -48,6 +48,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   readonly requests: (readonly number[])[] = [];
   /** The offsets that were sent as bytes in place of JSON, or the other way round. */
   readonly inWrongForm: number[] = [];
+  private passes = 0;
   private readonly taken: number[] = [];
 
   constructor(maxPending = 1_000, limits: Partial<LaneLimits> = {}) {
@@ -78,12 +79,16 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   /** Moves the clock, and lets the engine work until it reads and sends no more. */
   async pass(ms: number, times = 1): Promise<void> {
     this.now += ms;
+    // In two passes of three, the lane sleeps whenever it may, also while a checkpoint is written.
+    const sleep = (this.passes += 1) % 3 === 0 ? ignore : () => this.sleep();
+    this.store.whileWriting = sleep;
     let failed = 0;
     for (let quiet = 0; quiet < QUIET_ROUNDS; quiet += 1) {
       const sent = this.requests.length;
       const work = sent + this.reads;
       this.owner.subscriber.pump();
       if (failed < FAILED_CHECKPOINTS && !(await this.owner.save())) failed += 1;
+      sleep();
       await turn();
       if (this.requests.length > sent) failed = 0;
       if (this.requests.length + this.reads > work) quiet = 0;

@@ -1,0 +1,136 @@
+import { setImmediate as turn } from 'node:timers/promises';
+
+import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
+import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
+import { BatchSimulation } from './testing/batch-simulation.js';
+
+const ASLEEP = { lanes: 0, subscribers: 0 };
+
+let hook: BatchSimulation;
+
+/** Lets everything sleep that may. @returns what stays awake */
+async function rest(): Promise<typeof ASLEEP> {
+  await hook.pass(0);
+  hook.sleep();
+  return hook.awake;
+}
+
+function widenFilter(): void {
+  hook.state = {
+    ...hook.state,
+    filters: [...hook.state.filters, { number: 2, from: { 0: 1 }, filter: null }],
+  };
+}
+
+beforeEach(async () => {
+  hook = new BatchSimulation();
+  hook.batch = undefined;
+  hook.state = {
+    ...hook.state,
+    filters: [{ number: 1, from: {}, filter: { exact: { type: 't' } } }],
+  };
+  await hook.takeOver();
+  await hook.add(1);
+  hook.sleep();
+});
+afterEach(() => hook.kill());
+
+describe('a webhook without unfinished events', () => {
+  it('has no lane and no subscriber, also at a new owner, until its next event', async () => {
+    expect(hook.awake).toEqual(ASLEEP);
+    await hook.kill();
+    await hook.takeOver();
+    expect(hook.awake).toEqual(ASLEEP);
+    await hook.add(1);
+    expect([hook.accepted, await rest()]).toEqual([[0, 1], ASLEEP]);
+  });
+
+  it.each(['change', 'crash'] as const)(
+    'reads again for a filter that it learns of late: %s',
+    async (step) => {
+      await hook.add(2, { type: 'other' });
+      expect([await rest(), hook.store.model.partition?.floor]).toEqual([ASLEEP, 3]);
+      widenFilter();
+      await hook[step]();
+      expect([hook.accepted, await rest()]).toEqual([[0, 1, 2], ASLEEP]);
+    },
+  );
+
+  it.each(['change', 'crash'] as const)(
+    'sleeps through a pause, and loses nothing: %s',
+    async (step) => {
+      await hook.change('paused');
+      await hook.add(2);
+      await hook[step]();
+      expect([hook.accepted, await rest()]).toEqual([[0], ASLEEP]);
+      await hook.change('active');
+      expect(hook.accepted).toEqual([0, 1, 2]);
+    },
+  );
+
+  it('wakes for a seek, and remembers its number', async () => {
+    await hook.seek(0);
+    expect([await rest(), hook.accepted]).toEqual([ASLEEP, [0, 0]]);
+    await hook.change('paused');
+    expect(hook.store.model.lane).toMatchObject({ seek: 1, fromOffset: 1 });
+  });
+
+  it('stays awake while a checkpoint with its changes may still fail', async () => {
+    let answer!: (outcome: 'failed') => void;
+    hook.store.outcome = new Promise((resolve) => (answer = resolve));
+    hook.state = { ...hook.state, status: 'paused' };
+    hook.announce();
+    const saving = hook.owner.save();
+    await turn();
+    hook.sleep();
+    answer('failed');
+    await saving;
+    hook.store.outcome = 'stored';
+    await hook.add(1);
+    expect(hook.store.model.lane).toMatchObject({ fromOffset: 1, reason: 'halted' });
+  });
+
+  it('hands its partition over without waking', async () => {
+    await hook.owner.engine.onRevoked([PARTITION]);
+    expect(hook.awake).toEqual(ASLEEP);
+    await hook.add(1);
+    await hook.crash();
+    expect(hook.accepted).toEqual([0, 1]);
+  });
+
+  it('keeps the spent and the saved tokens of its rate', async () => {
+    hook.policy = { ...hook.policy, maxPerSecond: 0.1 };
+    await hook.change();
+    await hook.pass(10_000);
+    await hook.add(1);
+    expect([hook.accepted, await rest()]).toEqual([[0, 1], { lanes: 0, subscribers: 1 }]);
+    await hook.add(1);
+    await hook.pass(9_000);
+    expect(hook.accepted).toEqual([0, 1]);
+    await hook.pass(1_000);
+    expect(hook.accepted).toEqual([0, 1, 2]);
+  });
+});
+
+describe('a webhook that has failed', () => {
+  beforeEach(async () => {
+    hook.reply = () => 500;
+    await hook.add(1);
+  });
+
+  it('keeps its lane for a retry and for a dead letter, which counts against its limit', async () => {
+    expect((await rest()).lanes).toBe(1);
+    await hook.pass(60_000, 3);
+    expect([hook.store.model.row(TOPIC_ID, 1)?.state, (await rest()).lanes]).toEqual(['dead', 1]);
+    await hook.crash();
+    expect([(await rest()).lanes, hook.owner.subscriber.budget.held]).toEqual([1, 1]);
+  });
+
+  it('keeps its breaker until a success', async () => {
+    await hook.seek(2);
+    expect(await rest()).toEqual({ lanes: 0, subscribers: 1 });
+    hook.reply = () => 200;
+    await hook.add(1);
+    expect(await rest()).toEqual(ASLEEP);
+  });
+});

@@ -1,0 +1,121 @@
+import type { TopicLists } from '#kafka/client/event-log.js';
+import {
+  flowSettingsOf,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
+import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
+import type { Definition } from '../core/sleeping-lane.js';
+import type { Subscriber } from './subscriber.js';
+
+/** A subscription's definition. It has a subscriber only while it needs one (ADR 262). */
+export class KnownSubscription {
+  /** Its subscriber; undefined: that sleeps. */
+  awake: Subscriber | undefined = undefined;
+  /** Whether anybody has needed the subscriber since `KnownSubscriptions.sleep` last looked. */
+  isUsed = false;
+
+  constructor(
+    public state: SubscriptionState,
+    private readonly wake: (known: KnownSubscription) => Subscriber,
+  ) {}
+
+  /** Wakes the subscriber if it sleeps. */
+  get subscriber(): Subscriber {
+    this.isUsed = true;
+    return (this.awake ??= this.wake(this));
+  }
+
+  get filters(): SubscriptionState['filters'] {
+    return this.state.filters;
+  }
+
+  /** Like `topicViews`, which would keep a copy of the state for each topic in memory. */
+  get topics(): readonly string[] {
+    return this.state.topics?.map(({ topic }) => topic) ?? [this.state.topic];
+  }
+
+  definitionIn(topic: string): Definition {
+    const { state } = this;
+    const revision = state.topics?.find((each) => each.topic === topic)?.revisions.at(-1);
+    const filterRevision = revision?.number ?? newestRevision(state);
+    return { halted: state.status !== 'active', filterRevision };
+  }
+}
+
+/** The subscriptions of one delivery kind that a process knows. No method visits the sleeping ones. */
+export class KnownSubscriptions {
+  private readonly all = new Map<string, KnownSubscription>();
+  private readonly awake = new Set<KnownSubscription>();
+  /** How many subscriptions need one owner for each list of topics. */
+  private readonly together = new Map<string, number>();
+
+  /** @param maySleep false: each subscription always has its subscriber */
+  constructor(
+    private readonly create: (state: SubscriptionState) => Subscriber,
+    private readonly maySleep: boolean,
+  ) {}
+
+  /** The subscribers that are awake. */
+  get subscribers(): readonly Subscriber[] {
+    return Array.from(this.awake, ({ awake }) => awake!);
+  }
+
+  /** Lists of topics that need one owner. Sorted and distinct, as any change causes a rebalance. */
+  get topicsTogether(): TopicLists {
+    return [...this.together.keys()].sort().map((list) => list.split(' '));
+  }
+
+  get(uid: string): KnownSubscription | undefined {
+    return this.all.get(uid);
+  }
+
+  /** Adds a subscription, or applies its new state. */
+  put(state: SubscriptionState): KnownSubscription {
+    let known = this.all.get(state.uid);
+    if (known !== undefined) this.countTogether(known, -1);
+    else this.all.set(state.uid, (known = new KnownSubscription(state, this.wake)));
+    known.state = state;
+    this.countTogether(known, 1);
+    known.awake?.update(state);
+    // A new subscriber has no tokens, so under a rate the event that woke it would have to wait.
+    const hasRate = state.kind === 'webhook' && state.settings.maxPerSecond !== null;
+    if (known.awake === undefined && (hasRate || !this.maySleep)) known.subscriber.pump();
+    return known;
+  }
+
+  delete(known: KnownSubscription): void {
+    this.all.delete(known.state.uid);
+    this.countTogether(known, -1);
+    this.end(known);
+  }
+
+  /** Ends the subscribers that have had nothing to do or to remember since the last call. */
+  sleep(): void {
+    for (const known of this.maySleep ? this.awake : []) {
+      const { maySleep } = known.awake!;
+      if (maySleep && !known.isUsed) this.end(known);
+      known.isUsed = !maySleep;
+    }
+  }
+
+  private readonly wake = (known: KnownSubscription): Subscriber => {
+    const subscriber = this.create(known.state);
+    this.awake.add(known);
+    return subscriber;
+  };
+
+  private end(known: KnownSubscription): void {
+    known.awake?.end();
+    known.awake = undefined;
+    this.awake.delete(known);
+  }
+
+  private countTogether({ state, topics }: KnownSubscription, change: 1 | -1): void {
+    if (oneOwnerSetting(flowSettingsOf(state), topics.length) === undefined) return;
+    const list = topics.toSorted().join(' ');
+    const count = (this.together.get(list) ?? 0) + change;
+    if (count > 0) this.together.set(list, count);
+    else this.together.delete(list);
+  }
+}
