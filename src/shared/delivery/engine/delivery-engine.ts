@@ -256,6 +256,10 @@ export class DeliveryEngine implements PartitionGroupListener {
     const owners = partitions.flatMap((each) => this.owners.get(nameOf(each)) ?? []);
     for (const partition of partitions) this.unassign(partition);
     await finishAttempts(owners, this.options.clock, this.limits.handOverMs);
+    const waking = this.known.subscribers.filter(({ wakesForHandOver }) => wakesForHandOver);
+    await forEachYielding(waking, ({ state }) => {
+      for (const { lanes } of owners) lanes.wake(state.uid);
+    });
     for (const owner of owners) owner.separateLanes();
     for (const subscriber of this.known.subscribers) subscriber.beforeHandOver?.();
     // Two checkpoints are needed, because the floor passes a row only after the row is stored.
@@ -366,7 +370,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private disown(owner: PartitionOwner): void {
     owner.drop();
     for (const each of this.known.subscribers)
-      if (each.topics.has(owner.name.topic)) each.partitionLost();
+      if (each.topics.has(owner.name.topic)) each.partitionLost(owner.name.topic);
     this.checkpointer.remove(owner);
     if (this.owners.get(nameOf(owner.name)) === owner) this.owners.delete(nameOf(owner.name));
   }

@@ -146,6 +146,11 @@ export abstract class Subscriber {
     return this.awakeLanes === 0 && this.busy === 0 && !hasLimits;
   }
 
+  /** Whether its sleeping lanes must wake before a handover, to tell the next owner something. */
+  get wakesForHandOver(): boolean {
+    return false;
+  }
+
   get ordered(): boolean {
     return this.policy.ordered || this.debounce != null;
   }
@@ -209,7 +214,8 @@ export abstract class Subscriber {
     this.rate.empty(this.services.clock.monotonicMs());
   }
 
-  partitionLost(): void {
+  /** This process has let go of a partition of the topic, and has closed the lane there. */
+  partitionLost(_topic: string): void {
     this.isGathered = false;
   }
 

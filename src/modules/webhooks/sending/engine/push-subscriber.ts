@@ -1,3 +1,4 @@
+/** Long because starting, ending and failing an attempt all share the breaker and the limits. */
 import { ownedBy, type Holder } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
@@ -92,6 +93,11 @@ export class PushSubscriber extends Subscriber {
     return super.maySleep && this.breaker.isClear && !isHeld && !hasToken;
   }
 
+  /** The next owner learns of an open breaker from the rows of its lanes. */
+  override get wakesForHandOver(): boolean {
+    return this.breaker.state !== 'closed';
+  }
+
   override update(state: SubscriptionState): void {
     const { status, since, settings } = this.state;
     const { url } = this.target;
@@ -137,11 +143,11 @@ export class PushSubscriber extends Subscriber {
    * A sole owner aborts its requests when it loses its last lane. The next owner uses the whole
    * limit, so requests that kept running would exceed that limit.
    */
-  override detach(owned: SubscriberLane): void {
-    super.detach(owned);
+  override partitionLost(topic: string): void {
+    super.partitionLost(topic);
     if (this.lanes.size > 0 || !this.needsOneOwner) return;
-    // The partition is still here, as in a seek. A seek waits for the requests, to keep the order.
-    if (this.services.assignedOf(owned.state.topic).length > 0) return;
+    // This process is about to acquire the partition again, or still has others.
+    if (this.services.assignedOf(topic).length > 0) return;
     this.running.abort(new Error('Its partition has moved.'));
     this.running = new AbortController();
   }

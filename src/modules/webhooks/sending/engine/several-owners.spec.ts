@@ -73,6 +73,7 @@ describe('a webhook with three owners', () => {
     owner.fill(1);
     if (cause === 'hand-over') owner.assigned = [];
     owner.subscriber.detach(owner.attached);
+    if (cause === 'hand-over') owner.subscriber.partitionLost('t');
     expect(owner.lastSignal?.aborted).toBe(aborts);
   });
 

@@ -98,6 +98,23 @@ describe('a webhook without unfinished events', () => {
     expect(hook.accepted).toEqual([0, 1]);
   });
 
+  it.each([
+    ['its next event', () => hook.add(1)],
+    ['a handover', () => hook.owner.engine.onRevoked([PARTITION])],
+  ])('stores a breaker that another partition has opened at %s', async (_, step) => {
+    const breaker = hook.owner.subscriber['breaker'];
+    while (!breaker.failed(hook.now));
+    await step();
+    expect(hook.store.model.lane).toMatchObject({ fromOffset: 1, reason: 'breaker' });
+  });
+
+  it('ends its requests under a limit when it loses its last partition', () => {
+    hook.policy = { ...hook.policy, maxInFlight: 1 };
+    const { signal } = hook.owner.subscriber['running'];
+    hook.owner.engine.onLost([PARTITION]);
+    expect(signal.aborted).toBe(true);
+  });
+
   it('keeps the spent and the saved tokens of its rate', async () => {
     hook.policy = { ...hook.policy, maxPerSecond: 0.1 };
     await hook.change();
