@@ -21,7 +21,7 @@ const benchmarks = {
   cost: './cost/run.mjs',
   soak: './soak/run.mjs',
   subscriptions: './subscriptions/run.mjs',
-  restart: './subscriptions/restart.mjs',
+  customers: './customers/run.mjs',
   fate: './fate/run.mjs',
   wait: './fate/wait.mjs',
   scheduler: './scheduler/run.mjs',

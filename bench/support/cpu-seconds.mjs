@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 
-const TICKS_PER_SECOND = 100;
+/** The unit of the times in /proc. */
+export const TICKS_PER_SECOND = 100;
 
 /**
  * CPU seconds that a process has used, all threads; NaN where there is no /proc. Per event it is

@@ -1,8 +1,8 @@
 /** What the processes of a Millrace have used: processor time and memory. Linux only. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { cpuSecondsOf } from './cpu-seconds.mjs';
+import { cpuSecondsOf, TICKS_PER_SECOND } from './cpu-seconds.mjs';
 
 /** The process id of the embedded broker. */
 export const brokerPid = async ({ dataDir }) =>
@@ -29,4 +29,34 @@ export async function watchMemory(platform) {
   await writeFile(`/proc/${platform.pid}/clear_refs`, '5');
   const atRest = await residentMegabytes(platform);
   return async () => (await residentMegabytes(platform, 'VmHWM')) - atRest;
+}
+
+/** A process may end while it is read. */
+const readOfProcess = (pid, file) => readFile(`/proc/${pid}/${file}`, 'utf8').catch(() => '');
+
+async function statOf(pid) {
+  const stat = await readOfProcess(pid, 'stat');
+  const fields = stat
+    .slice(stat.lastIndexOf(')') + 2)
+    .split(' ')
+    .map(Number);
+  // These four include the children that have ended, such as the sessions of Postgres.
+  const ticks = fields.slice(11, 15).reduce((sum, each) => sum + each, 0);
+  return { pid, parent: fields[1], ticks };
+}
+
+/** The processor time and memory (PSS) of the application with its embedded servers. */
+export async function usageOfAll(platform) {
+  const postgres = await readFile(join(platform.dataDir, 'postgres/postmaster.pid'), 'utf8');
+  const family = new Set([platform.pid, await brokerPid(platform), Number.parseInt(postgres, 10)]);
+  const all = await Promise.all((await readdir('/proc')).map(Number).filter(Boolean).map(statOf));
+  for (const member of family)
+    for (const { pid, parent } of all) if (parent === member) family.add(pid);
+  const usage = { cpuSeconds: 0, megabytes: 0 };
+  for (const { pid, ticks } of all.filter((each) => family.has(each.pid))) {
+    const memory = await readOfProcess(pid, 'smaps_rollup');
+    usage.megabytes += Number(/^Pss:\s+(\d+)/m.exec(memory)?.[1] ?? 0) / 1024;
+    usage.cpuSeconds += ticks / TICKS_PER_SECOND;
+  }
+  return usage;
 }
