@@ -40,6 +40,10 @@ export function topicViews<State extends WithTopics>(state: State): readonly Sta
 export const inTopic = <State extends WithTopics>(state: State, name: string): State | undefined =>
   topicViews(state).find(({ topic }) => topic === name);
 
+/** The names of the topics of `topicViews`. */
+export const readTopics = ({ topic, topics }: Omit<WithTopics, 'filters'>): readonly string[] =>
+  topics?.map((each) => each.topic) ?? [topic];
+
 /** The names of the topics whose new events the subscription gets. */
 export const subscribedTopics = ({
   topic,

@@ -14,7 +14,7 @@ import {
   flowSettingsOf,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { oneOwnerStats } from '#shared/subscriptions/domain/one-owner.js';
+import { oneOwnerKey, oneOwnerStats } from '#shared/subscriptions/domain/one-owner.js';
 import type { Progress } from '#shared/subscriptions/domain/progress.js';
 import type { KindAdapter, Seek } from '#shared/subscriptions/kind-adapter.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
@@ -45,6 +45,8 @@ const POLL_EVERY_MS = 25;
 /** Connects the kinds that run the delivery engine to the subscription kit. */
 @Injectable()
 export class LaneAdapter implements KindAdapter<LaneStatusRow> {
+  private readonly withOneOwner = this.directory.indexBy(oneOwnerKey);
+
   constructor(
     @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
     @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
@@ -70,7 +72,8 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
   ): Promise<object> {
     const stats = await this.statsSource.execute(subscription, progress, ownEventsOnly);
     const reported = await this.limitReports.stats(subscription.uid, flowSettingsOf(subscription));
-    const owners = ownEventsOnly ? {} : oneOwnerStats(subscription, this.directory.values());
+    const others = this.withOneOwner.groups().map(({ first }) => first);
+    const owners = ownEventsOnly ? {} : oneOwnerStats(subscription, others);
     // A queue's own count of `limited` is newer.
     return { ...reported, ...owners, ...stats };
   }

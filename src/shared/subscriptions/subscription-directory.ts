@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { readTopics } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionKind,
@@ -23,6 +24,7 @@ export const SUBSCRIPTION_KIND = Symbol('SubscriptionKind');
 export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionKind> {
   private readonly byId: StateIndex<SubscriptionState>;
   private readonly byUid: StateIndex<SubscriptionState>;
+  private readonly byTopics: StateIndex<SubscriptionState>;
   private readonly customers: CustomerViews;
 
   constructor(
@@ -33,6 +35,17 @@ export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionK
     this.customers = new CustomerViews(topics);
     this.byId = table.indexBy(({ id }) => id);
     this.byUid = table.indexBy(({ uid }) => uid);
+    this.byTopics = this.indexBy((state) => readTopics(state).join());
+  }
+
+  /** Like `StateTable.indexBy`, for this kind. Its states lack `hiddenFields`. */
+  indexBy(keyOf: (state: SubscriptionState) => string | undefined): StateIndex<SubscriptionState> {
+    return this.table.indexBy((state) => (this.isOwn(state) ? keyOf(state) : undefined));
+  }
+
+  /** The names of the topics that the subscriptions read. */
+  topics(): ReadonlySet<string> {
+    return new Set(this.byTopics.groups().flatMap(({ first }) => readTopics(first)));
   }
 
   *values(): IterableIterator<SubscriptionOf<Kind>> {

@@ -240,7 +240,7 @@ describe('a webhook with several topics', () => {
     await app.publish(two.topic, ['b1', 'b2']);
     await hasRows('parked0 retry1 retry1');
     await app.log.admin.deleteTopic(two.topic);
-    change({ topics: [one] });
+    change({ topics: [one], deletedTopics: [two.topic] });
     await app.publish(one.topic, ['c1']);
     expect(await receiver.takes(1)).toEqual(['c1']);
     await app.get(EndDeletedTopics).execute();

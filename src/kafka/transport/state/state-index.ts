@@ -38,6 +38,14 @@ export type WaitForCatchUp = () => Promise<boolean>;
 
 const none: readonly never[] = [];
 
+/** The states that have the same key in an index. */
+export interface StateGroup<State> {
+  /** It stands for all of them in whatever the key covers. */
+  readonly first: State;
+  /** By uid. Later changes of the table may show in it. */
+  readonly members: ReadonlyMap<string, State>;
+}
+
 /** States by one of their keys, updated with the table. */
 export class StateIndex<State> {
   private readonly byKey = new Map<string, Map<string, State>>();
@@ -47,7 +55,7 @@ export class StateIndex<State> {
 
   /** @internal created by StateTable.indexBy */
   constructor(
-    private readonly keyOf: (state: State) => string,
+    private readonly keyOf: (state: State) => string | undefined,
     private readonly catchUp: WaitForCatchUp,
   ) {}
 
@@ -60,6 +68,11 @@ export class StateIndex<State> {
   /** All states of this key. */
   all(key: string): readonly State[] {
     return [...(this.byKey.get(key)?.values() ?? none)];
+  }
+
+  /** A group for each key. The cost does not grow with the sizes of the groups. */
+  groups(): readonly StateGroup<State>[] {
+    return Array.from(this.byKey, ([key, members]) => ({ first: this.get(key)!, members }));
   }
 
   /**
@@ -86,13 +99,15 @@ export class StateIndex<State> {
     if (state !== undefined) this.put(this.keyOf(state), uid, state);
   }
 
-  private put(key: string, uid: string, state: State): void {
+  private put(key: string | undefined, uid: string, state: State): void {
+    if (key === undefined) return;
     const group = this.byKey.get(key);
     if (group === undefined) this.byKey.set(key, new Map([[uid, state]]));
     else group.set(uid, state);
   }
 
-  private remove(key: string, uid: string, replacement: State | undefined): void {
+  private remove(key: string | undefined, uid: string, replacement: State | undefined): void {
+    if (key === undefined) return;
     if (replacement !== undefined && this.keyOf(replacement) === key) return;
     const group = this.byKey.get(key);
     group?.delete(uid);

@@ -31,8 +31,8 @@ export class StateTable<State> extends VersionedStates<State> {
     return () => void this.listeners.delete(listener);
   }
 
-  /** Creates an index that follows the table. Create it once. */
-  indexBy(keyOf: (state: State) => string): StateIndex<State> {
+  /** Creates an index that follows the table. Create it once. It omits states without a key. */
+  indexBy(keyOf: (state: State) => string | undefined): StateIndex<State> {
     const index = new StateIndex(keyOf, this.caughtUp);
     for (const uid of this.uids()) {
       index.apply({ uid, state: this.get(uid), previous: undefined });

@@ -17,6 +17,7 @@ import {
   differingTopics,
   entriesOf,
   hasTopic,
+  isSubscribed,
   selectTopics,
   type TopicStart,
 } from '../domain/webhook/webhook-topics.js';
@@ -35,6 +36,15 @@ const EVERY_MS = 10_000;
  */
 @Injectable()
 export class FollowPortal {
+  private readonly byTopics = this.states.indexBy((state) =>
+    state.followsPortal && state.status !== 'broken'
+      ? entriesOf(state)
+          .filter(isSubscribed)
+          .map(({ topicUid }) => topicUid)
+          .join()
+      : undefined,
+  );
+
   constructor(
     @InjectStateTable(topicsState) private readonly catalog: StateTable<TopicState>,
     @InjectStateTable(subscriptionsState) private readonly states: StateTable<SubscriptionState>,
@@ -63,10 +73,10 @@ export class FollowPortal {
   /** Reads only memory, unless a webhook is outdated. @throws if Kafka or Postgres is unavailable */
   async execute(stopped: AbortSignal): Promise<void> {
     const wanted = this.topics.ofPortal();
-    const outdated = [...this.states.values()].filter(
-      (each) =>
-        each.followsPortal && each.status !== 'broken' && differingTopics(each, wanted).length > 0,
-    );
+    const outdated = this.byTopics
+      .groups()
+      .filter(({ first }) => differingTopics(first, wanted).length > 0)
+      .flatMap(({ members }) => [...members.values()]);
     while (outdated.length > 0 && !stopped.aborted)
       await this.update(outdated.splice(0, ROWS_PER_TRANSACTION));
   }

@@ -19,17 +19,25 @@ const OWN = `subscription_uid = $1 AND topic = $2`;
 /** Newer rows may belong to a new topic of the same name. */
 const WAITING = `${OWN} AND state <> 'dead' AND updated_at <= $3`;
 
+const USED = `(
+  SELECT subscription_uid, topic FROM lanes
+  UNION ALL SELECT subscription_uid, topic FROM seeks
+  UNION ALL SELECT subscription_uid, topic FROM pending_records WHERE state <> 'dead') AS used`;
+
 /** Ends the work of webhooks in topics that were deleted. */
 export class DeletedTopicStore {
   constructor(private readonly dataSource: DataSource) {}
 
+  /** Whether any webhook has unfinished work in one of these topics. */
+  async isAnyUsed(topics: readonly string[]): Promise<boolean> {
+    const sql = `SELECT FROM ${USED} WHERE topic = ANY ($1) LIMIT 1`;
+    return (await this.dataSource.query<unknown[]>(sql, [topics])).length > 0;
+  }
+
   /** The topics in which these webhooks have unfinished work. */
   usedBy(uids: readonly string[]): Promise<readonly UsedTopic[]> {
     return this.dataSource.query(
-      `SELECT subscription_uid AS uid, topic, now()::text AS at FROM (
-         SELECT subscription_uid, topic FROM lanes
-         UNION SELECT subscription_uid, topic FROM seeks
-         UNION SELECT subscription_uid, topic FROM pending_records WHERE state <> 'dead') AS used
+      `SELECT DISTINCT subscription_uid AS uid, topic, now()::text AS at FROM ${USED}
        WHERE subscription_uid = ANY ($1::uuid[])`,
       [uids],
     );

@@ -2,7 +2,8 @@ import { Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
-import { inTopic } from '#kafka/contracts/subscription-topics.js';
+import { inTopic, readTopics } from '#kafka/contracts/subscription-topics.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { DeletedTopicStore, type UsedTopic } from '../persistence/deleted-topic.store.js';
 
@@ -10,12 +11,18 @@ const EVERY_MS = 10_000;
 /** Webhooks per statement. Each has a lane in each partition of its topics. */
 const PAGE_SIZE = 250;
 
+/** The deleted topics of a webhook, unless it reads a new one of the same name. */
+const lostTopics = (state: SubscriptionState): readonly string[] =>
+  state.deletedTopics?.filter((topic) => !readTopics(state).includes(topic)) ?? [];
+
 /**
  * A webhook goes on when one of its topics is deleted. This regularly ends what waits there, because
  * a redrive, or a process that does not know of the deletion yet, can add more.
  */
 @Injectable()
 export class EndDeletedTopics {
+  private readonly byLoss = this.directory.indexBy((each) => lostTopics(each).join() || undefined);
+
   constructor(
     private readonly directory: SubscriptionDirectory,
     private readonly store: DeletedTopicStore,
@@ -30,8 +37,10 @@ export class EndDeletedTopics {
 
   /** @throws DatabaseUnavailable */
   async execute(): Promise<void> {
-    const uids = [...this.directory.values()].flatMap(({ uid, topics }) => (topics ? [uid] : []));
-    for (const page of chunksOf(uids, PAGE_SIZE)) await this.check(page);
+    for (const { first, members } of this.byLoss.groups()) {
+      if (!(await this.store.isAnyUsed(lostTopics(first)))) continue;
+      for (const page of chunksOf([...members.keys()], PAGE_SIZE)) await this.check(page);
+    }
   }
 
   private async check(uids: readonly string[]): Promise<void> {

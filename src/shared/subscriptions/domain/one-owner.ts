@@ -1,7 +1,7 @@
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
 import type { LimitStats, oneOwnerSettings } from '#kafka/contracts/limit-stats.js';
 import { DEFAULT_OUTSTANDING } from '#kafka/contracts/queue-settings.js';
-import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
+import { inTopic, readTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
 import {
   flowSettingsOf,
   type SubscriptionState,
@@ -26,7 +26,13 @@ export function oneOwnerSetting(
   return maxOutstanding < DEFAULT_OUTSTANDING ? 'maxOutstanding' : undefined;
 }
 
-/** Why a topic of a subscription has one owner. @param others all subscriptions of its kind */
+/** The topics for which a subscription needs one owner, as the key of an index; undefined: none. */
+export function oneOwnerKey(state: SubscriptionState): string | undefined {
+  const topics = state.status === 'broken' ? [] : readTopics(state);
+  return oneOwnerSetting(flowSettingsOf(state), topics.length) && topics.join();
+}
+
+/** Why a topic of a subscription has one owner. @param others one for each `oneOwnerKey` */
 export function oneOwnerStats(
   subscription: SubscriptionState,
   others: Iterable<SubscriptionState>,
