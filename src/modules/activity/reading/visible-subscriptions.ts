@@ -1,30 +1,92 @@
 import { Injectable } from '@nestjs/common';
 
+import { passes } from '#common/collections/sorted-page.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { topicViews } from '#kafka/contracts/subscription-topics.js';
+import { subscribedTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
 import {
   subscriptionsState,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateGroup, StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 
+/** Subscriptions with the same kind, status and topics. Either all have a tenant, or none. */
+export type Alike = StateGroup<SubscriptionState>;
+
+/** The number of subscriptions in these groups. */
+export const countOf = (groups: readonly Alike[]): number =>
+  groups.reduce((sum, { members }) => sum + members.size, 0);
+
+/** The subscriptions in these groups. */
+export const membersOf = (groups: readonly Alike[]): readonly SubscriptionState[] =>
+  groups.flatMap(({ members }) => [...members.values()]);
+
+function likenessOf(state: SubscriptionState): string {
+  const topicUids = (state.topics ?? [state]).map(({ topicUid }) => topicUid);
+  return JSON.stringify([
+    state.kind,
+    state.status,
+    state.tenant === null,
+    topicUids,
+    subscribedTopics(state),
+  ]);
+}
+
 /** The subscriptions whose attempts a key may read. Those of deleted ones are out of reach. */
 @Injectable()
 export class VisibleSubscriptions {
   private readonly byId: StateIndex<SubscriptionState>;
   private readonly byTenant: StateIndex<SubscriptionState>;
+  private readonly byLikeness: StateIndex<SubscriptionState>;
 
   constructor(
-    @InjectStateTable(subscriptionsState) subscriptions: StateTable<SubscriptionState>,
+    @InjectStateTable(subscriptionsState)
+    private readonly subscriptions: StateTable<SubscriptionState>,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
     this.byId = subscriptions.indexBy(({ id }) => id);
     this.byTenant = subscriptions.indexBy(({ tenant }) => tenant ?? '');
+    this.byLikeness = subscriptions.indexBy(likenessOf);
+  }
+
+  /** The subscriptions that a key sees. An id or a tenant narrows them down by an index. */
+  all(
+    principal: Principal,
+    only: { id?: string; tenant?: string } = {},
+  ): readonly SubscriptionState[] {
+    const ids = only.id === undefined ? principal.subscriptions : [only.id];
+    const tenant = only.tenant ?? principal.tenant;
+    const named = ids && [...new Set(ids)].flatMap((id) => this.byId.all(id));
+    const found =
+      named ?? (tenant === null ? [...this.subscriptions.values()] : this.ofTenant(tenant));
+    return found.filter(
+      (each) => seesSubscription(principal, each) && passes(each.tenant, only.tenant),
+    );
+  }
+
+  /** Like `all`, in groups. For a key without limits, it looks at no single subscription. */
+  groups(principal: Principal, id?: string): readonly Alike[] {
+    const { tenant, subscriptions, subscriptionTopics, portal } = principal;
+    if ((id ?? tenant ?? subscriptions ?? subscriptionTopics ?? portal) === undefined)
+      return this.allGroups();
+    return this.all(principal, { id }).map((first) => ({
+      first,
+      members: new Map([[first.uid, first]]),
+    }));
+  }
+
+  /** The subscriptions of all tenants. It checks no permission. */
+  allGroups(): readonly Alike[] {
+    return this.byLikeness.groups();
+  }
+
+  /** The subscriptions of a tenant. It checks no permission. */
+  ofTenant(tenant: string): readonly SubscriptionState[] {
+    return this.byTenant.all(tenant);
   }
 
   /** @throws SubscriptionForbidden, SubscriptionNotFound, TransportUnavailable */

@@ -1,16 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
-import { groupBy } from '#common/collections/group-by.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { TenantTrouble } from '#kafka/contracts/tenants.contracts.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { urgencyOf } from '../../domain/counters/lists.js';
-import { SurveyBacklogs, type Survey } from './survey-backlogs.js';
+import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
+import { notableIn, SurveyBacklogs, type Survey } from './survey-backlogs.js';
 
 /** So many of the longest ids fit into one reply. */
 const MOST_RANKED = 500;
@@ -30,18 +25,20 @@ function troubleOf(id: string, own: readonly SubscriptionState[], survey: Survey
 @Injectable()
 export class AssessTenants {
   constructor(
-    @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    private readonly subscriptions: VisibleSubscriptions,
     private readonly survey: SurveyBacklogs,
   ) {}
 
   /** @param ids null: the tenants that need attention, worst first */
   async execute(ids: readonly string[] | null): Promise<TenantTrouble[]> {
-    const owned = [...this.table.values()].filter(({ tenant }) => tenant !== null);
-    const survey = await this.survey.execute(owned, 'recent');
-    const byTenant = groupBy(owned, ({ tenant }) => tenant!);
-    const assess = (id: string) => troubleOf(id, byTenant.get(id) ?? [], survey);
+    const groups = this.subscriptions.allGroups().filter(({ first }) => first.tenant !== null);
+    const survey = await this.survey.execute(
+      groups.map(({ first }) => first),
+      'recent',
+    );
+    const assess = (id: string) => troubleOf(id, this.subscriptions.ofTenant(id), survey);
     if (ids !== null) return ids.map(assess);
-    return Array.from(byTenant.keys(), assess)
+    return Array.from(new Set(notableIn(groups, survey).map(({ tenant }) => tenant!)), assess)
       .filter(({ urgency }) => urgency > 0)
       .sort((a, b) => b.urgency - a.urgency || (a.id < b.id ? -1 : 1))
       .slice(0, MOST_RANKED);

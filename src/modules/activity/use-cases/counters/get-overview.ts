@@ -8,9 +8,10 @@ import { attentionOf, topOf, type Attention, type Top } from '../../domain/count
 import { addFlows, NO_FLOW, type Flow } from '../../domain/counters/counts.js';
 import { minuteOf, OVERVIEW_MINUTES, startOf } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';
+import { countOf, membersOf } from '../../reading/visible-subscriptions.js';
 import { SampleTopics } from './sample-topics.js';
 import { SelectCounters, type Visible } from './select-counters.js';
-import { SurveyBacklogs } from './survey-backlogs.js';
+import { notableIn, SurveyBacklogs } from './survey-backlogs.js';
 
 type TopicFlow = Flow & { readonly topic: string };
 
@@ -45,19 +46,26 @@ export class GetOverview {
       sampling,
       sampling.then(() => this.flowsOf(visible, from)),
       this.counters.failures(from),
-      this.survey.execute(subscriptions, 'recent'),
+      this.survey.execute(
+        subscriptions.map(({ first }) => first),
+        'recent',
+      ),
     ]);
     // Otherwise the subscriptions of a module that is away would count as healthy.
     const known = subscriptions.filter(
-      ({ kind, status }) => status !== 'active' || !unavailable.includes(kind),
+      ({ first: { kind, status } }) => status !== 'active' || !unavailable.includes(kind),
     );
+    const notable = notableIn(known, { backlogs });
+    const attention = attentionOf(notable, backlogs, failures, now, seesTopicFigures(principal));
+    const healthy = attention.health.healthy + countOf(known) - notable.length;
     return {
       since: startOf(from),
       topics: topics.length,
-      subscriptions: subscriptions.length,
+      subscriptions: countOf(subscriptions),
       ...flows.reduce<Flow>(addFlows, NO_FLOW),
       flows: topOf(flows, ({ published, delivered, failed }) => published + delivered + failed),
-      ...attentionOf(known, backlogs, failures, now, seesTopicFigures(principal)),
+      ...attention,
+      health: { ...attention.health, healthy },
       unavailable: sampledAt === undefined ? ['kafka', ...unavailable] : unavailable,
     };
   }
@@ -74,7 +82,7 @@ export class GetOverview {
       add(name, perSubscription ? { published: ofTopics.get(uid)?.published } : ofTopics.get(uid));
     if (perSubscription) {
       const ofSubscriptions = await this.counters.bySubject(perSubscription, from);
-      for (const { uid, topic } of subscriptions) add(topic, ofSubscriptions.get(uid));
+      for (const { uid, topic } of membersOf(subscriptions)) add(topic, ofSubscriptions.get(uid));
     }
     return Array.from(flows, ([topic, flow]) => ({ topic, ...flow }));
   }

@@ -48,7 +48,7 @@ export class GetSeries {
     const outbound = perSubscription
       ? await this.counters.byMinute(perSubscription, from)
       : inbound;
-    const kinds = new Set(subscriptions.map(({ kind }) => kind));
+    const kinds = new Set(subscriptions.map(({ first }) => first.kind));
     return Array.from({ length }, (_, index) => {
       const minute = from + index;
       const { durations = [], backlog = 0, ...flow } = outbound.get(minute) ?? {};

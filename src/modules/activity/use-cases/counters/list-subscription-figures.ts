@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { forEachYielding } from '#common/async/for-each-yielding.js';
 import type { Page } from '#common/collections/paging.js';
 import {
   passes,
@@ -18,7 +19,6 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { ALL_DELIVERED } from '#shared/subscriptions/domain/undelivered.js';
@@ -39,6 +39,7 @@ import {
 } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';
 import { LastDeliveryStore } from '../../persistence/last-delivery.store.js';
+import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 import { SurveyBacklogs, type Survey } from './survey-backlogs.js';
 
 type Column = ColumnOf<typeof subscriptionList>;
@@ -103,6 +104,7 @@ export class ListSubscriptionFigures {
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    private readonly visible: VisibleSubscriptions,
     private readonly survey: SurveyBacklogs,
     private readonly counters: CounterStore,
     private readonly lastDeliveries: LastDeliveryStore,
@@ -112,14 +114,14 @@ export class ListSubscriptionFigures {
   async execute(principal: Principal, request: SubscriptionListRequest): Promise<SubscriptionList> {
     // So that the list shows what its caller has just created or deleted.
     await this.table.caughtUp();
-    const subscriptions = [...this.table.values()].filter(
-      (each) =>
-        seesSubscription(principal, each) &&
+    const subscriptions: SubscriptionState[] = [];
+    await forEachYielding(this.visible.all(principal, { tenant: request.tenant }), (each) => {
+      const isWanted =
         subscribedTopics(each).some((topic) => passes(topic, request.topic)) &&
-        passes(each.tenant, request.tenant) &&
         passes(each.kind, request.kind) &&
-        (request.q === undefined || isFoundBy(each, request.q)),
-    );
+        (request.q === undefined || isFoundBy(each, request.q));
+      if (isWanted) subscriptions.push(each);
+    });
     const from = minuteOf(this.clock.now().getTime()) - LIST_MINUTES + 1;
     const survey = await this.survey.execute(subscriptions, 'recent');
     const rows = subscriptions

@@ -24,6 +24,7 @@ import {
 } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';
 import { TopicSizes } from '../../reading/topic-sizes.js';
+import { countOf } from '../../reading/visible-subscriptions.js';
 import { SampleTopics } from './sample-topics.js';
 import { SelectCounters } from './select-counters.js';
 
@@ -68,9 +69,11 @@ export class ListTopicFigures {
     const from = minuteOf(this.clock.now().getTime()) - LIST_MINUTES + 1;
     const flows = await this.counters.bySubject(perTopic, from);
     const subscribers = groupBy(
-      subscriptions
-        .flatMap(topicViews)
-        .filter((view) => subscribedTopics(view).includes(view.topic)),
+      subscriptions.flatMap((group) =>
+        topicViews(group.first)
+          .filter((view) => subscribedTopics(view).includes(view.topic))
+          .map(({ topicUid }) => ({ ...group, topicUid })),
+      ),
       ({ topicUid }) => topicUid,
     );
     const rows = topics
@@ -79,7 +82,7 @@ export class ListTopicFigures {
         ...topic,
         published: flows.get(topic.uid)?.published ?? 0,
         sizeBytes: sizes?.get(topic.name) ?? null,
-        subscriptions: subscribers.get(topic.uid)?.length ?? 0,
+        subscriptions: countOf(subscribers.get(topic.uid) ?? []),
         ...(!seesAll && { portalBoundary: null, customerTransform: null }),
       }));
     const page = sortedPage<(typeof rows)[number], TopicListRequest['sort']>(

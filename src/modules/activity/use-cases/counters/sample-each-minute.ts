@@ -16,15 +16,19 @@ import { KEPT_MINUTES, MINUTE_MS, minuteOf } from '../../domain/counters/minutes
 import { CounterStore } from '../../persistence/counter.store.js';
 import { LastDeliveryStore } from '../../persistence/last-delivery.store.js';
 import { SampleStore } from '../../persistence/sample.store.js';
+import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 import { SampleTopics } from './sample-topics.js';
-import { SurveyBacklogs } from './survey-backlogs.js';
+import { notableIn, SurveyBacklogs } from './survey-backlogs.js';
 
 /** A timer may fire early, and must not land in the minute before. */
 const MARGIN_MS = 50;
+/** Pruning the last deliveries sends all uids to Postgres. */
+const PRUNE_EVERY_MINUTES = 60;
 
 /** At the start of each minute, samples topics and backlog, and deletes old counters. */
 @Injectable()
 export class SampleEachMinute {
+  private prunedAt = -Infinity;
   private readonly task = this.tasks.add({
     name: 'Sampling the counters',
     run: (stopped) => this.execute(stopped),
@@ -35,6 +39,7 @@ export class SampleEachMinute {
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    private readonly subscriptions: VisibleSubscriptions,
     private readonly tables: StateTables,
     private readonly sampleTopics: SampleTopics,
     private readonly survey: SurveyBacklogs,
@@ -57,15 +62,20 @@ export class SampleEachMinute {
     if ((await this.samples.backlogMinutes(minute)).has(minute) || stopped?.aborted) return;
     await this.sampleBacklog(minute);
     await this.counters.prune(minute - KEPT_MINUTES);
-    const existing = [...this.table.values()].map(({ uid }) => uid);
+    if (Math.abs(minute - this.prunedAt) < PRUNE_EVERY_MINUTES) return;
+    const existing = [...this.table.uids()];
     await this.lastDeliveries.prune(existing, (minute - KEPT_MINUTES) * MINUTE_MS);
+    this.prunedAt = minute;
   }
 
   private async sampleBacklog(minute: number): Promise<void> {
-    const subscriptions = [...this.table.values()];
-    const { backlogs, unavailable } = await this.survey.execute(subscriptions, 'fresh');
+    const groups = this.subscriptions.allGroups();
+    const { backlogs, unavailable } = await this.survey.execute(
+      groups.map(({ first }) => first),
+      'fresh',
+    );
     const increments = new Increments();
-    for (const subscription of subscriptions) {
+    for (const subscription of notableIn(groups, { backlogs })) {
       const { byTopic = [] } = backlogs.get(subscription.uid) ?? {};
       for (const [index, view] of topicViews(subscription).entries())
         if (byTopic[index]) increments.toSubscription(view, minute, { backlog: byTopic[index] });

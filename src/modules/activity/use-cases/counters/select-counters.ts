@@ -2,15 +2,16 @@ import { Injectable } from '@nestjs/common';
 
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { requireSubscription, requireTopic, seesSubscription } from '#shared/auth/permissions.js';
+import { requireSubscription, requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { ALL_TOPICS, type Selection } from '../../domain/counters/counts.js';
+import {
+  membersOf,
+  VisibleSubscriptions,
+  type Alike,
+} from '../../reading/visible-subscriptions.js';
 
 /** Narrows counters down to a topic's name or a subscription's id. */
 export interface CounterFilter {
@@ -21,7 +22,7 @@ export interface CounterFilter {
 /** What a key sees, and the rows that count it. */
 export interface Visible {
   readonly topics: readonly TopicState[];
-  readonly subscriptions: readonly SubscriptionState[];
+  readonly subscriptions: readonly Alike[];
   /** The rows of each of `topics`. */
   readonly perTopic: Selection;
   /** The fewest rows that add up `topics`. */
@@ -37,20 +38,16 @@ const uidOf = ({ uid }: { readonly uid: string }): string => uid;
 export class SelectCounters {
   constructor(
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
-    @InjectStateTable(subscriptionsState)
-    private readonly subscriptions: StateTable<SubscriptionState>,
+    private readonly subscriptions: VisibleSubscriptions,
   ) {}
 
   /** @throws TopicForbidden, SubscriptionForbidden */
   execute(principal: Principal, { topic, subscription }: CounterFilter = {}): Visible {
     if (topic !== undefined) requireTopic(principal, topic);
     if (subscription !== undefined) requireSubscription(principal, subscription);
-    const subscriptions = [...this.subscriptions.values()].filter(
-      (each) =>
-        seesSubscription(principal, each) &&
-        (topic === undefined || subscribedTopics(each).includes(topic)) &&
-        each.id === (subscription ?? each.id),
-    );
+    const subscriptions = this.subscriptions
+      .groups(principal, subscription)
+      .filter(({ first }) => topic === undefined || subscribedTopics(first).includes(topic));
     const names =
       subscription === undefined ? (topic === undefined ? principal.topics : [topic]) : [];
     const topics = [...this.topics.values()].filter(({ name }) => names?.includes(name) ?? true);
@@ -62,7 +59,9 @@ export class SelectCounters {
       subscriptions,
       perTopic,
       total: names === null ? { tenant, subjects: [ALL_TOPICS] } : perTopic,
-      perSubscription: seesSome ? { tenant: null, subjects: subscriptions.map(uidOf) } : undefined,
+      perSubscription: seesSome
+        ? { tenant: null, subjects: membersOf(subscriptions).map(uidOf) }
+        : undefined,
     };
   }
 }

@@ -11,12 +11,24 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import type { Alike } from '../../reading/visible-subscriptions.js';
 
 /** The backlogs of all tenants by uid, and the kinds whose module did not answer. */
 export interface Survey {
   readonly backlogs: ReadonlyMap<string, Backlog>;
   readonly unavailable: readonly SubscriptionKind[];
 }
+
+/** Those subscriptions that are halted or have a backlog. All others are healthy and empty. */
+export const notableIn = (
+  groups: readonly Alike[],
+  { backlogs }: Pick<Survey, 'backlogs'>,
+): readonly SubscriptionState[] =>
+  groups.flatMap(({ first, members }) => {
+    if (first.status !== 'active') return [...members.values()];
+    const uids = [...(members.size <= backlogs.size ? members : backlogs).keys()];
+    return uids.filter((uid) => backlogs.has(uid)).flatMap((uid) => members.get(uid) ?? []);
+  });
 
 /** Asks the delivery kinds for their backlogs. */
 @Injectable()

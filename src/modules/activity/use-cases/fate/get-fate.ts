@@ -16,7 +16,6 @@ import {
   hasScope,
   mayPublishTo,
   requireScope,
-  seesSubscription,
   withVisibleDebugInfo,
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -34,6 +33,7 @@ import {
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { StoredEvents } from '../../reading/stored-events.js';
+import { membersOf, VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 
 /** What became of an event in a page of its topic's subscriptions. */
 export interface Fate extends Omit<MatchPage, 'data'>, KeyFields {
@@ -58,6 +58,7 @@ const withoutValues = (fate: SubscriptionFate): SubscriptionFate => ({
 export class GetFate {
   constructor(
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    private readonly visible: VisibleSubscriptions,
     private readonly topics: ReadableTopics,
     private readonly events: StoredEvents,
     private readonly modules: DeliveryModules,
@@ -97,10 +98,13 @@ export class GetFate {
 
   /** The subscriptions of a topic that the caller may see. */
   subscriptionsOf(principal: Principal, topicUid: string): readonly SubscriptionState[] {
-    return [...this.table.values()]
+    const groups = this.visible
+      .groups(principal)
+      .filter(({ first }) => topicViews(first).some((each) => each.topicUid === topicUid));
+    return membersOf(groups)
       .map((each) => this.decoder.customers.attachTo(each))
       .flatMap(topicViews)
-      .filter((each) => each.topicUid === topicUid && seesSubscription(principal, each));
+      .filter((each) => each.topicUid === topicUid);
   }
 
   /** Reads the event, and waits for new subscriptions. @throws like `execute` */
