@@ -23,9 +23,16 @@ const states = new Map(
     ];
   }),
 );
-const directory = { kind: 'webhook', values: () => states.values(), find: (id) => states.get(id) };
+const topics = new Set(Array.from(states.values(), ({ topic }) => topic));
+const directory = {
+  kind: 'webhook',
+  topics: () => topics,
+  find: (id) => states.get(id),
+  onChange: () => undefined,
+};
+const noneQuiet = { total: states.size, notable: new Set(states.keys()) };
 const registry = new MetricsRegistry();
-const gauges = new SubscriptionGauges(systemClock, directory, registry);
+const gauges = new SubscriptionGauges(systemClock, directory, noneQuiet, registry);
 const deliveries = new DeliveryMetrics(directory, registry);
 
 const ends = { topicId: 'T', offsets: new Map([0, 1, 2, 3].map((each) => [each, 500])) };

@@ -30,6 +30,11 @@ export interface KindTables {
   readonly status: { readonly columns: string; readonly joins: string };
   /** Reads positions and failures, for each topic. Subscriptions without rows may be missing. */
   backlogs(manager: EntityManager, uids: readonly string[]): Promise<readonly BacklogFacts[]>;
+  /**
+   * Two queries of a kind whose subscriptions share floors. `positions` selects these, with the
+   * columns `topic` and `positions`. `busy` selects each uid about which `backlogs` has more to say.
+   */
+  readonly floors?: { readonly positions: string; readonly busy: string };
   /** One result for each subscription. A kind whose positions say everything leaves it out. */
   pending?(
     manager: EntityManager,

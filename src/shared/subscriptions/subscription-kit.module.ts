@@ -23,6 +23,7 @@ import { EventSampler } from './health/event-sampler.js';
 import { HEALTH_LIMITS } from './health/health-limits.js';
 import { HealthSignals } from './health/health-signals.js';
 import { PartitionWatch } from './health/partition-watch.js';
+import { QuietSubscriptions } from './health/quiet-subscriptions.js';
 import { TransformWatchModule } from './health/transform-watch.js';
 import { subscriptionHandlers } from './kafka/subscription.handlers.js';
 import { KIND_ADAPTER, type KindAdapter, type KindTables } from './kind-adapter.js';
@@ -118,6 +119,7 @@ export class SubscriptionKitModule {
         InspectSubscriptions,
         HealthSignals,
         PartitionWatch,
+        QuietSubscriptions,
         ReadBacklogs,
         SeekSubscription,
         SubscriptionDirectory,

@@ -4,6 +4,7 @@ import {
   IndexLanePages1798588800020,
   IndexPendingPages1798588800021,
 } from './migrations/1798588800020-index-lane-pages.js';
+import { IndexLanesBehind1798588800024 } from './migrations/1798588800024-index-lanes-behind.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -11,4 +12,5 @@ export const deliveryMigrations = [
   CreateTenantFence1798588800004,
   IndexLanePages1798588800020,
   IndexPendingPages1798588800021,
+  IndexLanesBehind1798588800024,
 ];

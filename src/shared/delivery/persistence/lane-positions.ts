@@ -35,3 +35,13 @@ export const WITH_POSITIONS = `pending_records e
   LEFT JOIN partition_floors f ON f.topic = e.topic AND f.partition = e.partition
   LEFT JOIN lanes l
     ON l.subscription_uid = e.subscription_uid AND l.topic = e.topic AND l.partition = e.partition`;
+
+/** Selects the subscriptions with a lane whose position may differ from its floor. */
+export const OFF_THE_FLOOR = `
+  SELECT subscription_uid FROM lanes WHERE from_offset IS NOT NULL OR floods_from IS NOT NULL
+  UNION ALL SELECT subscription_uid FROM seeks`;
+
+/** Rows (topic, positions): where the lanes of all other subscriptions are, if they have a row. */
+export const FLOOR_POSITIONS = `
+  SELECT topic, json_object_agg(partition, json_build_array(topic_id, floor)) AS positions
+  FROM partition_floors WHERE floor IS NOT NULL GROUP BY topic`;

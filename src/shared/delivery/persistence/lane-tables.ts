@@ -6,7 +6,7 @@ import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscripti
 import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 import { removeDelayed } from './delayed.store.js';
 import { EARLY_END, removeEarlyEnds } from './early-ends.js';
-import { LANE_POSITIONS } from './lane-positions.js';
+import { FLOOR_POSITIONS, LANE_POSITIONS, OFF_THE_FLOOR } from './lane-positions.js';
 import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
 import { containsOffset } from './packed-offsets.js';
 import { pendingFacts } from './pending-facts.js';
@@ -151,6 +151,22 @@ const BACKLOGS = `
   FULL JOIN (${FIRST_DELAYED}) AS delayed USING (uid)
   FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`;
 
+/** The index leads from one subscription to the next, past any number of rows. */
+const WITH_PENDING_RECORDS = `
+  WITH RECURSIVE found (uid) AS (
+    (SELECT subscription_uid FROM pending_records ORDER BY 1 LIMIT 1)
+    UNION ALL SELECT (
+      SELECT subscription_uid FROM pending_records WHERE subscription_uid > uid ORDER BY 1 LIMIT 1)
+    FROM found WHERE uid IS NOT NULL)
+  SELECT uid FROM found WHERE uid IS NOT NULL`;
+
+/** It must cover each part of `BACKLOGS` that can show trouble by itself. */
+const BUSY = `
+  ${OFF_THE_FLOOR}
+  UNION ALL (${WITH_PENDING_RECORDS})
+  UNION ALL SELECT subscription_uid FROM endpoints WHERE failing_since IS NOT NULL
+  UNION ALL SELECT subscription_uid FROM stalls WHERE ${STALL_GOES_ON}`;
+
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */
 export const laneTables: KindTables = {
   status: {
@@ -159,6 +175,8 @@ export const laneTables: KindTables = {
   },
 
   backlogs: (manager, uids) => manager.query(BACKLOGS, [uids]),
+
+  floors: { positions: FLOOR_POSITIONS, busy: BUSY },
 
   pending: pendingFacts,
 

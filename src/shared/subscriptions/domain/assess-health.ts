@@ -31,7 +31,7 @@ function nearCertificateEnd(subscription: SubscriptionState, now: number): strin
   return end - now <= lifeMs * NOTICE_SHARE ? stored.expiresAt : undefined;
 }
 
-/** The times of the rule, in milliseconds. */
+/** The limits of the rule. Times are milliseconds. */
 export const healthLimits = {
   /** The shortest pause between two checks. */
   checkEveryMs: 2_000,
@@ -47,6 +47,8 @@ export const healthLimits = {
   lostAfterMs: 5_000,
   /** The same for a subscription that may still deliver these events from memory. */
   heldLostAfterMs: 30_000,
+  /** With more subscriptions than this, a kind does not read its quiet ones. Fewer fit one page. */
+  quietAbove: 250,
 };
 export type HealthLimits = typeof healthLimits;
 

@@ -31,3 +31,9 @@ export function figuresOf(
     health,
   };
 }
+
+const NOTHING: Figures = { backlog: 0, oldestAgeSeconds: 0, deadLetters: 0, health: undefined };
+
+/** The figures of a quiet subscription. They stay for long, so they omit events on their way. */
+export const quietFigures = (health: DeliveryHealth | undefined): Figures =>
+  health ? { ...NOTHING, health } : NOTHING;

@@ -9,7 +9,6 @@ import {
   type Sample,
 } from '#common/metrics/metrics-registry.js';
 import { gapReasons } from '#kafka/contracts/delivery-shapes.js';
-import { topicViews } from '#kafka/contracts/subscription-topics.js';
 import { DeliveryCounts, LATENCY_BOUNDS_MS } from '../domain/delivery-counts.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 
@@ -44,9 +43,7 @@ export class DeliveryMetrics {
 
   private collect(): readonly Sample[] {
     const { kind } = this.directory;
-    const topics = new Set(
-      [...this.directory.values()].flatMap(topicViews).map(({ topic }) => topic),
-    );
+    const topics = this.directory.topics();
     return this.byTopic.collect(topics).flatMap(([topic, counts]) => {
       const labels = { kind, topic };
       return [

@@ -1,4 +1,5 @@
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { readTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { figuresOf, type Figures } from '../domain/figures.js';
 import { healthySince } from '../domain/health.js';
@@ -14,12 +15,21 @@ const registry = new MetricsRegistry();
 const states = new Map<string, SubscriptionState>();
 const directory = {
   kind: 'queue',
-  values: () => states.values(),
+  topics: () => new Set([...states.values()].flatMap(readTopics)),
+  onChange: () => undefined,
   find: (uid: string) => states.get(uid),
+} as never;
+const noneQuiet = {
+  get total() {
+    return states.size;
+  },
+  get notable() {
+    return new Set(states.keys());
+  },
 } as never;
 let ms = 0;
 const clock = { now: () => new Date(START + ms), monotonicMs: () => ms };
-const gauges = new SubscriptionGauges(clock, directory, registry);
+const gauges = new SubscriptionGauges(clock, directory, noneQuiet, registry);
 const deliveries = new DeliveryMetrics(directory, registry);
 
 /** The lines of a scrape that begin with `millrace_` and this text, without both. */

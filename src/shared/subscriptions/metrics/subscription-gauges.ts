@@ -14,6 +14,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { Figures } from '../domain/figures.js';
 import { healthOf } from '../domain/health.js';
 import { worstOf } from '../domain/worst.js';
+import { QuietSubscriptions } from '../health/quiet-subscriptions.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 
 const RECENT_LOSS_MS = 3_600_000;
@@ -103,21 +104,22 @@ export class SubscriptionGauges {
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly directory: SubscriptionDirectory,
+    private readonly quiet: QuietSubscriptions,
     registry: MetricsRegistry,
   ) {
     this.checkedAtMs = clock.monotonicMs();
+    directory.onChange((uid, state) => state ?? this.figures.delete(uid));
     registry.addCollector(() => this.collect());
   }
 
   set(subscriptionUid: string, figures: Figures): void {
-    this.figures.set(subscriptionUid, figures);
+    if (this.directory.find(subscriptionUid)) this.figures.set(subscriptionUid, figures);
   }
 
   /** Call it when every subscription has had its turn without a failure. */
   checkCompleted(): void {
     this.isComplete = true;
     this.checkedAtMs = this.clock.monotonicMs();
-    for (const uid of this.figures.keys()) if (!this.directory.find(uid)) this.figures.delete(uid);
   }
 
   private collect(): readonly Sample[] {
@@ -125,11 +127,14 @@ export class SubscriptionGauges {
     const all = this.checked();
     const now = this.clock.now().getTime();
     const ageSeconds = (this.clock.monotonicMs() - this.checkedAtMs) / 1_000;
+    const unnamed = this.quiet.total - this.quiet.notable.size;
     // A count that lacks subscriptions would end alerts.
     const counts = (this.isComplete ? healthStates : []).map((state) => ({
       metric: subscriptions,
       labels: { kind, health: state },
-      value: all.filter(({ health }) => health.state === state).length,
+      value:
+        all.filter(({ health }) => health.state === state).length +
+        (state === 'healthy' ? unnamed : 0),
     }));
     return [
       { metric: checkAge, labels: { kind }, value: ageSeconds },
@@ -138,12 +143,12 @@ export class SubscriptionGauges {
     ];
   }
 
-  /** Begins with the directory, so that a deletion and a pause show at once. */
+  /** Asks the directory, so that a deletion and a pause show at once. */
   private checked(): readonly Checked[] {
     const all: Checked[] = [];
-    for (const state of this.directory.values()) {
-      const figures = this.figures.get(state.uid);
-      if (figures === undefined) continue;
+    for (const uid of this.quiet.notable) {
+      const [state, figures] = [this.directory.find(uid), this.figures.get(uid)];
+      if (state === undefined || figures === undefined) continue;
       all.push({ state, tenant: state.tenant, figures, health: healthOf(state, figures.health) });
     }
     return all;

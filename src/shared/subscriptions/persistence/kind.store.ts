@@ -2,6 +2,7 @@ import type { Provider } from '@nestjs/common';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { isRecent } from '#common/database/deadlines.js';
 import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -26,6 +27,17 @@ export const storeOf = <More extends unknown[]>(
 const GAPS = `gaps g WHERE g.subscription_uid = asked.uid AND g.partition = asked.partition
   AND g.topic_id = asked.topic_id AND g.from_offset <= asked."offset"`;
 
+/** Ten times the longest pause between two checks of health. */
+const NEWS_SECONDS = 300;
+
+/** A recent change of health counts, because another process may have stored it. */
+const WITH_NEWS = `
+  SELECT subscription_uid AS uid FROM new_gaps
+  UNION SELECT subscription_uid FROM registry_waits WHERE ${isRecent('seen_at', NEWS_SECONDS)}
+  UNION SELECT subscription_uid FROM health WHERE ${isRecent('at', NEWS_SECONDS)}
+  UNION SELECT subscription_uid FROM undecodable
+    WHERE ${isRecent('skipped_at', NEWS_SECONDS)} OR ${isRecent('unshaped_at', NEWS_SECONDS)}`;
+
 /** The statements that span the kit's tables and those of one kind. */
 export class KindStore {
   constructor(
@@ -36,6 +48,23 @@ export class KindStore {
   /** The stored positions and failures of subscriptions. */
   backlogs(uids: readonly string[]): Promise<readonly BacklogFacts[]> {
     return this.tables.backlogs(this.dataSource.manager, uids);
+  }
+
+  /** Whether the kind's subscriptions share floors. */
+  get hasFloors(): boolean {
+    return this.tables.floors !== undefined;
+  }
+
+  /** The floors of each topic, and the subscriptions that these do not describe. Needs `hasFloors`. */
+  async floors() {
+    const { positions, busy } = this.tables.floors!;
+    // The floors come first: one may pass an event only after its lane has become busy.
+    const floors = await this.dataSource.query<Omit<BacklogFacts, 'uid'>[]>(positions);
+    const rows = await this.dataSource.query<{ uid: string }[]>(`${WITH_NEWS} UNION (${busy})`);
+    return {
+      positions: new Map(floors.map((row) => [row.topic, row.positions])),
+      busy: new Set(rows.map(({ uid }) => uid)),
+    };
   }
 
   /**

@@ -44,7 +44,7 @@ function checksOf(all: readonly SubscriptionState[]) {
     } as never,
     {} as never,
     {} as never,
-    { values: () => all, find: () => true } as never,
+    { find: () => true } as never,
     { execute: async (page: SubscriptionState[]) => page.map(readingOf) } as never,
     { sample: async () => undefined, retentionOf: () => undefined } as never,
     { recordUnread: async () => undefined, newGaps: async () => [] } as never,
@@ -53,6 +53,12 @@ function checksOf(all: readonly SubscriptionState[]) {
     {
       execute: async (page: unknown[]) =>
         page.map(() => ({ undelivered: { events: 0, isExact: true }, topics: [{ estimate: 0 }] })),
+    } as never,
+    {
+      total: all.length,
+      beginCheck: async () => all,
+      checked: () => false,
+      missedBy: () => undefined,
     } as never,
     new TaskRunner(),
   );

@@ -10,13 +10,14 @@ import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
 import type { HealthReport } from '#kafka/contracts/health.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { figuresOf, type Figures } from '../domain/figures.js';
+import { figuresOf, quietFigures, type Figures } from '../domain/figures.js';
 import { healthOf } from '../domain/health.js';
 import { assessHealth, standstills, type HealthLimits } from '../domain/assess-health.js';
 import { gapAt, longerWait, WaitWatch } from '../domain/wait-watch.js';
 import { EventSampler } from '../health/event-sampler.js';
 import { HEALTH_LIMITS } from '../health/health-limits.js';
 import { HealthSignals } from '../health/health-signals.js';
+import { QuietSubscriptions } from '../health/quiet-subscriptions.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { SubscriptionGauges } from '../metrics/subscription-gauges.js';
 import { HealthStore, type NewGap, type StoredHealth } from '../persistence/health.store.js';
@@ -79,6 +80,7 @@ export class CheckHealth {
     private readonly signals: HealthSignals,
     private readonly gauges: SubscriptionGauges,
     private readonly count: CountUndelivered,
+    private readonly quiet: QuietSubscriptions,
     tasks: TaskRunner,
   ) {
     tasks.add({
@@ -92,14 +94,14 @@ export class CheckHealth {
   async execute(stopped?: AbortSignal): Promise<void> {
     const begun = this.clock.monotonicMs();
     for (const uid of this.watches.keys()) if (!this.directory.find(uid)) this.watches.delete(uid);
-    const all = [...this.directory.values()];
+    const awake = await this.quiet.beginCheck();
     if (begun >= this.restEndsAt) {
       this.resting = new WeakSet();
       this.emptyAt = new WeakMap();
       this.restEndsAt = begun + PAUSES_AT_REST * this.limits.checkEveryMs;
     }
-    await this.wakeQueues(all.filter((state) => this.emptyAt.has(state)));
-    const due = all.filter((state) => !this.resting.has(state) && !this.emptyAt.has(state));
+    await this.wakeQueues(awake.filter((state) => this.emptyAt.has(state)));
+    const due = awake.filter((state) => !this.resting.has(state) && !this.emptyAt.has(state));
     const failures: unknown[] = [];
     for (const page of chunksOf(due, CHECKED_AT_ONCE)) {
       try {
@@ -110,7 +112,7 @@ export class CheckHealth {
       if (stopped?.aborted) return;
     }
     const workMs = this.clock.monotonicMs() - begun;
-    this.pauseMs = Math.max(all.length * PAUSE_PER_SUBSCRIPTION_MS, workMs * PAUSE_PER_WORK);
+    this.pauseMs = Math.max(this.quiet.total * PAUSE_PER_SUBSCRIPTION_MS, workMs * PAUSE_PER_WORK);
     if (failures.length > 0) throw failures[0];
     this.gauges.checkCompleted();
   }
@@ -139,6 +141,11 @@ export class CheckHealth {
     await this.report(assessed.flatMap(({ change }) => change ?? []));
     for (const { reading, figures } of assessed) {
       const { state, facts, bounds } = reading;
+      if (this.quiet.checked(state, partsOf(reading), figures.health)) {
+        this.watches.delete(state.uid);
+        this.gauges.set(state.uid, quietFigures(figures.health));
+        continue;
+      }
       this.gauges.set(state.uid, figures);
       const isHealthy = healthOf(state, figures.health).state === 'healthy';
       const watched = this.watchedOf(reading);
@@ -156,10 +163,19 @@ export class CheckHealth {
     this.watches.set(reading.state.uid, watches);
     return partsOf(reading).map((part) => {
       const { topic } = part.state;
-      const watch = watches.get(topic) ?? new WaitWatch(wasStalled);
+      const watch = watches.get(topic) ?? this.newWatch(part.state, wasStalled);
       watches.set(topic, watch);
       return { ...part, topic, watch };
     });
+  }
+
+  /** The watch of a woken subscription begins one check earlier, so its trouble shows no later. */
+  private newWatch(state: SubscriptionState, wasStalled: boolean): WaitWatch {
+    const { uid, topic } = state;
+    const watch = new WaitWatch(wasStalled);
+    const missed = this.quiet.missedBy(uid, topic);
+    if (missed) watch.observe(state, { uid, positions: missed.positions }, missed, missed.at);
+    return watch;
   }
 
   private async observe(

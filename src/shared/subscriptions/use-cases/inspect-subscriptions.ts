@@ -13,6 +13,8 @@ import {
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import { ownStats } from '../domain/own-stats.js';
 import { backlogOf } from '../domain/progress.js';
+import { ALL_DELIVERED } from '../domain/undelivered.js';
+import { QuietSubscriptions } from '../health/quiet-subscriptions.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { KindStore } from '../persistence/kind.store.js';
@@ -40,6 +42,7 @@ export class InspectSubscriptions {
     private readonly read: ReadBacklogs,
     private readonly operations: OperationStore,
     private readonly count: CountUndelivered,
+    private readonly quiet: QuietSubscriptions,
   ) {}
 
   /**
@@ -108,11 +111,19 @@ export class InspectSubscriptions {
    * @throws LogUnavailable, DatabaseUnavailable
    */
   async backlogs({ after }: BacklogRequest): Promise<BacklogPage> {
-    const remaining = [...this.directory.values()]
-      .filter(({ uid }) => uid > (after ?? ''))
-      .sort((a, b) => (a.uid < b.uid ? -1 : 1));
+    // Another process may have answered for the page before.
+    await this.quiet.refresh();
+    const remaining = [...this.quiet.notable]
+      .filter((uid) => uid > (after ?? '') && (!this.quiet.has(uid) || this.quiet.healthOf(uid)))
+      .sort();
     const page = remaining.slice(0, PAGE_SIZE);
-    const readings = await this.read.execute(page);
+    const recovered = page.flatMap((uid) => {
+      const health = this.quiet.healthOf(uid);
+      return backlogOf({ uid }, [], { undelivered: ALL_DELIVERED, byTopic: [] }, health) ?? [];
+    });
+    const readings = await this.read.execute(
+      page.filter((uid) => !this.quiet.has(uid)).flatMap((uid) => this.directory.find(uid) ?? []),
+    );
     const counts = await this.count.execute(readings, 'lists');
     const backlogs = readings.flatMap((reading, index) => {
       const { undelivered, topics } = counts[index]!;
@@ -121,7 +132,10 @@ export class InspectSubscriptions {
         backlogOf(reading.facts, partsOf(reading), own, reading.stored?.assessment.health) ?? []
       );
     });
-    return { backlogs, next: remaining.length > PAGE_SIZE ? page.at(-1)!.uid : null };
+    return {
+      backlogs: [...backlogs, ...recovered],
+      next: remaining.length > PAGE_SIZE ? page.at(-1)! : null,
+    };
   }
 
   /** Returns the progress of an operation. @throws OperationNotFound, DatabaseUnavailable */
