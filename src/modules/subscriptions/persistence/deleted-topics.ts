@@ -1,28 +1,28 @@
 import { Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
-import { lockKey, takeLock } from '#common/database/advisory-lock.js';
+import { lockKey, shareLocks, takeLock } from '#common/database/advisory-lock.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { TopicName } from '../domain/webhook/webhook-topics.js';
 
 /**
  * Remembers deleted topics. The creation of a subscription and the deletion of its topic take the
  * same lock, so the second one sees the first: no subscription stays active on a deleted topic.
+ * Creations share that lock, so they do not wait for each other.
  */
 @Injectable()
 export class DeletedTopics {
   /** Locks the topics until the transaction ends. @throws TopicNotFound if one was deleted */
   async lockExisting(manager: EntityManager, topics: readonly TopicName[]): Promise<void> {
-    // The same order everywhere prevents deadlocks.
-    for (const { topic, topicUid } of topics.toSorted((a, b) =>
-      a.topicUid < b.topicUid ? -1 : 1,
-    )) {
-      await takeLock(manager, lockKey.name(topicUid));
-      const rows = await manager.query<unknown[]>(
-        `SELECT 1 FROM deleted_topics WHERE topic_uid = $1`,
-        [topicUid],
-      );
-      if (rows.length > 0) throw new TopicNotFound(topic);
-    }
+    if (topics.length === 0) return;
+    const uids = topics.map(({ topicUid }) => topicUid);
+    await shareLocks(manager, uids);
+    // The statement that has waited for a deletion cannot see its row, so this is a second one.
+    const [row] = await manager.query<{ uid: string }[]>(
+      `SELECT topic_uid AS uid FROM deleted_topics WHERE topic_uid = ANY($1)`,
+      [uids],
+    );
+    const deleted = topics.find(({ topicUid }) => topicUid === row?.uid);
+    if (deleted) throw new TopicNotFound(deleted.topic);
   }
 
   /** Remembers the topic for a day, far longer than a creation takes. */

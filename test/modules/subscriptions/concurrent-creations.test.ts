@@ -1,0 +1,88 @@
+import { jest } from '@jest/globals';
+
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
+import { ChangeStatus } from '#modules/subscriptions/use-cases/change-status.js';
+import { uniqueName } from '../../support/client.js';
+import { eventually } from '../../support/eventually.js';
+import { SubscriptionsApp } from './subscriptions-app.js';
+
+let app: SubscriptionsApp;
+let store: SubscriptionStore;
+let unitOfWork: UnitOfWork;
+
+beforeAll(async () => {
+  app = await SubscriptionsApp.start();
+  store = app.app.get(SubscriptionStore, { strict: false });
+  unitOfWork = app.app.get(unitOfWorkOf('subscriptions'), { strict: false });
+});
+afterEach(() => void jest.restoreAllMocks());
+afterAll(() => app.stop());
+
+const create = (topics: readonly string[], id = uniqueName('hook')) =>
+  app.client.call('PUT', `/v1/subscriptions/${id}`, {
+    json: { topics, kind: 'webhook', webhook: { url: 'https://93.184.216.34/' } },
+  });
+
+const deleteTopic = (tx: UnitOfWorkTransaction, uid: string) =>
+  app.app.get(ChangeStatus, { strict: false }).breakAll(tx, uid);
+
+type Manager = UnitOfWorkTransaction['manager'];
+
+/** Runs `work` in the next creation, after it has checked its topics. */
+function beforeNextInsert(work: (manager: Manager) => Promise<unknown>): void {
+  jest.spyOn(store, 'insert').mockImplementationOnce(async (manager, subscription) => {
+    await work(manager);
+    await store.insert(manager, subscription);
+  });
+}
+
+const untilItBlocksAnother = (manager: Manager) =>
+  eventually(
+    () =>
+      manager.query<unknown[]>(
+        `SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY(pg_blocking_pids(pid))`,
+      ),
+    ({ length }) => length > 0,
+  );
+
+describe('the creation of a subscription', () => {
+  it('does not wait for another one on its topic', async () => {
+    const { name } = await app.createTopic();
+    const statuses: number[] = [];
+    const createOne = async () => statuses.push((await create([name])).status);
+    beforeNextInsert(createOne);
+    await createOne();
+    expect(statuses).toEqual([201, 201]);
+  });
+
+  it('makes the deletion of its topic wait, which then breaks it', async () => {
+    const { name, uid } = await app.createTopic();
+    const id = uniqueName('hook');
+    let deletion: Promise<void> | undefined;
+    beforeNextInsert((manager) => {
+      deletion = unitOfWork.run((tx) => deleteTopic(tx, uid));
+      return untilItBlocksAnother(manager);
+    });
+    expect((await create([name], id)).status).toBe(201);
+    await deletion;
+    expect(await store.findById(id)).toMatchObject({ status: 'broken' });
+  });
+
+  it.each([0, 1])('waits for the deletion of its topic %i, and is then refused', async (index) => {
+    const topics = [await app.createTopic(), await app.createTopic()];
+    const deleted = topics[index]!;
+    const { response } = await unitOfWork.run(async (tx) => {
+      await deleteTopic(tx, deleted.uid);
+      const creation = create(topics.map(({ name }) => name));
+      await untilItBlocksAnother(tx.manager);
+      return { response: creation };
+    });
+    expect((await response).body).toMatchObject({
+      code: 'CATALOG.TOPIC_NOT_FOUND',
+      detail: expect.stringContaining(deleted.name),
+    });
+  });
+});
