@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { GroupCommit } from '#common/async/group-commit.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog, type OffsetAt } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
@@ -25,14 +26,28 @@ export interface FixedStart {
  */
 @Injectable()
 export class LogPositions {
+  private readonly lookups = new Map<string, GroupCommit<void, FixedStart>>();
+
   constructor(@Inject(EVENT_LOG) private readonly log: EventLog) {}
 
   /**
+   * Concurrent callers share a lookup, but only one that begins after their calls.
    * @throws TopicNotFound if Kafka has no such topic
    * @throws PositionInvalid for offsets that the topic cannot have
    * @throws LogUnavailable
    */
   async fixStart(topic: string, start: StartPosition): Promise<FixedStart> {
+    const key = JSON.stringify([topic, start]);
+    const lookup = this.lookups.get(key) ?? new GroupCommit(() => this.lookUp(topic, start));
+    this.lookups.set(key, lookup);
+    try {
+      return await lookup.run(undefined, 1);
+    } finally {
+      if (lookup.isIdle) this.lookups.delete(key);
+    }
+  }
+
+  private async lookUp(topic: string, start: StartPosition): Promise<FixedStart> {
     const described = await this.log.admin.describeTopic(topic);
     if (described === undefined) throw new TopicNotFound(topic);
     const offsets = await this.concrete(topic, start);
