@@ -331,7 +331,7 @@ export class Cluster {
     const addresses = this.addresses();
     // Another request may change the preference meanwhile, and this one would skip a broker.
     const first = this.preferred;
-    let failure: unknown = new LogUnavailable('No Kafka broker is known.');
+    let failure: unknown;
     for (let tried = 0; tried < addresses.length; tried += 1) {
       const index = (first + tried) % addresses.length;
       const address = addresses[index];
@@ -345,7 +345,7 @@ export class Cluster {
         failure = error;
       }
     }
-    throw failure;
+    throw failure ?? new LogUnavailable('No Kafka broker is known.');
   }
 
   private addressOf(broker: number): BrokerAddress {
