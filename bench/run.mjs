@@ -13,6 +13,7 @@ const benchmarks = {
   queues: './queues/run.mjs',
   flood: './queues/flood.mjs',
   spread: './queues/spread.mjs',
+  idle: './queues/idle.mjs',
   batches: './batches/run.mjs',
   attempts: './attempts/run.mjs',
   deliveries: './deliveries/run.mjs',

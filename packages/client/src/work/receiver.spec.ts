@@ -17,11 +17,19 @@ function start({ ackDelayMs = 40, concurrency = 64, handlerMs = 0, leaseSeconds 
     if (ack) seen.commits.push(ack.join(''));
     if (ready.length === 0 && (!ack || waitAfterAck)) {
       const { signal } = (arrival = new AbortController());
-      await sleep(waitSeconds * 1000 + 50, signal);
+      await sleep(waitSeconds * 1000 + 50, AbortSignal.any([signal, init.signal!]));
+      if (init.signal!.aborted && max > 0) seen.errors.push('A poll for leases was cancelled.');
+      init.signal!.throwIfAborted();
       if (signal.reason === 'crash') throw new Error('The connection broke.');
     }
     const messages = ready.splice(0, max).map((receipt) => ({ receipt, leaseSeconds }));
-    const body = { messages, ackDelayMs, results: ack?.map(() => ({})) };
+    const isReady = max === 0 && (ready.length > 0 || arrival.signal.reason === 'taken');
+    const body = {
+      messages,
+      ackDelayMs,
+      ready: isReady || undefined,
+      results: ack?.map(() => ({})),
+    };
     return Object.assign(Response.json(null), {
       json: async () => body,
       text: async () => JSON.stringify(body),
@@ -34,6 +42,9 @@ function start({ ackDelayMs = 40, concurrency = 64, handlerMs = 0, leaseSeconds 
   );
   return {
     seen,
+    done,
+    /** Announces a message that another worker takes. */
+    tease: () => arrival.abort('taken'),
     crash: () => arrival.abort('crash'),
     /** Publishes a message for each letter, and lets 10 ms pass after each. */
     async publish(letters: string) {
@@ -102,5 +113,49 @@ describe("a worker's acks at 100 messages a second", () => {
     worker.crash();
     await worker.drain();
     expect(worker.seen.commits).toEqual(['a', 'a']);
+  });
+});
+
+describe('an idle worker', () => {
+  let worker: ReturnType<typeof start>;
+
+  beforeEach(async () => {
+    jest.useFakeTimers();
+    worker = start({ ackDelayMs: 0 });
+    await pass(11_000);
+    worker.seen.requests = 0;
+  });
+  afterEach(() => worker.drain().finally(() => jest.useRealTimers()));
+
+  it('makes three requests a minute', async () => {
+    await pass(60_000);
+    expect(worker.seen.requests).toBe(3);
+  });
+
+  it('takes a message at once, and the next one without a further request', async () => {
+    await worker.publish('a');
+    expect(worker.seen).toMatchObject({ commits: ['a'], requests: 2 });
+    await pass(5_000);
+    worker.seen.requests = 0;
+    await worker.publish('b');
+    expect(worker.seen).toMatchObject({ commits: ['a', 'b'], requests: 1 });
+  });
+
+  it('stays idle if another worker was faster', async () => {
+    worker.tease();
+    await pass(20_000);
+    expect(worker.seen.requests).toBe(2);
+  });
+
+  it('goes on after a broken connection', async () => {
+    worker.crash();
+    await pass(200);
+    await worker.publish('a');
+    expect(worker.seen.commits).toEqual(['a']);
+  });
+
+  it('stops at once', async () => {
+    worker.stop();
+    expect(await Promise.race([worker.done.then(() => 'stopped'), pass(1)])).toBe('stopped');
   });
 });

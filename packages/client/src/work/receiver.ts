@@ -8,6 +8,10 @@ import { conclude, MAX_MESSAGES, type Pending, type Result, type Settler } from 
 
 /** A stopping worker waits for its poll, because a cancelled response may contain leases. */
 const WAIT_SECONDS = 2;
+/** A watch leases nothing, so a stopping worker can cancel it. Millrace allows no longer wait. */
+const WATCH_SECONDS = 20;
+/** A watch costs the next message a round trip, so it begins only after this many empty polls. */
+const IDLE_AFTER_POLLS = 5;
 /** A poll that carries acks is shorter, because their results come with its response. */
 export const WAIT_WITH_ACKS_SECONDS = 1;
 /** Acks wait no longer than this for a slow `receive`. Then they take their own route as well. */
@@ -47,6 +51,7 @@ export class Receiver<Data> {
   #noDelayUntil = 0;
   #lastMessageAt = -Infinity;
   #wasFull = false;
+  #emptyPolls = 0;
   /** Whether Millrace knows `waitAfterAck`. */
   #canWait = false;
 
@@ -66,6 +71,11 @@ export class Receiver<Data> {
   /** The number of acks that wait for the next `receive`. */
   get keptAcks(): number {
     return this.#kept.length;
+  }
+
+  /** Whether the queue has been empty for so long that a watch should come before `receive`. */
+  get isIdle(): boolean {
+    return this.#emptyPolls >= IDLE_AFTER_POLLS;
   }
 
   /** Repeats an ack while it is open. */
@@ -145,7 +155,7 @@ export class Receiver<Data> {
 
   /** Makes one long poll that leases nothing. @throws MillraceError, or the signal's reason */
   watch(signal: AbortSignal): Promise<Received<Data>> {
-    return this.#request(0, [], WAIT, signal);
+    return this.#request(0, [], { waitSeconds: WATCH_SECONDS }, signal);
   }
 
   /** Acks stay behind if a later request may still come in time, and enough places are free. */
@@ -173,6 +183,7 @@ export class Receiver<Data> {
     this.#isKeeping = true;
     this.#wasFull = messages.length === max;
     this.#delayMs = 0;
+    this.#emptyPolls = messages.length === 0 ? this.#emptyPolls + 1 : 0;
     if (messages.length === 0) return;
     const now = performance.now();
     const gapMs = now - this.#lastMessageAt;

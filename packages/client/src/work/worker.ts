@@ -171,9 +171,22 @@ export class Worker<Data> {
   }
 
   async #receive(receiver: Receiver<Data>, free: number): Promise<void> {
+    if (receiver.isIdle && this.#jobs.size === 0 && !(await this.#watch(receiver))) return;
     const askedAt = performance.now();
     const received = await receiver.receive(free, this.#jobs.size > receiver.keptAcks);
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
+  }
+
+  /** Waits for a message without leasing it. @returns whether to ask for it */
+  async #watch(receiver: Receiver<Data>): Promise<boolean> {
+    try {
+      const received = await receiver.watch(this.#stopping.signal);
+      this.#noteStall(receiver.queue.id, received);
+      return received.ready === true && !this.#isStopping;
+    } catch (error) {
+      if (this.#isStopping) return false;
+      throw error;
+    }
   }
 
   /** Here an unsaved result takes a place only while `Priorities` reserves it. */

@@ -115,6 +115,20 @@ describe('the routes of a queue with three owners', () => {
     for (const each of [here, second, third]) each.add(1);
   });
 
+  it.each([
+    [1, 8],
+    [Infinity, 100],
+  ])('wake, for %d messages, %d of 100 watchers', async (messages, expected) => {
+    const watches = Array.from({ length: 100 }, () => routes.polls.watch(FOR_EVER_MS));
+    here.add(messages);
+    await watches[0];
+    here.take();
+    await watches[expected - 1];
+    await routes.withAll(nameOf);
+    routes.polls.end();
+    expect((await Promise.all(watches)).filter(Boolean)).toHaveLength(expected);
+  });
+
   it('prefer local messages, but starve no owner without workers', async () => {
     await fillAll();
     const counts = await takeMany(400);

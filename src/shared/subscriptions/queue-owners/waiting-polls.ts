@@ -10,6 +10,8 @@ import { RemoteOwner } from './remote-owner.js';
 export const TRY_AGAIN_MS = 25;
 /** A local partition gets up to this many turns for each turn of another process's partition. */
 const LOCAL_ADVANTAGE = 2;
+/** More watchers follow while a message is ready. So one message does not wake every idle worker. */
+const WATCHERS_AT_ONCE = 8;
 
 const logger = new Logger('WaitingPolls');
 
@@ -147,7 +149,8 @@ export class WaitingPolls<Local extends Owner> {
     if (this.watched.has(owner)) return;
     this.watched.add(owner);
     try {
-      if (await owner.watch()) this.watchers.serve(() => true);
+      let left = (await owner.watch()) ? WATCHERS_AT_ONCE : 0;
+      this.watchers.serve(() => left-- > 0 || undefined);
       this.review();
       // The woken poll asks first, or the owner would announce the same message again.
       await nextTurn();
