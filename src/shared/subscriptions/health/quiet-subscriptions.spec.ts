@@ -79,7 +79,7 @@ function worldOf(kind: 'webhook' | 'queue' = 'webhook', quietAbove = 0) {
     }
     return reads;
   };
-  return { log, rows, topics, quiet, define, check };
+  return { log, rows, topics, quiet, define, check, wait: (ms: number) => (now += ms) };
 }
 
 type Case = [string, (world: ReturnType<typeof worldOf>) => unknown];
@@ -106,6 +106,7 @@ describe('a quiet subscription', () => {
       ({ topics }) => topics.apply({ uid: 't', version: 1, state: { name: 'orders' } as never }),
     ],
     ['its topic is replaced', ({ log }) => (log.topicId = 'new')],
+    ['no check has run for five minutes', ({ wait }) => wait(300_000)],
     ['its log is cut', ({ log }) => (log.end = 5)],
     ['unread events expire', ({ log }) => Object.assign(log, { start: 15, end: 15 })],
     ['a partition is offline', ({ log }) => (log.partitions = 2)],
@@ -131,13 +132,14 @@ describe('a quiet subscription', () => {
   });
 
   it.each(['webhook', 'queue'] as const)('stalls as soon as any other %s', async (kind) => {
-    const statesWith = async (quietAbove: number) => {
-      const { log, rows, check } = worldOf(kind, quietAbove);
+    const statesWith = async (quietAbove: number, isEdited = false) => {
+      const { log, rows, define, check } = worldOf(kind, quietAbove);
       await check();
       log.end += 1;
       const states = [];
       while (states.length < 15) {
         await check();
+        if (states.length === 0 && isEdited) define();
         states.push(rows.stored?.assessment.health.state);
       }
       return states;
@@ -145,6 +147,13 @@ describe('a quiet subscription', () => {
     const expected = await statesWith(Infinity);
     expect(new Set(expected)).toEqual(new Set([undefined, 'behind', 'stalled']));
     expect(await statesWith(0)).toEqual(expected);
+    expect(await statesWith(0, true)).toEqual(await statesWith(Infinity, true));
+  });
+
+  it('is no queue that gets a message during its check', async () => {
+    const { rows, check } = worldOf('queue');
+    rows.facts = { positions: { 0: ['T', 9] } };
+    expect(await check(2)).toBe(2);
   });
 
   it('wakes for a list if it is a queue with a new message', async () => {

@@ -10,8 +10,9 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { HealthLimits } from '../domain/assess-health.js';
 import type { TopicReading } from '../domain/backlog.js';
+import { lagOf } from '../domain/progress.js';
 import { followsFloors, keepsUp, type FloorReading } from '../domain/quiet.js';
-import { KindStore } from '../persistence/kind.store.js';
+import { KindStore, NEWS_SECONDS } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { HEALTH_LIMITS } from './health-limits.js';
 
@@ -47,7 +48,7 @@ export class QuietSubscriptions {
   ) {
     for (const { uid } of directory.values()) this.wake(uid);
     directory.onChange((uid, state) => {
-      if (state) this.wake(uid);
+      if (state) this.wake(uid, this.quiet.has(uid) ? this.floors : this.awake.get(uid));
       else for (const each of [this.awake, this.quiet, this.notableUids]) each.delete(uid);
     });
     // A topic may now hide a field that a filter tests.
@@ -85,7 +86,11 @@ export class QuietSubscriptions {
     this.keepFlowing(floors.keys(), (topic) => {
       const now = floors.get(topic)!;
       const isChanged = this.changedTopics.has(topic);
-      return !isChanged && keepsUp(now, this.floors.get(topic)) && !this.hasMessages(now);
+      // After a long outage, the store no longer names the subscriptions that had news.
+      const isLate = now.at - (this.floors.get(topic) ?? now).at >= NEWS_SECONDS * 1_000;
+      return (
+        !isChanged && !isLate && keepsUp(now, this.floors.get(topic)) && !this.hasMessages(now)
+      );
     });
     this.changedTopics.clear();
     this.dueInRound += this.quiet.size / CHECKS_PER_ROUND;
@@ -119,6 +124,8 @@ export class QuietSubscriptions {
     const expires = state.kind === 'webhook' && state.settings.clientCertificate;
     if (!isWell || expires || this.busy.has(uid)) return false;
     if (!this.flows(state) || !parts.every(followsFloors)) return false;
+    // A message may have arrived since the check began.
+    if (state.kind === 'queue' && parts.some((part) => lagOf(part) > 0)) return false;
     this.awake.delete(uid);
     this.quiet.set(uid, health);
     if (tenant !== null && health === undefined) this.notableUids.delete(uid);

@@ -28,7 +28,7 @@ const GAPS = `gaps g WHERE g.subscription_uid = asked.uid AND g.partition = aske
   AND g.topic_id = asked.topic_id AND g.from_offset <= asked."offset"`;
 
 /** Ten times the longest pause between two checks of health. */
-const NEWS_SECONDS = 300;
+export const NEWS_SECONDS = 300;
 
 /** A recent change of health counts, because another process may have stored it. */
 const WITH_NEWS = `
