@@ -48,7 +48,6 @@ async function measure(platform, { Millrace }) {
   const runJob = () => Promise.all([once(jobs, 'start'), publish()]);
   const serverPercent = async () =>
     (100 * (await cpuDuring(platform, SECONDS)).application) / SECONDS;
-  const without = await serverPercent();
   const running = Array.from({ length: workers }, async (_, at) => {
     await pause((at * SECONDS * 1000) / workers);
     await client.work(`q${at % queues}`, () => void jobs.emit('start'), { signal: stop.signal });
@@ -60,12 +59,12 @@ async function measure(platform, { Millrace }) {
   const server = await serverPercent();
   const { user, system } = process.cpuUsage(before);
   return {
-    'server alone, %': without,
-    'with workers, %': server,
+    'the server, %': server,
     'the workers, %': (user + system) / SECONDS / 10_000,
     'first job, ms': await msOf(runJob),
     'next job, ms': await pause(500).then(() => msOf(runJob)),
     'stop of all, ms': await msOf(() => Promise.all([...running, stop.abort()])),
+    'the server without workers, %': await serverPercent(),
   };
 }
 
@@ -77,6 +76,8 @@ if (former) pairs.push(['former', 'this'], ['former', 'former']);
 const rows = [];
 try {
   for (const [server, client] of pairs) {
+    const { bundlePackages } = await import(join(roots[client], 'scripts/bundle-packages.mjs'));
+    await bundlePackages();
     const library = createRequire(join(roots[client], 'package.json'))('@millrace/client');
     const platform = await Platform.create({ root: roots[server] });
     const figures = await measure(platform, library).finally(() => platform.remove());

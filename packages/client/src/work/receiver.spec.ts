@@ -121,11 +121,15 @@ describe('an idle worker', () => {
 
   beforeEach(async () => {
     jest.useFakeTimers();
+    jest.spyOn(Math, 'random').mockReturnValue(0.5);
     worker = start({ ackDelayMs: 0 });
     await pass(11_000);
     worker.seen.requests = 0;
   });
-  afterEach(() => worker.drain().finally(() => jest.useRealTimers()));
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    await worker.drain().finally(() => jest.useRealTimers());
+  });
 
   it('makes three requests a minute', async () => {
     await pass(60_000);
@@ -139,6 +143,14 @@ describe('an idle worker', () => {
     worker.seen.requests = 0;
     await worker.publish('b');
     expect(worker.seen).toMatchObject({ commits: ['a', 'b'], requests: 1 });
+  });
+
+  it('sometimes polls between two watches', async () => {
+    jest.spyOn(Math, 'random').mockReturnValue(0.1);
+    await pass(20_000);
+    worker.seen.requests = 0;
+    await worker.publish('a');
+    expect(worker.seen).toMatchObject({ commits: ['a'], requests: 1 });
   });
 
   it('stays idle if another worker was faster', async () => {

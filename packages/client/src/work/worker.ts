@@ -22,6 +22,11 @@ import { Settler, type Pending, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
 const GIVE_UP_SECONDS = 30;
+/**
+ * How often a poll follows an empty watch. Among many idle workers, some then have a poll open.
+ * It gets the next message directly, and the others sleep on.
+ */
+const IDLE_POLL_CHANCE = 0.25;
 const DEFAULT_TIMEOUT_SECONDS = 900;
 const MAX_TIMEOUT_SECONDS = 2_000_000;
 
@@ -177,12 +182,12 @@ export class Worker<Data> {
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
   }
 
-  /** Waits for a message without leasing it. @returns whether to ask for it */
+  /** Waits for a message without leasing it. @returns whether a poll should follow */
   async #watch(receiver: Receiver<Data>): Promise<boolean> {
     try {
       const received = await receiver.watch(this.#stopping.signal);
       this.#noteStall(receiver.queue.id, received);
-      return received.ready === true && !this.#isStopping;
+      return (received.ready ?? Math.random() < IDLE_POLL_CHANCE) && !this.#isStopping;
     } catch (error) {
       if (this.#isStopping) return false;
       throw error;
