@@ -17,7 +17,7 @@ const limits = {
     maxWaiting: 30,
     catchUpWaiting: 10,
     settleWithinMs: 100,
-sleepAfterMs: 0,
+    sleepAfterMs: 0,
   },
 };
 const KEYS = Array.from('abcdefgh');
