@@ -28,7 +28,8 @@ const arrowsOf = (text: string): string[] =>
     .sort();
 
 const sourceOf = (name: string, among = sources): string =>
-  among.find(({ text }) => RegExp(`^export class ${name}\\b`, 'm').test(text))?.text ?? '';
+  among.find(({ text }) => RegExp(`^export (abstract )?class ${name}\\b`, 'm').test(text))?.text ??
+  '';
 
 const withoutComments = (text: string): string => text.replace(/\/\*\*[^]*?\*\/|\/\/.*/g, '');
 
