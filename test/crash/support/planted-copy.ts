@@ -27,8 +27,13 @@ const formsOf = (text: string): readonly string[] => [
 
 /** @throws Error unless the text occurs exactly once in the file's part of the bundle */
 function withPlant(bundle: string, { file, text, becomes }: Plant): string {
-  const files = bundle.split(BEFORE_FILE);
-  const index = files.findIndex((code) => code.startsWith(`// dist/${file}\n`));
+  const heading = `// dist/${file}\n`;
+  // The bundler drops the headings of some files. The text must then be unique in the whole bundle.
+  const files = bundle.includes(heading) ? bundle.split(BEFORE_FILE) : [bundle];
+  const index = Math.max(
+    0,
+    files.findIndex((code) => code.startsWith(heading)),
+  );
   const parts = formsOf(text)
     .map((form) => files[index]?.split(form))
     .find((each) => each?.length === 2);
