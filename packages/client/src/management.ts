@@ -6,6 +6,7 @@ import { ensureQueue, type QueueDefinition } from './work/ensure-queue.js';
 
 const TOPIC = '/v1/topics/{topic}';
 const SUBSCRIPTION = '/v1/subscriptions/{id}';
+const TENANT = '/v1/tenants/{id}';
 const SCHEDULE = '/v1/schedules/{id}';
 const SCHEDULED_EVENT = '/v1/topics/{topic}/scheduled-events/{id}';
 
@@ -80,6 +81,11 @@ export function managementOf(connection: Connection) {
       move: withBody('PATCH', SCHEDULED_EVENT) as Move,
       /** Cancels an event. It rejects once Millrace has begun to publish the event. */
       cancel: route('DELETE', SCHEDULED_EVENT),
+    },
+    tenants: {
+      /** Registers or replaces a tenant. A limit that you leave out is removed. */
+      put: withBody('PUT', TENANT),
+      get: route('GET', TENANT),
     },
     keys: {
       /** Only this result contains the key itself. It never acts twice. */

@@ -91,6 +91,8 @@ export class Millrace<Events = AnyEvents> {
   declare readonly schedules: Management['schedules'];
   /** The events that `schedule` has stored for later, by topic and id. */
   declare readonly scheduledEvents: Management['scheduledEvents'];
+  /** Your customers. */
+  declare readonly tenants: Management['tenants'];
   /** API keys. */
   declare readonly keys: Management['keys'];
   private readonly connection: Connection;
