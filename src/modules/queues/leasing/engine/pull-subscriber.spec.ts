@@ -330,6 +330,18 @@ describe('a queue', () => {
     await expect(played).resolves.toBeUndefined();
   });
 
+  it('takes the ack of a lease that a crash has ended, although an earlier one goes on', async () => {
+    const played = play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      await run.publish([PLAIN, PLAIN]);
+      await run.receive(2);
+      await run.settle(1, { verb: 'nack', delayMs: 0 });
+      await run.ackSlowly(0, 'stored', true);
+      await run.settle(2, { verb: 'extend', leaseMs: 5_000 });
+      await run.settle(0, { verb: 'ack' });
+    });
+    await expect(played).resolves.toBeUndefined();
+  });
+
   it('keeps the order of keys whose messages leave memory', async () => {
     const scripts = fc.commands(crowdedCommands, { maxCommands: 50, size: 'max' });
     const property = fc.asyncProperty(fc.constantFrom(1, 4, 100), scripts, (maxPending, script) =>

@@ -212,7 +212,9 @@ export class QueueModel {
     if (this.receipts.indexOf(leased) < this.validFrom) return 'outdated';
     if (lease?.of === leased) return isCancelling && verb === 'extend' ? 'cancelled' : 'done';
     if (verb !== 'ack') return 'ended';
-    if (lease !== undefined) return 'leased-again';
+    // Only a later lease refuses an ack. After a crash, a late `extend` may resume an earlier one.
+    if (lease && this.receipts.indexOf(lease.of) > this.receipts.indexOf(leased))
+      return 'leased-again';
     return fate === 'dead' ? 'dead' : 'done';
   }
 
