@@ -38,7 +38,8 @@ export async function completeRestore(
     // The default is for a partition whose first owner came after the backup.
     for (const { name } of tables)
       await session.query(
-        `UPDATE ${name} SET owner_epoch = greatest(owner_epoch, ${epoch});
+        `SET LOCAL millrace.covered_lanes = 'on';
+         UPDATE ${name} SET owner_epoch = greatest(owner_epoch, ${epoch});
          ALTER TABLE ${name} ALTER COLUMN owner_epoch SET DEFAULT ${epoch}`,
       );
   });

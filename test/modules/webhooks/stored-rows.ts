@@ -1,6 +1,7 @@
 import { Client } from 'pg';
 
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import { ALL_LANES } from '#shared/delivery/persistence/lane-positions.js';
 import { eventually } from '../../support/eventually.js';
 import type { TestBed } from './webhooks-app.js';
 
@@ -53,7 +54,7 @@ export class StoredRows {
   async followed(topic: string, partitions: number, subscriptions = 1): Promise<void> {
     const count = async (): Promise<number> => {
       const { rows } = await this.client.query<{ count: number }>(
-        `SELECT count(*)::int AS count FROM partition_floors JOIN lanes USING (topic, partition)
+        `SELECT count(*)::int AS count FROM partition_floors JOIN ${ALL_LANES} l USING (topic, partition)
          WHERE topic = $1 AND floor IS NOT NULL AND from_offset IS NULL`,
         [topic],
       );

@@ -21,6 +21,7 @@ const WAITING = `${OWN} AND state <> 'dead' AND updated_at <= $3`;
 
 const USED = `(
   SELECT subscription_uid, topic FROM lanes
+  UNION ALL SELECT subscription_uid, topic FROM covered_lanes
   UNION ALL SELECT subscription_uid, topic FROM seeks
   UNION ALL SELECT subscription_uid, topic FROM pending_records WHERE state <> 'dead') AS used`;
 
@@ -84,7 +85,9 @@ const GIVE_UP = `
 
 async function endLanes(manager: EntityManager, { uid, topic, at }: UsedTopic): Promise<void> {
   const lanes = await manager.query<{ partition: number; topicId: string; from: number }[]>(
-    `WITH ended AS (DELETE FROM lanes WHERE ${OWN} AND updated_at <= $3 RETURNING partition)
+    `WITH rows AS (DELETE FROM lanes WHERE ${OWN} AND updated_at <= $3 RETURNING partition),
+       proofs AS (DELETE FROM covered_lanes WHERE ${OWN} AND updated_at <= $3 RETURNING *),
+       ended AS (TABLE rows UNION SELECT jsonb_object_keys(filter_revisions)::int FROM proofs)
      SELECT partition, topic_id AS "topicId", lowest::float8 AS "from"
      FROM ended JOIN ${LANE_POSITIONS} l USING (partition) WHERE ${OWN}`,
     [uid, topic, at],

@@ -168,9 +168,20 @@ export interface EarlyEnd extends PendingName {
   readonly cause: EarlyCause;
 }
 
-/** A subscription's position in a partition. It exists once the engine knows the subscription. */
+/** A proof that the floor is the position of a lane, which then needs no row (ADR 265). */
+export type CoveredLane = Pick<LaneRow, 'subscriptionUid' | 'filterRevision'>;
+
+/** The subscriptions whose covered lanes in a partition have the same filter number. */
+export interface CoveredLanes {
+  readonly filterRevision: number;
+  readonly uids: readonly string[];
+}
+
+/** A subscription's position in a partition. Without a row or a proof, that is its start. */
 export interface LaneRow {
   readonly subscriptionUid: string;
+  /** Set if the store has only a `CoveredLane`. The lane stores this row with its first change. */
+  readonly isImplied?: true | undefined;
   /** The offset from which the lane catches up; null: the lane follows the live reader. */
   readonly fromOffset: number | null;
   readonly reason: BehindReason | null;
@@ -248,6 +259,8 @@ export interface PartitionCheckpoint extends PartitionName {
    */
   readonly retire: { readonly fromOffset: number; readonly as: string } | null;
   readonly lanes: readonly LaneRow[];
+  /** These proofs replace the rows of their lanes. None of them is among `lanes`. */
+  readonly covered?: readonly CoveredLane[];
   readonly writes: readonly PendingWrite[];
   readonly ends: readonly PendingEnd[];
   readonly earlyEnds?: readonly EarlyEnd[];
@@ -303,6 +316,8 @@ export const OF_LANE = { topicId: '', offset: -1 } as const;
 /** The stored state of some subscriptions in a partition. No subscription spans two pages. */
 export interface LanePage {
   readonly lanes: readonly LaneRow[];
+  /** None of them is among `lanes`. */
+  readonly covered: readonly CoveredLanes[];
   /** Leaves out the `dead` and `delayed` rows whose offsets the new owner will not read again. */
   readonly pending: readonly PendingRecord[];
   /** Rows per subscription that count against its limit: all but `done` and `delayed`. */

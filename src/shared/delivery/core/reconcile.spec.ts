@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { cases } from '../../../../test/support/property-cases.js';
 import type { AcquiredPartition, LaneRow, PendingRecord } from './checkpoint.js';
 import { reconcileWithLog, type LogBounds, type ReconciledState } from './reconcile.js';
+import { coveredRow } from './sleeping-lane.js';
 
 const offsets = fc.nat({ max: 20 });
 const partition = { topic: 't', partition: 0 };
@@ -59,6 +60,7 @@ const acquisitions: fc.Arbitrary<AcquiredPartition> = fc.record({
   ),
   lanes,
   pending,
+  covered: fc.constant([]),
   counts: fc.constant(new Map<string, number>()),
 });
 
@@ -91,6 +93,17 @@ const isInGap = (
   );
 
 describe('reconciling an acquisition', () => {
+  it('gives a covered lane the gaps of a row at the floor', () => {
+    fc.assert(
+      fc.property(acquisitions, logs, (acquired, log) => {
+        const withRow = { ...acquired, lanes: [...acquired.lanes, coveredRow('quiet', 1)] };
+        const covered = [{ filterRevision: 1, uids: ['quiet'] }];
+        const { gaps } = reconcileWithLog(withRow, log);
+        expect(reconcileWithLog({ ...acquired, covered }, log)).toMatchObject({ gaps, covered });
+      }),
+    );
+  });
+
   it('records every offset that a lane skips as a gap', () => {
     fc.assert(
       fc.property(acquisitions, logs, (acquired, log) => {
@@ -209,6 +222,7 @@ const storedOf = (change: Partial<AcquiredPartition>): AcquiredPartition => ({
     },
   ],
   pending: [],
+  covered: [],
   counts: new Map(),
   ...change,
 });

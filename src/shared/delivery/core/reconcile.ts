@@ -1,7 +1,14 @@
 import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
-import type { AcquiredPartition, LaneGap, LaneRow, PendingRecord } from './checkpoint.js';
+import type {
+  AcquiredPartition,
+  CoveredLanes,
+  LaneGap,
+  LaneRow,
+  PendingRecord,
+} from './checkpoint.js';
 import { floodsBefore, rangeOf } from './floods/flood.js';
 import { settledBefore } from './settled-offsets.js';
+import { coveredRow } from './sleeping-lane.js';
 
 /** The bounds of a partition's log, as Kafka reports them during the acquisition. */
 export interface LogBounds {
@@ -21,6 +28,7 @@ export interface ReconciledState {
   /** Former owners have read everything before this offset. */
   readonly readUntil: number;
   readonly lanes: readonly LaneRow[];
+  readonly covered: readonly CoveredLanes[];
   readonly pending: readonly PendingRecord[];
   readonly gaps: readonly LaneGap[];
   readonly retire: { readonly fromOffset: number; readonly as: string } | null;
@@ -36,8 +44,16 @@ const gapOf = (
   to: number,
 ): LaneGap => ({ subscriptionUid: lane.subscriptionUid, gap: { reason, topicId, from, to } });
 
+/** All lanes with a stored position. Each of them must get its gap. */
+const everyLane = ({ lanes, covered }: Pick<ReconciledState, 'lanes' | 'covered'>): LaneRow[] => [
+  ...lanes,
+  ...covered.flatMap(({ uids, filterRevision }) =>
+    uids.map((uid) => coveredRow(uid, filterRevision)),
+  ),
+];
+
 /** The topic was recreated: all lanes start at its first offset. */
-function recreated({ stored, lanes, pending }: Known): ReconciledState {
+function recreated({ stored, lanes, covered, pending }: Known): ReconciledState {
   const offsetOf = (lane: LaneRow): number =>
     Math.min(lane.fromOffset ?? stored.floor, rangeOf(lane.floods?.all ?? []).from);
   return {
@@ -51,8 +67,9 @@ function recreated({ stored, lanes, pending }: Known): ReconciledState {
       settled: null,
       floods: undefined,
     })),
+    covered,
     pending,
-    gaps: lanes.map((lane) =>
+    gaps: everyLane({ lanes, covered }).map((lane) =>
       gapOf(lane, 'deleted', stored.topicId, offsetOf(lane), offsetOf(lane)),
     ),
     retire: null,
@@ -102,7 +119,8 @@ function truncated(
     readUntil: end,
     lanes: acquired.lanes.map((lane) => cutLane(lane, end)),
     pending: acquired.pending.map((one) => (isLost(one) ? { ...one, topicId: as } : one)),
-    gaps: acquired.lanes
+    covered: acquired.covered,
+    gaps: everyLane(acquired)
       .filter(() => formerEnd > end)
       .map((lane) => gapOf(lane, 'truncated', stored.topicId, end, formerEnd)),
     retire: { fromOffset: end, as },
@@ -114,9 +132,9 @@ function expired(
   reconciled: ReconciledState,
   { topicId, startOffset }: LogBounds,
 ): ReconciledState {
-  const { floor, lanes, gaps } = reconciled;
+  const { floor, gaps } = reconciled;
   if (floor >= startOffset) return reconciled;
-  const met = lanes
+  const met = everyLane(reconciled)
     .filter(({ fromOffset }) => fromOffset === null)
     .map((lane) => gapOf(lane, 'expired', topicId, floor, startOffset));
   return { ...reconciled, floor: startOffset, gaps: [...gaps, ...met] };
@@ -128,14 +146,14 @@ function expired(
  * subscription catches up on older events itself. Pure.
  */
 export function reconcileWithLog(acquired: AcquiredPartition, log: LogBounds): ReconciledState {
-  const { stored, lanes, pending } = acquired;
+  const { stored, lanes, covered, pending } = acquired;
   if (stored === undefined) {
     const begin = {
       floor: log.endOffset,
       leaderEpoch: log.leaderEpoch ?? -1,
       readUntil: log.endOffset,
     };
-    return { ...begin, lanes, pending, gaps: [], retire: null };
+    return { ...begin, lanes, covered, pending, gaps: [], retire: null };
   }
   const known: Known = { ...acquired, stored };
   if (stored.topicId !== log.topicId) return expired(recreated(known), log);
@@ -154,6 +172,6 @@ export function reconcileWithLog(acquired: AcquiredPartition, log: LogBounds): R
     ...lane,
     fromOffset: fromOffset === null ? null : Math.min(fromOffset, log.endOffset),
   }));
-  const unchanged = { floor, leaderEpoch, readUntil: formerEnd, lanes: within, pending };
+  const unchanged = { floor, leaderEpoch, readUntil: formerEnd, lanes: within, covered, pending };
   return expired({ ...unchanged, gaps: [], retire: null }, log);
 }

@@ -40,6 +40,7 @@ class World {
   readonly written: PartitionCheckpoint[] = [];
   readonly owned: Ownership[] = [];
   loadedLanes = 0;
+  covered: Ownership['reconciled']['covered'] = [];
 
   private readonly admin = {
     describeTopic: async (name: string) => {
@@ -103,7 +104,7 @@ class World {
     this.loadedLanes += lanes.length;
     const counts = new Map(lanes.map(({ subscriptionUid }) => [subscriptionUid, 1]));
     const nextCursor = lanes.length === rows ? `${from + rows}` : undefined;
-    return { lanes, pending: [], counts, nextCursor };
+    return { lanes, covered: this.covered, pending: [], counts, nextCursor };
   }
 }
 
@@ -135,6 +136,15 @@ describe('acquiring partitions', () => {
     expect(world.acquisitions.unserved.map(({ partition }) => partition)).toEqual([3, 5, 8, 9]);
     world.withoutLeader.clear();
     await until(() => world.started.includes(5));
+  });
+
+  it('stores a row for a covered lane whose subscription it does not know', async () => {
+    world.covered = [{ filterRevision: 3, uids: ['known', 'unheard-of'] }];
+    await world.acquisitions.acquire(orders(1));
+    expect(world.written[0]?.lanes).toMatchObject([
+      { subscriptionUid: 'unheard-of', fromOffset: 200, filterRevision: 3 },
+    ]);
+    expect(world.owned[0]?.reconciled.covered).toEqual([{ filterRevision: 3, uids: ['known'] }]);
   });
 
   it('acquires small partitions in groups', async () => {

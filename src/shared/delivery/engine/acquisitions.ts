@@ -15,6 +15,7 @@ import {
 } from '../core/checkpoint.js';
 import { unpackLeases } from '../core/packed-leases.js';
 import { reconcileWithLog, type ReconciledState } from '../core/reconcile.js';
+import { coveredRow } from '../core/sleeping-lane.js';
 import { logBoundsOf } from './log-bounds.js';
 import { FIRST_SEQUENCE, type Ownership } from './partition-owner.js';
 
@@ -80,7 +81,8 @@ export class Acquisitions {
   /** The partitions that are not acquired yet, with their progress. */
   get unserved(): readonly UnservedPartition[] {
     return Array.from(this.wanted.values(), ({ name, pages, error }) => {
-      const lanes = pages.reduce((sum, page) => sum + page.lanes.length, 0);
+      const lists = pages.flatMap((page) => [page.lanes, ...page.covered.map(({ uids }) => uids)]);
+      const lanes = lists.reduce((sum, { length }) => sum + length, 0);
       const progress = `acquiring, ${lanes} subscriptions loaded`;
       return { ...name, reason: error === undefined ? progress : `${progress}: ${error}` };
     });
@@ -219,6 +221,7 @@ function fenced(each: Acquisition): void {
 const joinPages = ({ acquired, pages }: Acquisition): AcquiredPartition => ({
   ...acquired!,
   lanes: pages.flatMap(({ lanes }) => lanes),
+  covered: pages.flatMap(({ covered }) => covered),
   pending: pages.flatMap(({ pending }) => pending),
   counts: new Map(pages.flatMap(({ counts }) => [...counts])),
 });
@@ -232,16 +235,28 @@ function leaveBehind(
   knows: (subscriptionUid: string) => boolean,
 ): ReconciledState {
   const { floor } = reconciled;
-  const lanes = reconciled.lanes.map((lane): LaneRow =>
-    lane.fromOffset !== null || knows(lane.subscriptionUid)
-      ? lane
-      : { ...lane, fromOffset: floor, reason: 'start' },
+  const behind = (lane: LaneRow): LaneRow => ({
+    ...lane,
+    fromOffset: floor,
+    reason: 'start',
+    isImplied: undefined,
+  });
+  const lanes = reconciled.lanes.map((lane) =>
+    lane.fromOffset !== null || knows(lane.subscriptionUid) ? lane : behind(lane),
   );
-  return { ...reconciled, lanes };
+  const covered = reconciled.covered.map(({ filterRevision, uids: all }) => {
+    const uids: string[] = [];
+    for (const uid of all) {
+      if (knows(uid)) uids.push(uid);
+      else lanes.push(behind(coveredRow(uid, filterRevision)));
+    }
+    return { filterRevision, uids };
+  });
+  return { ...reconciled, lanes, covered };
 }
 
-const differs = (lane: LaneRow, loaded: LaneRow): boolean =>
-  (Object.keys(lane) as (keyof LaneRow)[]).some((field) => lane[field] !== loaded[field]);
+const differs = (lane: LaneRow, loaded: LaneRow | undefined): boolean =>
+  (Object.keys(lane) as (keyof LaneRow)[]).some((field) => lane[field] !== loaded?.[field]);
 
 /** An owner's first checkpoint. It writes only the lanes that differ from `loaded`, by index. */
 const firstCheckpoint = (
@@ -259,7 +274,7 @@ const firstCheckpoint = (
   sequence: FIRST_SEQUENCE,
   floor,
   leaderEpoch,
-  lanes: lanes.filter((lane, at) => differs(lane, loaded[at]!)),
+  lanes: lanes.filter((lane, at) => differs(lane, loaded[at])),
   gaps,
   retire,
   writes: pending

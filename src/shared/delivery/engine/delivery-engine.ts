@@ -13,7 +13,7 @@ import type {
 } from '#kafka/client/event-log.js';
 import { isSurelyMember } from '#kafka/client/group/is-surely-member.js';
 import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
-import { inTopic } from '#kafka/contracts/subscription-topics.js';
+import { readTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { outsideGroup, type UnservedPartition } from '#shared/subscriptions/domain/unserved.js';
 import {
@@ -47,6 +47,8 @@ export interface DeliveryLimits {
   /** How long the handover of a partition waits for running attempts. */
   readonly handOverMs: number;
   readonly acquire: AcquireLimits;
+  /** How many lanes new and changed definitions may build. A lane with a live event never waits. */
+  readonly wakesPerSecond: number;
 }
 
 export const defaultDeliveryLimits: DeliveryLimits = {
@@ -55,6 +57,7 @@ export const defaultDeliveryLimits: DeliveryLimits = {
   window: { records: 10_000, bytes: 16 * 1024 * 1024 },
   handOverMs: 5_000,
   acquire: { rows: 2_000, retryMs: 500 },
+  wakesPerSecond: 2_000,
 };
 
 /** Creates the `Subscriber` of a delivery kind for one subscription. */
@@ -107,12 +110,14 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly tasks = [
     new PeriodicTask({ everyMs: COMMIT_EVERY_MS, run: () => this.mirrorFloors() }),
     new PeriodicTask({ everyMs: POLL_EVERY_MS, run: () => this.pollRequests() }),
-    new PeriodicTask({ everyMs: LANES_SLEEP_EVERY_MS, run: () => this.letLanesSleep() }),
+    new PeriodicTask({ everyMs: LANES_SLEEP_EVERY_MS, run: () => this.sleepAndWake() }),
     new PeriodicTask({ everyMs: SUBSCRIBERS_SLEEP_EVERY_MS, run: async () => this.known.sleep() }),
   ];
   private stopListening = (): void => undefined;
   private stopped = false;
   private polling = false;
+  /** Counts against `wakesPerSecond`. */
+  private woken = 0;
   /** `wanted` visits all topics, so changes that arrive together share one call. */
   private readonly resubscribe = coalesced(() => this.group?.subscribe(...this.wanted()));
   /** Whether the last poll succeeded. This shows an outage while there is nothing to write. */
@@ -293,19 +298,22 @@ export class DeliveryEngine implements PartitionGroupListener {
     const state = changed?.status === 'broken' ? undefined : changed;
     const known = this.known.get(uid);
     for (const topic of known?.topics ?? [])
-      if (!state || !inTopic(state, topic)) this.leave(known!, topic);
-    if (state !== undefined) this.joinTopics(this.known.put(state));
+      if (!state || !readTopics(state).includes(topic)) this.leave(known!, topic);
+    const former = known?.state;
+    if (state !== undefined) this.joinTopics(this.known.put(state), former ?? state);
     else if (known !== undefined) this.known.delete(known);
     this.resubscribe();
   }
 
-  private joinTopics(known: KnownSubscription): void {
+  private joinTopics(known: KnownSubscription, former: SubscriptionState): void {
     for (const topic of known.topics) {
       const isNew = !this.topicOf(topic).has(known.state.uid);
+      const owners = this.ownersOf(topic);
+      if (isNew) for (const { lanes } of owners) lanes.expect(known.state.uid);
       this.topicOf(topic).put(known);
-      for (const { lanes } of this.ownersOf(topic)) {
+      for (const { lanes } of owners) {
         if (isNew) lanes.add(known);
-        else lanes.update(known);
+        else lanes.update(known.state, former);
       }
       if (isNew) this.retried = new Set();
     }
@@ -316,9 +324,12 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const owner of this.ownersOf(topic)) owner.remove(known.state.uid);
   }
 
-  private letLanesSleep(): Promise<void> {
+  private async sleepAndWake(): Promise<void> {
     const now = this.options.clock.monotonicMs();
-    return forEachYielding(this.owners.values(), ({ lanes }) => lanes.sleep(now));
+    await forEachYielding(this.owners.values(), ({ lanes }) => lanes.sleep(now));
+    this.woken = 0;
+    for (const { lanes } of this.owners.values())
+      await forEachYielding(lanes.toWake(), (uid) => lanes.wake(uid));
   }
 
   private ownersOf(topic: string): readonly PartitionOwner[] {
@@ -342,6 +353,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       lookAhead: this.options.lookAhead,
       windowLimits: this.limits.window,
       mayDeliver: () => this.isMember(),
+      mayWake: () => (this.woken += 1) <= this.limits.wakesPerSecond,
       subscribers: this.topicOf(ownership.name.topic),
       onLogLost: (lost) => this.acquireAgain(lost),
       onChange: (changed) => this.checkpointer.add(changed),

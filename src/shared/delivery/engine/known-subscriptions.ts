@@ -1,4 +1,5 @@
 import type { TopicLists } from '#kafka/client/event-log.js';
+import { readTopics } from '#kafka/contracts/subscription-topics.js';
 import {
   flowSettingsOf,
   type SubscriptionState,
@@ -6,6 +7,7 @@ import {
 import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Definition } from '../core/sleeping-lane.js';
+import type { LaneOwner } from './lane-owner.js';
 import type { Subscriber } from './subscriber.js';
 
 /** A subscription's definition. It has a subscriber only while it needs one (ADR 262). */
@@ -30,17 +32,27 @@ export class KnownSubscription {
     return this.state.filters;
   }
 
-  /** Like `topicViews`, which would keep a copy of the state for each topic in memory. */
   get topics(): readonly string[] {
-    return this.state.topics?.map(({ topic }) => topic) ?? [this.state.topic];
+    return readTopics(this.state);
   }
+}
 
-  definitionIn(topic: string): Definition {
-    const { state } = this;
-    const revision = state.topics?.find((each) => each.topic === topic)?.revisions.at(-1);
-    const filterRevision = revision?.number ?? newestRevision(state);
-    return { halted: state.status !== 'active', filterRevision };
-  }
+/** The definition that a subscription's lanes in a topic must obey. It builds no `topicViews`. */
+export function definitionIn(state: SubscriptionState, topic: string): Definition {
+  const revision = state.topics?.find((each) => each.topic === topic)?.revisions.at(-1);
+  const filterRevision = revision?.number ?? newestRevision(state);
+  return { halted: state.status !== 'active', filterRevision };
+}
+
+/** Where a subscription begins in a partition. In a re-created topic, that is the first offset. */
+export function startIn(
+  state: SubscriptionState,
+  { name, topicId }: Pick<LaneOwner, 'name' | 'topicId'>,
+): { readonly startOffset: number; readonly startEpoch: number | undefined } {
+  const { start, startEpochs, kafkaTopicId } =
+    state.topics?.find(({ topic }) => topic === name.topic) ?? state;
+  const startOffset = topicId === kafkaTopicId ? (start[name.partition] ?? 0) : 0;
+  return { startOffset, startEpoch: startEpochs?.[name.partition] };
 }
 
 /** The subscriptions of one delivery kind that a process knows. No method visits the sleeping ones. */

@@ -14,6 +14,7 @@ import type { PendingShare } from '../core/lane/pending-budget.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { SubscriptionDecoding } from './decoding.js';
 import { FloodReader } from './flood-reader.js';
+import { startIn } from './known-subscriptions.js';
 import type { LaneOwner } from './lane-owner.js';
 import { ReadEvent } from './read-event.js';
 import { hasStaleRecord } from './record-loader.js';
@@ -74,9 +75,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       limits: owner.services.laneLimits,
       summarise: (delivery) => this.eventOf(delivery).summary,
       row: stored.row,
-      startOffset:
-        owner.topicId === state.kafkaTopicId ? (state.start[owner.name.partition] ?? 0) : 0,
-      startEpoch: state.startEpochs?.[owner.name.partition],
+      ...startIn(state, owner),
       liveOffset: owner.liveOffset,
       filterRevision: newestRevision(state),
     });

@@ -1,8 +1,9 @@
 import { groupBy } from '#common/collections/group-by.js';
-import type { LaneRow, PendingRecord } from '../core/checkpoint.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { CoveredLane, LaneRow, PendingRecord } from '../core/checkpoint.js';
 import type { ReconciledState } from '../core/reconcile.js';
-import { asleep, followsLive, obeys, rowOf, type SleepingLane } from '../core/sleeping-lane.js';
-import type { KnownSubscription } from './known-subscriptions.js';
+import { coveredRow, maySleep, needsRow, obeys } from '../core/sleeping-lane.js';
+import { definitionIn, startIn, type KnownSubscription } from './known-subscriptions.js';
 import type { LaneOwner } from './lane-owner.js';
 import { OwnedLane } from './owned-lane.js';
 import type { ReadEvent } from './read-event.js';
@@ -12,6 +13,21 @@ import type { TopicSubscribers } from './topic-subscribers.js';
 /** Only a lane that is awake reports its limits, so such a lane waits for several reports. */
 const LONGER_WITH_LIMITS = 10;
 
+/** One checkpoint of a partition stores at most this many proofs. */
+const COVERED_AT_ONCE = 200;
+
+/** The lanes' partition. */
+interface Partition extends LaneOwner {
+  /** The stored floor. */
+  readonly floor: number;
+  readonly services: LaneOwner['services'] & {
+    /** Whether one more lane may be built now although no event needs it. Each call counts. */
+    readonly mayWake: () => boolean;
+  };
+  /** Requests a checkpoint. */
+  changed(): void;
+}
+
 /** The stored state of a subscription in a partition. */
 interface StoredLane {
   readonly row?: LaneRow | undefined;
@@ -19,8 +35,9 @@ interface StoredLane {
 }
 
 /**
- * The lanes of an owned partition. A lane without unfinished events sleeps: only a few numbers
- * remain, and whatever concerns the lane builds it again. Sleeping stores nothing (ADR 262).
+ * The lanes of an owned partition. A lane without unfinished events sleeps, and whatever concerns it
+ * builds it again (ADR 262). Most sleeping lanes are covered: they are at the floor, with their
+ * subscription's present filter. Those are in none of the collections here, and have no row (ADR 265).
  */
 export class PartitionLanes {
   /** The lanes that may have events or changes. Checkpoints skip all other lanes. */
@@ -28,25 +45,58 @@ export class PartitionLanes {
   /** During a handover: whether a lane that appears must start no attempt. */
   holds: ((subscriber: Subscriber) => boolean) | undefined;
   private readonly awake = new Map<string, OwnedLane>();
-  private readonly sleeping = new Map<string, SleepingLane>();
+  /** The rows of sleeping lanes that are not covered; undefined: the lane is at its start. */
+  private readonly sleeping = new Map<string, LaneRow | undefined>();
+  /** Sleeping lanes that must read or apply a change, in the order of their turns. */
+  private readonly due = new Set<string>();
+  /** The proofs that are not stored yet. */
+  private readonly unsaved = new Map<string, CoveredLane>();
+  /** The subscriptions of the acquisition that `add` has not got yet, with their proofs' filters. */
+  private readonly unstarted = new Map<string, number | undefined>();
+  private isCleared = false;
   /** Stored state of subscriptions that this process does not know yet. */
   private readonly unattached = new Map<string, StoredLane>();
 
   /** @param rowCounts the pending records that counted against each limit at the acquisition */
   constructor(
-    private readonly owner: LaneOwner & { readonly floor: number },
+    private readonly owner: Partition,
     private readonly subscribers: TopicSubscribers,
-    { lanes, pending: rows }: ReconciledState,
+    { lanes, covered, pending: rows }: ReconciledState,
     private readonly rowCounts: ReadonlyMap<string, number>,
   ) {
-    const { unattached } = this;
+    const { unattached, unstarted } = this;
+    for (const { state } of subscribers) unstarted.set(state.uid, undefined);
+    for (const { uids, filterRevision } of covered)
+      for (const uid of uids) if (unstarted.has(uid)) unstarted.set(uid, filterRevision);
     for (const row of lanes) unattached.set(row.subscriptionUid, { row, pending: [] });
     for (const [uid, pending] of groupBy(rows, ({ subscriptionUid }) => subscriptionUid))
       unattached.set(uid, { ...unattached.get(uid), pending });
   }
 
   get size(): number {
-    return this.awake.size + this.sleeping.size;
+    return this.subscribers.size - this.unstarted.size;
+  }
+
+  /** The subscriptions that the owner must `add` before it reads. */
+  *toStart(): Iterable<KnownSubscription> {
+    for (const uid of this.unstarted.keys()) yield this.subscribers.get(uid)!;
+  }
+
+  get hasProofs(): boolean {
+    return this.unsaved.size > 0;
+  }
+
+  /** The proofs for the next checkpoint. Report them to `proofsStored`. */
+  nextProofs(): readonly CoveredLane[] {
+    const proofs: CoveredLane[] = [];
+    for (const proof of this.unsaved.values()) if (proofs.push(proof) === COVERED_AT_ONCE) break;
+    return proofs;
+  }
+
+  proofsStored(proofs: readonly CoveredLane[]): void {
+    for (const proof of proofs)
+      if (this.unsaved.get(proof.subscriptionUid) === proof)
+        this.unsaved.delete(proof.subscriptionUid);
   }
 
   get allAwake(): readonly OwnedLane[] {
@@ -55,7 +105,10 @@ export class PartitionLanes {
 
   /** The subscriptions whose lanes sleep and follow the live reader. */
   *liveSleepers(): Iterable<string> {
-    for (const [uid, lane] of this.sleeping) if (followsLive(lane)) yield uid;
+    for (const {
+      state: { uid },
+    } of this.subscribers)
+      if (!this.awake.has(uid) && this.followsLive(uid)) yield uid;
   }
 
   ifAwake(uid: string): OwnedLane | undefined {
@@ -63,42 +116,61 @@ export class PartitionLanes {
   }
 
   followsLive(uid: string): boolean {
-    const sleeping = this.sleeping.get(uid);
-    return sleeping ? followsLive(sleeping) : this.awake.get(uid)?.followsLive === true;
+    if (this.isCovered(uid)) return true;
+    return this.awake.get(uid)?.followsLive ?? this.sleeping.get(uid)?.fromOffset === null;
   }
 
   /** A subscription's lane, which wakes if it sleeps; undefined: it has none here yet. */
   wake(uid: string): OwnedLane | undefined {
-    const sleeping = this.sleeping.get(uid);
-    if (sleeping === undefined) return this.awake.get(uid);
-    return this.open(this.subscribers.get(uid)!.subscriber, rowOf(sleeping, uid), [], 0);
+    const isCovered = this.isCovered(uid);
+    if (!isCovered && !this.sleeping.has(uid)) return this.awake.get(uid);
+    const { subscriber, state } = this.subscribers.get(uid)!;
+    return this.open(
+      subscriber,
+      isCovered ? this.rowOfCovered(state) : this.sleeping.get(uid),
+      [],
+      0,
+    );
   }
 
   /** The lane to offer a live event to. A sleeping lane wakes only for an event that matches. */
   wakeFor(known: KnownSubscription, read: ReadEvent): OwnedLane | undefined {
     const { uid } = known.state;
     const awake = this.awake.get(uid);
-    if (awake !== undefined || !this.followsLive(uid)) return awake;
+    if (awake !== undefined || !(this.followsLive(uid) || this.due.has(uid))) return awake;
     const { matcher } = known.subscriber.topics.get(this.owner.name.topic)!;
     return matcher.matches(this.owner.topicId, read) ? this.wake(uid) : undefined;
   }
 
-  /** Adds a subscription that is new, or that this process learns of late. */
-  add(known: KnownSubscription): void {
-    const { uid } = known.state;
-    if (this.awake.has(uid) || this.sleeping.has(uid)) return;
-    const { row, pending = [] } = this.unattached.get(uid) ?? {};
-    this.unattached.delete(uid);
-    known.awake?.partitionGained();
-    const isEmpty = pending.length === 0 && !this.rowCounts.get(uid);
-    if (!isEmpty || !this.putToSleep(known, row)) this.open(known.subscriber, row, pending);
+  /** Announces a subscription that is about to join the topic. It has no lane here until `add`. */
+  expect(uid: string): void {
+    this.unstarted.set(uid, undefined);
   }
 
-  /** Wakes a sleeping lane that must apply a pause, its end, or a new filter. */
-  update(known: KnownSubscription): void {
-    const { uid } = known.state;
-    const sleeping = this.sleeping.get(uid);
-    if (sleeping && !obeys(sleeping, known.definitionIn(this.owner.name.topic))) this.wake(uid);
+  /** Adds a subscription of `toStart` or `expect`. */
+  add(known: KnownSubscription): void {
+    const { state } = known;
+    const { uid } = state;
+    const proven = this.unstarted.get(uid);
+    const { row: stored, pending = [] } = this.unattached.get(uid) ?? {};
+    this.unstarted.delete(uid);
+    this.unattached.delete(uid);
+    known.awake?.partitionGained();
+    const row = proven === undefined ? stored : this.rowOfCovered(state, proven);
+    const isEmpty = pending.length === 0 && !this.rowCounts.get(uid);
+    if (!isEmpty || !this.maySleep(row)) this.open(known.subscriber, row, pending);
+    else if (row === undefined && this.startsAtFloor(state))
+      this.putToSleep(state, this.rowOfCovered(state), false);
+    else this.putToSleep(state, row, proven !== undefined);
+  }
+
+  /** Lets a sleeping lane apply a pause, its end, or a new filter. */
+  update(state: SubscriptionState, former: SubscriptionState): void {
+    const row = this.isCovered(state.uid)
+      ? this.rowOfCovered(former)
+      : this.sleeping.get(state.uid);
+    if (row && !obeys(row, definitionIn(state, this.owner.name.topic)))
+      this.wakeSoon(state.uid, row);
   }
 
   /** Builds a lane from stored state, and starts it. */
@@ -109,6 +181,9 @@ export class PartitionLanes {
     rows = this.rowCounts.get(subscriber.state.uid) ?? 0,
   ): OwnedLane {
     const { uid } = subscriber.state;
+    // The subscriber must not take the lane for a covered one while it is being built.
+    this.unstarted.set(uid, undefined);
+    this.sleeping.delete(uid);
     const owned = new OwnedLane(this.owner, subscriber, { row, rows });
     owned.isHeld = this.holds?.(subscriber) === true;
     const now = this.owner.services.clock.monotonicMs();
@@ -118,7 +193,10 @@ export class PartitionLanes {
       (one, other) => rank(one) - rank(other) || one.offset - other.offset,
     );
     for (const one of inOrder) owned.lane.restore(one, now);
-    this.sleeping.delete(uid);
+    // The proof must not follow a newer row of the lane, so the lane stores its position itself.
+    if (this.unsaved.delete(uid)) owned.lane.checkpoints.saveRow();
+    this.unstarted.delete(uid);
+    this.due.delete(uid);
     this.awake.set(uid, owned);
     subscriber.awakeLanes += 1;
     owned.start();
@@ -144,30 +222,83 @@ export class PartitionLanes {
       const afterMs = sleepAfterMs * (owned.subscriber.hasFlowControl ? LONGER_WITH_LIMITS : 1);
       if (this.active.has(owned) || now - owned.idleSince < afterMs) continue;
       const row = owned.wholeRow(this.owner.floor);
-      if (this.putToSleep(this.subscribers.get(uid)!, row)) this.close(uid);
+      if (row === undefined || !this.maySleep(row)) continue;
+      const { state } = this.subscribers.get(uid)!;
+      if (!obeys(row, definitionIn(state, this.owner.name.topic))) continue;
+      this.close(uid);
+      this.putToSleep(state, row, !owned.lane.checkpoints.hasRow);
+    }
+  }
+
+  /** The lanes that have waited for their turn, and may `wake` now. */
+  *toWake(): Iterable<string> {
+    for (const uid of this.due) {
+      if (this.holds !== undefined || !this.owner.services.mayWake()) return;
+      yield uid;
     }
   }
 
   remove(uid: string): void {
     // Forget the stored position. The floor moves on, so a subscription that returns would
     // otherwise miss events. It reads from its start instead.
-    this.unattached.delete(uid);
-    this.sleeping.delete(uid);
+    for (const each of [this.unattached, this.unstarted, this.sleeping, this.due, this.unsaved])
+      each.delete(uid);
     this.close(uid);
   }
 
   /** Removes all lanes, because the partition is lost. */
   clear(): void {
+    this.isCleared = true;
+    for (const each of [this.sleeping, this.due, this.unsaved]) each.clear();
     for (const uid of this.awake.keys()) this.close(uid);
-    this.sleeping.clear();
   }
 
-  private putToSleep(known: KnownSubscription, row: LaneRow | undefined): boolean {
-    const { name, floor, services } = this.owner;
-    const lane = services.laneLimits.sleepAfterMs < Infinity && row && asleep(row, floor);
-    if (!lane || !obeys(lane, known.definitionIn(name.topic))) return false;
-    this.sleeping.set(known.state.uid, lane);
-    return true;
+  private isCovered(uid: string): boolean {
+    const isListed = this.awake.has(uid) || this.sleeping.has(uid) || this.unstarted.has(uid);
+    return !isListed && !this.isCleared && this.subscribers.has(uid);
+  }
+
+  private rowOfCovered(
+    state: SubscriptionState,
+    filterRevision = definitionIn(state, this.owner.name.topic).filterRevision,
+  ): LaneRow {
+    return coveredRow(state.uid, filterRevision, startIn(state, this.owner).startOffset);
+  }
+
+  /** Whether a new subscription has missed nothing, and a new owner would give it nothing older. */
+  private startsAtFloor(state: SubscriptionState): boolean {
+    const { floor, liveOffset } = this.owner;
+    const { startOffset, startEpoch = -1 } = startIn(state, this.owner);
+    if (state.status !== 'active' || startOffset !== floor || floor !== liveOffset) return false;
+    // A newer leader may have cut the log and written other events up to the same offset.
+    const epoch = this.owner.leaderEpochOf(floor - 1);
+    return floor === 0 || startEpoch < 0 || (epoch >= 0 && epoch <= startEpoch);
+  }
+
+  private maySleep(row: LaneRow | undefined): boolean {
+    const { floor, services } = this.owner;
+    return (
+      services.laneLimits.sleepAfterMs < Infinity && (row === undefined || maySleep(row, floor))
+    );
+  }
+
+  /** @param isProven whether the store has the lane's proof, and no row */
+  private putToSleep(state: SubscriptionState, row: LaneRow | undefined, isProven: boolean): void {
+    const { uid } = state;
+    if (row === undefined || !obeys(row, definitionIn(state, this.owner.name.topic)))
+      this.wakeSoon(uid, row);
+    else if (needsRow(row)) this.sleeping.set(uid, row);
+    else if (!isProven) {
+      this.unsaved.set(uid, { subscriptionUid: uid, filterRevision: row.filterRevision });
+      this.owner.changed();
+    }
+  }
+
+  /** An import, a new partition or a new topic of the portal would otherwise build all lanes at once. */
+  private wakeSoon(uid: string, row: LaneRow | undefined): void {
+    this.sleeping.set(uid, row);
+    this.due.add(uid);
+    if (this.owner.services.mayWake()) this.wake(uid);
   }
 
   private close(uid: string): void {

@@ -65,12 +65,14 @@ describe('a partition with idle lanes', () => {
   /** Open reads of lanes that catch up. */
   let reads: ((slice: LogSlice) => void)[];
   let full: Set<Subscriber>;
+  let wakes: number;
 
   beforeEach(() => {
     reads = [];
+    wakes = Infinity;
     full = new Set();
     const reader = { next: () => new Promise((resolve) => reads.push(resolve)), close: ignore };
-    const nothing = { lanes: [], pending: [], gaps: [], retire: null };
+    const nothing = { lanes: [], covered: [], pending: [], gaps: [], retire: null };
     const reconciled = { floor: 0, leaderEpoch: -1, readUntil: 0, ...nothing };
     owner = new PartitionOwner(
       { name, topicId, endOffset: 0, ownerEpoch: 1, reconciled, counts: new Map() },
@@ -83,6 +85,7 @@ describe('a partition with idle lanes', () => {
         lookAhead: new Quota(Infinity),
         windowLimits: { records: 100, bytes: 100 },
         mayDeliver: () => true,
+        mayWake: () => (wakes -= 1) >= 0,
         subscribers: new TopicSubscribers(),
         decoder,
         onLogLost: ignore,
@@ -103,7 +106,14 @@ describe('a partition with idle lanes', () => {
   }
 
   /** A subscription to the events whose type, or tenant, is its uid. */
-  function know(uid: string, { byTenant = false, readsOn = true } = {}): ManualSubscriber {
+  function know(
+    uid: string,
+    {
+      byTenant = false,
+      readsOn = true,
+      ...more
+    }: { byTenant?: boolean; readsOn?: boolean } & Partial<SubscriptionState> = {},
+  ): ManualSubscriber {
     const filters = [{ number: 1, from: {}, filter: byTenant ? null : { exact: { type: uid } } }];
     const state = {
       uid,
@@ -111,18 +121,29 @@ describe('a partition with idle lanes', () => {
       status: 'active',
       tenant: byTenant ? uid : null,
       filters,
+      ...more,
     };
     const services = { clock, decoder, maxPending: 10 } as unknown as SubscriberServices;
     const subscriber = new ManualSubscriber(state as unknown as SubscriptionState, services);
     subscriber.readsOn = readsOn;
+    owner.lanes.expect(uid);
     owner.services.subscribers.put(new KnownSubscription(subscriber.state, () => subscriber));
     return subscriber;
   }
 
-  /** Like `know`, with an idle lane. */
-  function subscribe(...parameters: Parameters<typeof know>): ManualSubscriber {
+  function add(...parameters: Parameters<typeof know>): ManualSubscriber {
     const subscriber = know(...parameters);
     owner.lanes.add(owner.services.subscribers.get(subscriber.state.uid)!);
+    return subscriber;
+  }
+
+  const awake = () => owner.allLanes.map(({ state }) => state.uid);
+
+  /** Like `add`, with an idle lane that is awake. */
+  function subscribe(...parameters: Parameters<typeof know>): ManualSubscriber {
+    const subscriber = add(...parameters);
+    const owned = owner.lanes.wake(subscriber.state.uid)!;
+    if (!subscriber.readsOn) owned.goBehind('start');
     save();
     expect(owner.isIdle).toBe(true);
     return subscriber;
@@ -139,10 +160,73 @@ describe('a partition with idle lanes', () => {
     owner.redrive([
       { ...row, orderKey: null, attempts: 0, due: null, pause: null, operationId: 'o' },
     ]);
-    const subscriber = know('late');
-    owner.lanes.add(owner.services.subscribers.get(subscriber.state.uid)!);
-    subscriber.deliver();
+    add('late').deliver();
     expect(save()?.ends).toMatchObject([{ subscriptionUid: 'late', offset: 7 }]);
+  });
+
+  describe('and a new subscription', () => {
+    const at = (offset: number, epoch = 0) => ({
+      kafkaTopicId: topicId,
+      start: { 0: offset },
+      startEpochs: { 0: epoch },
+    });
+
+    it('stores only a proof if it starts at the floor, even if a checkpoint fails', () => {
+      add('a');
+      owner.notStored(owner.nextCheckpoint()!);
+      expect([save(), awake()]).toMatchObject([
+        { lanes: [], covered: [{ subscriptionUid: 'a' }] },
+        [],
+      ]);
+    });
+
+    it('builds its lane if it starts before or after the floor, or before a newer leader', () => {
+      jest.spyOn(owner, 'leaderEpochOf').mockReturnValue(1);
+      owner.take(sliceOf(4, 'x'));
+      add('at the floor, but read past', at(0, 1));
+      add('at the reader, after the floor', at(5, 1));
+      expect(save()?.covered).toEqual([]);
+      add('older leader', at(5, 0));
+      add('covered', at(5, 1));
+      expect([save()?.covered, awake().length]).toMatchObject([
+        [{ subscriptionUid: 'covered' }],
+        3,
+      ]);
+    });
+
+    it('stores a row instead of the proof if an event comes first', () => {
+      const subscriber = add('a');
+      owner.take(sliceOf(0, 'a'));
+      subscriber.deliver();
+      expect(save()).toMatchObject({ floor: 1, lanes: [{ fromOffset: null }], covered: [] });
+      owner.lanes.sleep(Infinity);
+      expect(save()?.covered).toHaveLength(1);
+    });
+
+    it('stores nothing but the floor for a success, and a row with any other change', () => {
+      const subscriber = add('a');
+      save();
+      owner.take(sliceOf(0, 'a'));
+      subscriber.deliver();
+      expect(save()).toMatchObject({ floor: 1, lanes: [], covered: [] });
+      owner.lanes.sleep(Infinity);
+      expect(save()).toBeUndefined();
+      owner.retryNow([{ ...name, ...OF_LANE, subscriptionUid: 'a', operationId: 'p' }]);
+      expect(save()?.lanes).toHaveLength(1);
+    });
+
+    it('lets it wait for its turn without a proof, except for a live event', () => {
+      owner.take(sliceOf(0, 'x'));
+      wakes = 1;
+      for (const uid of ['a', 'b', 'c', 'd']) add(uid);
+      owner.take(sliceOf(1, 'd'));
+      expect([awake(), save()]).toMatchObject([
+        ['a', 'd'],
+        { covered: [], lanes: [{ fromOffset: 0 }, { fromOffset: 0 }] },
+      ]);
+      wakes = 1;
+      expect([...owner.lanes.toWake()]).toEqual(['b']);
+    });
   });
 
   describe('whose lanes take long to create', () => {
@@ -153,7 +237,7 @@ describe('a partition with idle lanes', () => {
       jest.spyOn(performance, 'now').mockImplementation(() => (now += 1_000));
       lanesAtRead = undefined;
       jest.spyOn(owner, 'ready').mockImplementation(async () => {
-        lanesAtRead = owner.allLanes.length;
+        lanesAtRead = owner.lanes.size;
         return false;
       });
     });
@@ -164,6 +248,7 @@ describe('a partition with idle lanes', () => {
       const starting = owner.start();
       expect(owner.unservedReason).toBe('1 of 3 subscriptions started');
       owner.services.subscribers.delete(owner.services.subscribers.get('b')!);
+      owner.remove('b');
       for (const uid of ['d', 'e']) know(uid);
       await nextTurn();
       expect(lanesAtRead).toBeUndefined();
@@ -178,12 +263,13 @@ describe('a partition with idle lanes', () => {
     it('creates no more of them while a handover waits for attempts', async () => {
       const [busy] = ['a', 'b'].map((uid) => know(uid));
       const starting = owner.start();
+      owner.lanes.wake('a');
       busy!.owned.attemptStarted();
       const finishing = finishAttempts([owner], clock, 1);
       await starting;
       busy!.owned.attemptEnded();
       await finishing;
-      expect([owner.allLanes.length, lanesAtRead]).toEqual([1, undefined]);
+      expect([owner.lanes.size, lanesAtRead]).toEqual([1, undefined]);
     });
 
     it('creates no more of them once it is lost', async () => {

@@ -57,6 +57,7 @@ export interface PartitionServices extends LaneServices {
   readonly windowLimits: WindowLimits;
   /** Whether this process is certain to be a member of the group. */
   readonly mayDeliver: () => boolean;
+  readonly mayWake: () => boolean;
   readonly subscribers: TopicSubscribers;
   readonly decoder: Decoder;
   /** The partition must be acquired again, because its log has changed. */
@@ -149,11 +150,12 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** Whether there are changes that should be stored soon. */
   get hasChanges(): boolean {
     for (const { lane } of this.lanes.active) if (lane.checkpoints.hasChanges) return true;
-    return false;
+    return this.lanes.hasProofs;
   }
   /** Whether nothing changes until the next call of `onChange`. */
   get isIdle(): boolean {
-    return this.storedFloor === this.nextOffset && this.lanes.active.size === 0;
+    const { active, hasProofs } = this.lanes;
+    return this.storedFloor === this.nextOffset && active.size === 0 && !hasProofs;
   }
 
   /** Why the partition's new events are not delivered; undefined: there is no problem. */
@@ -182,9 +184,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
    * then, so it covers the lanes that do not exist yet.
    */
   async start(): Promise<void> {
-    const { subscribers } = this.services;
     await forEachYielding(
-      subscribers,
+      this.lanes.toStart(),
       (each) => this.lanes.add(each),
       () => this.isStartCancelled,
     );
@@ -363,7 +364,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.recentEvents?.forgetIfUnusedSince(readBefore);
     const moved = floor !== this.storedFloor;
     const changed = [...this.lanes.active].filter(({ lane }) => lane.checkpoints.hasPart(moved));
-    if (!moved && changed.length === 0) return undefined;
+    if (!moved && changed.length === 0 && !this.lanes.hasProofs) return undefined;
     this.collectedAttempts += this.endedAttempts;
     this.endedAttempts = 0;
     return this.checkpointOf(floor, changed);
@@ -371,6 +372,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
 
   stored({ checkpoint, parts, sleeperGaps }: OwnedCheckpoint): void {
     this.sleeperGaps.splice(0, sleeperGaps);
+    this.lanes.proofsStored(checkpoint.covered ?? []);
     this.storedFloor = checkpoint.floor;
     this.collectedAttempts = 0;
     this.window.passed(checkpoint.floor);
@@ -417,7 +419,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.lanes.clear();
   }
 
-  private changed(): void {
+  /** Requests a checkpoint. */
+  changed(): void {
     if (!this.dropped) this.services.onChange(this);
   }
 
@@ -461,6 +464,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       leaderEpoch: this.live.leaderEpochAt(this.next),
       retire: null,
       lanes: changes.flatMap(({ row }) => row ?? []),
+      covered: this.lanes.nextProofs(),
       writes: changes.flatMap(({ writes }) => writes),
       ends: changes.flatMap(({ ends }) => ends),
       earlyEnds: changes.flatMap(({ earlyEnds }) => earlyEnds),

@@ -20,6 +20,7 @@ import {
   type StoredRetry,
   type StoredSeek,
 } from '../core/checkpoint.js';
+import { coveredIn, coverLanes } from './covered-lanes.js';
 import { unblockFirstRows } from './delayed.store.js';
 import { storeEarlyEnds } from './early-ends.js';
 import { lockFloor, raiseEpochs, storeFloors, type StoredBefore } from './floors.js';
@@ -156,6 +157,7 @@ export class PostgresCheckpointStore implements CheckpointStore {
 const movesOnlyPositions = (checkpoint: PartitionCheckpoint): boolean =>
   checkpoint.retire === null &&
   [
+    checkpoint.covered ?? [],
     checkpoint.writes,
     checkpoint.ends,
     checkpoint.earlyEnds ?? [],
@@ -192,6 +194,7 @@ async function writeAll(
   await unblockFirstRows(manager, held);
   const retried = await endRequestedRetries(manager, held);
   await stepOperations(manager, [...held.flatMap(({ operations }) => operations), ...retried]);
+  await coverLanes(manager, held);
   return stored;
 }
 
@@ -214,11 +217,20 @@ async function readPages(
   const lanes = groupBy(await lanesOf(manager, ranges), nameOf);
   const pending = groupBy(await takePending(manager, ranges), nameOf);
   const counts = groupBy(await countAll(manager, ranges), nameOf);
-  const pageOf = (name: string, { until }: PageRange): LanePage => ({
-    lanes: (lanes.get(name) ?? []).map(({ lane }) => lane),
-    pending: pending.get(name) ?? [],
-    counts: new Map(counts.get(name)?.map((row) => [row.subscriptionUid, row.count])),
-    nextCursor: until ?? undefined,
-  });
+  const covered = groupBy(await coveredIn(manager, ranges), nameOf);
+  const pageOf = (name: string, { until }: PageRange): LanePage => {
+    const own = (lanes.get(name) ?? []).map(({ lane }) => lane);
+    const withRow = new Set(own.map(({ subscriptionUid }) => subscriptionUid));
+    return {
+      lanes: own,
+      covered: (covered.get(name) ?? []).map(({ filterRevision, uids }) => ({
+        filterRevision,
+        uids: uids.filter((uid) => !withRow.has(uid)),
+      })),
+      pending: pending.get(name) ?? [],
+      counts: new Map(counts.get(name)?.map((row) => [row.subscriptionUid, row.count])),
+      nextCursor: until ?? undefined,
+    };
+  };
   return new Map(ranges.map((range) => [nameOf(range), pageOf(nameOf(range), range)]));
 }

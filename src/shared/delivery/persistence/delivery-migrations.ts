@@ -5,6 +5,7 @@ import {
   IndexPendingPages1798588800021,
 } from './migrations/1798588800020-index-lane-pages.js';
 import { IndexLanesBehind1798588800024 } from './migrations/1798588800024-index-lanes-behind.js';
+import { CreateCoveredLanes1798588800025 } from './migrations/1798588800025-create-covered-lanes.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -13,4 +14,5 @@ export const deliveryMigrations = [
   IndexLanePages1798588800020,
   IndexPendingPages1798588800021,
   IndexLanesBehind1798588800024,
+  CreateCoveredLanes1798588800025,
 ];

@@ -8,6 +8,7 @@ import {
   type PartitionCheckpoint,
   type PartitionName,
 } from '../core/checkpoint.js';
+import { ALL_LANES } from './lane-positions.js';
 
 /** Columns of partitions, for unnest($1::text[], $2::int[]). */
 export const namesOf = (partitions: readonly PartitionName[]): unknown[][] =>
@@ -88,6 +89,8 @@ export async function raiseEpochs(
   manager: EntityManager,
   partitions: readonly PartitionName[],
 ): Promise<readonly RaisedEpoch[]> {
+  // A trigger refuses owners that do not know covered lanes.
+  await manager.query(`SET LOCAL millrace.covered_lanes = 'on'`);
   const rows = await manager.query<EpochRow[]>(
     `INSERT INTO partition_floors AS f (topic, partition)
      SELECT topic, partition FROM unnest($1::text[], $2::int[]) AS p (topic, partition)
@@ -119,7 +122,7 @@ export async function shareFloors(
 
 /** Like `shareFloors`, for the partitions of a subscription. */
 export async function shareFloorsOfLanes(manager: EntityManager, uid: string): Promise<void> {
-  const sql = `SELECT topic, partition FROM lanes WHERE subscription_uid = $1`;
+  const sql = `SELECT topic, partition FROM ${ALL_LANES} l WHERE subscription_uid = $1`;
   await shareFloors(manager, await manager.query<PartitionName[]>(sql, [uid]));
 }
 

@@ -16,6 +16,7 @@ import { heldUntilOf } from './waiting.store.js';
 const REMOVED_AT_ONCE = 1_000;
 const SMALL_TABLES = [
   'lanes',
+  'covered_lanes',
   'requested_retries',
   'endpoints',
   'seeks',

@@ -1,9 +1,8 @@
 import type { DataSource, EntityManager } from 'typeorm';
-import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
-
 import { groupBy } from '#common/collections/group-by.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import {
   findOperation,
   runOnce,
@@ -18,6 +17,7 @@ import {
 } from '../core/checkpoint.js';
 import { stateIn } from '../core/stored-states.js';
 import { namesOf, shareFloorsOf } from './floors.js';
+import { ALL_LANES } from './lane-positions.js';
 
 /** Operations that request retries in these partitions. */
 export async function retryOperations(
@@ -228,7 +228,8 @@ async function askForLanes(
   await manager.query(
     `INSERT INTO requested_retries
        (subscription_uid, topic, topic_id, partition, "offset", operation_id)
-     SELECT subscription_uid, topic, $3, partition, $4, $2 FROM lanes WHERE subscription_uid = $1
+     SELECT subscription_uid, topic, $3, partition, $4, $2 FROM ${ALL_LANES} l
+     WHERE subscription_uid = $1
      ORDER BY topic, partition ON CONFLICT DO NOTHING`,
     [subscriptionUid, id, OF_LANE.topicId, OF_LANE.offset],
   );

@@ -9,7 +9,7 @@ import {
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
 import { removeDelayed } from './delayed.store.js';
 import { removeEarlyEnds } from './early-ends.js';
-import { PASSED, WITH_POSITIONS } from './lane-positions.js';
+import { ALL_LANES, PASSED, WITH_POSITIONS } from './lane-positions.js';
 import { laneTables } from './lane-tables.js';
 import { failedStep } from './seeks.js';
 
@@ -47,6 +47,7 @@ export class RowSweep {
     await this.dataSource.query(
       `DELETE FROM partition_floors f
        WHERE f.updated_at < now() - interval '1 day'
+         AND NOT EXISTS (SELECT 1 FROM covered_lanes c WHERE c.topic = f.topic)
          AND NOT EXISTS (
            SELECT 1 FROM lanes l WHERE l.topic = f.topic AND l.partition = f.partition)
          AND NOT EXISTS (
@@ -91,7 +92,7 @@ export class RowSweep {
 
   /** The next subscriptions that have rows. The indexes lead from one to the next, past their rows. */
   private async uidsAfter(uid: string): Promise<readonly string[]> {
-    const next = ['lanes', 'pending_records', 'gaps', 'operations'].map(
+    const next = ['lanes', 'covered_lanes', 'pending_records', 'gaps', 'operations'].map(
       (table) => `(SELECT subscription_uid FROM ${table} WHERE subscription_uid > found.uid
         ORDER BY subscription_uid LIMIT 1)`,
     );
@@ -111,7 +112,7 @@ export class RowSweep {
       `SELECT uid, ${count('dead', 'deadLetters')}, ${count('pending', 'otherPending')},
          ${count('lane', 'lanes')}, ${count('gap', 'gaps')}, ${count('operation', 'operations')}
        FROM (
-         SELECT subscription_uid AS uid, 'lane' AS kind FROM lanes
+         SELECT subscription_uid AS uid, 'lane' AS kind FROM ${ALL_LANES} l
          UNION ALL
          SELECT subscription_uid, CASE state WHEN 'dead' THEN 'dead' ELSE 'pending' END
          FROM pending_records

@@ -33,7 +33,8 @@ describe("delivery's tables", () => {
   };
 
   const tables = [
-    'dead_letter_announcements',
+    'covered_lanes',
+  'dead_letter_announcements',
     'deleted_subscriptions',
     'early_ends',
     'endpoints',

@@ -13,6 +13,8 @@ const DETACH_EVERY_MS = 500;
 
 /** Collects a lane's part of each checkpoint, and goes on once that part is stored. Pure. */
 export class LaneCheckpoints {
+  /** Whether the store may have a row of the lane. A covered lane gets one with its first change. */
+  hasRow: boolean;
   private detachedBefore = -Infinity;
   private storedFrom: number | null | undefined;
 
@@ -28,6 +30,7 @@ export class LaneCheckpoints {
     private readonly reading: LaneReading,
   ) {
     this.storedFrom = options.row?.fromOffset;
+    this.hasRow = options.row?.isImplied !== true;
   }
 
   /** Whether there are changes to store besides the partition's floor. */
@@ -76,7 +79,8 @@ export class LaneCheckpoints {
    */
   collect({ floor, sequence, inFlightDue }: CheckpointMoment): LaneChanges {
     const { fromOffset } = this.position;
-    if (fromOffset !== this.storedFrom) this.journal.rowMoved();
+    if (fromOffset !== this.storedFrom || !this.hasRow) this.journal.rowMoved();
+    this.hasRow = true;
     this.storedFrom = fromOffset;
     const coveredBelow = Math.min(floor, fromOffset ?? floor);
     const row = (): LaneRow => {
@@ -129,6 +133,11 @@ export class LaneCheckpoints {
   /** The checkpoint was not confirmed, so the next one carries its changes. */
   notStored(changes: LaneChanges): void {
     this.journal.restore(changes);
+  }
+
+  /** Makes the next checkpoint store the lane's row. */
+  saveRow(): void {
+    this.journal.rowMoved();
   }
 
   /** Makes the next checkpoint store an event's end. @returns false if there is none to store */

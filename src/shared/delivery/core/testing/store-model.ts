@@ -13,6 +13,7 @@ import type {
   StoredSeek,
 } from '../checkpoint.js';
 import { postpone } from '../retry-schedule.js';
+import { coveredRow } from '../sleeping-lane.js';
 
 /** A stored pending record with all its fields. */
 export type ModelRow = Omit<PendingWrite, 'state'> & {
@@ -75,6 +76,9 @@ export class StoreModel {
     this.partition = { topicId, floor, leaderEpoch };
     if (retire !== null) this.retire(topicId, retire);
     this.lane = checkpoint.lanes.at(-1) ?? this.lane;
+    const [proof] = checkpoint.covered ?? [];
+    if (proof && (this.rows.size === 0 || !this.lane || this.lane.isImplied))
+      this.lane = coveredRow(proof.subscriptionUid, proof.filterRevision);
     this.gaps.push(...checkpoint.gaps.map(({ gap }) => gap));
     for (const { byMs } of checkpoint.shifts.filter(isNew)) this.shift(byMs);
     for (const write of checkpoint.writes) this.store(write);
@@ -116,7 +120,11 @@ export class StoreModel {
       ...PARTITION,
       ownerEpoch: this.ownerEpoch,
       stored: this.partition,
-      lanes: this.lane === undefined ? [] : [{ ...this.lane, keySlots: [...slots] }],
+      covered: this.lane?.isImplied ? [{ ...this.lane, uids: [this.lane.subscriptionUid] }] : [],
+      lanes:
+        this.lane === undefined || this.lane.isImplied
+          ? []
+          : [{ ...this.lane, keySlots: [...slots] }],
       pending: rows
         .filter((row) => !['dead', 'delayed'].includes(row.state) || isReadAgain(row))
         .map(stored),
