@@ -57,3 +57,21 @@ export class GroupCommit<Call, Result> {
     return this.waiting.splice(0, count);
   }
 }
+
+/** A `GroupCommit` for each key that has callers. Callers of different keys do not wait for each other. */
+export class GroupCommits<Call, Result> {
+  private readonly groups = new Map<string, GroupCommit<Call, Result>>();
+
+  constructor(private readonly execute: (calls: readonly Call[]) => Promise<Result>) {}
+
+  /** Like `GroupCommit.run`. */
+  async run(key: string, call: Call, rows: number): Promise<Result> {
+    const group = this.groups.get(key) ?? new GroupCommit(this.execute);
+    this.groups.set(key, group);
+    try {
+      return await group.run(call, rows);
+    } finally {
+      if (group.isIdle) this.groups.delete(key);
+    }
+  }
+}

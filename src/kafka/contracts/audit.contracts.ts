@@ -91,6 +91,7 @@ export const actionRecorded = defineEvent({
   owner: 'activity',
   description: 'A key has changed something, or has read a secret: an entry of the audit log.',
   authenticated: true,
+  unordered: true,
   schema: auditEntrySchema,
   example: {
     id: sample.uid,

@@ -32,6 +32,11 @@ export interface EventContract<Payload> extends ContractBase {
   readonly schema: JsonSchema;
   /** Whether records need an HMAC with the installation's key. Others become dead letters. */
   readonly authenticated?: true;
+  /**
+   * Whether its handlers accept repeats and any order. Then many events are handled at once, and a
+   * first attempt has neither a transaction nor a row in the inbox.
+   */
+  readonly unordered?: true;
   /** For /asyncapi.json. */
   readonly example?: Payload;
   /** Type carrier only; never set. */

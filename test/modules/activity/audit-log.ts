@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
@@ -72,8 +73,29 @@ export function auditLogTests(app: () => ModuleApp): void {
         .run(async ({ publishEvent }) => {
           for (const each of [first, first, second]) publishEvent(actionRecorded, 'same', each);
         });
-      const stored = await eventually(read, ([newest]) => newest?.id === second.id);
+      const stored = await eventually(read, ({ length }) => length >= 2);
       expect(stored).toEqual([second, first]);
+    });
+
+    it('stores entries together, and each alone if that fails', async () => {
+      const entries = ['a', 'b', 'c'].map((id) => entry(id));
+      const audit = app().app.get(AuditStore);
+      const refusals: (() => void)[] = [];
+      const together = jest.spyOn(audit, 'addWithOthers').mockImplementation(
+        () =>
+          new Promise((_, reject) => {
+            refusals.push(() => reject(new Error('One entry is bad.')));
+            if (refusals.length >= entries.length) for (const refuse of refusals) refuse();
+          }),
+      );
+      await app()
+        .app.get<UnitOfWork>(unitOfWorkOf('streams'))
+        .run(async ({ publishEvent }) => {
+          for (const each of entries) publishEvent(actionRecorded, 'same', each);
+        });
+      const stored = eventually(ids, ({ length }) => length >= entries.length);
+      expect(await stored.finally(() => together.mockRestore())).toEqual(['a', 'b', 'c']);
+      expect(refusals).toHaveLength(entries.length);
     });
 
     it('makes an unsigned entry a dead letter', async () => {

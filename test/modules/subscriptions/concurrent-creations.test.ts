@@ -5,6 +5,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { ChangeStatus } from '#modules/subscriptions/use-cases/change-status.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
@@ -84,5 +85,44 @@ describe('the creation of a subscription', () => {
       code: 'CATALOG.TOPIC_NOT_FOUND',
       detail: expect.stringContaining(deleted.name),
     });
+  });
+});
+
+describe('creations that arrive together', () => {
+  /** Holds each at its last wait before the transaction, until all are there. */
+  async function createTogether(...wanted: (readonly [topic: string, id?: string])[]) {
+    const held: (() => void)[] = [];
+    jest.spyOn(TenantDirectory.prototype, 'current').mockImplementation(
+      () =>
+        new Promise((resolve) => {
+          if (held.push(() => resolve(undefined)) === wanted.length) for (const go of held) go();
+        }),
+    );
+    const webhook = { url: 'https://93.184.216.34/' };
+    const responses = await Promise.all(
+      wanted.map(([topic, id]) =>
+        app.client.call('POST', '/v1/subscriptions', {
+          json: { id, topic, kind: 'webhook', webhook },
+        }),
+      ),
+    );
+    return responses.map(({ status }) => status);
+  }
+
+  it('share a statement', async () => {
+    const { name, uid } = await app.createTopic();
+    const insert = jest.spyOn(store, 'insert');
+    expect(await createTogether([name], [name], [name])).toEqual([201, 201, 201]);
+    expect(insert).toHaveBeenCalledTimes(1);
+    expect(await store.countByTopic(uid)).toBe(3);
+  });
+
+  it('get only their own refusals', async () => {
+    const [{ name, uid }, deleted] = [await app.createTopic(), await app.createTopic()];
+    await unitOfWork.run((tx) => deleteTopic(tx, deleted.uid));
+    const twice = [name, uniqueName('hook')] as const;
+    const [free, gone, ...rivals] = await createTogether([name], [deleted.name], twice, twice);
+    expect([free, gone, new Set(rivals)]).toEqual([201, 404, new Set([201, 409])]);
+    expect(await store.countByTopic(uid)).toBe(2);
   });
 });

@@ -28,6 +28,11 @@ export interface EventRoute {
   readonly handler: MessageHandler;
 }
 
+const invoke = ({ contract, handler }: EventRoute, payload: unknown, context: MessageContext) =>
+  within(HANDLER_TIME_MS, invokeHandler(handler, payload, context), () => {
+    return new HandlerTimedOut(`${contract.name} took longer than ${HANDLER_TIME_MS} ms.`);
+  });
+
 /** Dependencies of an event processor. */
 export interface ProcessorParts {
   readonly unitOfWork: UnitOfWork;
@@ -61,7 +66,11 @@ export class EventProcessor {
       try {
         await count.begin();
         const { attempt } = count;
-        await this.handleOnce(route, record, attempt, ({ manager }) => count.end(manager));
+        if (route.contract.unordered && attempt === 1) {
+          const context = new MessageContext({ contract, headers: record.headers, attempt });
+          await invoke(route, this.payloadOf(route.contract, record), context);
+          await count.end(dataSource.manager);
+        } else await this.handleOnce(route, record, attempt, ({ manager }) => count.end(manager));
         this.parts.count(contract, 'handled');
         return;
       } catch (error) {
@@ -98,28 +107,30 @@ export class EventProcessor {
    * @param inTheSameTransaction runs after the handler, also for a skipped event
    */
   async handleOnce(
-    { contract, handler }: EventRoute,
+    route: EventRoute,
     record: ConsumedRecord,
     attempt: number,
     inTheSameTransaction?: (context: MessageContext) => Promise<void>,
   ): Promise<void> {
-    if (contract.authenticated) this.requireSignature(contract, record);
-    const payload = parseValue(contract.name, record.value);
-    assertFits(contract.name, contract.schema, payload);
+    const payload = this.payloadOf(route.contract, record);
     await this.parts.unitOfWork.runWithoutWaiting(async (transaction) => {
       const context = new MessageContext({
-        contract: contract.name,
+        contract: route.contract.name,
         headers: record.headers,
         attempt,
         transaction,
       });
-      if (await enterInInbox(transaction.manager, messageIdOf(record))) {
-        await within(HANDLER_TIME_MS, invokeHandler(handler, payload, context), () => {
-          return new HandlerTimedOut(`${contract.name} took longer than ${HANDLER_TIME_MS} ms.`);
-        });
-      }
+      if (await enterInInbox(transaction.manager, messageIdOf(record)))
+        await invoke(route, payload, context);
       await inTheSameTransaction?.(context);
     });
+  }
+
+  private payloadOf(contract: EventContract<unknown>, record: ConsumedRecord): unknown {
+    if (contract.authenticated) this.requireSignature(contract, record);
+    const payload = parseValue(contract.name, record.value);
+    assertFits(contract.name, contract.schema, payload);
+    return payload;
   }
 
   private requireSignature(contract: EventContract<unknown>, record: ConsumedRecord): void {

@@ -73,13 +73,18 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
     await this.info.markStarted?.();
   }
 
+  /** False for a request, and for the first attempt of an `unordered` event. */
+  get hasTransaction(): boolean {
+    return this.info.transaction !== undefined;
+  }
+
   /**
    * The transaction with the event's inbox row: it marks the event as handled together with
    * everything that the handler writes and publishes. Only events have one.
    */
   get transaction(): UnitOfWorkTransaction {
     if (this.info.transaction === undefined) {
-      throw new Error(`${this.info.contract} is a request, which has no transaction of its own`);
+      throw new Error(`This message of ${this.info.contract} has no transaction of its own`);
     }
     return this.info.transaction;
   }

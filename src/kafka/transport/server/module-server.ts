@@ -20,6 +20,7 @@ import type { RequestProcessor } from './request-processor.js';
 import { concurrencyOf, SharedRequests } from './shared-requests.js';
 
 const USUALLY_JOINED_WITHIN_MS = 1_000;
+const UNORDERED_AT_ONCE = 32;
 
 /** Dependencies of a module's server. */
 export interface ServerParts {
@@ -185,6 +186,7 @@ export class ModuleServer extends Server<never, never> {
   private rulesOf(topic: string): WorkerRules {
     if (topic === this.sharedTopic) return this.shared.rules;
     const contract = this.routes.get(topic)?.contract;
+    if (contract?.kind === 'event' && contract.unordered) return { concurrency: UNORDERED_AT_ONCE };
     return { concurrency: contract?.kind === 'request' ? concurrencyOf(contract) : 1 };
   }
 

@@ -16,8 +16,11 @@ export class AuditHandlers {
   ) {}
 
   @HandlesEvent(actionRecorded, 'activity')
-  onAction(@Payload() entry: AuditEntry, @Ctx() { manager }: MessageContext): Promise<void> {
+  onAction(@Payload() entry: AuditEntry, @Ctx() context: MessageContext): Promise<void> {
     this.expiry.noteEntry();
-    return this.store.add(manager, entry);
+    // A repeated attempt runs alone, so that a bad entry cannot make dead letters of others.
+    return context.hasTransaction
+      ? this.store.add(context.manager, entry)
+      : this.store.addWithOthers(entry);
   }
 }

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { GroupCommit } from '#common/async/group-commit.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import { rowOf } from '#common/database/entities.js';
 import type { AuditAction, AuditEntry } from '#kafka/contracts/audit.contracts.js';
@@ -54,26 +55,32 @@ const CONDITIONS: Readonly<Record<keyof AuditFilter, string>> = {
   until: 'at < :until',
 };
 
+function auditRowOf(entry: AuditEntry) {
+  const { at, id, action, actor, subject } = entry;
+  const { type: subjectType, id: subjectId, topic, tenant } = subject;
+  const ofActor = { keyUid: actor.keyUid, keyId: actor.keyId, keyTenant: actor.tenant };
+  const ofSubject = { subjectType, subjectId, topic, tenant };
+  return rowOf<AuditEntity>({ at: new Date(at), id, action, ...ofActor, ...ofSubject, entry });
+}
+
 /** The audit log in Postgres. */
 @Injectable()
 export class AuditStore {
+  private readonly group = new GroupCommit<AuditEntry, void>((entries) =>
+    this.add(this.dataSource.manager, ...entries),
+  );
+
   constructor(@InjectDataSource('activity') private readonly dataSource: DataSource) {}
 
-  /** Stores an entry, unless it is known. */
-  async add(manager: EntityManager, entry: AuditEntry): Promise<void> {
-    const { at, id, action, actor, subject } = entry;
-    const { type: subjectType, id: subjectId, topic, tenant } = subject;
-    const ofActor = { keyUid: actor.keyUid, keyId: actor.keyId, keyTenant: actor.tenant };
-    const ofSubject = { subjectType, subjectId, topic, tenant };
-    const row = rowOf<AuditEntity>({
-      at: new Date(at),
-      id,
-      action,
-      ...ofActor,
-      ...ofSubject,
-      entry,
-    });
-    await manager.createQueryBuilder().insert().into(AuditEntity).values(row).orIgnore().execute();
+  /** Stores the entries that are not known yet. */
+  async add(manager: EntityManager, ...entries: AuditEntry[]): Promise<void> {
+    const rows = entries.map(auditRowOf);
+    await manager.createQueryBuilder().insert().into(AuditEntity).values(rows).orIgnore().execute();
+  }
+
+  /** Like `add`. Concurrent callers share a statement, and its failure. */
+  addWithOthers(entry: AuditEntry): Promise<void> {
+    return this.group.run(entry, 1);
   }
 
   /** The entries that a key may see, newest first. */

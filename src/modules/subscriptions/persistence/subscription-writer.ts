@@ -62,12 +62,11 @@ export class SubscriptionWriter {
   /** @throws SubscriptionIdTaken */
   async create(
     tx: UnitOfWorkTransaction,
-    subscription: Subscription,
+    subscriptions: readonly Subscription[],
     event: EventContract<SubscriptionLifecycle>,
-  ): Promise<Subscription> {
-    await this.store.insert(tx.manager, subscription);
-    this.publish(tx, subscription, event, subscription.createdAt);
-    return subscription;
+  ): Promise<void> {
+    await this.store.insert(tx.manager, subscriptions);
+    for (const each of subscriptions) this.publish(tx, each, event, each.createdAt);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, In, QueryFailedError, type EntityManager } from 'typeorm';
+import { DataSource, In, type EntityManager } from 'typeorm';
 
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { allRows } from '#common/database/all-rows.js';
@@ -17,8 +17,6 @@ import { haltedHealth } from '#shared/subscriptions/domain/health.js';
 import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionEntity } from './subscription.entity.js';
-
-const UNIQUE_VIOLATION = '23505';
 
 /** An array with one field of each topic whose new events a subscription gets. */
 const subscribed = (field: keyof SubscribedTopic, column: string): string =>
@@ -196,14 +194,21 @@ export class SubscriptionStore {
   }
 
   /** @throws SubscriptionIdTaken */
-  async insert(manager: EntityManager, subscription: Subscription): Promise<void> {
-    try {
-      await manager.insert(SubscriptionEntity, rowOf<SubscriptionEntity>(subscription));
-    } catch (error) {
-      if (error instanceof QueryFailedError && error.driverError.code === UNIQUE_VIOLATION)
-        throw new SubscriptionIdTaken(subscription.id);
-      throw error;
-    }
+  async insert(manager: EntityManager, subscriptions: readonly Subscription[]): Promise<void> {
+    // All transactions take their ids in the same order, which prevents deadlocks.
+    const rows = subscriptions.toSorted((a, b) => (a.id < b.id ? -1 : 1));
+    const { raw } = await manager
+      .createQueryBuilder()
+      .insert()
+      .into(SubscriptionEntity)
+      .values(rows.map((row) => rowOf<SubscriptionEntity>(row)))
+      .orIgnore()
+      .returning('uid')
+      .updateEntity(false)
+      .execute();
+    const stored = new Set((raw as { uid: string }[]).map(({ uid }) => uid));
+    const refused = rows.find(({ uid }) => !stored.has(uid));
+    if (refused) throw new SubscriptionIdTaken(refused.id);
   }
 
   async update(manager: EntityManager, subscription: Subscription): Promise<void> {

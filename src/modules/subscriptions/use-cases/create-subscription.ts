@@ -1,5 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { GroupCommits } from '#common/async/group-commit.js';
+import { waitAtMost } from '#common/async/wait.js';
+import { meansDatabaseUnavailable } from '#common/database/database.errors.js';
 import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import * as s from '#common/json/schema.js';
@@ -40,10 +43,28 @@ import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 
+/** A creation writes its own row and three of the outbox. */
+const ROWS_PER_CREATION = 4;
+/** The next group gathers while a transaction runs. A blocked one delays it only this long. */
+const GATHER_MS = 50;
+
+interface Creation {
+  readonly principal: Principal;
+  readonly subscription: Subscription;
+}
+
+const byTenant = (a: Creation, b: Creation): number =>
+  (a.subscription.tenant ?? '') < (b.subscription.tenant ?? '') ? -1 : 1;
+
 /** Creates a subscription. Its start is converted to offsets before anybody can know of it. */
 @Injectable()
 export class CreateSubscription {
   private readonly topics: StateIndex<TopicState>;
+  private readonly groups = new GroupCommits(async (creations: readonly Creation[]) => {
+    const areStored = this.tryTogether(creations);
+    await waitAtMost(GATHER_MS, Promise.allSettled([areStored]));
+    return { areStored };
+  });
 
   constructor(
     @InjectStateTable(topicsState) table: StateTable<TopicState>,
@@ -84,21 +105,46 @@ export class CreateSubscription {
     // The transaction should not wait for Kafka, but must know a limit that was just set.
     if (subscription.kind === 'webhook') await this.tenants.current(subscription.tenant);
     if (dryRun) await this.rehearse(principal, subscription);
-    else await this.unitOfWork.run((tx) => this.insert(tx, principal, subscription));
+    else await this.commit({ principal, subscription });
     return subscription;
   }
 
-  private async insert(
-    tx: UnitOfWorkTransaction,
-    principal: Principal,
-    subscription: Subscription,
-  ): Promise<void> {
-    await this.fence.pass(tx.manager, [subscription.tenant]);
-    await this.deletedTopics.lockExisting(tx.manager, entriesOf(subscription));
-    await this.writer.create(tx, subscription, subscriptionCreated);
-    await this.requireWithinLimit(tx, principal, subscription);
-    const subject = subjectOf('subscription', subscription);
-    recordAction(tx, auditEntry(principal, 'subscription.created', subject));
+  /** Concurrent creations on the same topics need the same locks, so they share a transaction. */
+  private async commit(creation: Creation): Promise<void> {
+    const key = entriesOf(creation.subscription)
+      .map(({ topicUid }) => topicUid)
+      .join();
+    const { areStored } = await this.groups.run(key, creation, ROWS_PER_CREATION);
+    if (!(await areStored)) await this.unitOfWork.run((tx) => this.insert(tx, [creation]));
+  }
+
+  /** @returns false if none is stored. Then each runs alone, and gets only its own error. */
+  private async tryTogether(creations: readonly Creation[]): Promise<boolean> {
+    try {
+      await this.unitOfWork.run((tx) => this.insert(tx, creations));
+      return true;
+    } catch (error) {
+      // After a lost connection, the transaction may have committed.
+      if (creations.length === 1 || meansDatabaseUnavailable(error)) throw error;
+      return false;
+    }
+  }
+
+  /** @param creations on the same topics */
+  private async insert(tx: UnitOfWorkTransaction, creations: readonly Creation[]): Promise<void> {
+    const subscriptions = creations.map(({ subscription }) => subscription);
+    await this.fence.pass(
+      tx.manager,
+      subscriptions.map(({ tenant }) => tenant),
+    );
+    await this.deletedTopics.lockExisting(tx.manager, entriesOf(subscriptions[0]!));
+    await this.writer.create(tx, subscriptions, subscriptionCreated);
+    // All transactions lock their tenants in the same order, which prevents deadlocks.
+    for (const { principal, subscription } of creations.toSorted(byTenant)) {
+      await this.requireWithinLimit(tx, principal, subscription);
+      const subject = subjectOf('subscription', subscription);
+      recordAction(tx, auditEntry(principal, 'subscription.created', subject));
+    }
   }
 
   /** After the insert, so that a repeated request learns that its id is taken. */
@@ -119,7 +165,9 @@ export class CreateSubscription {
     const holder = await this.store.findById(subscription.id);
     if (holder && seesSubscription(principal, holder)) throw new SubscriptionIdTaken(holder.id);
     const withFreeId = { ...subscription, id: subscription.uid };
-    await this.unitOfWork.rehearse((tx) => this.insert(tx, principal, withFreeId));
+    await this.unitOfWork.rehearse((tx) =>
+      this.insert(tx, [{ principal, subscription: withFreeId }]),
+    );
   }
 
   private async design(

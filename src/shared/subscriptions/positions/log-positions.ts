@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { GroupCommit } from '#common/async/group-commit.js';
+import { GroupCommits } from '#common/async/group-commit.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog, type OffsetAt } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
@@ -26,7 +26,9 @@ export interface FixedStart {
  */
 @Injectable()
 export class LogPositions {
-  private readonly lookups = new Map<string, GroupCommit<void, FixedStart>>();
+  private readonly lookups = new GroupCommits<[string, StartPosition], FixedStart>(([first]) =>
+    this.lookUp(...first!),
+  );
 
   constructor(@Inject(EVENT_LOG) private readonly log: EventLog) {}
 
@@ -36,15 +38,8 @@ export class LogPositions {
    * @throws PositionInvalid for offsets that the topic cannot have
    * @throws LogUnavailable
    */
-  async fixStart(topic: string, start: StartPosition): Promise<FixedStart> {
-    const key = JSON.stringify([topic, start]);
-    const lookup = this.lookups.get(key) ?? new GroupCommit(() => this.lookUp(topic, start));
-    this.lookups.set(key, lookup);
-    try {
-      return await lookup.run(undefined, 1);
-    } finally {
-      if (lookup.isIdle) this.lookups.delete(key);
-    }
+  fixStart(topic: string, start: StartPosition): Promise<FixedStart> {
+    return this.lookups.run(JSON.stringify([topic, start]), [topic, start], 1);
   }
 
   private async lookUp(topic: string, start: StartPosition): Promise<FixedStart> {
