@@ -66,6 +66,15 @@ export class Customers {
     );
   }
 
+  /** Gives each tenant a record with a name, and opens the topics to the portal. */
+  async register() {
+    for (const topic of TOPICS)
+      await this.platform.call('PUT', `/v1/topics/${topic}`, { partitions: 4, portal: true });
+    await times(this.count, (customer) =>
+      this.platform.call('PUT', `/v1/tenants/tenant-${customer}`, { name: `Firm ${customer}` }),
+    );
+  }
+
   /** Publishes at a fixed rate, however long the calls take. @returns the events */
   async load(seconds) {
     const began = performance.now();

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { usageOfAll } from '../support/meters.mjs';
 import { percentile } from '../support/statistics.mjs';
+import { pages } from './pages.mjs';
 
 const waitOf = ({ sentAt, arrivedAt }) => arrivedAt - sentAt;
 const arrivalTime = ({ arrivedAt }) => arrivedAt;
@@ -77,4 +78,5 @@ export const phases = {
 
   stop: (customers, { seconds }) => restart('stop', customers, seconds),
   kill: (customers, { seconds }) => restart('kill', customers, seconds),
+  pages,
 };

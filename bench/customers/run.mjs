@@ -36,7 +36,7 @@ const names = Object.keys(phases);
 const unknown = positionals.find((name) => !names.includes(name));
 if (unknown) throw new Error(`There is no phase ${unknown}: ${names.join(', ')}`);
 const chosen = names.filter((name) => positionals.length === 0 || positionals.includes(name));
-if (values.upgrade && !(values.against && ['stop', 'kill'].includes(chosen.at(-1))))
+if (values.upgrade && !(values.against && ['stop', 'kill'].some((name) => chosen.includes(name))))
   throw new Error('--upgrade needs --against, and the phase stop or kill.');
 
 const say = (text) => process.stdout.write(`${text}\n`);
