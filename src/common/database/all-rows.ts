@@ -4,6 +4,7 @@ import {
   MoreThan,
   type EntityManager,
   type FindOptionsOrder,
+  type FindOptionsSelect,
   type FindOptionsWhere,
 } from 'typeorm';
 
@@ -16,6 +17,8 @@ export interface RowSelection<Row> {
   readonly where?: FindOptionsWhere<Row>;
   /** Only these entities; default: all. */
   readonly uids?: readonly string[] | undefined;
+  /** Only these columns, with `uid`; default: all. */
+  readonly select?: FindOptionsSelect<Row>;
   /** Rows per query. */
   readonly pageSize?: number;
 }
@@ -24,14 +27,14 @@ export interface RowSelection<Row> {
 export async function* allRows<Row extends { readonly uid: string }>(
   manager: EntityManager,
   entity: new () => Row,
-  { where, uids, pageSize = 100 }: RowSelection<Row> = {},
+  { where, uids, select, pageSize = 100 }: RowSelection<Row> = {},
 ): AsyncIterable<Row> {
   const order = { uid: 'ASC' } as FindOptionsOrder<Row>;
   let after = LOWEST_UID;
   for (;;) {
     const uid = uids ? And(MoreThan(after), In(uids)) : MoreThan(after);
     const next = { ...where, uid } as FindOptionsWhere<Row>;
-    const rows = await manager.find(entity, { where: next, order, take: pageSize });
+    const rows = await manager.find(entity, { where: next, select, order, take: pageSize });
     yield* rows;
     if (rows.length < pageSize) return;
     after = rows.at(-1)!.uid;

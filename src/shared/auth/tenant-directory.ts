@@ -9,9 +9,13 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 @Injectable()
 export class TenantDirectory {
   private readonly byId: StateIndex<TenantState>;
+  private readonly byLimit: StateIndex<TenantState>;
 
   constructor(@InjectStateTable(tenantsState) private readonly table: StateTable<TenantState>) {
     this.byId = table.indexBy(({ id }) => id);
+    this.byLimit = table.indexBy(({ limits }) =>
+      limits.eventsPerSecond === null ? undefined : 'rate',
+    );
   }
 
   /** For hot paths. A change arrives here within a second. @param id null: the operator */
@@ -21,9 +25,7 @@ export class TenantDirectory {
 
   /** The ids of the tenants that have a limit `eventsPerSecond`. */
   withRateLimit(): readonly string[] {
-    return [...this.table.values()].flatMap(({ id, limits }) =>
-      limits.eventsPerSecond === null ? [] : id,
-    );
+    return this.byLimit.all('rate').map(({ id }) => id);
   }
 
   /**

@@ -161,11 +161,11 @@ export class Reconciliation implements OnApplicationBootstrap {
         continue;
       }
       const due = performance.now() - each.comparedAt > COMPARE_EVERY_MS;
-      if (due || table.table.displaced.size > 0) await this.publish(each, 'run');
+      if (due || table.table.displaced.size > 0) await this.publish(each, 'check');
     }
   }
 
-  private async publish(each: Compared, what: 'run' | 'refresh'): Promise<void> {
+  private async publish(each: Compared, what: 'run' | 'check' | 'refresh'): Promise<void> {
     const { contract } = each.table;
     try {
       const published = await each.reconciler[what]();

@@ -1,6 +1,6 @@
-import { differences } from './state-reconciler.js';
+import { differences, suspectsOf } from './state-reconciler.js';
 import { StateTable } from './state-table.js';
-import type { StateRow } from './table-source.js';
+import type { StateRow, StateSource } from './table-source.js';
 
 async function* rowsOf(...rows: StateRow<unknown>[]): AsyncIterable<StateRow<unknown>> {
   yield* rows;
@@ -75,5 +75,44 @@ describe('differences between a database and its topic', () => {
       { uid: 'changed', version: 10, state: 'changed', raisesRow: true },
       { uid: 'deleted', version: 3, state: 'deleted', raisesRow: true },
     ]);
+  });
+});
+
+describe('the regular check of a large table', () => {
+  function largeTable() {
+    const table = new StateTable<unknown>(async () => true);
+    const rows = new Map<string, StateRow<unknown>>();
+    const store = (uid: string, version = 1, state = 'same') =>
+      rows.set(uid, { uid, version, state });
+    for (let uid = 0; uid < 6_000; uid += 1) store(`${uid}`);
+    for (const row of rows.values()) table.apply(row);
+    const read: string[] = [];
+    const source: StateSource<unknown> = {
+      tableName: 'things',
+      versions: () => rowsOf(...rows.values()),
+      rows(_manager, uids = [...rows.keys()]) {
+        read.push(...uids);
+        return rowsOf(...uids.map((uid) => rows.get(uid)!));
+      },
+    };
+    return { table, rows, store, read, check: (turn: number) => suspectsOf(source, table, turn) };
+  }
+
+  it('finds all wrong versions and records, but reads only a share of the rows', async () => {
+    const { table, rows, store, read, check } = largeTable();
+    store('1', 2);
+    rows.delete('2');
+    table.displace('3');
+    table.apply({ uid: '4', version: 1, state: null });
+    store('new');
+    expect((await check(0)).toSorted()).toEqual(['1', '2', '3', '4', 'new']);
+    expect(read.length).toBeLessThanOrEqual(2_000);
+  });
+
+  it('compares all content once a share differs', async () => {
+    const { store, check } = largeTable();
+    for (const uid of ['7', '8']) store(uid, 1, 'changed');
+    const found = await Promise.all([0, 1, 2].map(check));
+    expect(found.map(String).toSorted()).toEqual(['', '7,8', '7,8']);
   });
 });

@@ -1,6 +1,8 @@
+import { randomInt } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { within } from '#common/async/wait.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import {
@@ -80,8 +82,47 @@ const CORRECTED_AT_ONCE = 250;
 
 const nothing: ReadonlySet<string> = new Set();
 
+/** A regular check compares the content of about so many entities. */
+const COMPARED_PER_CHECK = 2_000;
+
+/**
+ * The uids that may differ. It compares all versions, but only one share of a large table's content.
+ * A difference there, as after an upgrade, makes it compare everything.
+ * @param turn selects the share; successive turns cover the table
+ */
+export async function suspectsOf<State>(
+  source: StateSource<State>,
+  table: StateTable<State>,
+  turn: number,
+): Promise<readonly string[]> {
+  const shares = Math.ceil(table.size / COMPARED_PER_CHECK);
+  if (shares <= 1) return allSuspectsOf(source, table);
+  const suspects = new Set<string>();
+  await forEachYielding(table.uids(), (uid) => suspects.add(uid));
+  const share: string[] = [];
+  let place = turn;
+  for await (const { uid, version } of source.versions()) {
+    if (table.versionOf(uid) !== version || table.get(uid) === undefined) suspects.add(uid);
+    else if (suspects.delete(uid) && (place += 1) % shares === 0) share.push(uid);
+  }
+  for (const uids of chunksOf(share, CORRECTED_AT_ONCE)) {
+    const found = await differences(source.rows(undefined, uids), table, table.displaced, uids);
+    // Another version means that the entity has changed during this check.
+    if (found.some(({ uid, version }) => version === table.versionOf(uid)))
+      return allSuspectsOf(source, table);
+  }
+  for (const uid of table.displaced) suspects.add(uid);
+  return [...suspects];
+}
+
+const allSuspectsOf = async <State>(source: StateSource<State>, table: StateTable<State>) =>
+  (await differences(source.rows(), table, nothing)).map(({ uid }) => uid);
+
 /** Corrects a state topic according to its owner's database. */
 export class StateReconciler<State> {
+  /** It begins anywhere, so that processes with short lives also cover the table. */
+  private turn = randomInt(2 ** 20);
+
   constructor(private readonly parts: ReconcilerParts<State>) {}
 
   /**
@@ -91,13 +132,21 @@ export class StateReconciler<State> {
    * @returns how many records were written to the outbox
    */
   async run(): Promise<number> {
-    const { table, source, dataSource } = this.parts;
     await this.readToEnd();
-    const suspected = await differences(source.rows(), table.table, nothing);
+    return this.correct(await allSuspectsOf(this.parts.source, this.parts.table.table));
+  }
+
+  /** Like `run`, but cheap enough for a timer: see `suspectsOf`. */
+  async check(): Promise<number> {
+    await this.readToEnd();
+    this.turn += 1;
+    return this.correct(await suspectsOf(this.parts.source, this.parts.table.table, this.turn));
+  }
+
+  private async correct(suspects: readonly string[]): Promise<number> {
     let published = 0;
-    for (const part of chunksOf(suspected, CORRECTED_AT_ONCE)) {
-      const uids = part.map(({ uid }) => uid);
-      published += await dataSource.transaction((manager) =>
+    for (const uids of chunksOf(suspects, CORRECTED_AT_ONCE)) {
+      published += await this.parts.dataSource.transaction((manager) =>
         this.publishDifferences(manager, uids),
       );
     }

@@ -3,6 +3,7 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import { isUUID } from 'class-validator';
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { allRows, type RowSelection } from '#common/database/all-rows.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
 import { stateSourceOf } from '../tokens.js';
@@ -28,6 +29,9 @@ export interface StateSource<State> {
    * the connection of its transaction.
    */
   rows(manager?: EntityManager, uids?: readonly string[]): AsyncIterable<StateRow<State>>;
+
+  /** The versions of all committed entities, sorted by uid. They cost far less than the rows. */
+  versions(): AsyncIterable<Omit<StateRow<State>, 'state'>>;
 }
 
 /** Provides the StateSource of a contract from the table of an entity. */
@@ -51,6 +55,12 @@ export function tableSource<State, Row extends Omit<StateRow<State>, 'state'>>(
     useFactory: (dataSource: DataSource): StateSource<State> => ({
       tableName: dataSource.getMetadata(entity).tableName,
       rows: (manager = dataSource.manager, uids) => rows(manager, uids),
+      versions: () =>
+        allRows(dataSource.manager, entity, {
+          ...selection,
+          select: { uid: true, version: true } as RowSelection<Row>['select'],
+          pageSize: ROWS_PER_STATEMENT,
+        }),
     }),
     inject: [getDataSourceToken(contract.owner)],
   };

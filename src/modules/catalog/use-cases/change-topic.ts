@@ -146,6 +146,7 @@ export class ChangeTopic {
         kind === 'queue' ? settings.delaySeconds : 0,
         flowSettingsOf(subscription).debounce?.seconds ?? 0,
       );
+      if (delaySeconds === 0) return [];
       const readsIt = inTopic(subscription, topic.name)?.topicUid === topic.uid;
       return readsIt && delayProblem(delaySeconds, retentionSeconds) !== undefined
         ? [{ id, delaySeconds }]

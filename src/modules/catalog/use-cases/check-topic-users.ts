@@ -39,7 +39,7 @@ export class CheckTopicUsers {
         .sort();
     // A broken subscription belongs to a former topic of this name.
     const working = [...this.subscriptions.values()]
-      .filter(({ status }) => status !== 'broken')
+      .filter((each) => each.status !== 'broken' && lacksTenant(each))
       .flatMap((each) => subscribedTopics(each).map((name) => ({ ...each, topic: name })));
     const [subscriptions, sources] = [offenders(working), offenders([...this.sources.values()])];
     if (subscriptions.length + sources.length > 0)

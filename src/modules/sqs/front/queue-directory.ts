@@ -42,6 +42,7 @@ export interface Namesakes {
 @Injectable()
 export class QueueDirectory {
   private readonly subscriptionsById: StateIndex<SubscriptionState>;
+  private readonly queues: StateIndex<SubscriptionState>;
   private readonly topicsByName: StateIndex<TopicState>;
   private readonly metadataById: StateIndex<QueueMetadata>;
 
@@ -52,6 +53,7 @@ export class QueueDirectory {
     @InjectStateTable(sqsQueuesState) private readonly metadata: StateTable<QueueMetadata>,
   ) {
     this.subscriptionsById = subscriptions.indexBy(({ id }) => id);
+    this.queues = subscriptions.indexBy(({ kind }) => (kind === 'queue' ? kind : undefined));
     this.topicsByName = topics.indexBy(({ name }) => name);
     this.metadataById = metadata.indexBy(({ id }) => id);
   }
@@ -100,7 +102,7 @@ export class QueueDirectory {
   }
 
   all(principal: Principal): readonly Queue[] {
-    return [...this.subscriptions.values()].flatMap((each) => this.visible(principal, each) ?? []);
+    return this.queues.all('queue').flatMap((each) => this.visible(principal, each) ?? []);
   }
 
   /** The queues whose dead letters arrive in this one. */
@@ -112,7 +114,7 @@ export class QueueDirectory {
 
   /** The ids of the queues that lose their dead-letter queue with this one, whoever may see them. */
   sourcesLeftBy(deleted: Pick<SubscriptionState, 'uid' | 'topic'>): readonly string[] {
-    return sourcesLeftBy(deleted, this.subscriptions.values());
+    return sourcesLeftBy(deleted, this.queues.all('queue'));
   }
 
   /** The other subscriptions of a queue's topic, whoever may see them. */

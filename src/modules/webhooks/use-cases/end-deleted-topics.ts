@@ -10,6 +10,8 @@ import { DeletedTopicStore, type UsedTopic } from '../persistence/deleted-topic.
 const EVERY_MS = 10_000;
 /** Webhooks per statement. Each has a lane in each partition of its topics. */
 const PAGE_SIZE = 250;
+/** A new topic of the same name looks used for ever. So a run pauses after so many without work. */
+const IDLE_PER_RUN = 1_000;
 
 /** The deleted topics of a webhook, unless it reads a new one of the same name. */
 const lostTopics = (state: SubscriptionState): readonly string[] =>
@@ -22,6 +24,7 @@ const lostTopics = (state: SubscriptionState): readonly string[] =>
 @Injectable()
 export class EndDeletedTopics {
   private readonly byLoss = this.directory.indexBy((each) => lostTopics(each).join() || undefined);
+  private pass = this.pages();
 
   constructor(
     private readonly directory: SubscriptionDirectory,
@@ -37,17 +40,29 @@ export class EndDeletedTopics {
 
   /** @throws DatabaseUnavailable */
   async execute(): Promise<void> {
-    for (const { first, members } of this.byLoss.groups()) {
-      if (!(await this.store.isAnyUsed(lostTopics(first)))) continue;
-      for (const page of chunksOf([...members.keys()], PAGE_SIZE)) await this.check(page);
+    for (let idle = 0; idle < IDLE_PER_RUN;) {
+      const { done, value: page } = await this.pass.next();
+      if (done) {
+        this.pass = this.pages();
+        return;
+      }
+      if (!(await this.check(page))) idle += page.length;
     }
   }
 
-  private async check(uids: readonly string[]): Promise<void> {
+  private async *pages(): AsyncGenerator<readonly string[], void> {
+    for (const { first, members } of this.byLoss.groups())
+      if (await this.store.isAnyUsed(lostTopics(first)))
+        yield* chunksOf([...members.keys()], PAGE_SIZE);
+  }
+
+  /** @returns whether it found something to end */
+  private async check(uids: readonly string[]): Promise<boolean> {
     const unknown = (await this.store.usedBy(uids)).filter((each) => this.isUnknown(each));
     // Another process may have written these rows for a topic that was just added.
-    if (unknown.length === 0 || !(await this.directory.caughtUp())) return;
+    if (unknown.length === 0 || !(await this.directory.caughtUp())) return false;
     for (const each of unknown) if (this.isUnknown(each)) await this.store.end(each);
+    return true;
   }
 
   private isUnknown({ uid, topic }: UsedTopic): boolean {

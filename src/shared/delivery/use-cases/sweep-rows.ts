@@ -1,4 +1,5 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
+import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
@@ -43,7 +44,8 @@ export class SweepRows {
    * none, and one that is being rewritten does not contain all of them yet.
    */
   private async dropOrphans(): Promise<void> {
-    const known = [...this.directory.values()].map(({ uid }) => uid);
+    const known: string[] = [];
+    await forEachYielding(this.directory.values(), ({ uid }) => known.push(uid));
     const found = known.length === 0 ? [] : await this.rows.findOrphans(known);
     const missing = found.map(({ uid }) => uid);
     const dropped = this.orphans.observe(missing, this.clock.monotonicMs());

@@ -25,6 +25,7 @@ export class CreateToyTables1780000000002 implements MigrationInterface {
 /** Alpha's database rows of widgets. */
 @Injectable()
 export class WidgetSource implements StateSource<Widget> {
+  readonly versions = () => this.rows();
   readonly tableName = 'widgets';
 
   constructor(@Inject(getDataSourceToken(alpha)) private readonly dataSource: DataSource) {}
