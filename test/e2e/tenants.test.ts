@@ -120,6 +120,16 @@ describe('a tenant', () => {
     ]);
   });
 
+  it('is found by the beginning of its id, which has no wildcards', async () => {
+    const id = uniqueName('found');
+    await put(id);
+    const count = async (prefix: string) =>
+      (await millrace().must<TenantPage>('GET', `/v1/tenants?prefix=${encodeURIComponent(prefix)}`))
+        .data.length;
+    const prefixes = [id.toUpperCase(), `%${id}`, `_${id.slice(1)}`, `\\${id}`];
+    expect(await Promise.all(prefixes.map(count))).toEqual([1, 0, 0, 0]);
+  });
+
   it('comes first if it needs attention, across pages', async () => {
     const [prefix, topic] = [uniqueName('worst'), await millrace().createTopic({ partitions: 1 })];
     const [a, b, c, tenant] = [`${prefix}a`, `${prefix}b`, `${prefix}c`, `${prefix}d`];

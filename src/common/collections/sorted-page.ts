@@ -35,6 +35,10 @@ export const passes = <T>(value: T, wanted?: T): boolean =>
 const KEY_LENGTH = 4;
 const VALUE = 1;
 
+/** The name in the identity of the row before a page. @throws CursorInvalid */
+export const nameInCursor = (cursor: string | undefined): string | undefined =>
+  cursor === undefined ? undefined : String(decodePageCursor(cursor, KEY_LENGTH)[VALUE + 1]);
+
 function compare(a: SortKey, b: SortKey, isDescending: boolean): number {
   const at = a.findIndex((part, index) => part !== b[index]);
   if (at < 0) return 0;

@@ -21,6 +21,7 @@ import { KeysHandlers } from './kafka/keys.handlers.js';
 import { KeyEntity } from './persistence/key.entity.js';
 import { KeyStore } from './persistence/key.store.js';
 import { CreateAccess1798588800010 } from './persistence/migrations/1798588800010-create-access.js';
+import { IndexTenantNames1798588800036 } from './persistence/migrations/1798588800036-index-tenant-names.js';
 import { PortalLinkStore } from './persistence/portal-link.store.js';
 import { TenantDeletionEntity } from './persistence/tenant-deletion.entity.js';
 import { TenantDeletionStore } from './persistence/tenant-deletion.store.js';
@@ -45,7 +46,11 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     DatabaseModule.forModule({
       module: 'access',
       entities: [KeyEntity, TenantEntity, TenantDeletionEntity],
-      migrations: [CreateTransport1798588800001, CreateAccess1798588800010],
+      migrations: [
+        CreateTransport1798588800001,
+        CreateAccess1798588800010,
+        IndexTenantNames1798588800036,
+      ],
     }),
     TransportModule.forModule({ module: 'access', sendsRequests: true }),
   ],

@@ -38,6 +38,7 @@ import { ClearedEntity } from './persistence/cleared-subscription.entity.js';
 import { ClearedSubscriptions } from './persistence/cleared-subscriptions.js';
 import { DeletedTopics } from './persistence/deleted-topics.js';
 import { CreateSubscriptions1798588800013 } from './persistence/migrations/1798588800013-create-subscriptions.js';
+import { IndexSubscriptionLists1798588800026 } from './persistence/migrations/1798588800026-index-subscription-lists.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
@@ -91,6 +92,7 @@ const fromSettings: Provider[] = [
       migrations: [
         CreateTransport1798588800001,
         CreateSubscriptions1798588800013,
+        IndexSubscriptionLists1798588800026,
         CreateTenantFence1798588800004,
       ],
     }),

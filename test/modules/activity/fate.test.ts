@@ -11,6 +11,7 @@ import {
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { DeliveryModules } from '#modules/activity/reading/delivery-modules.js';
+import { GetFate, type Fate } from '#modules/activity/use-cases/fate/get-fate.js';
 import type { EventList } from '#modules/activity/use-cases/fate/list-events.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import { eventually } from '../../support/eventually.js';
@@ -84,6 +85,26 @@ describe("an event's fate, without the modules that deliver", () => {
     });
     app.apply(subscriptionsState, state.uid, state);
   }
+
+  it("counts and pages other tenants' subscriptions, though it reads only a few", async () => {
+    const others = Array.from({ length: 20 }, (_, index) => `other-${10 + index}`);
+    for (const id of others.toReversed()) subscribe(id, id);
+    subscribe('own', 'acme');
+    await store('a');
+    const read = jest.spyOn(app.app.get(GetFate), 'subscriptionsOf');
+    const ids: string[] = [];
+    for (let cursor: string | null = ''; cursor !== null;) {
+      const page: Fate = await app.client.must(
+        'GET',
+        `${fatePath(at(0))}?limit=1${cursor && `&cursor=${cursor}`}`,
+      );
+      expect(page.totals).toMatchObject({ subscriptions: 21, filtered: 1, otherTenant: 20 });
+      ids.push(...page.data.map(({ subscription }) => subscription.id));
+      cursor = page.nextCursor;
+    }
+    expect(ids).toEqual(['own', ...others]);
+    expect(read.mock.results[0]).toHaveProperty('value.subscriptions.length', 3);
+  });
 
   it("matches in a further topic by that topic's offsets", async () => {
     const { name, uid: topicUid, kafkaTopicId } = topic;

@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
 import { healthySince } from '#shared/subscriptions/domain/health.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
@@ -59,6 +61,18 @@ describe('a search for subscriptions', () => {
     ['kind=webhook&tenant=other', ['recovered']],
   ])('with %s finds %j', async (query, ids) => {
     expect(await found(query)).toEqual(ids);
+  });
+
+  it('has an index for its text', async () => {
+    const query = jest.spyOn(app.dataSource, 'query');
+    await found('q=cover');
+    const [sql, parameters] = query.mock.calls.find(([text]) => text.includes('trigrams'))!;
+    query.mockRestore();
+    const plan = await app.dataSource.transaction(async (manager) => {
+      await manager.query('SET LOCAL enable_seqscan = off');
+      return manager.query(`EXPLAIN ${sql}`, parameters);
+    });
+    expect(JSON.stringify(plan)).toContain('subscriptions_by_text');
   });
 
   it("stays within the key's limits", async () => {

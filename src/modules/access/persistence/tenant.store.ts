@@ -15,17 +15,17 @@ export interface TenantSearch {
   readonly prefix?: string | undefined;
   readonly status?: TenantStatus | undefined;
   readonly afterId?: string | undefined;
-  /** Sorts by these numbers first, descending. A tenant whose id is missing has 0. */
+  /** Sorts by these positive numbers first, descending. A tenant whose id is missing has 0. */
   readonly urgencies?: ReadonlyMap<string, number>;
   /** The urgency that goes with `afterId`. */
   readonly afterUrgency?: number | undefined;
 }
 
 /** The id's own collation knows only the cases of ASCII. */
-const HAS_PREFIX = `(starts_with(lower(t.id COLLATE "default"), lower(:prefix))
-  OR starts_with(lower(t.name), lower(:prefix)))`;
+const HAS_PREFIX = `(lower(t.id COLLATE "default") LIKE lower(:pattern)
+  OR lower(t.name) LIKE lower(:pattern))`;
 
-const URGENCY = 'coalesce(CAST(CAST(:urgencies AS jsonb) ->> t.id AS float8), 0)';
+const URGENCY = 'CAST(CAST(:urgencies AS jsonb) ->> t.id AS float8)';
 
 /** Stores tenants and publishes them to every process, both in one transaction. */
 @Injectable()
@@ -37,21 +37,35 @@ export class TenantStore {
   }
 
   /** At most `limit` tenants, sorted by urgency and id. */
-  list(search: TenantSearch, limit: number): Promise<readonly Tenant[]> {
-    const { id, prefix, status, afterId, urgencies, afterUrgency } = search;
+  async list(search: TenantSearch, limit: number): Promise<readonly Tenant[]> {
+    const { afterId = '', urgencies = new Map<string, number>(), afterUrgency } = search;
+    const urgent = [...urgencies.keys()];
+    // One order for both parts would have no index, and sort all tenants.
+    const first = this.matching(search)
+      .andWhere('t.id = ANY(:urgent)', { urgent })
+      .andWhere(`(${URGENCY} < :below OR ${URGENCY} = :below AND t.id > :afterId)`, {
+        urgencies: JSON.stringify(Object.fromEntries(urgencies)),
+        below: String(afterUrgency ?? Infinity),
+        afterId,
+      })
+      .orderBy(URGENCY, 'DESC');
+    const others = this.matching(search)
+      .andWhere('t.id <> ALL(:urgent)', { urgent })
+      .andWhere('t.id > :afterId', { afterId: afterUrgency ? '' : afterId });
+    const parts = urgent.length > 0 ? [first, others] : [others];
+    const rows = await Promise.all(
+      parts.map((part) => part.addOrderBy('t.id').limit(limit).getMany()),
+    );
+    return rows.flat().slice(0, limit);
+  }
+
+  private matching({ id, prefix, status }: TenantSearch) {
     const rows = this.dataSource.manager.createQueryBuilder(TenantEntity, 't');
     if (id !== undefined) rows.andWhere('t.id = :id', { id });
-    if (prefix !== undefined) rows.andWhere(HAS_PREFIX, { prefix });
+    if (prefix !== undefined)
+      rows.andWhere(HAS_PREFIX, { pattern: `${prefix.replaceAll(/[\\%_]/g, '\\$&')}%` });
     if (status !== undefined) rows.andWhere('t.status = :status', { status });
-    if (urgencies)
-      rows
-        .orderBy(URGENCY, 'DESC')
-        .setParameter('urgencies', JSON.stringify(Object.fromEntries(urgencies)));
-    const isAfter = urgencies
-      ? `(${URGENCY} < :afterUrgency OR ${URGENCY} = :afterUrgency AND t.id > :afterId)`
-      : 't.id > :afterId';
-    if (afterId !== undefined) rows.andWhere(isAfter, { afterId, afterUrgency });
-    return rows.addOrderBy('t.id').limit(limit).getMany();
+    return rows;
   }
 
   /** Locks an id until the transaction ends, also one that no tenant has. @returns its tenant */

@@ -12,11 +12,13 @@ describe('the subscriptions that a key sees', () => {
   for (const id of ['a', 'b', 'c']) put(id, { tenant: id });
   put('c', { tenant: 'c', status: 'paused' }, 2);
   put('d', { tenant: 'a', topic: 'other', topicUid: 'other' });
+  put('e', { tenant: 'e', topic: 'other', topicUid: 'other', followsPortal: true });
+  put('f', { tenant: 'f', topic: 'other', topicUid: 'other', deletedTopics: ['secret'] });
   const keyWith = (limits: object) =>
     ({ tenant: null, subscriptions: null, subscriptionTopics: null, ...limits }) as Principal;
 
   it.each([
-    [{}, ['a,b', 'c', 'd']],
+    [{}, ['a,b', 'c', 'd', 'e', 'f']],
     [{ tenant: 'a' }, ['a', 'd']],
     [{ subscriptions: ['b', 'b'] }, ['b']],
     [{ tenant: 'a', subscriptions: ['a', 'b'] }, ['a']],

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
+import { IdOrder, type IdWindow } from '#common/collections/id-order.js';
 import { passes } from '#common/collections/sorted-page.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { subscribedTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
@@ -33,6 +34,9 @@ function likenessOf(state: SubscriptionState): string {
     state.tenant === null,
     topicUids,
     subscribedTopics(state),
+    // With these, a key that is limited to topics sees all of a group or nothing.
+    state.followsPortal,
+    state.deletedTopics,
   ]);
 }
 
@@ -42,6 +46,8 @@ export class VisibleSubscriptions {
   private readonly byId: StateIndex<SubscriptionState>;
   private readonly byTenant: StateIndex<SubscriptionState>;
   private readonly byLikeness: StateIndex<SubscriptionState>;
+  /** By likeness. The first page of a large group sorts it. */
+  private readonly orders = new Map<string, IdOrder<SubscriptionState>>();
 
   constructor(
     @InjectStateTable(subscriptionsState)
@@ -51,6 +57,11 @@ export class VisibleSubscriptions {
     this.byId = subscriptions.indexBy(({ id }) => id);
     this.byTenant = subscriptions.indexBy(({ tenant }) => tenant ?? '');
     this.byLikeness = subscriptions.indexBy(likenessOf);
+    subscriptions.onChange((_uid, state, previous) => {
+      if (this.orders.size === 0) return;
+      if (previous) this.leaveOrder(previous);
+      if (state) this.orders.get(likenessOf(state))?.add(state);
+    });
   }
 
   /** The subscriptions that a key sees. An id or a tenant narrows them down by an index. */
@@ -68,15 +79,34 @@ export class VisibleSubscriptions {
     );
   }
 
-  /** Like `all`, in groups. For a key without limits, it looks at no single subscription. */
-  groups(principal: Principal, id?: string): readonly Alike[] {
-    const { tenant, subscriptions, subscriptionTopics, portal } = principal;
-    if ((id ?? tenant ?? subscriptions ?? subscriptionTopics ?? portal) === undefined)
-      return this.allGroups();
-    return this.all(principal, { id }).map((first) => ({
+  /** Like `all`, in groups. It looks at single subscriptions only for a tenant or for ids. */
+  groups(principal: Principal, only: { id?: string; tenant?: string } = {}): readonly Alike[] {
+    if ((only.id ?? only.tenant ?? principal.tenant ?? principal.subscriptions) === null)
+      return this.allGroups().filter(({ first }) => seesSubscription(principal, first));
+    return this.all(principal, only).map((first) => ({
       first,
       members: new Map([[first.uid, first]]),
     }));
+  }
+
+  /**
+   * The members of a group that can be on a page, if only their ids order them. The cursor may lie
+   * before them or among them, so these are the first ones and those after its id.
+   * @param group from `groups`, in this turn of the event loop
+   * @param apart the uids of members that have another place in the list, and are left out
+   */
+  candidates(
+    { first, members }: Alike,
+    window: IdWindow,
+    apart: Pick<ReadonlySet<string>, 'has'>,
+  ): readonly SubscriptionState[] {
+    const isWanted = ({ uid }: SubscriptionState) => !apart.has(uid);
+    if (window.count === 0) return [];
+    if (members.size <= window.count) return [...members.values()].filter(isWanted);
+    const order = this.orders.get(likenessOf(first)) ?? new IdOrder(members.values());
+    this.orders.set(likenessOf(first), order);
+    const firsts = order.take({ ...window, afterId: undefined }, isWanted);
+    return [...new Set([...firsts, ...order.take(window, isWanted)])];
   }
 
   /** The subscriptions of all tenants. It checks no permission. */
@@ -113,5 +143,11 @@ export class VisibleSubscriptions {
   /** Kafka's id of the topic to which a subscription's offsets belong now. */
   topicIdOf({ topicUid, kafkaTopicId }: SubscriptionState): string {
     return this.topics.get(topicUid)?.kafkaTopicId ?? kafkaTopicId;
+  }
+
+  private leaveOrder(state: SubscriptionState): void {
+    const order = this.orders.get(likenessOf(state));
+    order?.remove(state);
+    if (order?.size === 0) this.orders.delete(likenessOf(state));
   }
 }

@@ -33,6 +33,15 @@ const COVERED = `CASE WHEN s.follows_portal THEN CAST(:isPortal AS boolean)
 /** The texts that a search reads. */
 const SEARCHED = `concat_ws(chr(10), s.id, s.name, array_to_string(${TOPIC_NAMES}, chr(10)), s.tenant, settings -> 'url' ->> 'origin', settings -> 'files' ->> 'url')`;
 
+/** The expression of the index `subscriptions_by_text`. It covers each line of `SEARCHED`. */
+const TRIGRAMS = `trigrams(lower(
+  id || ' ' || coalesce(name, '') || ' ' || coalesce(tenant, '') || ' '
+  || coalesce(CAST(jsonb_path_query_array(topics, '$[*].topic') AS text), topic) || ' '
+  || coalesce(settings -> 'url' ->> 'origin', settings -> 'files' ->> 'url', '')))`;
+
+/** A text in more rows is common, so reading in the order of the ids soon fills a page. */
+const MOST_CANDIDATES = 2_000;
+
 /** The state that `healthOf` returns. */
 const HEALTH = `CASE s.status ${Object.entries(haltedHealth)
   .map(([status, { state }]) => `WHEN '${status}' THEN '${state}'`)
@@ -123,9 +132,21 @@ export class SubscriptionStore {
     if (owner !== undefined) rows.andWhere('s.tenant = :owner', { owner });
     if (health !== undefined) rows.andWhere(`${HEALTH} = :health`, { health });
     if (q !== undefined) rows.andWhere(`strpos(lower(${SEARCHED}), lower(:q)) > 0`, { q });
+    const uids = q && !(query.tenant ?? owner ?? query.ids) && (await this.candidatesFor(q));
+    if (uids) rows.andWhere('s.uid = ANY(:uids)', { uids });
     if (query.afterId !== undefined)
       rows.andWhere('s.id COLLATE "C" > :after', { after: query.afterId });
     return subscriptionsOf(await rows.getMany());
+  }
+
+  /** The uids of the rows that may contain a text; undefined: the index does not narrow them down. */
+  private async candidatesFor(text: string): Promise<readonly string[] | undefined> {
+    if (!/^.{3,}$/u.test(text)) return undefined;
+    const rows = await this.dataSource.query<{ uid: string }[]>(
+      `SELECT uid FROM subscriptions WHERE ${TRIGRAMS} @> trigrams(lower($1)) LIMIT $2`,
+      [text, MOST_CANDIDATES],
+    );
+    return rows.length < MOST_CANDIDATES ? rows.map(({ uid }) => uid) : undefined;
   }
 
   /** Locks all subscriptions of a topic until the transaction ends. */

@@ -1,4 +1,5 @@
 import { groupBy } from '#common/collections/group-by.js';
+import type { IdWindow } from '#common/collections/id-order.js';
 import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -32,11 +33,34 @@ function positionOf(cursor: string | undefined): readonly [rank: number, id: str
   return [rank, id];
 }
 
-/** Matches all subscriptions, and lists them by result and id. @throws CursorInvalid */
+/** The subscriptions that a question about an event needs, beside those without a tenant. */
+export interface MatchScope {
+  readonly tenants: readonly string[];
+  readonly ids: readonly string[];
+  /** All others have the same result, so a page needs only a few of them. */
+  readonly others: IdWindow;
+}
+
+/** The scope of a fate's page. @throws CursorInvalid */
+export const scopeOf = ({ event, rawEvent }: LocatedEvent, query: MatchQuery): MatchScope => ({
+  tenants: [event, rawEvent].flatMap((each) => each?.tenant ?? []),
+  ids: query.subscription?.split(',') ?? [],
+  others: {
+    afterId: positionOf(query.cursor)[1],
+    count: query.subscription === undefined ? query.limit + 1 : 0,
+  },
+});
+
+/**
+ * Matches subscriptions, and lists them by result and id.
+ * @param total also counts the subscriptions outside `scopeOf`
+ * @throws CursorInvalid
+ */
 export function matchPage(
   subscriptions: readonly SubscriptionState[],
   located: LocatedEvent,
   query: MatchQuery,
+  total = subscriptions.length,
 ): MatchPage {
   const [afterRank, afterId] = positionOf(query.cursor);
   const groups = groupBy(subscriptions, (each) => matchResultOf(each, located));
@@ -48,10 +72,12 @@ export function matchPage(
       .sort((one, other) => (one.id < other.id ? -1 : 1))
       .slice(0, query.limit + 1);
   });
-  const count = (result: MatchResult): number => groups.get(result)?.length ?? 0;
+  const ofOthers = located.event === null ? 'unknown' : 'other-tenant';
+  const count = (result: MatchResult): number =>
+    (groups.get(result)?.length ?? 0) + (result === ofOthers ? total - subscriptions.length : 0);
   return {
     totals: {
-      subscriptions: subscriptions.length,
+      subscriptions: total,
       matched: count('matched'),
       unknown: count('unknown'),
       beforeStart: count('before-start'),

@@ -53,7 +53,7 @@ export interface Match {
   } | null;
 }
 
-/** Each fate matches all subscriptions of a topic, so their compiled filters are kept. */
+/** Each fate matches many subscriptions of a topic, so their compiled filters are kept. */
 const matchers = new WeakMap<SubscriptionState, SubscriptionMatcher>();
 
 function matcherOf(subscription: SubscriptionState): SubscriptionMatcher {

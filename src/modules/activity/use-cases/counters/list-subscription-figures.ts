@@ -3,6 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { forEachYielding } from '#common/async/for-each-yielding.js';
 import type { Page } from '#common/collections/paging.js';
 import {
+  nameInCursor,
   passes,
   sortedPage,
   type ColumnOf,
@@ -39,8 +40,12 @@ import {
 } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';
 import { LastDeliveryStore } from '../../persistence/last-delivery.store.js';
-import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
-import { SurveyBacklogs, type Survey } from './survey-backlogs.js';
+import {
+  membersOf,
+  VisibleSubscriptions,
+  type Alike,
+} from '../../reading/visible-subscriptions.js';
+import { SurveyBacklogs, withBacklogIn, type Survey } from './survey-backlogs.js';
 
 type Column = ColumnOf<typeof subscriptionList>;
 
@@ -79,6 +84,9 @@ export interface SubscriptionList extends Page<SubscriptionFigures> {
   readonly unavailable: readonly SubscriptionKind[];
 }
 
+/** In these orders, only their ids tell alike subscriptions without a backlog apart. */
+const BY_LIKENESS: ReadonlySet<Column> = new Set(['id', 'health', 'backlog']);
+
 const uidsOf = (rows: readonly SubscriptionRow[]) =>
   rows.map(({ subscription }) => subscription.uid);
 
@@ -114,26 +122,64 @@ export class ListSubscriptionFigures {
   async execute(principal: Principal, request: SubscriptionListRequest): Promise<SubscriptionList> {
     // So that the list shows what its caller has just created or deleted.
     await this.table.caughtUp();
-    const subscriptions: SubscriptionState[] = [];
-    await forEachYielding(this.visible.all(principal, { tenant: request.tenant }), (each) => {
-      const isWanted =
-        subscribedTopics(each).some((topic) => passes(topic, request.topic)) &&
-        passes(each.kind, request.kind) &&
-        (request.q === undefined || isFoundBy(each, request.q));
-      if (isWanted) subscriptions.push(each);
-    });
+    const groups = () =>
+      this.visible
+        .groups(principal, { tenant: request.tenant })
+        .filter(
+          ({ first }) =>
+            subscribedTopics(first).some((topic) => passes(topic, request.topic)) &&
+            passes(first.kind, request.kind),
+        );
     const from = minuteOf(this.clock.now().getTime()) - LIST_MINUTES + 1;
-    const survey = await this.survey.execute(subscriptions, 'recent');
-    const rows = subscriptions
-      .map((each) => rowOf(each, survey))
-      .filter(({ health }) => passes(health?.state, request.health));
+    const survey = await this.survey.execute(
+      groups().map(({ first }) => first),
+      'recent',
+    );
+    const { rows, total } =
+      request.q === undefined && BY_LIKENESS.has(request.sort)
+        ? this.rowsNearPage(groups(), survey, request)
+        : await this.allRows(groups(), survey, request);
     const page = sortedPage(
       await this.withColumn(rows, request.sort, from),
       subscriptionList,
       request,
     );
     const data = await this.figuresOf(page.data, from);
-    return { ...page, data, since: startOf(from), unavailable: survey.unavailable };
+    return { ...page, data, total, since: startOf(from), unavailable: survey.unavailable };
+  }
+
+  /** The cost follows the backlogs and the size of the page, not the number of subscriptions. */
+  private rowsNearPage(groups: readonly Alike[], survey: Survey, request: SubscriptionListRequest) {
+    const { sort, order, limit, cursor } = request;
+    const isDescending = sort === 'id' && order === 'desc';
+    const window = { afterId: nameInCursor(cursor), count: limit + 1, isDescending };
+    const wantedRows = (some: readonly SubscriptionState[]) =>
+      some
+        .map((each) => rowOf(each, survey))
+        .filter(({ health }) => passes(health?.state, request.health));
+    let total = 0;
+    const rows = groups.flatMap((group) => {
+      const busy = withBacklogIn(group, survey);
+      const busyRows = wantedRows(busy);
+      const quietRows = wantedRows(this.visible.candidates(group, window, survey.backlogs));
+      total += busyRows.length + (quietRows.length > 0 ? group.members.size - busy.length : 0);
+      return [...busyRows, ...quietRows];
+    });
+    return { rows, total };
+  }
+
+  private async allRows(
+    groups: readonly Alike[],
+    survey: Survey,
+    { q, health }: SubscriptionListRequest,
+  ) {
+    const rows: SubscriptionRow[] = [];
+    await forEachYielding(membersOf(groups), (each) => {
+      if (q !== undefined && !isFoundBy(each, q)) return;
+      const row = rowOf(each, survey);
+      if (passes(row.health?.state, health)) rows.push(row);
+    });
+    return { rows, total: rows.length };
   }
 
   /** Reads for all rows only what their order needs. */

@@ -46,7 +46,7 @@ export class SelectCounters {
     if (topic !== undefined) requireTopic(principal, topic);
     if (subscription !== undefined) requireSubscription(principal, subscription);
     const subscriptions = this.subscriptions
-      .groups(principal, subscription)
+      .groups(principal, { id: subscription })
       .filter(({ first }) => topic === undefined || subscribedTopics(first).includes(topic));
     const names =
       subscription === undefined ? (topic === undefined ? principal.topics : [topic]) : [];

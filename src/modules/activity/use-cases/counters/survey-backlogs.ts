@@ -19,16 +19,23 @@ export interface Survey {
   readonly unavailable: readonly SubscriptionKind[];
 }
 
+/** The members of a group that have a backlog. */
+export function withBacklogIn(
+  { members }: Alike,
+  { backlogs }: Pick<Survey, 'backlogs'>,
+): readonly SubscriptionState[] {
+  const uids = [...(members.size <= backlogs.size ? members : backlogs).keys()];
+  return uids.filter((uid) => backlogs.has(uid)).flatMap((uid) => members.get(uid) ?? []);
+}
+
 /** Those subscriptions that are halted or have a backlog. All others are healthy and empty. */
 export const notableIn = (
   groups: readonly Alike[],
-  { backlogs }: Pick<Survey, 'backlogs'>,
+  survey: Pick<Survey, 'backlogs'>,
 ): readonly SubscriptionState[] =>
-  groups.flatMap(({ first, members }) => {
-    if (first.status !== 'active') return [...members.values()];
-    const uids = [...(members.size <= backlogs.size ? members : backlogs).keys()];
-    return uids.filter((uid) => backlogs.has(uid)).flatMap((uid) => members.get(uid) ?? []);
-  });
+  groups.flatMap((group) =>
+    group.first.status === 'active' ? withBacklogIn(group, survey) : [...group.members.values()],
+  );
 
 /** Asks the delivery kinds for their backlogs. */
 @Injectable()

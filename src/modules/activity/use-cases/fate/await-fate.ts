@@ -18,7 +18,12 @@ import { requireUnexpired } from '#shared/auth/expiry.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { ADMIN, type Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
-import { matchPage, type MatchQuery } from '../../domain/fate/match-page.js';
+import {
+  matchPage,
+  scopeOf,
+  type MatchQuery,
+  type MatchScope,
+} from '../../domain/fate/match-page.js';
 import { matchResultOf } from '../../domain/fate/match.js';
 import { isFinished } from '../../domain/fate/outcome.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
@@ -71,9 +76,9 @@ export class AwaitFate implements OnModuleDestroy {
   private async finalFate(wait: FateWait, leftMs: () => number): Promise<Fate> {
     const { principal, topic, chosen, query, gone } = wait;
     const scan = <T>(work: () => Promise<T>) => this.quotas.scan(holderOf(principal), gone, work);
-    const { topicUid, position, open } = await scan(() => this.select(wait));
+    const { topicUid, scope, position, open } = await scan(() => this.select(wait));
     for (let pauses = 0; ; pauses += 1) {
-      const present = () => this.subscriptionsOf(wait, topicUid);
+      const present = () => this.subscriptionsOf(wait, topicUid, scope);
       await this.drain(open, position, present, leftMs);
       const fate = await scan(() => this.getFate.execute(principal, topic, chosen, query));
       const listed = new Set(fate.data.map(({ subscription }) => subscription.id));
@@ -99,10 +104,17 @@ export class AwaitFate implements OnModuleDestroy {
       wait.query,
     );
     const all = { ...wait.query, limit: Infinity };
-    const wanting = matchPage(this.subscriptionsOf(wait, topicUid), stored, all).data.filter(
+    // Any tenant may wait for an event that the log no longer has.
+    const scope = { ...scopeOf(stored, all), ...(stored.event && { others: { count: 0 } }) };
+    const wanting = matchPage(this.subscriptionsOf(wait, topicUid, scope), stored, all).data.filter(
       (each) => !['filtered', 'other-tenant'].includes(matchResultOf(each, stored)),
     );
-    return { topicUid, position: stored.position, open: new Set(wanting.map(({ uid }) => uid)) };
+    return {
+      topicUid,
+      scope,
+      position: stored.position,
+      open: new Set(wanting.map(({ uid }) => uid)),
+    };
   }
 
   /** Removes the uids of subscriptions from `open` as they finish the event. */
@@ -127,12 +139,12 @@ export class AwaitFate implements OnModuleDestroy {
   }
 
   /** Checks the key and the names again. A misspelt or deleted name must not count as finished. */
-  private subscriptionsOf({ principal, query }: FateWait, topicUid: string) {
+  private subscriptionsOf({ principal }: FateWait, topicUid: string, scope: MatchScope) {
     const { keyUid } = principal;
     if (keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined) throw new KeyInvalid();
     requireUnexpired(principal, this.clock);
-    const visible = this.getFate.subscriptionsOf(principal, topicUid);
-    for (const name of query.subscription?.split(',') ?? [])
+    const visible = this.getFate.subscriptionsOf(principal, topicUid, scope).subscriptions;
+    for (const name of scope.ids)
       if (!visible.some(({ id }) => id === name)) throw new SubscriptionNotFound(name);
     return visible;
   }

@@ -22,7 +22,13 @@ import type { Principal } from '#shared/auth/principal.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { AttemptLog } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
-import { matchPage, type MatchPage, type MatchQuery } from '../../domain/fate/match-page.js';
+import {
+  matchPage,
+  scopeOf,
+  type MatchPage,
+  type MatchQuery,
+  type MatchScope,
+} from '../../domain/fate/match-page.js';
 import { explainMatch, type LocatedEvent } from '../../domain/fate/match.js';
 import { NEEDS_CONSUME, publisherView } from '../../domain/fate/publisher-view.js';
 import {
@@ -33,7 +39,7 @@ import {
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { StoredEvents } from '../../reading/stored-events.js';
-import { membersOf, VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
+import { countOf, membersOf, VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 
 /** What became of an event in a page of its topic's subscriptions. */
 export interface Fate extends Omit<MatchPage, 'data'>, KeyFields {
@@ -80,7 +86,8 @@ export class GetFate {
       this.locate(principal, topic, chosen, query),
       this.attempts.completeSince(),
     ]);
-    const page = matchPage(this.subscriptionsOf(principal, uid), stored, query);
+    const { subscriptions, total } = this.subscriptionsOf(principal, uid, scopeOf(stored, query));
+    const page = matchPage(subscriptions, stored, query, total);
     const { event, record } = stored;
     const showsValues = hasScope(principal, 'consume');
     const fates = await this.fatesOf(principal, page.data, stored, showsValues);
@@ -96,15 +103,26 @@ export class GetFate {
     };
   }
 
-  /** The subscriptions of a topic that the caller may see. */
-  subscriptionsOf(principal: Principal, topicUid: string): readonly SubscriptionState[] {
+  /** The subscriptions of a topic that the caller may see: those in a scope, and the number of all. */
+  subscriptionsOf(principal: Principal, topicUid: string, { tenants, ids, others }: MatchScope) {
     const groups = this.visible
       .groups(principal)
       .filter(({ first }) => topicViews(first).some((each) => each.topicUid === topicUid));
-    return membersOf(groups)
+    const concerned = new Map(
+      [
+        ...membersOf(groups.filter(({ first }) => first.tenant === null)),
+        ...tenants.flatMap((tenant) => this.visible.all(principal, { tenant })),
+        ...ids.flatMap((id) => this.visible.all(principal, { id })),
+      ].map((each) => [each.uid, each]),
+    );
+    const subscriptions = groups
+      .filter(({ first }) => first.tenant !== null)
+      .flatMap((group) => this.visible.candidates(group, others, concerned))
+      .concat([...concerned.values()])
       .map((each) => this.decoder.customers.attachTo(each))
       .flatMap(topicViews)
       .filter((each) => each.topicUid === topicUid);
+    return { subscriptions, total: countOf(groups) };
   }
 
   /** Reads the event, and waits for new subscriptions. @throws like `execute` */
