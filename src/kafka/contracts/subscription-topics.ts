@@ -11,8 +11,9 @@ export const NO_EVENT = { all: [REMOVED, { not: REMOVED }] };
 
 type WithTopics = Pick<SubscriptionState, 'topic' | 'topics' | 'filters'>;
 
-/** States are immutable, and callers cache by their identity. */
-const knownViews = new WeakMap<WithTopics, readonly WithTopics[]>();
+/** Callers compare views by identity, so a state has the same ones while anybody holds one of them. */
+const knownViews = new WeakMap<WithTopics, WeakRef<readonly WithTopics[]>>();
+const siblings = new WeakMap<WithTopics, readonly WithTopics[]>();
 
 function viewOf<State extends WithTopics>(state: State, entry: SubscribedTopic): State {
   const { revisions, startEpochs, ...topic } = entry;
@@ -29,10 +30,11 @@ function viewOf<State extends WithTopics>(state: State, entry: SubscribedTopic):
  */
 export function topicViews<State extends WithTopics>(state: State): readonly State[] {
   if (!state.topics) return [state];
-  const known = knownViews.get(state);
+  const known = siblings.get(state) ?? knownViews.get(state)?.deref();
   if (known !== undefined) return known as readonly State[];
   const views = state.topics.map((entry) => viewOf(state, entry));
-  for (const each of [state, ...views]) knownViews.set(each, views);
+  knownViews.set(state, new WeakRef(views));
+  for (const view of views) siblings.set(view, views);
   return views;
 }
 

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 
 import { tenantsState, type TenantState } from '#kafka/contracts/tenants.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 
 /** The registered tenants, in memory. A tenant without a record works, and has no limits. */
@@ -12,7 +12,7 @@ export class TenantDirectory {
   private readonly byLimit: StateIndex<TenantState>;
 
   constructor(@InjectStateTable(tenantsState) private readonly table: StateTable<TenantState>) {
-    this.byId = table.indexBy(({ id }) => id);
+    this.byId = table.indexBy(idKey);
     this.byLimit = table.indexBy(({ limits }) =>
       limits.eventsPerSecond === null ? undefined : 'rate',
     );

@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { CustomerViews } from '#common/events/transform/customer-views.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { readTopics } from '#kafka/contracts/subscription-topics.js';
 import {
@@ -9,15 +10,16 @@ import {
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { CustomerViews } from '#common/events/transform/customer-views.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from './subscription.errors.js';
 
 /** Nest injection token of the kind that a module delivers. */
 export const SUBSCRIPTION_KIND = Symbol('SubscriptionKind');
+
+const uidKey = ({ uid }: SubscriptionState): string => uid;
 
 /** The subscriptions of one kind that this process knows. Those of tenants have `hiddenFields`. */
 @Injectable()
@@ -33,8 +35,8 @@ export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionK
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
     this.customers = new CustomerViews(topics);
-    this.byId = table.indexBy(({ id }) => id);
-    this.byUid = table.indexBy(({ uid }) => uid);
+    this.byId = table.indexBy(idKey);
+    this.byUid = table.indexBy(uidKey);
     this.byTopics = this.indexBy((state) => readTopics(state).join());
   }
 

@@ -4,6 +4,7 @@ import { backOffMs } from '#common/async/back-off.js';
 import { Patience } from '#common/async/patience.js';
 import { sleep, waitAtMost } from '#common/async/wait.js';
 import type { HealthState } from '#common/health/health-registry.js';
+import { shareEqualParts } from '#common/json/share-equal-parts.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
 import { PartitionFollower, type TopicLog } from '../follow/partition-follower.js';
@@ -104,6 +105,7 @@ export class FollowedTable<State> {
   /** Entities, deleted or not, whose last record has the signature of a key that only reads here. */
   readonly signedByOtherKey = new Set<string>();
   private unsignedAtStart = 0;
+  private lastState: State | undefined;
 
   constructor(
     readonly contract: StateContract<State>,
@@ -234,7 +236,10 @@ export class FollowedTable<State> {
       if (isSignedByOtherKey(this.contract, record, change, this.signer))
         this.signedByOtherKey.add(change.uid);
       else this.signedByOtherKey.delete(change.uid);
-      this.table.apply(change);
+      // Customers' definitions differ in little more than their names, addresses and secrets.
+      const state = shareEqualParts(change.state, this.lastState);
+      this.lastState = state ?? this.lastState;
+      this.table.apply({ ...change, state });
     } catch (error) {
       // Until compaction, the topic still has the replaced records of a retired key.
       if (!this.wasReadToEnd && error instanceof MessageNotAuthentic) this.unsignedAtStart += 1;

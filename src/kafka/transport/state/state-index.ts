@@ -1,6 +1,6 @@
 import { boundedMap } from '#common/collections/bounded-map.js';
 import { TransportUnavailable } from '../transport.errors.js';
-import type { Applied } from './versioned-states.js';
+import type { Applied, VersionedStates } from './versioned-states.js';
 
 const REMEMBERED_MS = 1_000;
 const FREE_MISSES = 5;
@@ -36,8 +36,6 @@ export class MissLimiter {
  */
 export type WaitForCatchUp = () => Promise<boolean>;
 
-const none: readonly never[] = [];
-
 /** The states that have the same key in an index. */
 export interface StateGroup<State> {
   /** It stands for all of them in whatever the key covers. */
@@ -48,7 +46,8 @@ export interface StateGroup<State> {
 
 /** States by one of their keys, updated with the table. */
 export class StateIndex<State> {
-  private readonly byKey = new Map<string, Map<string, State>>();
+  /** Most keys have only one state. Its uid takes a sixth of the memory of a map. */
+  private readonly byKey = new Map<string, string | Map<string, State>>();
   private readonly misses = new MissLimiter();
   /** The latest catch-up, which may still run. A miss is certain only after it has succeeded. */
   private lastCatchUp = Promise.resolve(true);
@@ -57,22 +56,26 @@ export class StateIndex<State> {
   constructor(
     private readonly keyOf: (state: State) => string | undefined,
     private readonly catchUp: WaitForCatchUp,
+    private readonly table: Pick<VersionedStates<State>, 'get'>,
   ) {}
 
   /** The state of this key; if there are several, the first one. */
   get(key: string): State | undefined {
-    const [first] = this.byKey.get(key)?.values() ?? none;
-    return first;
+    const group = this.byKey.get(key);
+    return typeof group === 'string' ? this.table.get(group) : group?.values().next().value;
   }
 
   /** All states of this key. */
   all(key: string): readonly State[] {
-    return [...(this.byKey.get(key)?.values() ?? none)];
+    return [...this.membersOf(key).values()];
   }
 
   /** A group for each key. The cost does not grow with the sizes of the groups. */
   groups(): readonly StateGroup<State>[] {
-    return Array.from(this.byKey, ([key, members]) => ({ first: this.get(key)!, members }));
+    return Array.from(this.byKey.keys(), (key) => ({
+      first: this.get(key)!,
+      members: this.membersOf(key),
+    }));
   }
 
   /**
@@ -99,18 +102,23 @@ export class StateIndex<State> {
     if (state !== undefined) this.put(this.keyOf(state), uid, state);
   }
 
+  private membersOf(key: string): Map<string, State> {
+    const group = this.byKey.get(key) ?? new Map<string, State>();
+    return typeof group === 'string' ? new Map([[group, this.table.get(group)!]]) : group;
+  }
+
   private put(key: string | undefined, uid: string, state: State): void {
     if (key === undefined) return;
     const group = this.byKey.get(key);
-    if (group === undefined) this.byKey.set(key, new Map([[uid, state]]));
-    else group.set(uid, state);
+    const isAlone = group === undefined || group === uid;
+    this.byKey.set(key, isAlone ? uid : this.membersOf(key).set(uid, state));
   }
 
   private remove(key: string | undefined, uid: string, replacement: State | undefined): void {
     if (key === undefined) return;
     if (replacement !== undefined && this.keyOf(replacement) === key) return;
-    const group = this.byKey.get(key);
-    group?.delete(uid);
-    if (group?.size === 0) this.byKey.delete(key);
+    const group = this.membersOf(key);
+    group.delete(uid);
+    if (group.size === 0) this.byKey.delete(key);
   }
 }

@@ -4,12 +4,9 @@ import { IdOrder, type IdWindow } from '#common/collections/id-order.js';
 import { passes } from '#common/collections/sorted-page.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { subscribedTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState, type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateGroup, StateIndex } from '#kafka/transport/state/state-index.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -54,7 +51,7 @@ export class VisibleSubscriptions {
     private readonly subscriptions: StateTable<SubscriptionState>,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
-    this.byId = subscriptions.indexBy(({ id }) => id);
+    this.byId = subscriptions.indexBy(idKey);
     this.byTenant = subscriptions.indexBy(({ tenant }) => tenant ?? '');
     this.byLikeness = subscriptions.indexBy(likenessOf);
     subscriptions.onChange((_uid, state, previous) => {

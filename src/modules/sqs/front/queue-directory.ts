@@ -2,33 +2,16 @@ import { Injectable } from '@nestjs/common';
 
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { sqsQueuesState, type QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState, type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { requirePublishing, requireScope, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionBroken } from '#shared/subscriptions/subscription.errors.js';
-import {
-  attributesOf,
-  redrivePolicyIn,
-  targetProblem,
-  type Attributes,
-  type RedriveSource,
-} from '../domain/queue-attributes.js';
-import {
-  arnOf,
-  idOf,
-  nameInArn,
-  nameInUrl,
-  queueOf,
-  sourcesLeftBy,
-  type Queue,
-} from '../domain/queue.js';
+import { attributesOf, redrivePolicyIn, targetProblem, type Attributes, type RedriveSource } from '../domain/queue-attributes.js';
+import { arnOf, idOf, nameInArn, nameInUrl, queueOf, sourcesLeftBy, type Queue } from '../domain/queue.js';
 import { invalidValue, noSuchQueue } from '../domain/sqs.errors.js';
 
 /** Everything that exists under an id, whoever may see it. */
@@ -52,10 +35,10 @@ export class QueueDirectory {
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
     @InjectStateTable(sqsQueuesState) private readonly metadata: StateTable<QueueMetadata>,
   ) {
-    this.subscriptionsById = subscriptions.indexBy(({ id }) => id);
+    this.subscriptionsById = subscriptions.indexBy(idKey);
     this.queues = subscriptions.indexBy(({ kind }) => (kind === 'queue' ? kind : undefined));
     this.topicsByName = topics.indexBy(({ name }) => name);
-    this.metadataById = metadata.indexBy(({ id }) => id);
+    this.metadataById = metadata.indexBy(idKey);
   }
 
   /** Waits until this process knows all changes from before the call. @throws TransportUnavailable */

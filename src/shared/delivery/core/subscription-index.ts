@@ -38,6 +38,10 @@ export class SubscriptionIndex<Item extends Indexed> {
     return this.entries.size;
   }
 
+  get items(): Iterable<Item> {
+    return this.entries.keys();
+  }
+
   add(item: Item): void {
     this.delete(item);
     const entries = this.entriesFor(item.filters);

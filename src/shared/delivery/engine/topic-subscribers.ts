@@ -9,12 +9,8 @@ interface Read {
   readonly topic: string;
 }
 
-/** The subscribers of one tenant. */
-interface Group {
-  readonly members: Set<KnownSubscription>;
-  /** Undefined: the tenant has had only one subscriber, as most have. An index would triple its memory. */
-  index?: SubscriptionIndex<KnownSubscription>;
-}
+/** The subscribers of one tenant. Most tenants have only one, which needs no index. */
+type Group = KnownSubscription | SubscriptionIndex<KnownSubscription>;
 
 /** Subscribers that see the same form of an event, indexed by tenant and by their filters. */
 class TenantIndex {
@@ -26,7 +22,7 @@ class TenantIndex {
   }
 
   *[Symbol.iterator](): IterableIterator<KnownSubscription> {
-    for (const { members } of this.byTenant.values()) yield* members;
+    for (const tenant of this.byTenant.keys()) yield* this.of(tenant);
   }
 
   has(tenant: string | null): boolean {
@@ -34,26 +30,27 @@ class TenantIndex {
   }
 
   of(tenant: string | null): Iterable<KnownSubscription> {
-    return this.byTenant.get(tenant)?.members ?? [];
+    const group = this.byTenant.get(tenant);
+    if (group === undefined) return [];
+    return group instanceof SubscriptionIndex ? group.items : [group];
   }
 
   put(subscriber: KnownSubscription): void {
     const { tenant } = subscriber.state;
-    const group = this.byTenant.get(tenant) ?? { members: new Set() };
-    this.byTenant.set(tenant, group);
-    group.members.add(subscriber);
-    if (group.index !== undefined) return group.index.add(subscriber);
-    if (tenant !== null && group.members.size === 1) return;
-    group.index = new SubscriptionIndex();
-    for (const member of group.members) group.index.add(member);
+    const group = this.byTenant.get(tenant) ?? subscriber;
+    if (group instanceof SubscriptionIndex) return group.add(subscriber);
+    if (tenant !== null && group === subscriber) return void this.byTenant.set(tenant, group);
+    const index = new SubscriptionIndex<KnownSubscription>();
+    for (const member of [group, subscriber]) index.add(member);
+    this.byTenant.set(tenant, index);
   }
 
   delete(subscriber: KnownSubscription): void {
     const { tenant } = subscriber.state;
     const group = this.byTenant.get(tenant);
-    if (group?.members.delete(subscriber) !== true) return;
-    group.index?.delete(subscriber);
-    if (group.members.size === 0) this.byTenant.delete(tenant);
+    const isIndex = group instanceof SubscriptionIndex;
+    if (isIndex) group.delete(subscriber);
+    if (isIndex ? group.size === 0 : group === subscriber) this.byTenant.delete(tenant);
   }
 
   /** The event's tenant; null: it has none, or no subscriber has one. */
@@ -64,17 +61,19 @@ class TenantIndex {
 
   /** The subscribers that may want the event. It reads the event only for a tenant or a filter. */
   candidates(read: Read): readonly KnownSubscription[] {
-    const common = this.byTenant.get(null)?.index?.candidates(read) ?? [];
+    const ofAll = this.byTenant.get(null);
+    const common = ofAll instanceof SubscriptionIndex ? ofAll.candidates(read) : [];
     const tenant = this.tenantOf(read);
     const own = tenant === null ? undefined : this.byTenant.get(tenant);
     if (own === undefined) return common;
+    if (!(own instanceof SubscriptionIndex)) return [...common, own];
     // The index must see the event as the filters do, because hiding fields can move the elements
     // of an array. Any member will do: all hide the same fields.
     const cut = (): CloudEvent => {
-      const [member] = own.members;
+      const [member] = own.items;
       return withoutHidden(member!.state, read.event, read.topic);
     };
-    return [...common, ...(own.index?.candidates(read, cut) ?? own.members)];
+    return [...common, ...own.candidates(read, cut)];
   }
 }
 
