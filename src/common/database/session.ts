@@ -3,6 +3,9 @@ import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { DatabaseReadOnly, meansDatabaseUnavailable } from './database.errors.js';
 
+/** Says which tables this build understands. Triggers refuse some writes of older builds (ADR 265). */
+export const DATA_FORMAT = `SET millrace.data_format = 2`;
+
 /** Long, because a loaded machine is no outage. A server that is down refuses at once. */
 export const CONNECT_TIMEOUT_MS = 10_000;
 /** The limit of a statement, and of a pause within a transaction. */
@@ -95,6 +98,7 @@ export async function configureSession(
 ): Promise<void> {
   const results: unknown = await client.query(
     `DEALLOCATE ALL;
+     ${DATA_FORMAT};
      SET search_path = ${client.escapeIdentifier(schema)};
      SET default_transaction_isolation = 'read committed';
      SET DateStyle = 'ISO';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { withSession } from '#common/database/session.js';
+import { withSession, DATA_FORMAT } from '#common/database/session.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import type { PlatformLog } from '../supervised-process.js';
 
@@ -38,7 +38,7 @@ export async function completeRestore(
     // The default is for a partition whose first owner came after the backup.
     for (const { name } of tables)
       await session.query(
-        `SET LOCAL millrace.covered_lanes = 'on';
+        `${DATA_FORMAT};
          UPDATE ${name} SET owner_epoch = greatest(owner_epoch, ${epoch});
          ALTER TABLE ${name} ALTER COLUMN owner_epoch SET DEFAULT ${epoch}`,
       );

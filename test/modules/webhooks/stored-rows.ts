@@ -1,5 +1,6 @@
 import { Client } from 'pg';
 
+import { DATA_FORMAT } from '#common/database/session.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { ALL_LANES } from '#shared/delivery/persistence/lane-positions.js';
 import { eventually } from '../../support/eventually.js';
@@ -95,6 +96,7 @@ export class StoredRows {
 
   /** Raises the owner epochs of a topic, like another owner. */
   async fence(topic: string): Promise<void> {
+    await this.client.query(DATA_FORMAT);
     await this.client.query(
       'UPDATE partition_floors SET owner_epoch = owner_epoch + 1 WHERE topic = $1',
       [topic],

@@ -8,12 +8,9 @@ import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
-import {
-  rematchOffset,
-  type MatchedPosition,
-} from '#shared/subscriptions/domain/subscription-matcher.js';
+import { rematchOffset, type MatchedPosition } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Seek } from '#shared/subscriptions/kind-adapter.js';
-import { recordCut, recordSeek } from '#shared/subscriptions/persistence/offset-history.js';
+import { recordCuts, recordSeek } from '#shared/subscriptions/persistence/offset-history.js';
 import { runOnce, stepOperations } from '#shared/subscriptions/persistence/operations.js';
 import type { Cursor, CursorPosition } from '../domain/cursor.js';
 import { bumpGeneration, lockGroup } from './groups.js';
@@ -83,7 +80,7 @@ async function keepCommits(
     let until = position ? rematchOffset(subscription, target.partition, position) : 0;
     const end = epochEnds.get(target.partition);
     if (end && end.leaderEpoch === position?.leaderEpoch && end.endOffset < position.offset) {
-      await recordCut(manager, { ...target, offset: end.endOffset });
+      await recordCuts(manager, [{ ...target, offset: end.endOffset }]);
       until = Math.min(until, end.endOffset);
     }
     const start = startOffsetOf(subscription, target);

@@ -23,8 +23,8 @@ export const EARLY_END = `(
   ORDER BY x.seek DESC LIMIT 1)`;
 
 /** SQL: the early ends `x` in the partition of a floor `f`. */
-export const EARLY_ENDS_OF_FLOOR = `lanes l JOIN early_ends x USING (subscription_uid, partition)
-  WHERE l.topic = f.topic AND l.partition = f.partition AND x.topic_id = f.topic_id`;
+export const EARLY_ENDS_OF_FLOOR = `early_ends x
+  WHERE x.partition = f.partition AND x.topic_id = f.topic_id`;
 
 /** Applies checkpoints. Call it after their lanes are stored, and before their rows end. */
 export async function storeEarlyEnds(

@@ -89,8 +89,6 @@ export async function raiseEpochs(
   manager: EntityManager,
   partitions: readonly PartitionName[],
 ): Promise<readonly RaisedEpoch[]> {
-  // A trigger refuses owners that do not know covered lanes.
-  await manager.query(`SET LOCAL millrace.covered_lanes = 'on'`);
   const rows = await manager.query<EpochRow[]>(
     `INSERT INTO partition_floors AS f (topic, partition)
      SELECT topic, partition FROM unnest($1::text[], $2::int[]) AS p (topic, partition)

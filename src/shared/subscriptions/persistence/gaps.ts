@@ -1,15 +1,14 @@
 import { MoreThan, type DataSource, type EntityManager } from 'typeorm';
-import type { Gap } from '#kafka/client/position.js';
-
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { byInteger, readPage } from '#common/collections/paging.js';
 import { lockKey } from '#common/database/advisory-lock.js';
 import { columnsOf } from '#common/database/columns-of.js';
+import type { Gap } from '#kafka/client/position.js';
 import type { GapPage, PageRequest } from '#kafka/contracts/delivery-requests.js';
 import type { DeliveryGap } from '#kafka/contracts/delivery-shapes.js';
 import { OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 import { GapEntity } from './kit.entity.js';
-import { recordCut } from './offset-history.js';
+import { recordCuts } from './offset-history.js';
 
 /** Gaps that were found in one partition. */
 export interface FoundGaps {
@@ -48,10 +47,14 @@ export async function recordGaps(
   );
   if (met.length === 0) return;
   await lockGaps(manager, isAhead);
-  for (const gap of met)
-    if (gap.reason === 'truncated' && !isAhead)
-      await recordCut(manager, { ...gap, offset: gap.from });
-  for (const part of chunksOf(met)) await joinGaps(manager, part, isAhead);
+  for (const part of chunksOf(met)) {
+    const cuts = part.filter(({ reason }) => reason === 'truncated' && !isAhead);
+    await recordCuts(
+      manager,
+      cuts.map((gap) => ({ ...gap, offset: gap.from })),
+    );
+    await joinGaps(manager, part, isAhead);
+  }
 }
 
 async function joinGaps(

@@ -85,14 +85,23 @@ export async function recordSeek(
 }
 
 /** Forgets the offsets from the cut of a truncated log on, because they name other events now. */
-export async function recordCut(manager: EntityManager, cut: SubscriptionOffset): Promise<void> {
-  await manager.query(
-    `UPDATE offset_history SET ${READS_AGAIN}, mixed = mixed * int8range(NULL, $4),
+export async function recordCuts(
+  manager: EntityManager,
+  cuts: readonly SubscriptionOffset[],
+): Promise<void> {
+  for (const same of groupBy(
+    cuts,
+    (cut) => `${cut.topicId}/${cut.partition}/${cut.offset}`,
+  ).values()) {
+    const { topicId, partition, offset } = same[0]!;
+    await manager.query(
+      `UPDATE offset_history SET ${READS_AGAIN}, mixed = mixed * int8range(NULL, $4),
        succeeded = succeeded * ${below('$4')}, skipped = skipped * ${below('$4')},
        sought_offset = CASE WHEN sought_offset > $4 THEN $4 ELSE sought_offset END
-     WHERE ${ROW}`,
-    [...keyOf(cut), cut.offset],
-  );
+     WHERE subscription_uid = ANY ($1) AND topic_id = $2 AND partition = $3`,
+      [same.map(({ subscriptionUid }) => subscriptionUid), topicId, partition, offset],
+    );
+  }
 }
 
 /** Changes a row, and then limits the set that has grown. @param values from $4 on */

@@ -2,19 +2,11 @@ import { randomUUID } from 'node:crypto';
 
 import type { PartitionCheckpoint, PartitionName } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
+import { expireEarlyEnds } from '#shared/delivery/persistence/early-ends.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
 import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
-import {
-  acquireOne,
-  checkpoint,
-  dead,
-  freshPartitions,
-  lane,
-  openDeliverySchema,
-  TOPIC_ID,
-  type DeliverySchema,
-} from './delivery-schema.js';
+import { acquireOne, checkpoint, dead, freshPartitions, lane, openDeliverySchema, TOPIC_ID, type DeliverySchema } from './delivery-schema.js';
 
 const proof = (subscriptionUid: string, filterRevision = 1) => ({
   subscriptionUid,
@@ -85,6 +77,17 @@ describe('covered lanes', () => {
     expect(await loaded(one)).toEqual({ rows: 1, proofs: [] });
   });
 
+  it('lose their early ends when the events expire', async () => {
+    const earlyEnds = [{ subscriptionUid: uid, topicId: TOPIC_ID, offset: 1, cause: 2 }];
+    const stored = () =>
+      schema.dataSource.query(`SELECT FROM early_ends WHERE subscription_uid = $1`, [uid]);
+    await write(one, { lanes: [lane(uid)], earlyEnds });
+    await write(one, { covered: [proof(uid)] });
+    expect(await stored()).toHaveLength(1);
+    await expireEarlyEnds(schema.dataSource.manager, one, 1_000_000);
+    expect(await stored()).toHaveLength(0);
+  });
+
   it('take no proof from a former owner', async () => {
     const { ownerEpoch } = await acquireOne(store, one);
     await write(one, { lanes: [lane(uid)] });
@@ -131,12 +134,20 @@ describe('covered lanes', () => {
       `INSERT INTO partition_floors AS f (topic, partition) VALUES ($1, $2)
        ON CONFLICT (topic, partition) DO UPDATE SET owner_epoch = f.owner_epoch + 1, sequence = 0`,
     ],
+    [
+      'finding gaps in',
+      `INSERT INTO gaps (subscription_uid, topic, partition, topic_id, reason, from_offset, to_offset, is_ahead)
+       VALUES (gen_random_uuid(), $1, $2, 'id', 'expired', 0, 1, true)`,
+    ],
     ['sweeping', `DELETE FROM partition_floors WHERE topic = $1 AND partition = $2`],
   ])('keep 0.1.0 from %s their partition', async (_, sql) => {
     await write(one, { covered: [proof(uid)] });
     await write(other, { lanes: [lane(uid)] });
     const run = ({ topic, partition }: PartitionName) =>
-      schema.dataSource.query(sql, [topic, partition]);
+      schema.dataSource.transaction(async (manager) => {
+        await manager.query(`SET LOCAL millrace.data_format = ''`);
+        await manager.query(sql, [topic, partition]);
+      });
     await run(other);
     await expect(run(one)).rejects.toThrow('needs Millrace 0.2.0');
   });

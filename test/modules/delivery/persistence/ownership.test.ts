@@ -124,6 +124,7 @@ describe('an acquisition', () => {
     const [partition] = freshPartitions(1);
     const first = await acquireOne(store, partition!);
     expect(first).toEqual({
+      covered: [],
       ...partition,
       ownerEpoch: 1,
       stored: undefined,

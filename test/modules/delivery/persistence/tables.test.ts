@@ -1,11 +1,11 @@
 import { Logger } from '@nestjs/common';
 import { DataSource } from 'typeorm';
-import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
-
 import { migrationOptions } from '#common/database/data-source-options.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
 import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
+import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
 import { createScratchDatabase, type ScratchDatabase } from '../../database/scratch-database.js';
+
 
 describe("delivery's tables", () => {
   beforeAll(() => Logger.overrideLogger(false));
@@ -34,7 +34,7 @@ describe("delivery's tables", () => {
 
   const tables = [
     'covered_lanes',
-  'dead_letter_announcements',
+    'dead_letter_announcements',
     'deleted_subscriptions',
     'early_ends',
     'endpoints',
