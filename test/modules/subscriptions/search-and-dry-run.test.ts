@@ -35,7 +35,7 @@ beforeAll(async () => {
     [2, 'healthy'],
     [1, 'failing'],
   );
-  await create('the_queue', { kind: 'queue' }, [1, 'failing']);
+  await create('the_queue', { kind: 'queue', name: "Zoë's \\ & (co):*" }, [1, 'failing']);
   await app.client.must('POST', `${LIST}/the_queue/pause`);
 });
 afterAll(() => app.stop());
@@ -51,6 +51,8 @@ describe('a search for subscriptions', () => {
     ['q=hooks.example', ['failing', 'recovered']],
     ['q=acm', ['failing']],
     ['q=_', ['the_queue']],
+    ['q=id&kind=webhook', ['failing', 'recovered']],
+    [`q=${encodeURIComponent("ë's \\ & (CO):*")}`, ['the_queue']],
     ['q=%25', []],
     ['q=hidden', []],
     ['kind=queue&limit=1', ['the_queue']],

@@ -95,8 +95,7 @@ export async function suspectsOf<State>(
   table: StateTable<State>,
   turn: number,
 ): Promise<readonly string[]> {
-  const shares = Math.ceil(table.size / COMPARED_PER_CHECK);
-  if (shares <= 1) return allSuspectsOf(source, table);
+  const shares = Math.max(1, Math.ceil(table.size / COMPARED_PER_CHECK));
   const suspects = new Set<string>();
   await forEachYielding(table.uids(), (uid) => suspects.add(uid));
   const share: string[] = [];

@@ -39,6 +39,12 @@ const TRIGRAMS = `trigrams(lower(
   || coalesce(CAST(jsonb_path_query_array(topics, '$[*].topic') AS text), topic) || ' '
   || coalesce(settings -> 'url' ->> 'origin', settings -> 'files' ->> 'url', '')))`;
 
+/** Asks for all trigrams of a text. A shorter text is the beginning of one. The vector quotes them. */
+const TRIGRAM_QUERY = `(
+  SELECT string_agg(array_to_tsvector(ARRAY[substr(words, place, 3)])::text
+    || CASE WHEN length(words) < 3 THEN ':*' ELSE '' END, ' & ')::tsquery
+  FROM lower($1::text) words, generate_series(1, greatest(1, length(words) - 2)) place)`;
+
 /** A text in more rows is common, so reading in the order of the ids soon fills a page. */
 const MOST_CANDIDATES = 2_000;
 
@@ -141,9 +147,9 @@ export class SubscriptionStore {
 
   /** The uids of the rows that may contain a text; undefined: the index does not narrow them down. */
   private async candidatesFor(text: string): Promise<readonly string[] | undefined> {
-    if (!/^.{3,}$/u.test(text)) return undefined;
+    if (text.includes('\n')) return undefined;
     const rows = await this.dataSource.query<{ uid: string }[]>(
-      `SELECT uid FROM subscriptions WHERE ${TRIGRAMS} @> trigrams(lower($1)) LIMIT $2`,
+      `SELECT uid FROM subscriptions WHERE ${TRIGRAMS} @@ ${TRIGRAM_QUERY} LIMIT $2`,
       [text, MOST_CANDIDATES],
     );
     return rows.length < MOST_CANDIDATES ? rows.map(({ uid }) => uid) : undefined;

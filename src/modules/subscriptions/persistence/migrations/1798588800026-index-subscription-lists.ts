@@ -8,11 +8,14 @@ export class IndexSubscriptionLists1798588800026 implements MigrationInterface {
     await runner.query(`
       CREATE INDEX subscriptions_in_order ON subscriptions (id COLLATE "C");
       CREATE INDEX subscriptions_by_name ON subscriptions (name) WHERE name IS NOT NULL;
+      CREATE INDEX subscriptions_by_kind ON subscriptions (kind) WHERE kind <> 'webhook';
+      CREATE INDEX subscriptions_by_status ON subscriptions (status) WHERE status <> 'active';
 
       -- The cost keeps the planner from calling it for each row.
-      CREATE FUNCTION trigrams(words text) RETURNS int[] IMMUTABLE STRICT COST 1000 LANGUAGE plpgsql AS $$
+      CREATE FUNCTION trigrams(words text) RETURNS tsvector IMMUTABLE STRICT COST 1000 LANGUAGE plpgsql AS $$
       BEGIN
-        RETURN ARRAY(SELECT hashtext(substr(words, place, 3)) FROM generate_series(1, length(words) - 2) place);
+        RETURN array_to_tsvector(ARRAY(
+          SELECT substr(words, place, 3) FROM generate_series(1, length(words)) place));
       END $$;
 
       -- Each search reads the whole list of pending entries, so it stays short.
@@ -27,7 +30,8 @@ export class IndexSubscriptionLists1798588800026 implements MigrationInterface {
 
   async down(runner: QueryRunner): Promise<void> {
     await runner.query(`
-      DROP INDEX subscriptions_in_order, subscriptions_by_name, subscriptions_by_text;
+      DROP INDEX subscriptions_in_order, subscriptions_by_name, subscriptions_by_kind,
+        subscriptions_by_status, subscriptions_by_text;
       DROP FUNCTION trigrams`);
   }
 }
