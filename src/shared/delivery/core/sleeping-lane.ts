@@ -32,14 +32,16 @@ export const obeys = (row: LaneRow, { halted, filterRevision }: Definition): boo
 /**
  * Whether a lane without deliveries and pending records has nothing to read or to remember.
  * @param floor the partition's stored floor
+ * @param rests whether the lane belongs to a queue that nobody asks, and so may stay behind
  */
-export function maySleep(row: LaneRow, floor: number): boolean {
+export function maySleep(row: LaneRow, floor: number, rests = false): boolean {
   const { fromOffset, haltedAt, settled } = row;
-  if (row.floods !== undefined || row.batches?.length) return false;
+  if (row.floods !== undefined || row.batches?.length || row.keySlots?.length) return false;
   if (haltedAt !== null) return fromOffset !== null;
+  if (fromOffset !== null) return rests;
   // Settled events beyond the floor may be read again, and only the lane knows to skip them.
-  return fromOffset === null && (settled?.until ?? 0) <= floor;
+  return (settled?.until ?? 0) <= floor;
 }
 
 /** Whether a sleeping lane must keep its row. Receipts and early ends name the number of its seek. */
-export const needsRow = ({ haltedAt, seek }: LaneRow): boolean => haltedAt !== null || seek > 0;
+export const needsRow = ({ fromOffset, seek }: LaneRow): boolean => fromOffset !== null || seek > 0;

@@ -102,6 +102,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly known: KnownSubscriptions;
   private readonly topics = new Map<string, TopicSubscribers>();
   private readonly owners = new Map<string, PartitionOwner>();
+  private readonly ownersByTopic = new Map<string, Map<number, PartitionOwner>>();
   private readonly assigned = new Assignment();
   private readonly acquisitions: Acquisitions;
   private readonly checkpointer: Checkpointer;
@@ -133,10 +134,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   constructor(private readonly options: DeliveryEngineOptions) {
     const { store, eventLog, log } = options;
     this.limits = options.limits ?? defaultDeliveryLimits;
-    this.known = new KnownSubscriptions(
-      (state) => options.createSubscriber(state, this.services),
-      this.limits.lane.sleepAfterMs < Infinity,
-    );
+    this.known = new KnownSubscriptions((state) => options.createSubscriber(state, this.services));
     this.checkpointer = new Checkpointer(store, (owner) => this.onFenced(owner), log);
     this.acquisitions = new Acquisitions(
       {
@@ -158,6 +156,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       log,
       partitionCount: partitionCounts(eventLog, options.clock, log),
       assignedOf: (topic) => this.assigned.of(topic),
+      ownedOf: (topic) => this.ownedOf(topic),
       maxPending: this.limits.maxPending,
       saves: () => this.checkpointer.healthy && this.storeResponds,
       save: () => this.checkpointer.save(),
@@ -197,7 +196,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     return this.known.get(uid)?.subscriber;
   }
 
-  /** The subscribers that are awake. A queue's always is. */
+  /** The subscribers that are awake. */
   get allSubscribers(): Iterable<Subscriber> {
     return this.known.subscribers;
   }
@@ -333,7 +332,13 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   private ownersOf(topic: string): readonly PartitionOwner[] {
-    return [...this.owners.values()].filter(({ name }) => name.topic === topic);
+    return [...this.ownedOf(topic).values()];
+  }
+
+  private ownedOf(topic: string): Map<number, PartitionOwner> {
+    let owned = this.ownersByTopic.get(topic);
+    if (owned === undefined) this.ownersByTopic.set(topic, (owned = new Map()));
+    return owned;
   }
 
   private async proveMembership(offsets: Parameters<PartitionGroup['commit']>[0]): Promise<void> {
@@ -360,6 +365,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       onFull: (subscriber) => this.full.add(subscriber),
     });
     this.owners.set(nameOf(owner.name), owner);
+    this.ownedOf(owner.name.topic).set(owner.name.partition, owner);
     try {
       await owner.start();
     } catch (error) {
@@ -384,7 +390,9 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const each of this.known.subscribers)
       if (each.topics.has(owner.name.topic)) each.partitionLost(owner.name.topic);
     this.checkpointer.remove(owner);
-    if (this.owners.get(nameOf(owner.name)) === owner) this.owners.delete(nameOf(owner.name));
+    if (this.owners.get(nameOf(owner.name)) !== owner) return;
+    this.owners.delete(nameOf(owner.name));
+    this.ownedOf(owner.name.topic).delete(owner.name.partition);
   }
 
   private onFenced(owner: PartitionOwner): void {

@@ -32,6 +32,11 @@ export class KnownSubscription {
     return this.state.filters;
   }
 
+  /** Whether it is a queue whose messages somebody asks for. Only then does a queue catch up. */
+  get isAsked(): boolean {
+    return this.state.kind === 'queue' && this.awake?.readsOn === true;
+  }
+
   get topics(): readonly string[] {
     return readTopics(this.state);
   }
@@ -62,11 +67,7 @@ export class KnownSubscriptions {
   /** How many subscriptions need one owner for each list of topics. */
   private readonly together = new Map<string, number>();
 
-  /** @param maySleep false: each subscription always has its subscriber */
-  constructor(
-    private readonly create: (state: SubscriptionState) => Subscriber,
-    private readonly maySleep: boolean,
-  ) {}
+  constructor(private readonly create: (state: SubscriptionState) => Subscriber) {}
 
   /** The subscribers that are awake. */
   get subscribers(): readonly Subscriber[] {
@@ -91,8 +92,9 @@ export class KnownSubscriptions {
     this.countTogether(known, 1);
     known.awake?.update(state);
     // A new subscriber has no tokens, so under a rate the event that woke it would have to wait.
-    const hasRate = state.kind === 'webhook' && state.settings.maxPerSecond !== null;
-    if (known.awake === undefined && (hasRate || !this.maySleep)) known.subscriber.pump();
+    const hasRate =
+      (state.kind === 'webhook' || state.kind === 'queue') && state.settings.maxPerSecond !== null;
+    if (known.awake === undefined && hasRate) known.subscriber.pump();
     return known;
   }
 
@@ -104,7 +106,7 @@ export class KnownSubscriptions {
 
   /** Ends the subscribers that have had nothing to do or to remember since the last call. */
   sleep(): void {
-    for (const known of this.maySleep ? this.awake : []) {
+    for (const known of this.awake) {
       const { maySleep } = known.awake!;
       if (maySleep && !known.isUsed) this.end(known);
       known.isUsed = !maySleep;

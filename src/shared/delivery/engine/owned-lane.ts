@@ -134,7 +134,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   /** The lane's row, if that is all there is to know of the lane. @param floor the stored one */
   wholeRow(floor: number): LaneRow | undefined {
     const isEmpty = !this.closed && this.inFlight === 0 && this.budget.rows === 0;
-    return isEmpty ? this.lane.wholeRow(floor) : undefined;
+    return isEmpty && !this.subscriber.needsItsLanes ? this.lane.wholeRow(floor) : undefined;
   }
 
   /** Makes the next checkpoint store an event's end. @returns false if there is none to store */

@@ -120,6 +120,20 @@ export class PartitionLanes {
     return this.awake.get(uid)?.followsLive ?? this.sleeping.get(uid)?.fromOffset === null;
   }
 
+  /** The first offset that a sleeping lane has not seen; undefined: it is awake, or not here yet. */
+  sleepsAt(uid: string): number | undefined {
+    const { owner } = this;
+    if (!this.sleeping.has(uid)) return this.isCovered(uid) ? owner.liveOffset : undefined;
+    const row = this.sleeping.get(uid);
+    if (row === undefined) return startIn(this.subscribers.get(uid)!.state, owner).startOffset;
+    return row.fromOffset ?? owner.liveOffset;
+  }
+
+  /** Wakes a lane that has events to read or a change to apply, without waiting for its turn. */
+  wakeIfBehind(uid: string): void {
+    if (this.due.has(uid) || !this.followsLive(uid)) this.wake(uid);
+  }
+
   /** A subscription's lane, which wakes if it sleeps; undefined: it has none here yet. */
   wake(uid: string): OwnedLane | undefined {
     const isCovered = this.isCovered(uid);
@@ -217,7 +231,7 @@ export class PartitionLanes {
    */
   sleep(now: number): void {
     const { sleepAfterMs } = this.owner.services.laneLimits;
-    if (sleepAfterMs === Infinity || this.holds !== undefined) return;
+    if (this.holds !== undefined) return;
     for (const [uid, owned] of this.awake) {
       const afterMs = sleepAfterMs * (owned.subscriber.hasFlowControl ? LONGER_WITH_LIMITS : 1);
       if (this.active.has(owned) || now - owned.idleSince < afterMs) continue;
@@ -276,10 +290,11 @@ export class PartitionLanes {
   }
 
   private maySleep(row: LaneRow | undefined): boolean {
-    const { floor, services } = this.owner;
-    return (
-      services.laneLimits.sleepAfterMs < Infinity && (row === undefined || maySleep(row, floor))
-    );
+    if (row === undefined) return true;
+    const { state, isAsked } = this.subscribers.get(row.subscriptionUid)!;
+    // Even a paused queue reads, so that users can count its messages.
+    if (isAsked && row.fromOffset !== null) return false;
+    return maySleep(row, this.owner.floor, state.kind === 'queue');
   }
 
   /** @param isProven whether the store has the lane's proof, and no row */
@@ -298,7 +313,7 @@ export class PartitionLanes {
   private wakeSoon(uid: string, row: LaneRow | undefined): void {
     this.sleeping.set(uid, row);
     this.due.add(uid);
-    if (this.owner.services.mayWake()) this.wake(uid);
+    if (this.subscribers.get(uid)!.isAsked || this.owner.services.mayWake()) this.wake(uid);
   }
 
   private close(uid: string): void {

@@ -18,6 +18,16 @@ import type { LoadingLane, RecordLoader } from './record-loader.js';
 import { SharedRate, type RateBuckets } from './shared-rate.js';
 import { SubscriberTopic } from './subscriber-topic.js';
 
+/** A partition that this process owns, as a subscriber uses it to reach its sleeping lane. */
+export interface OwnedPartition extends Pick<LaneOwner, 'name' | 'topicId' | 'liveOffset'> {
+  /** See `PartitionLanes`. */
+  readonly lanes: {
+    sleepsAt(uid: string): number | undefined;
+    wakeIfBehind(uid: string): void;
+    wake(uid: string): unknown;
+  };
+}
+
 /** Services that all subscribers of a process share. */
 export interface SubscriberServices extends DecodingServices {
   readonly bulk: BulkPace;
@@ -30,6 +40,8 @@ export interface SubscriberServices extends DecodingServices {
   readonly partitionCount: (topic: string) => number | undefined;
   /** See `Assignment.of`. */
   readonly assignedOf: (topic: string) => readonly number[];
+  /** The acquired partitions of a topic, by their numbers. */
+  readonly ownedOf: (topic: string) => ReadonlyMap<number, OwnedPartition>;
   readonly maxPending: number;
   /** The delivery kind adds its counters for metrics. */
   readonly countsOf?: (topic: string) => { superseded: number };
@@ -144,6 +156,11 @@ export abstract class Subscriber {
   get maySleep(): boolean {
     const hasLimits = this.policy.maxPerSecond !== null || this.hasFlowControl;
     return this.awakeLanes === 0 && this.busy === 0 && !hasLimits;
+  }
+
+  /** Whether none of its lanes may fall asleep at present, not even an idle one. */
+  get needsItsLanes(): boolean {
+    return false;
   }
 
   /** Whether its sleeping lanes must wake before a handover, to tell the next owner something. */

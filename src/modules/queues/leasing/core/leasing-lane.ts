@@ -1,10 +1,13 @@
+/** Long because a queue's rules replace many steps of `Lane`, and need its protected parts. */
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type {
-  EndedLease,
-  KeptRecord,
-  LeaseId,
-  PendingRecord,
-  ResultWrite,
+import {
+  OF_LANE,
+  type EndedLease,
+  type KeptRecord,
+  type LaneRow,
+  type LeaseId,
+  type PendingRecord,
+  type ResultWrite,
 } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
@@ -371,6 +374,11 @@ export class LeasingLane extends Lane {
     return super.canRejoin(liveOffset, readBefore);
   }
 
+  override wholeRow(floor: number): LaneRow | undefined {
+    const remembers = !this.delays.keys.isEmpty || this.requested.size > 0;
+    return remembers ? undefined : super.wholeRow(floor);
+  }
+
   override applySettings(liveOffset: number): void {
     super.applySettings(liveOffset);
     this.young.applySettings();
@@ -434,8 +442,9 @@ export class LeasingLane extends Lane {
     const delivery = this.find(position);
     if (delivery?.requestedRetry?.operationId === operationId) return;
     if (delivery?.state === 'in-flight') return this.journal.retryFailed(position, operationId);
-    if (delivery === undefined) this.requested.set(position.offset, operationId);
-    else if (delivery.due !== null) delivery.due = 0;
+    const isRow = delivery === undefined && position.offset !== OF_LANE.offset;
+    if (isRow) this.requested.set(position.offset, operationId);
+    else if (delivery?.due != null) delivery.due = 0;
     super.retryNow(position, operationId);
   }
 

@@ -17,8 +17,12 @@ export class Cancellations {
   ) {}
 
   /** Cancels a message, and waits until that is saved. @throws an error of the store or the log */
-  async apply(message: Cancellation): Promise<CancelResult> {
-    const leases = this.queue.partitions.get(message.partition);
+  apply(message: Cancellation): Promise<CancelResult> {
+    return this.queue.lanes.keepAwake(() => this.cancel(message));
+  }
+
+  private async cancel(message: Cancellation): Promise<CancelResult> {
+    const leases = this.queue.lanes.wake(message.partition);
     const event = leases && (await this.groupsOf(leases, message));
     if (leases === undefined || !this.owns(leases, message)) return 'elsewhere';
     const ofCopies = setAsideCopiesOf(leases, message).map((copy) => cancelRead(leases, copy));
@@ -51,7 +55,7 @@ export class Cancellations {
   private owns(leases: LaneLeases, { partition, topicId }: Cancellation): boolean {
     const { mayDeliver, owner } = leases.owned;
     return (
-      this.queue.partitions.get(partition) === leases && mayDeliver && owner.topicId === topicId
+      this.queue.lanes.awake.get(partition) === leases && mayDeliver && owner.topicId === topicId
     );
   }
 

@@ -5,7 +5,7 @@ import type { DelayedCounts, DelayedRows, SkippedGroups } from '#shared/delivery
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import type { DelayKeeper } from '../core/lane-delays.js';
 import { RecallShares } from '../core/recall-shares.js';
-import type { LaneLeases } from './lane-leases.js';
+import type { QueueLanes } from './queue-lanes.js';
 
 /** A message stays in memory, or returns to it, if it is due within this time. */
 const NEAR_MS = 5_000;
@@ -38,7 +38,7 @@ export interface DelayedQueue {
   readonly uid: string;
   readonly budget: PendingBudget;
   readonly groups: GroupLimits;
-  readonly partitions: ReadonlyMap<number, LaneLeases>;
+  readonly lanes: QueueLanes;
   /** Serves waiting workers, and plans the next call of `recall`. */
   pump(): void;
 }
@@ -92,7 +92,7 @@ export class DelayedMessages implements DelayKeeper {
     this.earliest = Math.min(this.earliest, due);
   }
 
-  /** Forces a new search for due rows, because a lane is new or a user has ended delays. */
+  /** Forces a new search for due rows, because a partition is new or a user has ended delays. */
   lookAgain(): void {
     this.earliest = -Infinity;
   }
@@ -104,7 +104,7 @@ export class DelayedMessages implements DelayKeeper {
     if (now < this.searchAt) return;
     // Even a full queue must learn whether rows are due, to say why they wait.
     const room = Math.max(this.room, this.earliest === -Infinity ? 1 : 0);
-    if (room <= 0 || this.queue.partitions.size === 0) return;
+    if (room <= 0 || this.queue.lanes.partitions.length === 0) return;
     void this.runAlone(() =>
       this.recallUpTo(this.queue.groups.isOn ? Math.min(room, ROWS_WITH_LIMITS) : room),
     );
@@ -133,13 +133,11 @@ export class DelayedMessages implements DelayKeeper {
   async count(): Promise<DelayedCounts> {
     if (this.earliest === Infinity && !this.isRecalling && !this.hasKeys && !this.skipped)
       return { due: 0, notDue: 0, blocked: 0 };
-    return this.services.delayedRows.count(this.queue.uid, this.now, [
-      ...this.queue.partitions.keys(),
-    ]);
+    return this.services.delayedRows.count(this.queue.uid, this.now, this.queue.lanes.partitions);
   }
 
   private get hasKeys(): boolean {
-    for (const { lane } of this.queue.partitions.values())
+    for (const { lane } of this.queue.lanes.awake.values())
       if (!lane.delays.keys.isEmpty) return true;
     return false;
   }
@@ -158,18 +156,18 @@ export class DelayedMessages implements DelayKeeper {
    * enough, because messages that wait for a limit stay in memory for long.
    */
   private get room(): number {
-    const { budget, groups, partitions } = this.queue;
+    const { budget, groups, lanes } = this.queue;
     const most = this.mostRecalled;
     let recalled = 0;
-    for (const { lane } of partitions.values()) recalled += lane.delays.recalledCount;
+    for (const { lane } of lanes.awake.values()) recalled += lane.delays.recalledCount;
     if (recalled > most * (groups.isOn ? 0.9 : 0.5)) return 0;
     return Math.min(most - recalled, budget.maximum - budget.held);
   }
 
   private get shares(): RecallShares {
-    const { groups, partitions } = this.queue;
+    const { groups, lanes } = this.queue;
     const shares = new RecallShares(groups.settings, this.mostRecalled);
-    for (const { lane } of groups.isOn ? partitions.values() : [])
+    for (const { lane } of groups.isOn ? lanes.awake.values() : [])
       for (const delivery of lane.delays.allRecalled) shares.add(delivery);
     return shares;
   }
@@ -215,23 +213,24 @@ export class DelayedMessages implements DelayKeeper {
 
   private async takeRows(limit: number): Promise<void> {
     const { delayedRows, clock } = this.services;
-    const { uid, partitions } = this.queue;
-    const lanes = new Map(partitions);
-    for (const { lane } of lanes.values()) lane.delays.keys.beginSearch();
+    const { uid, lanes } = this.queue;
+    const { partitions, closings } = lanes;
+    for (const { lane } of lanes.awake.values()) lane.delays.keys.beginSearch();
     const { shares } = this;
     const { crowded } = shares;
     this.skipped = namesOf(crowded).length > 0 ? crowded : undefined;
     this.checkSharesAt = this.skipped ? this.now + CHECK_SHARES_MS : Infinity;
-    const found = delayedRows.dueUntil(uid, [...lanes.keys()], this.nearUntil, limit, this.skipped);
+    const found = delayedRows.dueUntil(uid, partitions, this.nearUntil, limit, this.skipped);
     // Reset before the await, so that rows deferred during the search can lower `earliest` again.
     this.earliest = Infinity;
     const { records, nextDue } = await found;
+    // A seek or another owner may have deleted some of these rows meanwhile.
+    if (lanes.closings !== closings) return this.lookAgain();
     this.searchedAt = this.now;
     let isAnyLeft = false;
     for (const record of records) {
-      const leases = lanes.get(record.partition);
-      // A seek may have replaced the lane and deleted its rows meanwhile.
-      if (leases === undefined || leases !== partitions.get(record.partition)) continue;
+      const leases = lanes.wake(record.partition);
+      if (leases === undefined) continue;
       if (!leases.lane.mayRecall(record, leases.unreadFrom)) {
         isAnyLeft = true;
         continue;

@@ -42,6 +42,15 @@ export interface LeasedRun {
 /** A last delivery's lease of 0 s lasts this long, or the message would be dead before its ack. */
 const LAST_LEASE_MS = 1_000;
 
+/** Each partition's owner has one count, so that a lease's number rises also over a lane's sleep. */
+const lastNumbers = new WeakMap<SubscriberLane['owner'], number>();
+
+function nextNumber(owner: SubscriberLane['owner']): number {
+  const number = (lastNumbers.get(owner) ?? 0) + 1;
+  lastNumbers.set(owner, number);
+  return number;
+}
+
 const fitOneRun = (one: QueueDelivery, other: QueueDelivery): boolean =>
   one.attempts === other.attempts &&
   one.rowHasRecord === other.rowHasRecord &&
@@ -73,7 +82,7 @@ export class LaneLeases {
   private loading: Promise<unknown> = Promise.resolve();
   /** The numbers of leases that wait for a checkpoint before their worker gets the response. */
   readonly unanswered = new Set<number>();
-  private lastNumber = 0;
+  /** A lane with a stored lease is built when its partition is acquired, and stays awake. */
   private readonly ownedSince: number;
 
   constructor(
@@ -265,7 +274,7 @@ export class LaneLeases {
     const { ownerEpoch, topicId: incarnation, name: partitionName } = this.owned.owner;
     const first = deliveries[0]!;
     const { topicId, attempts, rowHasRecord: isKept } = first;
-    const id = { seek: this.lane.position.seek, ownerEpoch, number: (this.lastNumber += 1) };
+    const id = { seek: this.lane.position.seek, ownerEpoch, number: nextNumber(this.owned.owner) };
     const lease = { ...id, worker };
     // Get the events before `lane.lease`, which takes large records out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));

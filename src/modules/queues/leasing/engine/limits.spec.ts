@@ -29,8 +29,10 @@ describe('a queue with limits for each tenant', () => {
     await run.wait(0, null);
     expect(model.row(TOPIC_ID, 0)?.summary).toMatchObject({ eventId: '0' });
     await run.crash();
+    // The lane leaves the live reader first. That would cost the second job its place in the line.
+    await run.wait(1_100, null);
     expect(await received()).toEqual([]);
-    await run.wait(3_000, null);
+    await run.wait(1_900, null);
     expect(await received()).toEqual([1]);
     // The model fails if the late extension makes a second lease.
     await run.settle(1, { verb: 'extend', leaseMs: 5_000 });

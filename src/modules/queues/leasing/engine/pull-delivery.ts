@@ -10,6 +10,7 @@ import {
   type DeliveryLimits,
 } from '#shared/delivery/engine/delivery-engine.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
+import type { Subscriber } from '#shared/delivery/engine/subscriber.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
 import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
@@ -32,8 +33,6 @@ export const pullLimits: DeliveryLimits = {
     catchUpWaiting: 2_000,
     catchUpBytes: 4 * MiB,
     maxRepeated: 0,
-    // A queue finds its partitions and numbers its leases through its lanes.
-    sleepAfterMs: Infinity,
   },
 };
 
@@ -82,11 +81,9 @@ export class PullDelivery implements DeliveryMode {
     this.engine = engine;
   }
 
-  /** The subscriber of a subscription; undefined: this process has none of its partitions. */
+  /** Wakes a subscription's subscriber; undefined: this process has none of its partitions. */
   find(subscriptionUid: string): PullSubscriber | undefined {
-    const subscriber = this.engine?.subscriber(subscriptionUid);
-    if (!(subscriber instanceof PullSubscriber)) return undefined;
-    return this.engine?.isAssigned(subscriber.state.topic) ? subscriber : undefined;
+    return this.ifAssigned(this.engine?.subscriber(subscriptionUid));
   }
 
   /** See `DeliveryEngine.rowsRemoved`. */
@@ -94,11 +91,17 @@ export class PullDelivery implements DeliveryMode {
     this.engine?.rowsRemoved(subscriptionUid);
   }
 
+  private ifAssigned(subscriber: Subscriber | undefined): PullSubscriber | undefined {
+    if (!(subscriber instanceof PullSubscriber)) return undefined;
+    return this.engine?.isAssigned(subscriber.state.topic) ? subscriber : undefined;
+  }
+
   private reportStalls(): Promise<void> {
-    const queues = [...(this.engine?.allSubscribers ?? [])].flatMap(({ state: { uid } }) => {
-      const queue = this.find(uid);
+    const queues = [...(this.engine?.allSubscribers ?? [])].flatMap((subscriber) => {
+      // `find` would count as a use, and keep the subscriber awake for ever.
+      const queue = this.ifAssigned(subscriber);
       return queue?.isComplete && queue.saves
-        ? [{ uid, hold: queue.hold(), partitions: queue.assigned }]
+        ? [{ uid: queue.state.uid, hold: queue.hold(), partitions: queue.assigned }]
         : [];
     });
     return this.stalls.report(queues);

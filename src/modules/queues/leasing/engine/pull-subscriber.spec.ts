@@ -65,6 +65,10 @@ const commands = [
   ...command(1, 'changeFilter', fc.tuple(fc.constantFrom(null, 'a', 'b'))),
   ...command(2, 'setRegistry', fc.tuple(fc.constantFrom('up', 'down'))),
   ...command(1, 'learnFilter', fc.tuple()),
+  ...command(3, 'sleep', fc.tuple(fc.constantFrom(0, 1_100, 11_000))),
+  ...command(3, 'finishAndSleep', fc.tuple(fc.constantFrom(0, 11_000))),
+  ...command(2, 'sleepAtAnyMoment', fc.tuple()),
+  ...command(1, 'wake', fc.tuple()),
 ];
 
 /** Events of few keys, which often wait. The keys `k` and `k2756` share a slot. */
@@ -212,6 +216,8 @@ describe('a queue', () => {
     await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
       const { simulation } = run;
       await run.publish(Array.from({ length: 30 }, () => PLAIN));
+      // The checkpoint makes the lane leave the live reader.
+      await run.wait(0, null);
       for (let count = 0; count < 12; count += 1) {
         expect(await run.receive(1)).toHaveLength(1);
         await run.settle(0, { verb: 'ack' });

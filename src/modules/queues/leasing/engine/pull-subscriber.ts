@@ -33,6 +33,7 @@ import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
 import { MissedEvents } from './missed-events.js';
 import { countsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
+import { QueueLanes, type Sleeper } from './queue-lanes.js';
 import { Settling, type SettlingServices } from './settling.js';
 import { TopicEnd, type TopicEndServices } from './topic-end.js';
 
@@ -72,8 +73,10 @@ export class PullSubscriber extends Subscriber {
   readonly waitsUntil = Infinity;
   readonly cancellations: Cancellations;
   protected policy!: PullPolicy;
-  /** By partition, in the order of their turns. */
-  private readonly partitions = new Map<number, LaneLeases>();
+  private readonly all = new QueueLanes(this.state.uid, () =>
+    this.services.ownedOf(this.state.topic),
+  );
+  private readonly awake = this.all.awake;
   private readonly polls = new WaitQueue<Demand, readonly Taken[]>();
   private readonly watchers = new WaitQueue<null, boolean>();
   /** Deliveries that are taken, but not leased yet. */
@@ -101,8 +104,8 @@ export class PullSubscriber extends Subscriber {
     super(state, services, BURST_MS);
     this.usePolicyOf(state);
     this.useLimits();
-    const { budget, partitions, groups } = this;
-    const queue = { uid: state.uid, budget, partitions, groups, pump: () => void this.pump() };
+    const { budget, all: lanes, groups } = this;
+    const queue = { uid: state.uid, budget, lanes, groups, pump: () => void this.pump() };
     this.delayed = new DelayedMessages(queue, services);
     this.cancellations = new Cancellations(queue, this.delayed, services);
     const lacksLeases = (): boolean => this.lacksLeases;
@@ -113,7 +116,7 @@ export class PullSubscriber extends Subscriber {
   /** Events that workers have. */
   get busy(): number {
     let count = this.taken;
-    for (const { lane } of this.partitions.values()) count += lane.leases.size;
+    for (const { lane } of this.awake.values()) count += lane.leases.size;
     return count;
   }
 
@@ -124,6 +127,15 @@ export class PullSubscriber extends Subscriber {
   /** The lanes' readers stop while no worker asks. The next request starts them again. */
   override get rests(): boolean {
     return !this.readsOn;
+  }
+
+  override get needsItsLanes(): boolean {
+    const { decoding } = this.topics.get(this.state.topic)!;
+    return this.all.isInUse || this.delayed.isRecalling || decoding.isWaiting;
+  }
+
+  override get maySleep(): boolean {
+    return super.maySleep && this.rests && !this.needsItsLanes;
   }
 
   /** Whether checkpoints can be saved at present. Otherwise workers get no events. */
@@ -138,7 +150,7 @@ export class PullSubscriber extends Subscriber {
 
   /** Whether each assigned partition has its lane. Otherwise some are still being acquired. */
   get isComplete(): boolean {
-    return this.assigned.every((partition) => this.partitions.has(partition));
+    return this.assigned.every((partition) => this.all.has(partition));
   }
 
   /** The number of the topic's partitions, including those of other owners; 0: not known yet. */
@@ -179,28 +191,44 @@ export class PullSubscriber extends Subscriber {
 
   override attach(owned: SubscriberLane): void {
     super.attach(owned);
-    // Count leases anew: another process may have owned all partitions, and leased without a cap.
-    if (this.partitions.size === 0) this.cap = undefined;
     const leases = new LaneLeases(owned, this.services, () => this.policy, this.state);
-    this.partitions.set(owned.owner.name.partition, leases);
-    this.delayed.lookAgain();
-    this.services.onDeadLetters?.(this.state.uid);
+    this.awake.set(owned.owner.name.partition, leases);
   }
 
   override detach(owned: SubscriberLane): void {
     super.detach(owned);
     // Free the places of running leases too. A seek ends them, or the next lane restores them.
     owned.lane.limits.close(true);
-    this.partitions.delete(owned.owner.name.partition);
-    // End the waiting polls and watches, so that their callers look for the partition's next owner.
-    this.polls.serve(() => []);
-    this.watchers.serve(() => false);
+    this.awake.delete(owned.owner.name.partition);
+    this.all.closings += 1;
+  }
+
+  /** A subscriber that slept needs no such call: a new one has no cap, and searches for due rows. */
+  override partitionGained(): void {
+    super.partitionGained();
+    // Count leases anew: another process may have owned all partitions, and leased without a cap.
+    if (this.cap && this.all.partitions.length === 0) this.cap = undefined;
+    this.delayed.lookAgain();
+    this.services.onDeadLetters?.(this.state.uid);
+    // A lane that begins asleep calls no `pump`, but waiting workers may now get messages.
+    if (this.readsOn) this.wake(0, this.services.clock.monotonicMs());
+  }
+
+  override partitionLost(topic: string): void {
+    super.partitionLost(topic);
+    this.all.closings += 1;
+    this.endWaits();
+  }
+
+  override end(): void {
+    super.end();
+    this.endWaits();
   }
 
   /** Stores the leases of lanes above their part of `maxOutstanding`, for other owners to count. */
   override beforeHandOver(): void {
     if (this.busy === 0 || !this.isShared) return;
-    for (const { lane, owned } of this.partitions.values()) {
+    for (const { lane, owned } of this.awake.values()) {
       if (lane.leases.size <= this.policy.maxOutstanding / this.totalPartitions) continue;
       lane.storeLeases();
       owned.progressed();
@@ -248,7 +276,7 @@ export class PullSubscriber extends Subscriber {
 
   /** See `Settling.settle`. */
   settle(runs: readonly LeasedOffsets[], settlement: Settlement): Promise<readonly SettleResult[]> {
-    return this.settling.settle(runs, settlement);
+    return this.all.keepAwake(() => this.settling.settle(runs, settlement));
   }
 
   save(): Promise<boolean> {
@@ -259,8 +287,8 @@ export class PullSubscriber extends Subscriber {
   async counts(): Promise<QueueCounts> {
     await this.readToEnd();
     await this.readAhead();
-    const lanes = [...this.partitions.values()];
-    const counting = countsOf(lanes, this.services.records, this.now, this.isFull, this.budget);
+    const queue = { lanes: this.all, budget: this.budget, groups: this.groups };
+    const counting = countsOf(queue, this.services.records, this.now, this.isFull);
     const [counts, { due, notDue, blocked }] = await Promise.all([counting, this.delayed.count()]);
     // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
     const available = counts.available + (this.budget.exhausted || counts.limited ? 0 : due);
@@ -278,9 +306,8 @@ export class PullSubscriber extends Subscriber {
   hold(): Hold | null {
     const { now } = this;
     const mono = this.services.clock.monotonicMs();
-    const lanes = [...this.partitions.values()];
     const isOpen = this.saves && !this.halted && !this.canTake(now, mono);
-    const facts = isOpen ? laneFactsOf(lanes, this.budget, now) : undefined;
+    const facts = isOpen ? laneFactsOf(this.all, this.budget, now) : undefined;
     const hold =
       facts &&
       holdOf({
@@ -302,14 +329,14 @@ export class PullSubscriber extends Subscriber {
   async *peek(): AsyncGenerator<ReadEvent> {
     await this.readToEnd();
     await this.readAhead();
-    yield* readyEventsOf([...this.partitions.values()], this.services.records, this.now);
+    yield* readyEventsOf([...this.awake.values()], this.services.records, this.now);
   }
 
   pump(): boolean {
     const { taken } = this;
     const moment = momentOf(this.services.clock);
     const { now, mono } = moment;
-    for (const leases of this.partitions.values()) leases.expire(moment);
+    for (const leases of this.awake.values()) leases.expire(moment);
     if (mono >= (this.readsUntil ?? Infinity)) this.stopReading();
     this.groups.refill(mono);
     this.useCap();
@@ -318,6 +345,21 @@ export class PullSubscriber extends Subscriber {
     if (this.readsOn) this.delayed.recall(now);
     this.planWake(now, mono);
     return this.taken > taken;
+  }
+
+  /** Skips the lanes that have nothing to do. Otherwise empty polls would keep them awake. */
+  protected override proceed(): void {
+    this.pump();
+    for (const owned of this.lanes) {
+      const { position, checkpoints, floods } = owned.lane;
+      if (!position.followsLive || !checkpoints.isIdle || !floods.isEmpty) owned.progressed();
+    }
+  }
+
+  /** Ends the waiting polls and watches, so that their callers look for the next owner. */
+  private endWaits(): void {
+    this.polls.serve(() => []);
+    this.watchers.serve(() => false);
   }
 
   private get now(): number {
@@ -332,7 +374,9 @@ export class PullSubscriber extends Subscriber {
 
   private readFor(waitMs: number): void {
     const until = this.services.clock.monotonicMs() + waitMs + READ_ON_MS;
+    const { rests } = this;
     this.readsUntil = Math.max(this.readsUntil ?? 0, until);
+    if (rests) this.all.wakeBehind();
     this.proceed();
   }
 
@@ -362,15 +406,19 @@ export class PullSubscriber extends Subscriber {
    * a producer could miss its own event: it may get its response before the live reader reads.
    */
   private async readToEnd(enough = Infinity): Promise<void> {
-    const lanes = (): LaneLeases[] => [...this.partitions.values()];
+    const lanes = (): LaneLeases[] => [...this.awake.values()];
     if (lanes().reduce((sum, { lane }) => sum + lane.readyCount, 0) >= enough) return;
     const { clock } = this.services;
     const until = clock.monotonicMs() + CATCH_UP_MS;
     this.readFor(0);
     const end = await this.topicEnd.find(CATCH_UP_MS);
     if (end === undefined) return;
+    const lags = ({ owner: { name, topicId }, unreadFrom }: Sleeper): boolean =>
+      topicId === end.topicId && unreadFrom < (end.offsets.get(name.partition) ?? 0);
     const isReading = (): boolean =>
-      !this.isComplete || lanes().some((each) => each.readsTowards(end));
+      !this.isComplete ||
+      lanes().some((each) => each.readsTowards(end)) ||
+      this.all.sleepers.some(lags);
     while (isReading() && clock.monotonicMs() <= until) await pause(CHECK_AGAIN_MS);
   }
 
@@ -378,13 +426,13 @@ export class PullSubscriber extends Subscriber {
   private catchesUp(until: number): boolean {
     if (this.services.clock.monotonicMs() > until) return false;
     if (!this.isComplete || this.delayed.isRecalling || this.cap?.isCounting) return true;
-    return [...this.partitions.values()].some((leases) => leases.catchesUp);
+    return [...this.awake.values()].some((leases) => leases.catchesUp);
   }
 
   /** Whether a lane is still missing, so that unknown leases may count against the limits. */
   private get lacksLeases(): boolean {
     return this.needsOneOwner
-      ? this.partitions.size < this.totalPartitions
+      ? this.all.partitions.length < this.totalPartitions
       : this.groups.isOn && !this.isComplete;
   }
 
@@ -405,14 +453,14 @@ export class PullSubscriber extends Subscriber {
 
   /** The part of `maxOutstanding` for the partitions in this process. */
   private get ownPart(): number {
-    const { cap, policy, partitions } = this;
-    return policy.maxOutstanding * (cap ? partitions.size / cap.partitionCount : 1);
+    const { cap, policy, all } = this;
+    return policy.maxOutstanding * (cap ? all.partitions.length / cap.partitionCount : 1);
   }
 
   private isAtPart(now: number): boolean {
     const waits = (leases: LaneLeases): boolean =>
       !this.hasRoomIn(leases) && leases.lane.hasReady(now);
-    return this.cap !== undefined && (this.isFull || [...this.partitions.values()].some(waits));
+    return this.cap !== undefined && (this.isFull || [...this.awake.values()].some(waits));
   }
 
   private mayGive(mono: number): boolean {
@@ -427,7 +475,7 @@ export class PullSubscriber extends Subscriber {
 
   private get outstanding(): number {
     let outstanding = this.busy;
-    for (const { lane } of this.partitions.values()) outstanding += lane.scheduled;
+    for (const { lane } of this.awake.values()) outstanding += lane.scheduled;
     return outstanding;
   }
 
@@ -435,7 +483,7 @@ export class PullSubscriber extends Subscriber {
     const { isFull } = this;
     const has = (leases: LaneLeases): boolean =>
       leases.owned.mayDeliver && this.hasRoomIn(leases) && leases.lane.hasNext(now, isFull);
-    return this.mayGive(mono) && [...this.partitions.values()].some(has);
+    return this.mayGive(mono) && [...this.awake.values()].some(has);
   }
 
   private take({ maxEvents, maxBytes }: Demand, now: number, mono: number): Taken[] | undefined {
@@ -473,15 +521,15 @@ export class PullSubscriber extends Subscriber {
       }
       if (deliveries.length === 0) continue;
       taken.push({ leases, deliveries });
-      this.partitions.delete(partition);
-      this.partitions.set(partition, leases);
+      this.awake.delete(partition);
+      this.awake.set(partition, leases);
     }
     return taken.length > 0 ? taken : undefined;
   }
 
   /** The lanes in the order in which a response takes from them. */
   private turns(): [number, LaneLeases][] {
-    const turns = Array.from(this.partitions);
+    const turns = Array.from(this.awake);
     const at = turns.findIndex(([, leases]) => leases === this.passedOver);
     return at > 0 ? [...turns.splice(at, 1), ...turns] : turns;
   }
@@ -526,7 +574,8 @@ export class PullSubscriber extends Subscriber {
     for (const { leases } of taken) leases.owned.deliveryEnded();
     this.pump();
     if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
-    return this.hasFlowControl && given.length > 0 ? this.whenStored(given, isBulk) : given;
+    if (!this.hasFlowControl || given.length === 0) return given;
+    return this.all.keepAwake(() => this.whenStored(given, isBulk));
   }
 
   /**
@@ -537,12 +586,13 @@ export class PullSubscriber extends Subscriber {
     runs: readonly LeasedRun[],
     isBulk: boolean,
   ): Promise<readonly LeasedRun[]> {
-    const lanes = new Map(this.partitions);
+    const lanes = new Map(this.awake);
+    const { closings } = this.all;
     const wasComplete = !this.lacksLeases;
     for (const { name } of runs) lanes.get(name.partition)?.unanswered.add(name.number);
     const isSaved = await this.save();
     if (isBulk) await this.services.bulk.turn();
-    const isKept = [...lanes].every(([at, leases]) => this.partitions.get(at) === leases);
+    const isKept = this.all.closings === closings;
     const moment = momentOf(this.services.clock);
     const answered = runs.filter((run) => {
       const { name, endsAt, leaseMs } = run;
@@ -568,7 +618,7 @@ export class PullSubscriber extends Subscriber {
       consider(this.cap.partitionCount === Infinity ? RECHECK_MS : this.cap.countAt - mono);
     const rateMs = this.nextOfRate(mono) - mono;
     if (isAsked) consider(!this.saves || this.lacksLeases ? RECHECK_MS : rateMs);
-    for (const { lane, owned } of this.partitions.values()) {
+    for (const { lane, owned } of this.awake.values()) {
       consider((lane.leases.next ?? Infinity) - now);
       if (isAsked) consider(owned.mayDeliver ? (lane.nextDue ?? Infinity) - now : RECHECK_MS);
     }

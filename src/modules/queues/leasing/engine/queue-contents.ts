@@ -7,7 +7,9 @@ import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record
 import { limitWaitsOf } from '#shared/delivery/status/limit-waits.js';
 import { countMessages } from '../core/message-counts.js';
 import type { QueueFacts } from '../core/queue-hold.js';
+import type { DelayedQueue } from './delayed-messages.js';
 import type { LaneLeases } from './lane-leases.js';
+import type { QueueLanes } from './queue-lanes.js';
 
 /**
  * Counts the unfinished deliveries of lanes.
@@ -15,25 +17,28 @@ import type { LaneLeases } from './lane-leases.js';
  * @throws LogUnavailable, or an error of the store
  */
 export async function countsOf(
-  lanes: readonly LaneLeases[],
+  { lanes, budget, groups }: Omit<DelayedQueue, 'uid' | 'pump'>,
   records: RecordLoader,
   now: number,
   isFull: boolean,
-  budget: PendingBudget,
 ): Promise<QueueCounts> {
   const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
   const unreadFrom: Record<number, number> = {};
-  const waits: { limited?: number } = {};
+  let allLimited = 0;
   const stopped: number[] = [];
   const dueTimes: Promise<number>[] = [];
-  for (const leases of lanes) {
+  for (const { owner, unreadFrom: offset } of lanes.sleepers) {
+    unreadFrom[owner.name.partition] = offset;
+    if (isFull || budget.exhausted) stopped.push(owner.name.partition);
+  }
+  for (const leases of lanes.awake.values()) {
     const { position, limits } = leases.lane;
     const { name } = leases.owned.owner;
     unreadFrom[name.partition] = leases.unreadFrom;
     // `hasNext` moves due messages into the lines of their limits, so that they count as limited.
     if (limits.isOn) leases.lane.hasNext(now, false);
     const { limited } = limitWaitsOf(leases.owned.lane);
-    if (limits.isOn) waits.limited = (waits.limited ?? 0) + limited;
+    allLimited += limited;
     const room = { onlyScheduled: isFull, onlyStored: budget.exhausted, limits };
     const ofLane = countMessages([...leases.lane.messageStates(now)], room);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
@@ -56,7 +61,7 @@ export async function countsOf(
   const oldestAt = Math.min(...(await Promise.all(dueTimes)));
   return {
     ...counts,
-    ...waits,
+    ...(groups.isOn && { limited: allLimited }),
     unreadFrom,
     stopped,
     oldestAt: oldestAt === Infinity ? null : oldestAt,
@@ -110,15 +115,17 @@ type LaneFacts = Omit<QueueFacts, 'maxOutstanding' | 'leased' | 'isAtPart' | 'is
 
 /** Facts about a queue's lanes that help to explain why it hands out nothing. */
 export function laneFactsOf(
-  lanes: readonly LaneLeases[],
+  { awake, sleepers }: QueueLanes,
   budget: PendingBudget,
   now: number,
 ): LaneFacts {
+  const lanes = [...awake.values()];
+  const sleepsBehind = sleepers.some(({ owner, unreadFrom }) => unreadFrom < owner.liveOffset);
   const unread = lanes.filter(({ owned: { lane, owner } }) =>
     lane.position.isBefore(owner.liveOffset),
   );
   const isBusy = ({ lane }: LaneLeases): boolean => lane.wantsMore || lane.isInterrupted;
-  const cannotRead = unread.length > 0 && !unread.some(isBusy);
+  const cannotRead = unread.length > 0 && !unread.some(isBusy) && !sleepsBehind;
   // A flood is not fed while the row budget is used up, so its messages wait without being ready.
   const hasWaiting = ({ lane }: LaneLeases): boolean =>
     lane.hasReady(now) || (budget.exhausted && !lane.floods.isEmpty);
@@ -127,7 +134,7 @@ export function laneFactsOf(
   for (const { lane } of lanes) scheduled += lane.scheduled;
   return {
     scheduled,
-    hasWaiting: unread.length > 0 || lanes.some(hasWaiting),
+    hasWaiting: sleepsBehind || unread.length > 0 || lanes.some(hasWaiting),
     cannotRead,
     cannotDebounce: unread.some(({ lane }) => lane.cannotDebounce),
     hasLimited: lanes.some(({ lane }) => lane.limits.size > 0),

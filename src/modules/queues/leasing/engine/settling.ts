@@ -82,7 +82,7 @@ export class Settling {
   }
 
   private laneOf({ lease, offsets }: LeasedOffsets, { verb }: Settlement): LaneLeases | undefined {
-    const leases = this.queue.partitions.get(lease.partition);
+    const leases = this.queue.lanes.wake(lease.partition);
     if (verb !== 'extend' || !this.queue.lacksLeases()) return leases;
     // A late `extend` revives a lease, which could exceed the limits while some leases are unknown.
     const isRunning = (offset: number) =>
@@ -96,7 +96,8 @@ export class Settling {
       const { leases, result } = receipt;
       if (leases && result) receipt.result = await leases.results.withTenant(result, receipt);
     }
-    for (const receipt of receipts) receipt.leases &&= this.queue.partitions.get(receipt.partition);
+    for (const receipt of receipts)
+      receipt.leases &&= this.queue.lanes.awake.get(receipt.partition);
   }
 
   /** Waits for a checkpoint, and withdraws each verdict whose change may not be stored. */
@@ -110,7 +111,7 @@ export class Settling {
       if (verdict !== 'done' && verdict !== 'cancelled' && verdict !== 'not-in-memory') continue;
       if (!isSaved) receipt.verdict = 'not-saved';
       // If the lane was closed meanwhile, the checkpoint may not have stored its changes.
-      else if (this.queue.partitions.get(partition) !== leases) receipt.verdict = 'elsewhere';
+      else if (this.queue.lanes.awake.get(partition) !== leases) receipt.verdict = 'elsewhere';
     }
   }
 

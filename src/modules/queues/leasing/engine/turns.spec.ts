@@ -19,7 +19,7 @@ async function queueWith(
 
 /** One entry for each message in memory. */
 function recordsOf({ simulation }: QueueRun) {
-  const [leases] = simulation.owner.subscriber['partitions'].values();
+  const [leases] = simulation.owner.subscriber['awake'].values();
   return [...leases!.lane.messageStates(0)].map(([{ record }]) => record);
 }
 

@@ -26,7 +26,7 @@ export interface LaneLimits {
   readonly maxRepeated: number;
   /** How long a reader pauses after a failed request to the schema registry. */
   readonly askRegistryAgainMs: number;
-  /** A lane that has been idle for this long leaves memory; Infinity: no lane or subscriber does. */
+  /** A lane that has been idle for this long leaves memory. */
   readonly sleepAfterMs: number;
 }
 

@@ -20,6 +20,9 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   /** Called before each checkpoint gets its answer. */
   whileWriting: (() => void) | undefined;
 
+  /** Called before each query for a queue's rows gets its answer. */
+  whileReading: (() => void) | undefined;
+
   get pendingFacts(): PendingFacts {
     const { lane, partition, readsFrom: offset } = this.model;
     const all = [...this.model.rows.values()];
@@ -88,6 +91,7 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     );
     const records = delayed.filter(({ due }) => due! <= until).slice(0, limit);
     if (this.searching !== undefined) await this.searching;
+    this.whileReading?.();
     return { records, nextDue: delayed.find(({ due }) => due! > until)?.due ?? null };
   };
 
@@ -110,6 +114,7 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
       const state = this.model.row(name.topicId, name.offset)?.state ?? 'done';
       if (state !== 'done') found.set(name, state === 'dead' ? state : 'ended');
     }
+    this.whileReading?.();
     return found;
   }
 }

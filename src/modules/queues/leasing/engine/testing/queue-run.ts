@@ -173,6 +173,34 @@ export class QueueRun {
     await this.wait(600, null);
   }
 
+  /** The lane and the subscriber sleep if they may. @param afterMs 11,000 ends the reading for workers */
+  async sleep(afterMs: number): Promise<void> {
+    await this.wait(afterMs, null);
+    // A lane is idle only after its `done` rows are deleted, and a further checkpoint has seen that.
+    for (const _ of [1, 2]) await this.simulation.owner.save();
+    this.simulation.sleep();
+  }
+
+  /** Workers finish the messages that they can get, so that the lane can often sleep. */
+  async finishAndSleep(afterMs: number): Promise<void> {
+    await this.receive(100);
+    await this.settleMany([...this.model.receipts.keys()].toReversed(), ACK);
+    await this.sleep(afterMs);
+  }
+
+  async wake(): Promise<void> {
+    this.simulation.owner.subscriber['all'].wake(PARTITION.partition);
+  }
+
+  /** From now on, they also try to sleep amid other steps: around each checkpoint and each query. */
+  async sleepAtAnyMoment(): Promise<void> {
+    const { simulation } = this;
+    simulation.store.whileWriting = simulation.store.whileReading = () => {
+      simulation.sleep();
+      setImmediate(() => simulation.sleep());
+    };
+  }
+
   async crash(): Promise<void> {
     await this.simulation.kill();
     await this.takeOver(this.savedAt - 1_000);

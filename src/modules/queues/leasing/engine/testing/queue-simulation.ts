@@ -30,6 +30,8 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
     const small = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
     const lane = { ...pullLimits.lane, ...small, catchUpReady: 1, floodWindow };
     super({ ...pullLimits, maxPending, lane });
+    const settings = { maxPerSecond: null };
+    this.state = { ...this.state, kind: 'queue', settings } as SubscriptionState;
   }
 
   protected createSubscriber(state: SubscriptionState, shared: SubscriberServices): PullSubscriber {

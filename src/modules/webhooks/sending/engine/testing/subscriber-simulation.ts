@@ -101,6 +101,7 @@ export class SubscriberSimulation {
       log: { log: ignore, warn: ignore },
       partitionCount: () => this.partitions,
       assignedOf: () => this.assigned,
+      ownedOf: () => new Map(),
       buckets,
       maxPending: 100,
       saves: () => true,
