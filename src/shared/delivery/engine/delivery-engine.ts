@@ -296,15 +296,16 @@ export class DeliveryEngine implements PartitionGroupListener {
   private onChange(uid: string, changed: SubscriptionState | undefined): void {
     const state = changed?.status === 'broken' ? undefined : changed;
     const known = this.known.get(uid);
-    for (const topic of known?.topics ?? [])
-      if (!state || !readTopics(state).includes(topic)) this.leave(known!, topic);
-    const former = known?.state;
-    if (state !== undefined) this.joinTopics(this.known.put(state), former ?? state);
+    for (const topic of known?.topics ?? []) {
+      if (!state || !readTopics(state).includes(topic)) this.leave(known!, topic, state !== undefined);
+      else for (const { lanes } of this.ownersOf(topic)) lanes.willChange(state, known!.state);
+    }
+    if (state !== undefined) this.joinTopics(this.known.put(state));
     else if (known !== undefined) this.known.delete(known);
     this.resubscribe();
   }
 
-  private joinTopics(known: KnownSubscription, former: SubscriptionState): void {
+  private joinTopics(known: KnownSubscription): void {
     for (const topic of known.topics) {
       const isNew = !this.topicOf(topic).has(known.state.uid);
       const owners = this.ownersOf(topic);
@@ -312,15 +313,16 @@ export class DeliveryEngine implements PartitionGroupListener {
       this.topicOf(topic).put(known);
       for (const { lanes } of owners) {
         if (isNew) lanes.add(known);
-        else lanes.update(known.state, former);
+        else lanes.wakeInTurn(known);
       }
       if (isNew) this.retried = new Set();
     }
   }
 
-  private leave(known: KnownSubscription, topic: string): void {
+  private leave(known: KnownSubscription, topic: string, mayReturn: boolean): void {
     this.topics.get(topic)?.delete(known);
-    for (const owner of this.ownersOf(topic)) owner.remove(known.state.uid);
+    for (const owner of this.ownersOf(topic)) { owner.remove(known.state.uid);
+ if (mayReturn) owner.lanes.left.add(known.state.uid); }
   }
 
   private async sleepAndWake(): Promise<void> {

@@ -44,6 +44,8 @@ export class PartitionLanes {
   readonly active = new Set<OwnedLane>();
   /** During a handover: whether a lane that appears must start no attempt. */
   holds: ((subscriber: Subscriber) => boolean) | undefined;
+  /** Subscriptions that have left the topic. One that returns must replace its outdated proof at once. */
+  readonly left = new Set<string>();
   private readonly awake = new Map<string, OwnedLane>();
   /** The rows of sleeping lanes that are not covered; undefined: the lane is at its start. */
   private readonly sleeping = new Map<string, LaneRow | undefined>();
@@ -105,10 +107,8 @@ export class PartitionLanes {
 
   /** The subscriptions whose lanes sleep and follow the live reader. */
   *liveSleepers(): Iterable<string> {
-    for (const {
-      state: { uid },
-    } of this.subscribers)
-      if (!this.awake.has(uid) && this.followsLive(uid)) yield uid;
+    for (const { state } of this.subscribers)
+      if (!this.awake.has(state.uid) && this.followsLive(state.uid)) yield state.uid;
   }
 
   ifAwake(uid: string): OwnedLane | undefined {
@@ -139,12 +139,8 @@ export class PartitionLanes {
     const isCovered = this.isCovered(uid);
     if (!isCovered && !this.sleeping.has(uid)) return this.awake.get(uid);
     const { subscriber, state } = this.subscribers.get(uid)!;
-    return this.open(
-      subscriber,
-      isCovered ? this.rowOfCovered(state) : this.sleeping.get(uid),
-      [],
-      0,
-    );
+    const row = isCovered ? this.rowOfCovered(state) : this.sleeping.get(uid);
+    return this.open(subscriber, row, [], 0);
   }
 
   /** The lane to offer a live event to. A sleeping lane wakes only for an event that matches. */
@@ -172,19 +168,31 @@ export class PartitionLanes {
     known.awake?.partitionGained();
     const row = proven === undefined ? stored : this.rowOfCovered(state, proven);
     const isEmpty = pending.length === 0 && !this.rowCounts.get(uid);
-    if (!isEmpty || !this.maySleep(row)) this.open(known.subscriber, row, pending);
+    if (this.left.delete(uid) || !isEmpty || !this.maySleep(row)) this.open(known.subscriber, row, pending);
     else if (row === undefined && this.startsAtFloor(state))
       this.putToSleep(state, this.rowOfCovered(state), false);
     else this.putToSleep(state, row, proven !== undefined);
+    this.wakeInTurn(known);
   }
 
-  /** Lets a sleeping lane apply a pause, its end, or a new filter. */
-  update(state: SubscriptionState, former: SubscriptionState): void {
+  /**
+   * Notes a sleeping lane that must apply a pause, its end, or a new filter. Call it before anybody
+   * knows the new state: a covered lane that woke meanwhile would claim to have applied it.
+   */
+  willChange(state: SubscriptionState, former: SubscriptionState): void {
     const row = this.isCovered(state.uid)
       ? this.rowOfCovered(former)
       : this.sleeping.get(state.uid);
     if (row && !obeys(row, definitionIn(state, this.owner.name.topic)))
-      this.wakeSoon(state.uid, row);
+      this.makeDue(state.uid, row);
+  }
+
+  /**
+   * Wakes a lane that is due, or leaves it to `toWake`. An import, a new partition or a new topic of
+   * the portal would otherwise build all lanes at once.
+   */
+  wakeInTurn({ state: { uid }, isAsked }: KnownSubscription): void {
+    if (this.due.has(uid) && (isAsked || this.owner.services.mayWake())) this.wake(uid);
   }
 
   /** Builds a lane from stored state, and starts it. */
@@ -195,9 +203,6 @@ export class PartitionLanes {
     rows = this.rowCounts.get(subscriber.state.uid) ?? 0,
   ): OwnedLane {
     const { uid } = subscriber.state;
-    // The subscriber must not take the lane for a covered one while it is being built.
-    this.unstarted.set(uid, undefined);
-    this.sleeping.delete(uid);
     const owned = new OwnedLane(this.owner, subscriber, { row, rows });
     owned.isHeld = this.holds?.(subscriber) === true;
     const now = this.owner.services.clock.monotonicMs();
@@ -209,7 +214,7 @@ export class PartitionLanes {
     for (const one of inOrder) owned.lane.restore(one, now);
     // The proof must not follow a newer row of the lane, so the lane stores its position itself.
     if (this.unsaved.delete(uid)) owned.lane.checkpoints.saveRow();
-    this.unstarted.delete(uid);
+    this.sleeping.delete(uid);
     this.due.delete(uid);
     this.awake.set(uid, owned);
     subscriber.awakeLanes += 1;
@@ -301,7 +306,7 @@ export class PartitionLanes {
   private putToSleep(state: SubscriptionState, row: LaneRow | undefined, isProven: boolean): void {
     const { uid } = state;
     if (row === undefined || !obeys(row, definitionIn(state, this.owner.name.topic)))
-      this.wakeSoon(uid, row);
+      this.makeDue(uid, row);
     else if (needsRow(row)) this.sleeping.set(uid, row);
     else if (!isProven) {
       this.unsaved.set(uid, { subscriptionUid: uid, filterRevision: row.filterRevision });
@@ -309,11 +314,9 @@ export class PartitionLanes {
     }
   }
 
-  /** An import, a new partition or a new topic of the portal would otherwise build all lanes at once. */
-  private wakeSoon(uid: string, row: LaneRow | undefined): void {
+  private makeDue(uid: string, row: LaneRow | undefined): void {
     this.sleeping.set(uid, row);
     this.due.add(uid);
-    if (this.subscribers.get(uid)!.isAsked || this.owner.services.mayWake()) this.wake(uid);
   }
 
   private close(uid: string): void {

@@ -215,6 +215,14 @@ describe('a partition with idle lanes', () => {
       expect(save()?.lanes).toHaveLength(1);
     });
 
+    it('stores its start at once if it had left the topic', () => {
+      owner.take(sliceOf(0, 'x'));
+      wakes = 0;
+      owner.lanes.left.add('a');
+      add('a');
+      expect(save()?.lanes).toMatchObject([{ fromOffset: 0 }]);
+    });
+
     it('lets it wait for its turn without a proof, except for a live event', () => {
       owner.take(sliceOf(0, 'x'));
       wakes = 1;
