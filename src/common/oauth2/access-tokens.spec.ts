@@ -22,7 +22,7 @@ function issuer() {
     tokens.discard((await tokens.current()) as AccessToken);
     return at(seconds);
   };
-  return { state, at, refuseAt };
+  return { state, at, refuseAt, tokens };
 }
 
 describe('an access token', () => {
@@ -40,6 +40,13 @@ describe('an access token', () => {
     expect([await at(90), await at(90.5), state.requests]).toEqual(['failed', 'failed', 3]);
     state.isDown = false;
     expect(await at(91)).toBe('4');
+  });
+
+  it('is worth keeping only while it may be used', async () => {
+    const { state, at, tokens } = issuer();
+    expect([tokens.hasToken, await at(0), tokens.hasToken]).toEqual([false, '1', true]);
+    state.seconds = 90;
+    expect(tokens.hasToken).toBe(false);
   });
 
   it('is replaced after a refusal at most every ten seconds', async () => {

@@ -40,6 +40,11 @@ export class AccessTokens<Failure extends { readonly error: unknown }> {
     private readonly times: TokenTimes = { renewAt: 0.75, useUntil: 0.9 },
   ) {}
 
+  /** Whether it has a token that may still be used. */
+  get hasToken(): boolean {
+    return this.token !== undefined && this.clock.monotonicMs() < this.token.useUntilMs;
+  }
+
   /** The cached token, or the result of a request. A failed renewal leaves a valid token in use. */
   current(): AccessToken | Promise<AccessToken | Failure> {
     const { token } = this;

@@ -17,6 +17,7 @@ import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { PartitionWatch } from '#shared/subscriptions/health/partition-watch.js';
+import { SummedLog } from '#shared/subscriptions/health/summed-log.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import {
@@ -60,6 +61,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   ) {
     const { module } = options;
     this.logger = new Logger(`Delivery ${module}`);
+    const summed = new SummedLog(this.logger, subscriptions.kind, 'warnings', tasks);
     this.engine = new DeliveryEngine({
       groupId: `${kafka.prefix}${module}.delivery`,
       eventLog,
@@ -70,7 +72,10 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       decoder,
       decodingListener,
       clock,
-      log: this.logger,
+      log: {
+        log: (text) => this.logger.log(text),
+        warn: (...line) => summed.write('warn', ...line),
+      },
       limits,
       lookAhead: quotas.of('look_ahead_bytes'),
     });

@@ -81,6 +81,10 @@ export class OAuth2Attempts {
     return timed(await send(withToken({ ...target, confidential }, renewed, leftMs())));
   }
 
+  hasToken(client: OAuth2Client): boolean {
+    return this.tokens.get(client)?.hasToken === true;
+  }
+
   /** Ends the token requests that still run. */
   async close(): Promise<void> {
     await Promise.all([...this.requesting].map((http) => http.destroy()));

@@ -169,6 +169,11 @@ export class WebhookSender {
     });
   }
 
+  /** Whether the target has an access token that is still of use. */
+  hasToken({ oauth2 }: WebhookTarget): boolean {
+    return oauth2 !== undefined && this.oauth2.hasToken(oauth2);
+  }
+
   private async closeConnections(): Promise<void> {
     // Wait for the attempts that were started in this turn of the event loop.
     await nextTurn();

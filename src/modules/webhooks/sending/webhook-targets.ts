@@ -172,6 +172,10 @@ class PreparedWebhook implements DeliveryTarget {
     this.recordHeaders = recordHeaders.filter((name) => !own.includes(name));
   }
 
+  get hasToken(): boolean {
+    return this.prepared !== undefined && this.sender.hasToken(this.prepared.target);
+  }
+
   /** Makes one attempt, whatever the subscription's status. */
   deliver(deliverable: DeliverableEvent, signal: AbortSignal): Promise<AttemptResult> {
     if (this.batches !== undefined) return this.sendBatch([deliverable], signal).then(resultOfOnly);

@@ -1,41 +1,19 @@
-import { WakeUp } from '#common/async/wake-up.js';
-import type { LogRecord, LogSlice } from '#kafka/client/event-log.js';
-import {
-  PartitionLoop,
-  type LoopOwner,
-  type PositionLost,
-  type ReadFrom,
-} from '#kafka/client/partition-loop.js';
-import { skippedAfter } from '#kafka/client/position.js';
+import { retryUntilAborted } from '#common/async/back-off.js';
+import type { LogRecord } from '#kafka/client/event-log.js';
+import type { Gap } from '#kafka/client/position.js';
 import { nameOf } from '../core/checkpoint.js';
 import type { Lane } from '../core/lane.js';
+import type { BehindLane, CatchUpReader } from './catch-up-reader.js';
 import { LaneDecoding, type DecodingLane } from './lane-decoding.js';
 import type { LaneOwner } from './lane-owner.js';
 import { detachIfFew, type ReadEvent } from './read-event.js';
 
-const SLICE_RECORDS = 256;
-const SLICE_BYTES = 256 * 1024;
-/** A slice with at least this many records waits for `BulkPace`. */
-export const BULK_RECORDS = 32;
-/** Changes wake a waiting reader. This limits the delay if a wake-up is missing. */
-const LONGEST_SLEEP_MS = 30_000;
-/** The longest wait of a read. It is short, because the log has these offsets already. */
-const EMPTY_AFTER_MS = 50;
 /** A delivery that waits longer than this shows that the receiver does not keep up. */
 const KEEPS_UP_MS = 500;
+/** Each move of a lane writes its row. So it passes other tenants' events only this often. */
+const MOVE_EVERY_MS = 30_000;
 
-/** How to read one slice of events that the live reader has passed. */
-export const sliceAt = ({ name, topicId }: LaneOwner, offset: number): ReadFrom => ({
-  topic: name.topic,
-  partition: name.partition,
-  topicId,
-  offset,
-  maxRecords: SLICE_RECORDS,
-  maxBytes: SLICE_BYTES,
-  maxWaitMs: EMPTY_AFTER_MS,
-});
-
-/** A lane, as its catch-up reader uses it. */
+/** A lane, as `CatchUp` uses it. */
 export interface CatchUpLane extends DecodingLane {
   readonly lane: Lane;
   readonly owner: LaneOwner;
@@ -46,120 +24,163 @@ export interface CatchUpLane extends DecodingLane {
     readonly rests: boolean;
     /** The monotonic time before which no attempt may start. It may lie in the past. */
     readonly waitsUntil: number;
+    readonly isDown: boolean;
     pump(): void;
   };
+  /** Whether its position may lag while its tenant has no events. */
+  readonly mayIdle: boolean;
   offer(read: ReadEvent, readAt: number): boolean;
   countLookAhead(): void;
 }
 
 /**
- * Reads events that the live reader has passed, for one subscription in one partition. It never
- * reads past the live offset, so the change between the two happens at one exact offset.
+ * Decides when a lane that is behind gets events from its partition's `CatchUpReader`, and when it
+ * rejoins the live reader. The change between the two happens at one exact offset.
  */
-export class CatchUp implements LoopOwner {
-  private readonly wakeUp = new WakeUp();
-  /** The loop exists only while the lane catches up, because most lanes never do. */
-  private loop: PartitionLoop | undefined;
+export class CatchUp implements BehindLane {
+  readonly tenant: string | null;
   private closed = false;
   private isPutChecked = false;
+  /** Set while the lane waits for an answer that the reader's other lanes do not need. */
+  private asking: AbortController | undefined;
+  /** The tenant has no event in this range. Infinity: it ends at the live offset. */
+  private empty: { readonly from: number; until: number } | undefined;
+  private movedAt: number;
   private readonly decoding: LaneDecoding;
 
-  constructor(private readonly owned: CatchUpLane) {
+  constructor(
+    private readonly owned: CatchUpLane,
+    private readonly reader: CatchUpReader,
+  ) {
+    this.tenant = owned.tenant;
+    this.movedAt = this.now;
     this.decoding = new LaneDecoding(owned, owned.owner.services.laneLimits);
   }
 
-  /** Starts reading if the lane is behind. A running reader continues. */
+  get offset(): number {
+    const { nextOffset } = this.owned.lane.position;
+    const { empty } = this;
+    if (empty === undefined || nextOffset < empty.from) return nextOffset;
+    return Math.max(nextOffset, Math.min(empty.until, this.owned.owner.liveOffset));
+  }
+
+  /** Whether the lane waits for a slice. */
+  get isReading(): boolean {
+    return this.reader.isReading(this);
+  }
+
+  /** Lets a lane that is behind read, wait or rejoin. Call it whenever that choice may change. */
   begin(): void {
     const { lane, owner, subscriber } = this.owned;
-    if (this.loop !== undefined) return this.wake();
-    if (this.closed || lane.position.followsLive || subscriber.rests) return;
-    this.loop = new PartitionLoop(owner.services.eventLog, this);
-    void this.loop.run().then(() => {
-      this.loop = undefined;
-      return this.begin();
-    });
-  }
-
-  /** Wakes a waiting reader if it can read, rejoin or end. Each request of a worker calls this. */
-  wake(): void {
-    if (this.loop === undefined) return;
-    const { lane, owner, subscriber } = this.owned;
-    const { followsLive, nextOffset } = lane.position;
-    const isAtLive = nextOffset >= owner.liveOffset;
-    const mayEnd = followsLive || subscriber.rests || (isAtLive && this.mayRejoin());
-    if (mayEnd || this.mayRead()) this.wakeUp.wake();
-  }
-
-  /** Ignores the response to a read that is under way. */
-  restart(): void {
-    this.loop?.restart();
+    const { position } = lane;
+    if (this.closed || this.asking || position.followsLive || subscriber.rests) return this.leave();
+    const { putEpoch } = position;
+    if (putEpoch !== undefined && !this.isPutChecked) {
+      // The live reader has passed the offset in that epoch, so it notices a truncation itself.
+      const isCovered =
+        position.putAt === 0 || owner.leaderEpochOf(position.putAt - 1) === putEpoch;
+      if (!isCovered) return this.ask(() => this.checkPut(putEpoch));
+      this.isPutChecked = true;
+    }
+    const { offset } = this;
+    if (offset < owner.liveOffset) {
+      if (!this.mayRead) return this.leave();
+      if (!this.decoding.lacksAt(offset)) return this.reader.read(this);
+      return this.ask((signal) => this.decoding.ask(signal));
+    }
+    this.leave();
+    if (offset > position.nextOffset && !(subscriber.isDown && this.mayLag)) {
+      this.passTo(offset);
+      // The caller may be in the middle of an outcome or a checkpoint.
+      queueMicrotask(() => subscriber.pump());
+    }
+    if (this.mayRejoin()) {
+      lane.rejoin(owner.liveOffset);
+      owner.laneChanged(lane.subscriptionUid);
+    } else if (subscriber.isDown) {
+      this.empty = { from: position.nextOffset, until: Infinity };
+      this.reader.watch(this);
+    }
   }
 
   close(): void {
     this.closed = true;
-    this.loop?.close();
+    this.asking?.abort();
+    this.leave();
+    this.reader.unwatch(this);
   }
 
-  get next(): ReadFrom {
-    return sliceAt(this.owned.owner, this.owned.lane.position.nextOffset);
+  overtaken(offset: number): void {
+    if (this.empty?.until === Infinity) this.empty.until = offset;
+    this.owned.owner.laneChanged(this.owned.lane.subscriptionUid);
   }
 
-  async ready(signal: AbortSignal): Promise<boolean> {
-    const { putEpoch } = this.owned.lane.position;
-    if (putEpoch !== undefined && !this.isPutChecked) await this.checkPut(putEpoch);
-    while (!signal.aborted) {
-      const rejoined = this.rejoined();
-      const mayRead = !rejoined && this.mayRead();
-      if (mayRead && !this.lacksSchema) return true;
-      await this.loop?.release();
-      if (rejoined || this.owned.subscriber.rests) return false;
-      await (mayRead ? this.decoding.ask(signal) : this.wakeUp.wait(LONGEST_SLEEP_MS, signal));
-    }
-    return false;
-  }
-
-  async beforeTake({ records }: LogSlice): Promise<void> {
-    await this.decoding.prepare(this.beforeLive(records));
-    if (records.length >= BULK_RECORDS) await this.owned.owner.services.bulk.turn();
-  }
-
-  take(slice: LogSlice): void {
-    const { lane, owner, subscriber } = this.owned;
-    const at = lane.position.nextOffset;
-    const readAt = owner.services.clock.monotonicMs();
-    const { recentEvents } = owner;
-    const events = this.decoding.eventsOf(
-      this.beforeLive(slice.records),
-      recentEvents && ((record, decoder) => recentEvents.of(record, readAt, decoder)),
-    );
-    detachIfFew(events.filter((read) => this.owned.offer(read, readAt)));
-    const readUntil = slice.records[events.length]?.offset ?? slice.nextOffset;
-    const next = Math.min(Math.max(readUntil, at), owner.liveOffset);
-    lane.position.passTo(next);
-    this.owned.countLookAhead();
-    owner.laneChanged(lane.subscriptionUid);
-    subscriber.pump();
-  }
-
-  /** Records a gap for lost or unreadable events. The next acquisition handles a truncated log. */
-  onLost(error: PositionLost): boolean {
-    const { lane, owner, subscriber } = this.owned;
-    const gap = skippedAfter(error, { topicId: owner.topicId, offset: lane.position.nextOffset });
-    if (gap === undefined) return false;
-    const to = Math.min(gap.to, owner.liveOffset);
-    lane.recordGap({ ...gap, to });
-    lane.position.passTo(to);
-    owner.laneChanged(lane.subscriptionUid);
-    // Held deliveries may have waited for these offsets.
-    subscriber.pump();
+  skip(until: number): boolean {
+    const { lane, owner } = this.owned;
+    if (until >= owner.liveOffset || !this.mayLag) return false;
+    this.empty = { from: lane.position.nextOffset, until };
     return true;
   }
 
-  onFailure(error: unknown, failures: number): void {
-    if (failures > 1) return;
+  take(events: readonly ReadEvent[], until: number): void {
+    const { owned, offset, now } = this;
+    if (!owned.lane.wantsMore) return this.leave();
+    const unread = events.filter((read) => read.offset >= offset);
+    const records = unread.map(({ record }) => record as LogRecord);
+    const { recentEvents } = owned.owner;
+    const taken = !owned.decoding.decoder
+      ? unread
+      : this.decoding.eventsOf(
+          records,
+          recentEvents && ((record, decoder) => recentEvents.of(record, now, decoder)),
+        );
+    detachIfFew(taken.filter((read) => owned.offer(read, now)));
+    const next = unread[taken.length]?.offset ?? until;
+    if (this.decoding.lacksAt(next))
+      this.ask(() => this.decoding.prepare(records.slice(taken.length)));
+    this.moveTo(next);
+  }
+
+  lose(gap: Gap): void {
+    this.owned.lane.recordGap(gap);
+    this.moveTo(gap.to);
+  }
+
+  /** Checkpoints may have skipped the lane while it was reading. Now they must look after it again. */
+  private leave(): void {
+    if (this.reader.leave(this)) this.owned.owner.laneChanged(this.owned.lane.subscriptionUid);
+  }
+
+  private passTo(offset: number): void {
     const { lane, owner } = this.owned;
-    const what = `${nameOf(owner.name)} from ${lane.position.nextOffset} for ${lane.subscriptionUid}`;
-    owner.services.log.warn(`Reading ${what} failed, will retry: ${String(error)}`);
+    lane.position.passTo(offset);
+    this.movedAt = this.now;
+    this.owned.countLookAhead();
+    owner.laneChanged(lane.subscriptionUid);
+  }
+
+  private moveTo(offset: number): void {
+    this.passTo(offset);
+    // Even without new events, held deliveries may have waited for these offsets.
+    this.owned.subscriber.pump();
+    this.begin();
+  }
+
+  /** Leaves the reader until a request to Kafka or to the schema registry has succeeded. */
+  private ask(request: (signal: AbortSignal) => Promise<void>): void {
+    const { lane, owner } = this.owned;
+    const id = lane.subscriptionUid;
+    const { signal } = (this.asking = new AbortController());
+    this.leave();
+    const warn = (error: unknown, failures: number): void => {
+      const text = `Reading ${nameOf(owner.name)} for ${id} failed, will retry: ${String(error)}`;
+      if (failures === 1) owner.services.log.warn(text, { id, did: 'could not read events' });
+    };
+    void retryUntilAborted(signal, () => request(signal), warn).then(() => {
+      this.asking = undefined;
+      owner.laneChanged(id);
+      return this.begin();
+    });
   }
 
   /**
@@ -169,33 +190,26 @@ export class CatchUp implements LoopOwner {
    */
   private async checkPut(leaderEpoch: number): Promise<void> {
     const { lane, owner } = this.owned;
-    const { topic, partition } = owner.name;
     const to = lane.position.putAt;
-    const ended =
-      to === 0
-        ? undefined
-        : await owner.services.eventLog.admin.epochEnd(topic, partition, leaderEpoch);
+    const ended = await this.reader.epochEnd(leaderEpoch);
     this.isPutChecked = true;
     if (this.closed || ended === undefined || ended.endOffset >= to) return;
     const from = ended.endOffset;
     lane.recordGap({ reason: 'truncated', topicId: owner.topicId, from, to });
     lane.position.forgetPut();
     lane.jump(Math.min(from, lane.position.nextOffset), lane.position.reason ?? 'start', from);
-    owner.laneChanged(lane.subscriptionUid);
   }
 
-  private get lacksSchema(): boolean {
-    return this.decoding.lacksAt(this.owned.lane.position.nextOffset);
+  private get now(): number {
+    return this.owned.owner.services.clock.monotonicMs();
   }
 
-  private beforeLive(records: readonly LogRecord[]): readonly LogRecord[] {
-    const end = records.findIndex(({ offset }) => offset >= this.owned.owner.liveOffset);
-    return end < 0 ? records : records.slice(0, end);
+  private get mayLag(): boolean {
+    return this.owned.mayIdle && this.now - this.movedAt < MOVE_EVERY_MS;
   }
 
-  private mayRead(): boolean {
+  private get mayRead(): boolean {
     const { lane, owner, subscriber } = this.owned;
-    if (lane.position.nextOffset >= owner.liveOffset) return false;
     return lane.wantsMore && subscriber.readsOn && owner.mayDeliver;
   }
 
@@ -206,14 +220,5 @@ export class CatchUp implements LoopOwner {
     // again. So any ready delivery without a row then prevents the rejoin.
     const readBefore = subscriber.waitsUntil > keepsUpSince ? Infinity : keepsUpSince;
     return subscriber.readsOn && lane.canRejoin(owner.liveOffset, readBefore);
-  }
-
-  private rejoined(): boolean {
-    const { lane, owner } = this.owned;
-    if (lane.position.followsLive) return true;
-    if (!this.mayRejoin()) return false;
-    lane.rejoin(owner.liveOffset);
-    owner.laneChanged(lane.subscriptionUid);
-    return true;
   }
 }

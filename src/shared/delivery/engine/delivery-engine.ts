@@ -103,6 +103,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly topics = new Map<string, TopicSubscribers>();
   private readonly owners = new Map<string, PartitionOwner>();
   private readonly ownersByTopic = new Map<string, Map<number, PartitionOwner>>();
+  private readonly acquiredAt = new Map<string, number>();
   private readonly assigned = new Assignment();
   private readonly acquisitions: Acquisitions;
   private readonly checkpointer: Checkpointer;
@@ -157,6 +158,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       partitionCount: partitionCounts(eventLog, options.clock, log),
       assignedOf: (topic) => this.assigned.of(topic),
       ownedOf: (topic) => this.ownedOf(topic),
+      acquiredAt: (topic) => this.acquiredAt.get(topic),
       maxPending: this.limits.maxPending,
       saves: () => this.checkpointer.healthy && this.storeResponds,
       save: () => this.checkpointer.save(),
@@ -297,7 +299,8 @@ export class DeliveryEngine implements PartitionGroupListener {
     const state = changed?.status === 'broken' ? undefined : changed;
     const known = this.known.get(uid);
     for (const topic of known?.topics ?? []) {
-      if (!state || !readTopics(state).includes(topic)) this.leave(known!, topic, state !== undefined);
+      if (!state || !readTopics(state).includes(topic))
+        this.leave(known!, topic, state !== undefined);
       else for (const { lanes } of this.ownersOf(topic)) lanes.willChange(state, known!.state);
     }
     if (state !== undefined) this.joinTopics(this.known.put(state));
@@ -321,8 +324,10 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   private leave(known: KnownSubscription, topic: string, mayReturn: boolean): void {
     this.topics.get(topic)?.delete(known);
-    for (const owner of this.ownersOf(topic)) { owner.remove(known.state.uid);
- if (mayReturn) owner.lanes.left.add(known.state.uid); }
+    for (const owner of this.ownersOf(topic)) {
+      owner.remove(known.state.uid);
+      if (mayReturn) owner.lanes.left.add(known.state.uid);
+    }
   }
 
   private async sleepAndWake(): Promise<void> {
@@ -366,6 +371,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       onChange: (changed) => this.checkpointer.add(changed),
       onFull: (subscriber) => this.full.add(subscriber),
     });
+    this.acquiredAt.set(owner.name.topic, clock.monotonicMs());
     this.owners.set(nameOf(owner.name), owner);
     this.ownedOf(owner.name.topic).set(owner.name.partition, owner);
     try {

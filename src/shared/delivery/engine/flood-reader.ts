@@ -9,7 +9,8 @@ import { skippedAfter } from '#kafka/client/position.js';
 import { nameOf } from '../core/checkpoint.js';
 import { rangeOf } from '../core/floods/flood.js';
 import type { Offer } from '../core/lane/lane-options.js';
-import { BULK_RECORDS, sliceAt, type CatchUpLane } from './catch-up.js';
+import { BULK_RECORDS, sliceAt } from './catch-up-reader.js';
+import type { CatchUpLane } from './catch-up.js';
 import { LaneDecoding } from './lane-decoding.js';
 import type { ReadEvent } from './read-event.js';
 
@@ -84,7 +85,10 @@ export class FloodReader implements LoopOwner {
     if (failures > 1) return;
     const { lane, owner } = this.owned;
     const what = `a flood of ${lane.subscriptionUid} in ${nameOf(owner.name)}`;
-    owner.services.log.warn(`Reading ${what} failed, will retry: ${String(error)}`);
+    owner.services.log.warn(`Reading ${what} failed, will retry: ${String(error)}`, {
+      id: lane.subscriptionUid,
+      did: 'could not read events',
+    });
   }
 
   private get end(): number {

@@ -91,9 +91,8 @@ export class KnownSubscriptions {
     known.state = state;
     this.countTogether(known, 1);
     known.awake?.update(state);
-    // A new subscriber has no tokens, so under a rate the event that woke it would have to wait.
-    const hasRate =
-      (state.kind === 'webhook' || state.kind === 'queue') && state.settings.maxPerSecond !== null;
+    // A queue's new subscriber has no tokens, so under a rate its first poll would get nothing.
+    const hasRate = state.kind === 'queue' && state.settings.maxPerSecond !== null;
     if (known.awake === undefined && hasRate) known.subscriber.pump();
     return known;
   }

@@ -34,6 +34,11 @@ export class LimitWatch {
     private readonly log: DeliveryLog,
   ) {}
 
+  /** Whether it has logged a warning, which a new watch would repeat. */
+  get hasWarned(): boolean {
+    return this.lacked.tenant !== null || this.lacked.key !== null;
+  }
+
   /** Notes a matching event that a limit or the debounce cannot apply to. Logs the first one. */
   check(read: ReadEvent): void {
     const { perTenant, perKey, debounce } = flowSettingsOf(this.subscriber.state);
@@ -69,6 +74,7 @@ export class LimitWatch {
     if (this.lacked[what] === null)
       this.log.warn(
         `The ${kind} ${id} has ${setting}, which does not apply to its events without a ${what}. Publish them with one.`,
+        { id, did: `got events without the ${what} that a setting needs` },
       );
     this.lacked[what] = Math.max(this.lacked[what] ?? 0, timestamp);
   }

@@ -11,6 +11,7 @@ import { rangeOf } from '../core/floods/flood.js';
 import type { Lane } from '../core/lane.js';
 import type { Offer } from '../core/lane/lane-options.js';
 import type { PendingShare } from '../core/lane/pending-budget.js';
+import type { CatchUpReader } from './catch-up-reader.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { SubscriptionDecoding } from './decoding.js';
 import { FloodReader } from './flood-reader.js';
@@ -20,6 +21,9 @@ import { ReadEvent } from './read-event.js';
 import { hasStaleRecord } from './record-loader.js';
 import type { SubscriberTopic } from './subscriber-topic.js';
 import type { Subscriber, SubscriberLane } from './subscriber.js';
+
+/** A partition, with the reader that its lanes share while they are behind. */
+export type ReadingOwner = LaneOwner & { readonly behind: CatchUpReader };
 
 /** One subscription in one partition that this process owns. */
 export class OwnedLane implements SubscriberLane, CatchUpLane {
@@ -46,7 +50,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private mayLookAhead = true;
 
   constructor(
-    readonly owner: LaneOwner,
+    readonly owner: ReadingOwner,
     readonly subscriber: Subscriber,
     stored: { readonly row: LaneRow | undefined; readonly rows: number },
   ) {
@@ -79,7 +83,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       liveOffset: owner.liveOffset,
       filterRevision: newestRevision(state),
     });
-    this.catchUp = new CatchUp(this);
+    this.catchUp = new CatchUp(this, owner.behind);
     subscriber.attach(this);
   }
 
@@ -110,9 +114,24 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return this.lane.position.followsLive;
   }
 
-  /** Whether the lane has nothing to store or to read, and does not hold the floor. */
+  /** Whether no rule needs to see each checkpoint, or each move of the position. */
+  get mayIdle(): boolean {
+    return this.subscriber.wakesLanes && this.lane.floods.isEmpty;
+  }
+
+  /** Whether the lane only waits for a retry, a probe or a slice. Each of them reports a change. */
+  private get onlyWaits(): boolean {
+    const { checkpoints, position } = this.lane;
+    if (!this.mayIdle || this.inFlight > 0 || !this.mayDeliver) return false;
+    if (!checkpoints.isReviewed) return false;
+    if (position.followsLive) return position.liveBound === undefined;
+    return this.subscriber.rests || this.subscriber.isDown || this.catchUp.isReading;
+  }
+
+  /** Whether checkpoints and slices may skip the lane until it reports a change. */
   get isIdle(): boolean {
     const { checkpoints, position } = this.lane;
+    if (this.onlyWaits) return true;
     if (!checkpoints.isIdle) return false;
     if (!this.lane.floods.isEmpty && !this.subscriber.rests) return false;
     return position.followsLive ? position.liveBound === undefined : this.subscriber.rests;
@@ -216,6 +235,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   attemptStarted(): void {
     this.inFlight += 1;
+    if (this.inFlight === 1) this.owner.laneChanged(this.lane.subscriptionUid);
   }
 
   attemptEnded(): void {
@@ -227,7 +247,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   deliveryEnded(): void {
     this.owner.attemptEnded();
     this.owner.laneChanged(this.lane.subscriptionUid);
-    this.catchUp.wake();
+    this.catchUp.begin();
     this.feedFloods();
   }
 
@@ -294,7 +314,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (this.subscriber.findMissed !== undefined && from < offset) {
       this.missedEvents?.close();
       this.missedEvents = this.subscriber.findMissed(this, from);
-      return this.catchUp.restart();
+      return;
     }
     this.lane.useFilter(newest, from, this.owner.liveOffset);
     if (from >= reads) return;

@@ -5,7 +5,7 @@ import type { ReconciledState } from '../core/reconcile.js';
 import { coveredRow, maySleep, needsRow, obeys } from '../core/sleeping-lane.js';
 import { definitionIn, startIn, type KnownSubscription } from './known-subscriptions.js';
 import type { LaneOwner } from './lane-owner.js';
-import { OwnedLane } from './owned-lane.js';
+import { OwnedLane, type ReadingOwner } from './owned-lane.js';
 import type { ReadEvent } from './read-event.js';
 import type { Subscriber } from './subscriber.js';
 import type { TopicSubscribers } from './topic-subscribers.js';
@@ -17,7 +17,7 @@ const LONGER_WITH_LIMITS = 10;
 const COVERED_AT_ONCE = 200;
 
 /** The lanes' partition. */
-interface Partition extends LaneOwner {
+interface Partition extends ReadingOwner {
   /** The stored floor. */
   readonly floor: number;
   readonly services: LaneOwner['services'] & {
@@ -168,7 +168,8 @@ export class PartitionLanes {
     known.awake?.partitionGained();
     const row = proven === undefined ? stored : this.rowOfCovered(state, proven);
     const isEmpty = pending.length === 0 && !this.rowCounts.get(uid);
-    if (this.left.delete(uid) || !isEmpty || !this.maySleep(row)) this.open(known.subscriber, row, pending);
+    if (this.left.delete(uid) || !isEmpty || !this.maySleep(row))
+      this.open(known.subscriber, row, pending);
     else if (row === undefined && this.startsAtFloor(state))
       this.putToSleep(state, this.rowOfCovered(state), false);
     else this.putToSleep(state, row, proven !== undefined);

@@ -24,6 +24,7 @@ import {
 import type { LaneChanges } from '../core/lane/lane-journal.js';
 import { ReadWindow, type WindowLimits } from '../core/read-window.js';
 import type { ReconciledState } from '../core/reconcile.js';
+import { CatchUpReader } from './catch-up-reader.js';
 import type { KnownSubscription } from './known-subscriptions.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';
 import { LiveDecoding } from './live-decoding.js';
@@ -84,6 +85,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   endOffset: number;
   recentEvents: RecentEvents | undefined;
   readonly lanes: PartitionLanes;
+  readonly behind: CatchUpReader;
   private readonly live: PartitionLoop;
   private readonly window: ReadWindow;
   private readonly decoding: LiveDecoding;
@@ -116,6 +118,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.endOffset = ownership.endOffset;
     this.lanes = new PartitionLanes(this, services.subscribers, reconciled, ownership.counts);
     this.nextOffset = reconciled.floor;
+    this.behind = new CatchUpReader(this);
     this.window = new ReadWindow(services.windowLimits);
     this.decoding = new LiveDecoding(services, this.lanes);
     const { floor: offset, leaderEpoch, readUntil } = reconciled;
@@ -303,15 +306,17 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       bytes += read.decodedBytes;
     };
     const offerDecoded = decoder.decodes(this.name.topic) ? this.decoding.slice(offer) : undefined;
-    for (const record of slice.records) {
-      bytes += record.bytes;
-      const read = ReadEvent.of(record);
+    const events = slice.records.map((record) => ReadEvent.of(record));
+    for (const read of events) {
+      bytes += read.bytes;
       offer(read, (offerDecoded ? subscribers.raw : subscribers).candidates(read));
       offerDecoded?.(read);
     }
     detachIfFew(taken);
-    this.nextOffset = Math.max(this.nextOffset, slice.nextOffset);
+    const from = this.nextOffset;
+    this.nextOffset = Math.max(from, slice.nextOffset);
     this.endOffset = slice.endOffset;
+    this.behind.liveMoved(from, events);
     this.window.add({ nextOffset: this.nextOffset, records: slice.records.length, bytes });
     for (const subscriber of touched) subscriber.pump();
     for (const lane of this.lanes.active) if (!lane.followsLive) lane.progressed();
@@ -334,6 +339,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       this.lanes.active.add(lane);
     }
     this.nextOffset = gap.to;
+    this.behind.liveMoved(gap.from);
     this.changed();
     return true;
   }
@@ -416,6 +422,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   drop(): void {
     this.dropped = true;
     this.stopTaking();
+    this.behind.close();
     this.lanes.clear();
   }
 

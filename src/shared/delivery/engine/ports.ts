@@ -3,6 +3,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { RecordHeader } from '#kafka/client/event-log.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import type { LogSubject } from '#shared/subscriptions/domain/log-subject.js';
 import type { ConcurrencySettings } from '#shared/subscriptions/domain/one-owner.js';
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { PendingRecord } from '../core/checkpoint.js';
@@ -104,5 +105,6 @@ export type DecodingListener = Omit<DecodingReports, 'report' | 'transformed' | 
 /** The engine's log messages for operators. */
 export interface DeliveryLog {
   log(message: string): void;
-  warn(message: string): void;
+  /** @param subject set it if many can have this trouble at once, so that the log sums them up */
+  warn(message: string, subject?: LogSubject): void;
 }

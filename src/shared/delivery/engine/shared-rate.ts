@@ -113,7 +113,8 @@ export class SharedRate {
       if (left < 1) this.askAt = now + waitMs + Math.random() * JITTER_MS;
       this.isFailing = false;
     } catch (error) {
-      if (!this.isFailing) log.warn(`${this.uid} waits for its maxPerSecond: ${String(error)}`);
+      const text = `${this.uid} waits for its maxPerSecond: ${String(error)}`;
+      if (!this.isFailing) log.warn(text, { id: this.uid, did: 'could not check maxPerSecond' });
       this.isFailing = true;
       this.spare = 0;
       this.askAt = clock.monotonicMs() + TRY_AGAIN_MS;

@@ -42,6 +42,8 @@ export interface SubscriberServices extends DecodingServices {
   readonly assignedOf: (topic: string) => readonly number[];
   /** The acquired partitions of a topic, by their numbers. */
   readonly ownedOf: (topic: string) => ReadonlyMap<number, OwnedPartition>;
+  /** When this process last acquired a partition of a topic, monotonic; undefined: never. */
+  readonly acquiredAt?: (topic: string) => number | undefined;
   readonly maxPending: number;
   /** The delivery kind adds its counters for metrics. */
   readonly countsOf?: (topic: string) => { superseded: number };
@@ -154,8 +156,12 @@ export abstract class Subscriber {
 
   /** Whether a new subscriber would do as well as this one, so that this one may leave memory. */
   get maySleep(): boolean {
-    const hasLimits = this.policy.maxPerSecond !== null || this.hasFlowControl;
-    return this.awakeLanes === 0 && this.busy === 0 && !hasLimits;
+    return this.awakeLanes === 0 && this.busy === 0 && !this.remembersLimits;
+  }
+
+  /** Whether a new subscriber could exceed a limit, or wait for one without need. */
+  protected get remembersLimits(): boolean {
+    return this.policy.maxPerSecond !== null || this.hasFlowControl;
   }
 
   /** Whether none of its lanes may fall asleep at present, not even an idle one. */
@@ -203,6 +209,16 @@ export abstract class Subscriber {
   /** Whether the lanes' readers may stop. `progressed` and `subscriptionChanged` restart them. */
   get rests(): boolean {
     return this.halted;
+  }
+
+  /** Whether it reports each change of a waiting delivery, so that checkpoints may skip its lane. */
+  get wakesLanes(): boolean {
+    return false;
+  }
+
+  /** Whether its receiver takes no events at present. Its lanes get `progressed` when that ends. */
+  get isDown(): boolean {
+    return false;
   }
 
   /**

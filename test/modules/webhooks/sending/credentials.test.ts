@@ -10,17 +10,14 @@ import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import {
-  designWebhook,
-  type WebhookInput,
-} from '#modules/subscriptions/domain/webhook/webhook-definition.js';
+import { designWebhook, type WebhookInput } from '#modules/subscriptions/domain/webhook/webhook-definition.js';
 import { WebhookEncryption } from '#modules/subscriptions/kinds/webhook-encryption.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { WebhookSenders } from '#modules/webhooks/sending/webhook-senders.js';
 import { WebhookTargets } from '#modules/webhooks/sending/webhook-targets.js';
-import * as pem from '../../../support/certificate.js';
 import { misbehave, Receiver, type Answer } from '../../../support/receiver.js';
 import { outgoing, secret } from './sending-harness.js';
+import * as pem from '../../../support/certificate.js';
 
 const cipher = new Cipher(Buffer.alloc(32, 1));
 const time = { ms: 0, date: new Date('2030-01-01T00:00:00Z') };
@@ -61,6 +58,7 @@ function subscribe(
   const headers = [{ name: 'authorization', value: Buffer.from('of the record') }];
   const event = () => ({ ...outgoing(), headers });
   return Object.assign(() => target.deliver(event(), signal), {
+    hasToken: () => target.hasToken,
     rebuild: () => target.rebuild(event()),
   });
 }
@@ -111,6 +109,13 @@ describe('a webhook with OAuth 2.0', () => {
     issuer.respond(granted);
   });
   afterEach(() => Promise.all([receiver.close(), issuer.close()]));
+
+  it('tells the engine whether it has a token to keep', async () => {
+    const send = withOAuth2();
+    expect(send.hasToken()).toBe(false);
+    await send();
+    expect(send.hasToken()).toBe(true);
+  });
 
   it('shares one token among its attempts, but not with another webhook', async () => {
     await many(withOAuth2());

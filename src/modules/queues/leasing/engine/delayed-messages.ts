@@ -205,7 +205,10 @@ export class DelayedMessages implements DelayKeeper {
       this.failedAt = -Infinity;
     } catch (error) {
       if (this.failedAt === -Infinity && this.services.saves())
-        this.services.log.warn(`Delayed messages of ${this.queue.uid} wait: ${String(error)}`);
+        this.services.log.warn(`Delayed messages of ${this.queue.uid} wait: ${String(error)}`, {
+          id: this.queue.uid,
+          did: 'could not load delayed messages',
+        });
       this.failedAt = this.now;
       this.deferred(earliest);
     }

@@ -260,7 +260,10 @@ export class LaneLeases {
   warn(offset: number, error: unknown): false {
     const what = `Offset ${offset} of ${this.lane.subscriptionUid}`;
     if (this.owned.mayDeliver && !(error instanceof RegistryUnavailable))
-      this.services.log.warn(`${what} cannot be loaded yet: ${String(error)}`);
+      this.services.log.warn(`${what} cannot be loaded yet: ${String(error)}`, {
+        id: this.lane.subscriptionUid,
+        did: 'could not load a message',
+      });
     return false;
   }
 

@@ -38,7 +38,8 @@ export class LeaseCap {
       this.divide(await storedLeases(uid, clock.now()));
       this.isFailing = false;
     } catch (error) {
-      if (!this.isFailing) log.warn(`The leases of ${uid} cannot be counted: ${String(error)}`);
+      const text = `The leases of ${uid} cannot be counted: ${String(error)}`;
+      if (!this.isFailing) log.warn(text, { id: uid, did: 'could not count leases' });
       this.isFailing = true;
     }
     this.isCounting = false;

@@ -104,6 +104,7 @@ export class MissedEvents implements LoopOwner {
     const { name, services } = this.owned.owner;
     services.log.warn(
       `Reading ${nameOf(name)} for the new filter of ${this.state.id} failed, will retry: ${String(error)}`,
+      { id: this.state.id, did: 'could not read events' },
     );
   }
 }

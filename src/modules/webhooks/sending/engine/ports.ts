@@ -52,6 +52,8 @@ export interface DeliveryTarget {
   readonly policy: PushPolicy;
   /** When the URL changes, an open breaker allows a probe at once. */
   readonly url?: string;
+  /** Whether it keeps an access token that is still of use. */
+  readonly hasToken?: boolean;
   /** Set if the subscription asks for batches. */
   readonly batches?: BatchTarget | undefined;
   readonly causeOf: BatchTarget['causeOf'];

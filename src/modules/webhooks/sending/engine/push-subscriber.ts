@@ -3,7 +3,7 @@ import { ownedBy, type Holder } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
-import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
+import { hasStaleRecord, RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { Breaker, ProbeSearch } from '../core/breaker.js';
@@ -24,6 +24,7 @@ const LONGEST_LOAD_MS = 100;
 /** An attempt that fails or takes longer passes its place in the quota to another subscriber. */
 const LONGEST_TURN_MS = 1_000;
 const LOAD_AGAIN_MS = 1_000;
+const MOVE_LANES_MS = 60_000;
 const WARN_EVERY_MS = 10_000;
 const REPORT_AGAIN_MS = 1_000;
 
@@ -62,6 +63,16 @@ export class PushSubscriber extends Subscriber {
     this.target = services.targets.prepare(state);
     this.limit = new ConcurrencyLimit(this.target.policy.inFlight);
     this.useLimits();
+    this.restoreTokens();
+  }
+
+  /** It sleeps only with a full bucket. Since then, only a partition's former owner can have sent. */
+  private restoreTokens(): void {
+    const times = [...this.topics.keys()].flatMap((each) => this.services.acquiredAt?.(each) ?? []);
+    if (times.length === 0) return;
+    const since = Math.max(...times);
+    this.rate.empty(since);
+    this.rate.setRate(this.policy.maxPerSecond, since);
   }
 
   protected get policy(): PushPolicy {
@@ -89,8 +100,22 @@ export class PushSubscriber extends Subscriber {
   override get maySleep(): boolean {
     const isHeld = this.gone || this.holdUntil > this.services.clock.monotonicMs();
     // A new subscriber would ask for a new access token, and providers limit or bill those.
-    const hasToken = this.state.kind === 'webhook' && this.state.settings.oauth2 != null;
+    const hasToken = this.target.hasToken === true;
     return super.maySleep && this.breaker.isClear && !isHeld && !hasToken;
+  }
+
+  protected override get remembersLimits(): boolean {
+    const mono = this.services.clock.monotonicMs();
+    return !this.rate.isFull(mono) || !this.groups.isAtRest(mono) || this.limitWatch.hasWarned;
+  }
+
+  /** Debounce and the limits of tenants and keys change lanes without reporting it. */
+  override get wakesLanes(): boolean {
+    return !this.hasFlowControl;
+  }
+
+  override get isDown(): boolean {
+    return this.breaker.state !== 'closed' || this.holdUntil > this.services.clock.monotonicMs();
   }
 
   /** The next owner learns of an open breaker from the rows of its lanes. */
@@ -384,9 +409,20 @@ export class PushSubscriber extends Subscriber {
   }
 
   protected succeeded(): void {
+    const wasOpen = this.breaker.state !== 'closed';
     this.breaker.succeeded();
     this.probeSearch.succeeded();
     this.budget.reserveForOtherKeys();
+    if (wasOpen) for (const owned of this.lanes) this.recover(owned);
+  }
+
+  /** Old records must be read again. One reader does that for all lanes, instead of a fetch for each. */
+  private recover(owned: SubscriberLane): void {
+    const mono = this.services.clock.monotonicMs();
+    const { deliveries, position } = owned.lane;
+    const isStale = [...deliveries].some((each) => each.isWaiting && hasStaleRecord(each, mono));
+    if (isStale) owned.goBehind(position.reason ?? 'full');
+    else owned.progressed();
   }
 
   private onFailure(owned: SubscriberLane, delivery: Delivery, failed: FailedOutcome): void {
@@ -404,7 +440,11 @@ export class PushSubscriber extends Subscriber {
     if (!isOpen) return;
     // Return to the initial concurrency, because a recovering receiver may bear less than before.
     this.limit.restrict(0);
-    for (const each of this.lanes) each.goBehind('breaker');
+    for (const each of this.lanes) {
+      // Going behind at each probe would read the whole outage again.
+      if (wasClosed || each.lane.position.reason !== 'breaker') each.goBehind('breaker');
+      else each.progressed();
+    }
     if (endsRequestedRetries) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
     if (!isLate) this.retryEarly(this.lanes);
   }
@@ -467,7 +507,10 @@ export class PushSubscriber extends Subscriber {
     const report = (): void => {
       if (!this.gone || this.hasEnded) return;
       this.services.listener.gone(this.state).catch((error: unknown) => {
-        this.services.log.warn(`Disabling ${this.state.id} failed, will retry: ${error}`);
+        this.services.log.warn(`Disabling ${this.state.id} failed, will retry: ${error}`, {
+          id: this.state.id,
+          did: 'could not be disabled',
+        });
         setTimeout(report, REPORT_AGAIN_MS).unref();
       });
     };
@@ -484,7 +527,10 @@ export class PushSubscriber extends Subscriber {
     if (mono >= this.quietUntil && !(error instanceof RegistryUnavailable)) {
       this.quietUntil = mono + WARN_EVERY_MS;
       const { id } = this.state;
-      this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`);
+      this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`, {
+        id,
+        did: 'could not send an event',
+      });
     }
     owned.lane.limits.stop(delivery, true);
     this.putBack(owned, delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
@@ -496,6 +542,8 @@ export class PushSubscriber extends Subscriber {
     if (this.halted || this.gone) return;
     const blockedUntil = Math.max(this.blockedUntil(mono), this.breaker.nextProbeAt ?? 0);
     let at = blockedUntil > mono ? blockedUntil : Infinity;
+    // Even without a probe, the lanes must pass other tenants' events before those expire.
+    if (this.isDown) at = Math.min(at, mono + MOVE_LANES_MS);
     if (this.waitsForShare) {
       this.services.shareQueues.join(this);
       // Poll too: fast attempts and other tenants free the quota without waking this subscriber.

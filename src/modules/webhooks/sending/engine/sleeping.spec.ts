@@ -115,17 +115,40 @@ describe('a webhook without unfinished events', () => {
     expect(signal.aborted).toBe(true);
   });
 
-  it('keeps the spent and the saved tokens of its rate', async () => {
-    hook.policy = { ...hook.policy, maxPerSecond: 0.1 };
+  it.each([
+    ['its rate', { maxPerSecond: 0.1 }],
+    ['a key', { perKey: { maxPerSecond: 0.1, concurrency: null } }],
+  ])('keeps the spent tokens of %s, and sleeps once they are back', async (_, limit) => {
+    hook.policy = { ...hook.policy, ...limit };
     await hook.change();
-    await hook.pass(10_000);
-    await hook.add(1);
+    await hook.pass(11_000);
+    expect(await rest()).toEqual(ASLEEP);
+    await hook.add(1, { key: 'k' });
     expect([hook.accepted, await rest()]).toEqual([[0, 1], { lanes: 0, subscribers: 1 }]);
-    await hook.add(1);
+    await hook.add(1, { key: 'k' });
     await hook.pass(9_000);
     expect(hook.accepted).toEqual([0, 1]);
     await hook.pass(1_000);
     expect(hook.accepted).toEqual([0, 1, 2]);
+    await hook.pass(11_000);
+    expect(await rest()).toEqual(ASLEEP);
+  });
+
+  it('wakes without the tokens that a former owner may have spent', async () => {
+    hook.policy = { ...hook.policy, maxPerSecond: 0.1 };
+    await hook.pass(60_000);
+    await hook.kill();
+    await hook.takeOver();
+    hook.now += 9_000;
+    await hook.add(1);
+    expect(hook.accepted).toEqual([0]);
+    await hook.pass(1_000);
+    expect(hook.accepted).toEqual([0, 1]);
+  });
+
+  it('keeps its subscriber for an access token', async () => {
+    hook.hasToken = true;
+    expect(await rest()).toEqual({ lanes: 0, subscribers: 1 });
   });
 });
 

@@ -43,6 +43,14 @@ export class LaneCheckpoints {
     return this.contents.deliveries.size === 0 && !this.hasChanges && !this.journal.hasDone;
   }
 
+  /** Whether the lane has nothing to store, and each delivery has a row or was reviewed as late. */
+  get isReviewed(): boolean {
+    if (this.hasChanges || this.journal.hasDone || !this.order.held.isEmpty) return false;
+    for (const { readAt } of this.contents.withoutRow)
+      if (readAt > this.detachedBefore) return false;
+    return true;
+  }
+
   /** Whether the lane has a part in the next checkpoint. A new floor may delete its `done` rows. */
   hasPart(hasFloorMoved: boolean): boolean {
     return this.hasChanges || (hasFloorMoved && this.journal.hasDone);

@@ -108,6 +108,12 @@ export class GroupLimits {
     this.options.wakeAt(this.refilling.nextDue ?? Infinity);
   }
 
+  /** Whether no group has an attempt or a spent token to remember. */
+  isAtRest(now: number): boolean {
+    this.refill(now);
+    return !this.isOn || SCOPES.every((scope) => this.groups[scope].size === 0);
+  }
+
   /** Tells the subscriber that a delivery may go that could not before. */
   wake(): void {
     this.options.wakeAt(0);

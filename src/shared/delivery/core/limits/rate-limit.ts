@@ -32,6 +32,11 @@ export class RateLimit {
     return this.tokens >= count ? this.at : this.at + (count - this.tokens) / this.perMs;
   }
 
+  /** Whether more time would add no tokens. */
+  isFull(now: number): boolean {
+    return this.hasTokensAt(1 + (this.perMs ?? 0) * this.burstMs) <= now;
+  }
+
   /** @param perSecond null: no limit */
   setRate(perSecond: number | null, now: number): void {
     const perMs = perSecond === null ? null : perSecond / 1_000;

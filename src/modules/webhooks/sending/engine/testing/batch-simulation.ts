@@ -48,6 +48,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   readonly requests: (readonly number[])[] = [];
   /** The offsets that were sent as bytes in place of JSON, or the other way round. */
   readonly inWrongForm: number[] = [];
+  /** Whether new targets have an access token. */
+  hasToken = false;
   private passes = 0;
   private readonly taken: number[] = [];
 
@@ -130,6 +132,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   private get target(): DeliveryTarget {
     return {
       policy: this.policy,
+      hasToken: this.hasToken,
       causeOf,
       deliver: async (event) => {
         const result = await this.receive([event]);
