@@ -15,10 +15,13 @@ export function shareEqualParts<Value>(value: Value, similar: unknown): Value {
   const keys = Object.keys(parts);
   const others = Object.keys(similar);
   let isEqual = keys.length === others.length;
-  for (const [at, key] of keys.entries()) {
-    const other = Object.hasOwn(similar, key) ? similar[key] : undefined;
-    parts[key] = shareEqualParts(parts[key], other);
-    isEqual &&= key === others[at] && parts[key] === other;
+  for (let at = 0; at < keys.length; at += 1) {
+    const key = keys[at]!;
+    const isInPlace = key === others[at];
+    const other = isInPlace || Object.hasOwn(similar, key) ? similar[key] : undefined;
+    const isShared = shareEqualParts(parts[key], other) === other;
+    if (isShared && typeof other !== 'number') parts[key] = other;
+    isEqual &&= isInPlace && isShared;
   }
   return isEqual ? (similar as Value) : value;
 }

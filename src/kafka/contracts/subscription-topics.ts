@@ -19,7 +19,7 @@ function viewOf<State extends WithTopics>(state: State, entry: SubscribedTopic):
   const { revisions, startEpochs, ...topic } = entry;
   const filters = revisions.map(({ isRemoved, ...revision }) => {
     const { filter } = state.filters.find(({ number }) => number >= revision.number)!;
-    return { ...revision, filter: isRemoved ? NO_EVENT : filter };
+    return { filter: isRemoved ? NO_EVENT : filter, ...revision };
   });
   return { ...state, ...topic, startEpochs, filters };
 }

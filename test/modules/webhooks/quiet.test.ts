@@ -66,6 +66,13 @@ describe('quiet webhooks', () => {
     await areQuietWith([{ uid: own.uid, health: { state: 'healthy' } }]);
   });
 
+  it('wake for an old health only at the start', async () => {
+    const uid = newUid();
+    await query(`INSERT INTO health VALUES ($1, 1, now() - interval '1 day', '{}')`, uid);
+    for (const isStart of [true, false])
+      expect((await app.get(KindStore).floors(isStart)).busy.has(uid)).toBe(isStart);
+  });
+
   const lane = (column: string) =>
     `lanes (subscription_uid, topic, partition, filter_revision, seek, put_at, ${column})
      VALUES ($1, 't', 0, 1, 0, 0, 5)`;

@@ -102,5 +102,5 @@ export function prepareTarget(settings: WebhookTargetSettings): WebhookTarget {
   if (url === undefined || !/^https?:$/.test(url.protocol)) {
     return { ...target, origin: '', path: '', refusal: UNUSABLE };
   }
-  return { ...target, origin: url.origin, path: url.pathname + url.search };
+  return { origin: url.origin, path: url.pathname + url.search, ...target };
 }

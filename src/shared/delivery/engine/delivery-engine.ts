@@ -89,6 +89,8 @@ const SEEK_AGAIN_MS = 100;
 const LANES_SLEEP_EVERY_MS = 1_000;
 /** A subscriber outlasts its lanes, so that a short pause does not cost its concurrency limit. */
 const SUBSCRIBERS_SLEEP_EVERY_MS = 15_000;
+/** Above this number, it sleeps with its last lane. Each takes about 10 kB. */
+const MOST_SUBSCRIBERS = 2_000;
 const RECOUNTED_AT_ONCE = 20;
 
 /**
@@ -333,6 +335,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private async sleepAndWake(): Promise<void> {
     const now = this.options.clock.monotonicMs();
     await forEachYielding(this.owners.values(), ({ lanes }) => lanes.sleep(now));
+    this.known.trim(MOST_SUBSCRIBERS);
     this.woken = 0;
     for (const { lanes } of this.owners.values())
       await forEachYielding(lanes.toWake(), (uid) => lanes.wake(uid));

@@ -16,6 +16,8 @@ export class KnownSubscription {
   awake: Subscriber | undefined = undefined;
   /** Whether anybody has needed the subscriber since `KnownSubscriptions.sleep` last looked. */
   isUsed = false;
+  /** Marks it while a new `PartitionLanes` looks for the subscriptions without a proof. */
+  provenIn: symbol | undefined = undefined;
 
   constructor(
     public state: SubscriptionState,
@@ -109,6 +111,15 @@ export class KnownSubscriptions {
       const { maySleep } = known.awake!;
       if (maySleep && !known.isUsed) this.end(known);
       known.isUsed = !maySleep;
+    }
+  }
+
+  /** Ends idle subscribers early while more than `most` are awake, the oldest first. */
+  trim(most: number): void {
+    for (const known of this.awake) {
+      if (this.awake.size <= most) return;
+      // A request may hold a queue's subscriber that it has not used yet.
+      if (known.state.kind !== 'queue' && known.awake!.maySleep) this.end(known);
     }
   }
 

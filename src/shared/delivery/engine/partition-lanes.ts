@@ -67,12 +67,28 @@ export class PartitionLanes {
     private readonly rowCounts: ReadonlyMap<string, number>,
   ) {
     const { unattached, unstarted } = this;
-    for (const { state } of subscribers) unstarted.set(state.uid, undefined);
-    for (const { uids, filterRevision } of covered)
-      for (const uid of uids) if (unstarted.has(uid)) unstarted.set(uid, filterRevision);
     for (const row of lanes) unattached.set(row.subscriptionUid, { row, pending: [] });
     for (const [uid, pending] of groupBy(rows, ({ subscriptionUid }) => subscriptionUid))
       unattached.set(uid, { ...unattached.get(uid), pending });
+    const mark = Symbol();
+    for (const { uids, filterRevision } of covered) {
+      const row = coveredRow('', filterRevision);
+      for (const uid of uids) {
+        const known = subscribers.get(uid);
+        if (known === undefined) continue;
+        known.provenIn = mark;
+        // Nearly all lanes need nothing from `add`.
+        if (
+          known.awake ||
+          unattached.has(uid) ||
+          rowCounts.has(uid) ||
+          !obeys(row, definitionIn(known.state, owner.name.topic))
+        )
+          unstarted.set(uid, filterRevision);
+      }
+    }
+    for (const known of subscribers)
+      if (known.provenIn !== mark) unstarted.set(known.state.uid, undefined);
   }
 
   get size(): number {
@@ -99,6 +115,10 @@ export class PartitionLanes {
     for (const proof of proofs)
       if (this.unsaved.get(proof.subscriptionUid) === proof)
         this.unsaved.delete(proof.subscriptionUid);
+  }
+
+  get awakeCount(): number {
+    return this.awake.size;
   }
 
   get allAwake(): readonly OwnedLane[] {

@@ -11,7 +11,7 @@ import { defaultLaneLimits } from '../core/lane/lane-options.js';
 import { BulkPace } from './bulk-pace.js';
 import { finishAttempts } from './finish-attempts.js';
 import { KnownSubscription } from './known-subscriptions.js';
-import { PartitionOwner } from './partition-owner.js';
+import { PartitionOwner, WAKES_PER_TURN } from './partition-owner.js';
 import { Subscriber, type SubscriberLane, type SubscriberServices } from './subscriber.js';
 import { SimulatedRegistry } from './testing/simulated-registry.js';
 import { TopicSubscribers } from './topic-subscribers.js';
@@ -336,6 +336,19 @@ describe('a partition with idle lanes', () => {
     owner.take(sliceOf(0, 'c'));
     owner.take(sliceOf(1, 'b'));
     expect([owner.allLanes.map(({ state }) => state.uid), save()?.floor]).toEqual([['b'], 1]);
+  });
+
+  it('wakes a few in each turn, and its floor waits for the rest of the slice', async () => {
+    const uids = Array.from({ length: 2 * WAKES_PER_TURN + 1 }, (_, at) => `s${at}`);
+    const all = uids.map((uid) => add(uid));
+    owner.take({
+      ...sliceOf(99, ''),
+      records: uids.flatMap((uid, at) => sliceOf(at, uid).records),
+    });
+    for (const each of all.slice(0, awake().length)) each.deliver();
+    expect(save()?.floor).toBe(WAKES_PER_TURN);
+    await owner.ready(new AbortController().signal);
+    expect([awake(), owner.next.offset]).toEqual([uids, 100]);
   });
 
   it('wakes one for a resend, a requested retry, or rows that others have stored', () => {

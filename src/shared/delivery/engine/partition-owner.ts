@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { WakeUp } from '#common/async/wake-up.js';
 import { messageOf } from '#common/errors/message-of.js';
@@ -41,6 +43,11 @@ export const FIRST_SEQUENCE = 1;
 
 const SLICE_RECORDS = 500;
 const SLICE_BYTES = 1024 * 1024;
+/**
+ * The live reader lets the event loop run after it has woken this many lanes. In a burst for many
+ * customers, the first lanes then finish and leave memory before the last ones are built.
+ */
+export const WAKES_PER_TURN = 5;
 
 /** The result of an acquisition. */
 export interface Ownership {
@@ -93,6 +100,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** The gaps of sleeping lanes. Each checkpoint has them until one is confirmed. */
   private readonly sleeperGaps: LaneGap[] = [];
   private nextOffset: number;
+  /** The part of the last slice that waits for a later turn. */
+  private rest: LogSlice | undefined;
   private sequence = FIRST_SEQUENCE;
   private storedFloor: number;
   private hasAllLanes = false;
@@ -277,6 +286,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
+    while (this.rest !== undefined) {
+      await nextTurn();
+      if (signal.aborted) return true;
+      this.take(this.rest);
+    }
     while (this.window.full && !signal.aborted) await this.roomMade.wait(1_000, signal);
     return true;
   }
@@ -287,6 +301,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
 
   take(slice: LogSlice): void {
     this.readError = undefined;
+    this.rest = undefined;
     const { subscribers, decoder } = this.services;
     const readAt = this.services.clock.monotonicMs();
     const touched = new Set<Subscriber>();
@@ -306,18 +321,24 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       bytes += read.decodedBytes;
     };
     const offerDecoded = decoder.decodes(this.name.topic) ? this.decoding.slice(offer) : undefined;
-    const events = slice.records.map((record) => ReadEvent.of(record));
-    for (const read of events) {
+    const events: ReadEvent[] = [];
+    const mostAwake = this.lanes.awakeCount + WAKES_PER_TURN;
+    for (const record of slice.records) {
+      if (this.lanes.awakeCount >= mostAwake) break;
+      const read = ReadEvent.of(record);
+      events.push(read);
       bytes += read.bytes;
       offer(read, (offerDecoded ? subscribers.raw : subscribers).candidates(read));
       offerDecoded?.(read);
     }
     detachIfFew(taken);
     const from = this.nextOffset;
-    this.nextOffset = Math.max(from, slice.nextOffset);
+    const left = slice.records.slice(events.length);
+    if (left.length > 0) this.rest = { ...slice, records: left };
+    this.nextOffset = Math.max(from, left[0]?.offset ?? slice.nextOffset);
     this.endOffset = slice.endOffset;
     this.behind.liveMoved(from, events);
-    this.window.add({ nextOffset: this.nextOffset, records: slice.records.length, bytes });
+    this.window.add({ nextOffset: this.nextOffset, records: events.length, bytes });
     for (const subscriber of touched) subscriber.pump();
     for (const lane of this.lanes.active) if (!lane.followsLive) lane.progressed();
     this.changed();

@@ -49,6 +49,8 @@ export const healthLimits = {
   heldLostAfterMs: 30_000,
   /** With more subscriptions than this, a kind does not read its quiet ones. Fewer fit one page. */
   quietAbove: 250,
+  /** How many tenants' webhooks are read without a sign of their own trouble: see ADR 264. */
+  sampleSize: 1_000,
 };
 export type HealthLimits = typeof healthLimits;
 

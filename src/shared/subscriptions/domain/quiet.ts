@@ -1,4 +1,5 @@
 /** When the floors of its topics say everything about a subscription (ADR 264). Pure. */
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts, TopicBounds, TopicReading } from './backlog.js';
 
 /** The floors and the bounds of a topic at one check. */
@@ -23,6 +24,10 @@ export function keepsUp(now: FloorReading, before: FloorReading = now): boolean 
     return topicId === ends.topicId && Math.min(floor, end) >= due && floor >= start;
   });
 }
+
+/** Whether the definition allows it. Only the clock tells that a certificate will expire soon. */
+export const mayBeQuiet = (state: SubscriptionState): boolean =>
+  state.status === 'active' && !(state.kind === 'webhook' && state.settings.clientCertificate);
 
 /** Whether a subscription is at the floor in each partition of a topic, and has nothing else. */
 export function followsFloors({ facts, bounds: { ends } }: TopicReading): boolean {

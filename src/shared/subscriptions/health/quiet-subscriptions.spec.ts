@@ -11,7 +11,7 @@ import { CheckHealth } from '../use-cases/check-health.js';
 import { CHECKS_PER_ROUND, QuietSubscriptions } from './quiet-subscriptions.js';
 
 /** One subscription at the end of one partition. Its checks are 30 s apart, as with thousands. */
-function worldOf(kind: 'webhook' | 'queue' = 'webhook', quietAbove = 0) {
+function worldOf(kind: 'webhook' | 'queue' = 'webhook', quietAbove = 0, sampleSize = 1) {
   const log = { topicId: 'T', start: 0, floor: 10, end: 10, partitions: 1 };
   const rows = {
     busy: new Set<string>(),
@@ -20,7 +20,7 @@ function worldOf(kind: 'webhook' | 'queue' = 'webhook', quietAbove = 0) {
   };
   let [now, version, reads] = [Date.UTC(2026, 5, 1), 0, 0];
   const clock = { now: () => new Date(now), monotonicMs: () => now };
-  const limits = { ...healthLimits, quietAbove };
+  const limits = { ...healthLimits, quietAbove, sampleSize };
   const table = new StateTable<SubscriptionState>(async () => true);
   const topics = new StateTable<TopicState>(async () => true);
   const define = (more: object | null = {}) => {
@@ -149,6 +149,27 @@ describe('a quiet subscription', () => {
     expect(await statesWith(0)).toEqual(expected);
     expect(await statesWith(0, true)).toEqual(await statesWith(Infinity, true));
   });
+
+  it.each([
+    [0, [0, 0, 1, 1, 1]],
+    [1, [1, 1, 1, 2, 1]],
+  ])(
+    'of a tenant needs room in the sample of %d, or trouble of its own',
+    async (size, expected) => {
+      const { log, rows, define, check } = worldOf('webhook', 0, size);
+      define(null);
+      define({ tenant: 'acme' });
+      const reads = [await check(2)];
+      log.end += 1;
+      reads.push(await check(2));
+      rows.busy.add('uid');
+      reads.push(await check());
+      rows.busy.clear();
+      reads.push(await check(2));
+      define({ tenant: 'acme', status: 'paused' });
+      expect([...reads, await check()]).toEqual(expected);
+    },
+  );
 
   it('is no queue that gets a message during its check', async () => {
     const { rows, check } = worldOf('queue');

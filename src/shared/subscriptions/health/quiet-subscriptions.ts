@@ -11,7 +11,7 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { HealthLimits } from '../domain/assess-health.js';
 import type { TopicReading } from '../domain/backlog.js';
 import { lagOf } from '../domain/progress.js';
-import { followsFloors, keepsUp, type FloorReading } from '../domain/quiet.js';
+import { followsFloors, keepsUp, mayBeQuiet, type FloorReading } from '../domain/quiet.js';
 import { KindStore, NEWS_SECONDS } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { HEALTH_LIMITS } from './health-limits.js';
@@ -32,6 +32,8 @@ export class QuietSubscriptions {
   /** By uid, with the stored health. The first has been quiet for the longest time. */
   private readonly quiet = new Map<string, DeliveryHealth | undefined>();
   private readonly notableUids = new Set<string>();
+  /** Tenants' webhooks that are awake only for a new definition, or for a floor that stands still. */
+  private readonly sample = new Set<string>();
   private readonly changedTopics = new Set<string>();
   private flowingTopics = new Set<string>();
   private busy: ReadonlySet<string> = new Set();
@@ -46,10 +48,12 @@ export class QuietSubscriptions {
     private readonly directory: SubscriptionDirectory,
     private readonly store: KindStore,
   ) {
-    for (const { uid } of directory.values()) this.wake(uid);
+    for (const state of directory.values()) this.define(state);
     directory.onChange((uid, state) => {
-      if (state) this.wake(uid, this.quiet.has(uid) ? this.floors : this.awake.get(uid));
-      else for (const each of [this.awake, this.quiet, this.notableUids]) each.delete(uid);
+      if (state) this.define(state);
+      else
+        for (const each of [this.awake, this.quiet, this.notableUids, this.sample])
+          each.delete(uid);
     });
     // A topic may now hide a field that a filter tests.
     topics.onChange((_, topic) => topic && this.changedTopics.add(topic.name));
@@ -116,14 +120,13 @@ export class QuietSubscriptions {
     parts: readonly TopicReading[],
     health?: DeliveryHealth,
   ): boolean {
-    const { uid, status, tenant } = state;
+    const { uid, tenant } = state;
     if (this.directory.find(uid) !== state) return false;
     this.wake(uid);
-    const isWell = status === 'active' && (health?.state ?? 'healthy') === 'healthy';
-    // Only the clock tells that a certificate will expire soon.
-    const expires = state.kind === 'webhook' && state.settings.clientCertificate;
-    if (!isWell || expires || this.busy.has(uid)) return false;
-    if (!this.flows(state) || !parts.every(followsFloors)) return false;
+    this.sample.delete(uid);
+    const isWell = (health?.state ?? 'healthy') === 'healthy' && parts.every(followsFloors);
+    if (!isWell || !mayBeQuiet(state) || this.busy.has(uid)) return false;
+    if (!this.flows(state) && this.admit(state)) return false;
     // A message may have arrived since the check began.
     if (state.kind === 'queue' && parts.some((part) => lagOf(part) > 0)) return false;
     this.awake.delete(uid);
@@ -140,7 +143,7 @@ export class QuietSubscriptions {
       this.log.admin.offsetsOfTopics(topics, 'earliest'),
       this.log.admin.offsetsOfTopics(topics, 'latest'),
     ]);
-    const { positions, busy } = await this.store.floors();
+    const { positions, busy } = await this.store.floors(this.floors.size === 0);
     this.busy = busy;
     for (const uid of busy) if (this.quiet.has(uid)) this.wake(uid, this.floors);
     const readingOf = (topic: string): FloorReading => ({
@@ -163,8 +166,28 @@ export class QuietSubscriptions {
     const before = [...this.flowingTopics];
     this.flowingTopics = new Set([...topics].filter(flows));
     if (before.every((topic) => this.flowingTopics.has(topic))) return;
-    for (const uid of this.quiet.keys())
-      if (!this.flows(this.directory.find(uid)!)) this.wake(uid, this.floors);
+    for (const uid of this.quiet.keys()) {
+      const state = this.directory.find(uid)!;
+      if (!this.flows(state) && this.admit(state)) this.wake(uid, this.floors);
+    }
+  }
+
+  /** Takes a new or changed definition. */
+  private define(state: SubscriptionState): void {
+    const { uid } = state;
+    if (this.awake.has(uid)) return;
+    if (this.admit(state)) this.wake(uid, this.quiet.has(uid) ? this.floors : undefined);
+    else if (!this.quiet.has(uid)) this.quiet.set(uid, undefined);
+  }
+
+  /**
+   * Whether to read a subscription although no table names it. A start, an import or an overload
+   * would otherwise read all customers, just when the process has least time.
+   */
+  private admit(state: SubscriptionState): boolean {
+    if (state.kind !== 'webhook' || state.tenant === null || !mayBeQuiet(state)) return true;
+    if (this.sample.size < this.limits.sampleSize) this.sample.add(state.uid);
+    return this.sample.has(state.uid);
   }
 
   private flows(state: SubscriptionState): boolean {

@@ -56,11 +56,14 @@ export class KindStore {
   }
 
   /** The floors of each topic, and the subscriptions that these do not describe. Needs `hasFloors`. */
-  async floors() {
+  async floors(alsoOldHealth = false) {
     const { positions, busy } = this.tables.floors!;
     // The floors come first: one may pass an event only after its lane has become busy.
     const floors = await this.dataSource.query<Omit<BacklogFacts, 'uid'>[]>(positions);
-    const rows = await this.dataSource.query<{ uid: string }[]>(`${WITH_NEWS} UNION (${busy})`);
+    const rows = await this.dataSource.query<{ uid: string }[]>(
+      `${WITH_NEWS} UNION (${busy}) UNION SELECT subscription_uid FROM health WHERE $1`,
+      [alsoOldHealth],
+    );
     return {
       positions: new Map(floors.map((row) => [row.topic, row.positions])),
       busy: new Set(rows.map(({ uid }) => uid)),

@@ -6,7 +6,6 @@ import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrat
 import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
 import { createScratchDatabase, type ScratchDatabase } from '../../database/scratch-database.js';
 
-
 describe("delivery's tables", () => {
   beforeAll(() => Logger.overrideLogger(false));
 

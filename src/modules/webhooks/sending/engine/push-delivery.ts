@@ -33,10 +33,11 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
   readonly createSubscriber: CreateSubscriber = (state, services) => {
     const { targets, quotas, shareQueues } = this;
     return new BatchingSubscriber(state, {
-      ...services,
       recorder: this.reporter.recorder,
       targets,
       listener: this,
+      // V8 gives an object that begins with a spread a shape of its own, which is slow and large.
+      ...services,
       countsOf: (topic) => this.metrics.of(topic),
       attempts: quotas.of('webhook_requests'),
       extraAttempts: quotas.of('webhook_growth'),

@@ -180,7 +180,7 @@ export class PushSubscriber extends Subscriber {
   override end(): void {
     super.end();
     this.hasEnded = true;
-    this.running.abort();
+    if (this.busy > 0) this.running.abort();
     this.services.shareQueues.leave(this);
   }
 

@@ -68,6 +68,19 @@ describe('a webhook without unfinished events', () => {
     },
   );
 
+  it('loses its subscriber with its last lane if too many are awake', async () => {
+    const { engine } = hook.owner;
+    const leftOf = (most: number): number => {
+      engine['known'].trim(most);
+      return hook.awake.subscribers;
+    };
+    await hook.add(1);
+    await hook.pass(0);
+    expect(leftOf(0)).toBe(1);
+    for (const { lanes } of engine['owners'].values()) lanes.sleep(Infinity);
+    expect([leftOf(1), leftOf(0)]).toEqual([1, 0]);
+  });
+
   it('wakes for a seek, and remembers its number', async () => {
     await hook.seek(0);
     expect([await rest(), hook.accepted]).toEqual([ASLEEP, [0, 0]]);

@@ -1,6 +1,6 @@
 import type { Delivery } from '../delivery.js';
 
-const FIRST_BUCKETS = 16;
+const FIRST_BUCKETS = 2;
 /** Average number of deliveries per bucket at which the table grows. */
 const FULL = 2;
 
