@@ -1,6 +1,7 @@
 /** The customers of one installation: their endpoints, their events, and what has arrived. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { createServer as createListener } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import pLimit from 'p-limit';
@@ -13,7 +14,7 @@ const CALL_EVERY_MS = 50;
 const BURST_PER_CALL = 100;
 
 /** Linux routes all of 127.0.0.0/8 to the loopback interface. */
-const hostOf = (customer) =>
+export const hostOf = (customer) =>
   `127.${1 + (customer >> 16)}.${(customer >> 8) & 255}.${customer & 255}`;
 
 function times(count, work) {
@@ -31,9 +32,17 @@ export class Customers {
   #events = [];
   #calls = 0;
   #server = createServer((request, response) => void this.#receive(request, response));
+  #listener = createListener({ noDelay: true }, (socket) => {
+    if (!socket.remoteAddress?.startsWith('127.')) socket.destroy();
+    else this.#server.emit('connection', this.certificates?.secure(socket) ?? socket);
+  });
 
-  /** @param patienceMs how long `arrivalOf` waits */
-  constructor(platform, count, patienceMs) {
+  /**
+   * @param patienceMs how long `arrivalOf` waits
+   * @param certificates undefined: the endpoints have no TLS
+   */
+  constructor(platform, count, patienceMs, certificates) {
+    this.certificates = certificates;
     this.platform = platform;
     this.count = count;
     this.patienceMs = patienceMs;
@@ -42,26 +51,24 @@ export class Customers {
   /** Opens the endpoints and creates the topics. */
   async open() {
     // Only the wildcard address serves all hosts with one socket.
-    this.#server.on('connection', (socket) => {
-      if (!socket.remoteAddress?.startsWith('127.')) socket.destroy();
-    });
-    await once(this.#server.listen({ port: 0, host: '0.0.0.0', backlog: 65_535 }), 'listening');
+    await once(this.#listener.listen({ port: 0, host: '0.0.0.0', backlog: 65_535 }), 'listening');
     for (const topic of TOPICS)
       await this.platform.call('PUT', `/v1/topics/${topic}`, { partitions: 4 });
   }
 
   close() {
-    this.#server.close().closeAllConnections();
+    this.#listener.close();
   }
 
   subscribe() {
+    const scheme = this.certificates ? 'https' : 'http';
     return times(this.count, (customer) =>
       this.platform.call('POST', '/v1/subscriptions', {
         id: `hook-${customer}`,
         kind: 'webhook',
         topics: TOPICS,
         tenant: `tenant-${customer}`,
-        webhook: { url: `http://${hostOf(customer)}:${this.#server.address().port}/` },
+        webhook: { url: `${scheme}://${hostOf(customer)}:${this.#listener.address().port}/` },
       }),
     );
   }

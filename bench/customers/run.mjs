@@ -7,7 +7,8 @@ import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { checkOut } from '../support/former-build.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable, showSpread } from '../webhooks/table.mjs';
-import { Customers, isMissing } from './customers.mjs';
+import { Certificates } from './certificates.mjs';
+import { Customers, hostOf, isMissing } from './customers.mjs';
 import { create, phases } from './phases.mjs';
 
 const WARM_UP_SECONDS = 3;
@@ -19,6 +20,7 @@ const { values, positionals } = parseArgs({
     burst: { type: 'string', default: '20000' },
     patience: { type: 'string', default: '120' },
     against: { type: 'string' },
+    tls: { type: 'boolean' },
     upgrade: { type: 'boolean' },
   },
   allowPositionals: true,
@@ -53,8 +55,13 @@ function record(title, figures) {
 
 /** @returns whether each acknowledged event has reached its customer, and no other */
 async function measure(title, size, root) {
-  const platform = await Platform.create({ root, without: ['KAFKA_BROKERS', 'DATABASE_URL'] });
-  const customers = new Customers(platform, size, patienceMs);
+  const variables = certificates && { NODE_EXTRA_CA_CERTS: certificates.authority };
+  const platform = await Platform.create({
+    root,
+    variables,
+    without: ['KAFKA_BROKERS', 'DATABASE_URL'],
+  });
+  const customers = new Customers(platform, size, patienceMs, certificates);
   try {
     await customers.open();
     record(title, await create(customers, options));
@@ -90,6 +97,9 @@ function rowOf(figure) {
 }
 
 await getReadyToRun();
+const certificates = values.tls
+  ? new Certificates(Array.from({ length: Math.max(...sizes) }, (_, each) => hostOf(each)))
+  : undefined;
 const former = values.against ? await checkOut(values.against) : undefined;
 try {
   for (const size of sizes) {
@@ -101,5 +111,6 @@ try {
 } finally {
   const figures = new Set([...columns.values()].flatMap(Object.keys));
   if (figures.size > 0) say(`\n${formatTable([...figures].map(rowOf))}`);
+  certificates?.remove();
   await former?.remove();
 }

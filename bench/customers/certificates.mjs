@@ -1,0 +1,48 @@
+/** Certificates for the endpoints, from an authority that lasts for one run. Needs OpenSSL 3. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createSecureContext, TLSSocket } from 'node:tls';
+
+/** Addresses have no wildcard, and a call of OpenSSL for each one would take too long. */
+const HOSTS_PER_CERTIFICATE = 64;
+
+/** The TLS of many hosts behind one listener. */
+export class Certificates {
+  #folder = mkdtempSync(join(tmpdir(), 'millrace-bench-tls-'));
+  #contexts = new Map();
+  /** The file that a client must trust. */
+  authority = join(this.#folder, 'ca.pem');
+
+  /** @param hosts IP addresses */
+  constructor(hosts) {
+    for (const name of ['ca', 'host'])
+      this.#openssl(`ecparam -genkey -name prime256v1 -noout -out ${name}.key`);
+    this.#openssl('req -x509 -key ca.key -subj /CN=authority -out ca.pem');
+    const key = readFileSync(join(this.#folder, 'host.key'));
+    for (let at = 0; at < hosts.length; at += HOSTS_PER_CERTIFICATE) {
+      const some = hosts.slice(at, at + HOSTS_PER_CERTIFICATE);
+      const names = some.map((host) => `IP:${host}`).join();
+      const cert = this.#openssl(
+        `req -x509 -key host.key -subj /CN=host -CA ca.pem -CAkey ca.key -addext subjectAltName=${names}`,
+      );
+      const context = createSecureContext({ key, cert });
+      for (const host of some) this.#contexts.set(host, context);
+    }
+  }
+
+  /** Answers a new connection with the certificate of the address that it has reached. */
+  secure(socket) {
+    const secureContext = this.#contexts.get(socket.localAddress);
+    return new TLSSocket(socket, { isServer: true, secureContext });
+  }
+
+  remove() {
+    rmSync(this.#folder, { recursive: true });
+  }
+
+  #openssl(command) {
+    return execFileSync('openssl', command.split(' '), { cwd: this.#folder, stdio: 'pipe' });
+  }
+}
