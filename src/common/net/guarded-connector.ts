@@ -34,8 +34,8 @@ export function guardedConnector(
   { proxy, ...tls }: ConnectorOptions = {},
 ): buildConnector.connector {
   const direct = buildConnector({
-    // Otherwise Node parses the PEM for each connection.
-    ...((tls.ca ?? tls.cert) !== undefined && { secureContext: createSecureContext(tls) }),
+    // Otherwise Node builds a context for each connection.
+    secureContext: createSecureContext(tls),
     lookup: guardedLookup(guard),
     timeout: connectTimeoutMs,
     autoSelectFamilyAttemptTimeout: addressTimeoutMs,

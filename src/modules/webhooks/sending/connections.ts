@@ -1,8 +1,9 @@
+import { LRUCache } from 'lru-cache';
 import type { buildConnector } from 'undici';
 
 import type { Clock } from '#common/time/clock.js';
 import { PooledConnections } from './pooled-connections.js';
-import { connectionLifetimeMs } from './send-limits.js';
+import { certificateGroups, connectionLifetimeMs } from './send-limits.js';
 import { SingleConnections } from './single-connections.js';
 import type { ClientTls } from './webhook-target.js';
 
@@ -20,7 +21,13 @@ interface ConnectionGroup {
  */
 export class Connections {
   private readonly shared: ConnectionGroup;
-  private readonly byCertificate = new Map<string, ConnectionGroup>();
+  /** Nothing reports that a subscription has changed or ended. So a group ends with its connections. */
+  private readonly byCertificate = new LRUCache<string, ConnectionGroup>({
+    max: certificateGroups,
+    ttl: connectionLifetimeMs,
+    ttlAutopurge: true,
+    dispose: (group) => void this.closeGroup(group),
+  });
   /** Includes the groups that take no more requests, until their last one has ended. */
   private readonly open = new Set<ConnectionGroup>();
   private readonly keep: { free: number };
@@ -47,14 +54,9 @@ export class Connections {
     for (const group of this.open) await this.closeGroup(group);
   }
 
-  /** Nothing reports that a subscription has changed or ended. So a group ends with its connections. */
   private openGroupFor({ id, pem }: ClientTls): ConnectionGroup {
     const group = this.openGroup(pem);
     this.byCertificate.set(id, group);
-    setTimeout(() => {
-      this.byCertificate.delete(id);
-      void this.closeGroup(group);
-    }, connectionLifetimeMs).unref();
     return group;
   }
 

@@ -1,4 +1,4 @@
-import { Agent, Client, Pool, type buildConnector, type Dispatcher } from 'undici';
+import { Client, type buildConnector } from 'undici';
 import { systemClock, type Clock } from '#common/time/clock.js';
 import type { Post, SharedConnection } from './attempt.js';
 import {
@@ -14,37 +14,52 @@ import {
  */
 class PooledConnection extends Client implements SharedConnection {
   carried = 0;
+  isFree = true;
   private lastsUntil = Infinity;
   private isKept = false;
 
+  /** @param onEnd called when it has neither a connection nor a request */
   constructor(
-    origin: URL,
-    options: object,
+    origin: string,
+    connect: buildConnector.connector,
     private readonly clock: Clock,
     private readonly keep: { free: number },
+    private readonly onEnd: () => void,
   ) {
-    super(origin, options);
+    super(origin, {
+      connect,
+      pipelining: 1,
+      // The deadline of an attempt covers both.
+      headersTimeout: 0,
+      bodyTimeout: 0,
+      maxHeaderSize: responseHeaderBytes,
+      keepAliveTimeout: idleConnectionMs,
+      keepAliveMaxTimeout: longestIdleConnectionMs,
+    });
     this.on('connect', () => {
       this.lastsUntil = clock.monotonicMs() + connectionLifetimeMs;
     });
-    // A client opens a new connection after it has lost its own.
-    this.on('disconnect', () => {
-      this.carried = 0;
-      this.lastsUntil = Infinity;
-      this.setKept(false);
-    });
-    this.on('connectionError', () => this.setKept(false));
+    this.on('drain', () => (this.isFree = true));
+    this.on('disconnect', () => this.disconnected());
+    this.on('connectionError', () => this.disconnected());
   }
 
-  /** @param post a Post, because undici passes on the object that it was given */
-  override dispatch(
-    post: Dispatcher.DispatchOptions,
-    handler: Dispatcher.DispatchHandler,
-  ): boolean {
-    (post as Post).attempt.useConnection(this);
+  send(post: Post): void {
+    post.attempt.useConnection(this);
     if (!this.isKept && this.keep.free > 0) this.setKept(true);
     const isLast = !this.isKept || this.clock.monotonicMs() >= this.lastsUntil;
-    return super.dispatch(isLast ? { ...post, reset: true } : post, handler);
+    this.isFree = this.dispatch(isLast ? { ...post, reset: true } : post, post.attempt);
+    // Undici refuses an invalid request at once, and then emits no event.
+    if (post.attempt.ended && !this.stats.connected) this.disconnected();
+  }
+
+  private disconnected(): void {
+    this.carried = 0;
+    this.lastsUntil = Infinity;
+    // A client connects again for a request that it has not written yet.
+    if (this.stats.pending > 0) return;
+    this.setKept(false);
+    this.onEnd();
   }
 
   private setKept(isKept: boolean): void {
@@ -54,42 +69,39 @@ class PooledConnection extends Client implements SharedConnection {
 }
 
 /**
- * Connections that undici reuses. Each running attempt has its own one, which the next attempt to
- * that origin takes over. The pool of an origin ends some seconds after its last attempt.
+ * Connections that are reused. Each running attempt has its own one, which the next attempt to that
+ * origin takes over. An origin is forgotten with its last connection. Undici's `Agent` would build a
+ * pool with a large queue for each origin, although most get only one request.
  */
 export class PooledConnections {
-  private readonly agent: Agent;
-  private closing: Promise<void> | undefined;
+  private readonly byOrigin = new Map<string, Set<PooledConnection>>();
+  private closing: Promise<unknown> | undefined;
 
   /** @param keep how many more connections may stay open; others close after their request */
   constructor(
-    connect: buildConnector.connector,
-    clock: Clock = systemClock,
-    keep = { free: Infinity },
-  ) {
-    this.agent = new Agent({
-      connect,
-      factory: (origin, options) =>
-        new Pool(origin, {
-          ...options,
-          factory: (url, more) => new PooledConnection(url, more, clock, keep),
-        }),
-      pipelining: 1,
-      // The deadline of an attempt covers both.
-      headersTimeout: 0,
-      bodyTimeout: 0,
-      maxHeaderSize: responseHeaderBytes,
-      keepAliveTimeout: idleConnectionMs,
-      keepAliveMaxTimeout: longestIdleConnectionMs,
-    });
-  }
+    private readonly connect: buildConnector.connector,
+    private readonly clock: Clock = systemClock,
+    private readonly keep = { free: Infinity },
+  ) {}
 
   send(post: Post): void {
-    this.agent.dispatch(post, post.attempt);
+    for (const each of this.byOrigin.get(post.origin) ?? [])
+      if (each.isFree) return each.send(post);
+    this.open(post.origin).send(post);
   }
 
   /** Waits for running requests, then closes all connections. */
-  close(): Promise<void> {
-    return (this.closing ??= this.agent.close());
+  async close(): Promise<void> {
+    const all = [...this.byOrigin.values()].flatMap((pool) => [...pool]);
+    await (this.closing ??= Promise.all(all.map((each) => each.close())));
+  }
+
+  private open(origin: string): PooledConnection {
+    const pool = this.byOrigin.get(origin) ?? new Set();
+    const connection = new PooledConnection(origin, this.connect, this.clock, this.keep, () => {
+      if (pool.delete(connection) && pool.size === 0) this.byOrigin.delete(origin);
+    });
+    this.byOrigin.set(origin, pool.add(connection));
+    return connection;
   }
 }

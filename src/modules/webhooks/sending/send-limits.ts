@@ -22,6 +22,9 @@ export const longestIdleConnectionMs = 30_000;
  */
 export const connectionLifetimeMs = 60_000;
 
+/** Maximum number of client certificates that keep their TLS context and their connections. */
+export const certificateGroups = 1_000;
+
 /** How long an origin gets a connection per request after that has proved better. */
 export const singleConnectionsMs = 3_600_000;
 
