@@ -10,7 +10,7 @@ export const limitSettings = [
 ] as const;
 export type LimitSetting = (typeof limitSettings)[number];
 
-/** The limits that only a process with all partitions can keep. */
+/** The limits that only a process with all partitions can keep. Only 0.1.0 reports `maxInFlight`. */
 export const oneOwnerSettings = ['perTenant', 'perKey', 'maxInFlight', 'maxOutstanding'] as const;
 
 const limitedGroupSchema = s.object({

@@ -15,6 +15,7 @@ import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { WebhooksHandlers } from './kafka/webhooks.handlers.js';
 import { DeletedTopicStore } from './persistence/deleted-topic.store.js';
 import { EndpointStore } from './persistence/endpoint.store.js';
+import { PlaceStore } from './persistence/place.store.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
 import { PushDelivery } from './sending/engine/push-delivery.js';
 import { WebhookSenders } from './sending/webhook-senders.js';
@@ -66,6 +67,7 @@ import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
         },
         storeOf(EndpointStore, 'webhooks'),
         storeOf(DeletedTopicStore, 'webhooks'),
+        storeOf(PlaceStore, 'webhooks'),
         EndDeletedTopics,
         PushDelivery,
         DebugWebhook,

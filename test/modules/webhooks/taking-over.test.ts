@@ -220,25 +220,27 @@ describe('a process that takes over partitions', () => {
     expect(receiver.mostAtOnceOfAKey).toBe(1);
   });
 
-  it('keeps a new maxInFlight together with another one', async () => {
+  it.each([1, 4])('shares them and a maxInFlight of %d with another one', async (maxInFlight) => {
     const [one, other] = [await start(), await start()];
     const topic = await one.createKafkaTopic(2);
-    const state = webhookState(topic, receiver.receiver.url, { maxInFlight: null });
+    const state = webhookState(topic, `${receiver.receiver.url}/one`, { maxInFlight });
     one.know(state.uid, state);
     await rows.followed(topic.name, 2);
-    other.know(state.uid, state);
+    // The path tells which process has sent a request.
+    const { url } = webhookState(topic, `${receiver.receiver.url}/other`).settings;
+    other.know(state.uid, { ...state, settings: { ...state.settings, url } });
     await eventually(
       () => rows.floors(topic.name),
       (floors) => floors.some(({ ownerEpoch }) => ownerEpoch > 1),
     );
-    const settings = { ...state.settings, maxInFlight: 1 };
-    for (const app of [one, other]) app.know(state.uid, { ...state, settings });
-    receiver.respond(() => latency(20).then(() => ({ status: 200 })));
+    receiver.respond(() => latency(30).then(() => ({ status: 200 })));
+    const each = 40 * maxInFlight;
     await Promise.all(
-      [0, 1].map((partition) => one.publish(topic.name, labels('a', 20), partition)),
+      [0, 1].map((partition) => one.publish(topic.name, labels('a', each), partition)),
     );
-    await receiver.takes(40);
-    expect(receiver.mostAtOnceOfAKey).toBe(1);
+    await receiver.takes(2 * each);
+    expect(receiver.receiver.requests.filter(({ path }) => path === '/one')).toHaveLength(each);
+    expect(receiver.mostAtOnceOfAKey).toBeLessThanOrEqual(maxInFlight);
   });
 
   it('that lost a partition writes nothing more, and acquires it again with its stored state', async () => {

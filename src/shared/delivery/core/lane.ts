@@ -180,6 +180,12 @@ export class Lane {
     this.debounce.advance(now);
   }
 
+  /** Whether `next` would return a delivery. */
+  canTake(now: number): boolean {
+    this.advance(now);
+    return this.order.hasNext(now, true) || this.order.firstAllowed !== undefined;
+  }
+
   /** Takes the next delivery to send. @param probe see `LaneOrder.next` */
   next(now: number, probe?: number): Delivery | undefined {
     this.advance(now);

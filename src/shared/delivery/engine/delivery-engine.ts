@@ -269,9 +269,10 @@ export class DeliveryEngine implements PartitionGroupListener {
       for (const { lanes } of owners) lanes.wake(state.uid);
     });
     for (const owner of owners) owner.separateLanes();
-    for (const subscriber of this.known.subscribers) subscriber.beforeHandOver?.();
+    const reports = this.known.subscribers.flatMap((each) => each.beforeHandOver?.() ?? []);
     // Two checkpoints are needed, because the floor passes a row only after the row is stored.
     if (await this.checkpointer.flush()) await this.checkpointer.flush();
+    await Promise.all(reports);
     await this.mirrorFloors();
     await forEachYielding(owners, (owner) => this.disown(owner));
   }

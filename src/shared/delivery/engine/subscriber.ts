@@ -148,7 +148,7 @@ export abstract class Subscriber {
   restored?(owned: SubscriberLane): void;
 
   /** Called before partitions move to another process. The handover stores changes made here. */
-  beforeHandOver?(): void;
+  beforeHandOver?(): Promise<void> | undefined;
 
   get state(): SubscriptionState {
     return this.current;

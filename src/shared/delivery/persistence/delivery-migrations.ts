@@ -6,6 +6,7 @@ import {
 } from './migrations/1798588800020-index-lane-pages.js';
 import { IndexLanesBehind1798588800024 } from './migrations/1798588800024-index-lanes-behind.js';
 import { CreateCoveredLanes1798588800025 } from './migrations/1798588800025-create-covered-lanes.js';
+import { CreateRequestPlaces1798588800027 } from './migrations/1798588800027-create-request-places.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -15,4 +16,5 @@ export const deliveryMigrations = [
   IndexPendingPages1798588800021,
   IndexLanesBehind1798588800024,
   CreateCoveredLanes1798588800025,
+  CreateRequestPlaces1798588800027,
 ];

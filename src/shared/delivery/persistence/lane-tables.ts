@@ -25,6 +25,7 @@ const SMALL_TABLES = [
   'stalls',
   'limit_reports',
   'rate_buckets',
+  'request_places',
 ];
 
 const milliseconds = (column: string): string => `round(extract(epoch FROM ${column}) * 1000)`;

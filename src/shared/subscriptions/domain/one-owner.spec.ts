@@ -6,9 +6,8 @@ const ONE = { concurrency: 1, maxPerSecond: null };
 describe('one owner for a topic', () => {
   it.each([
     [{ maxOutstanding: 20_000, perKey: ONE }, 1, undefined],
-    [{ maxInFlight: null, perTenant: null }, 2, undefined],
+    [{ maxInFlight: 1, perTenant: null }, 2, undefined],
     [{ maxOutstanding: 19_999 }, 1, 'maxOutstanding'],
-    [{ maxInFlight: 256 }, 1, 'maxInFlight'],
     [{ perTenant: ONE }, 1, 'perTenant'],
     [{ perKey: ONE }, 2, 'perKey'],
   ])('with %j in %d topics is needed for %s', (settings, topics, setting) => {

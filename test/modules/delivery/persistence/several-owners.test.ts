@@ -5,6 +5,7 @@ import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { RateBucketStore } from '#shared/delivery/persistence/rate-buckets.js';
 import { StallStore } from '../../../../src/modules/queues/persistence/stall.store.js';
+import { PlaceStore } from '../../../../src/modules/webhooks/persistence/place.store.js';
 import {
   acquireOne,
   checkpoint,
@@ -36,6 +37,37 @@ describe('the owners of a subscription', () => {
     expect([await race(), await after(-9_000), await after(2_000), await after(1e6)]).toEqual([
       7, 0, 2, 7,
     ]);
+  });
+
+  const placesOf =
+    (limit: number, uid = randomUUID()) =>
+    (holder: string, { running = 0, wanted = limit, leaseMs = 600_000 } = {}) =>
+      new PlaceStore(schema.dataSource).claim({ uid, holder, limit, running, wanted, leaseMs });
+
+  it('get each place once', async () => {
+    const claim = placesOf(7);
+    const grants = await Promise.all(Array.from('abcde', (each) => claim(each, { wanted: 3 })));
+    expect(grants.reduce((sum, each) => sum + each)).toBe(7);
+  });
+
+  it('take turns at one place, whoever asks most often', async () => {
+    const claim = placesOf(1);
+    let turns = '';
+    for (const holder of 'abc' + 'aaaccbb'.repeat(3)) if (await claim(holder)) turns += holder;
+    expect(turns).toBe('aabcab');
+  });
+
+  it('get equal parts of the places as requests end, and all that the others give back', async () => {
+    const claim = placesOf(8);
+    expect([await claim('a'), await claim('b')]).toEqual([8, 0]);
+    expect([await claim('a', { running: 7 }), await claim('b')]).toEqual([4, 1]);
+    expect([await claim('a', { running: 3 }), await claim('b')]).toEqual([4, 4]);
+    expect([await claim('a', { wanted: 0 }), await claim('b')]).toEqual([0, 8]);
+  });
+
+  it('get the places of a dead one after its lease', async () => {
+    const claim = placesOf(1);
+    expect([await claim('dead', { leaseMs: 0 }), await claim('b')]).toEqual([1, 1]);
   });
 
   it('count only running leases', async () => {

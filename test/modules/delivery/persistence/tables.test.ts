@@ -51,6 +51,7 @@ describe("delivery's tables", () => {
     'rate_buckets',
     'redrive_counts',
     'registry_waits',
+    'request_places',
     'requested_retries',
     'results',
     'seeks',

@@ -27,6 +27,22 @@ describe('the connections of a sender', () => {
     expect(await harness.send()).toMatchObject({ outcome: 'delivered' });
   });
 
+  it('leave nothing behind of a host, however they end', async () => {
+    harness.receiver.respond(() => ({ status: 200, headers: { Connection: 'close' } }));
+    const results = await Promise.all([
+      harness.send(),
+      harness.send({ url: 'http://127.0.0.1:1' }),
+      harness.send({ url: 'http://10.0.0.1' }),
+      harness.send({ headers: { 'no name': '' } }),
+    ]);
+    expect(results.map(({ outcome }) => outcome).join()).toBe('delivered,failed,refused,failed');
+    const { pooled } = harness.sender['connections'].of(undefined);
+    await eventually(
+      () => pooled['byOrigin'].size,
+      (origins) => origins === 0,
+    );
+  });
+
   it('are replaced when the receiver has closed them', async () => {
     harness.receiver.respond(() => ({ status: 200, headers: { Connection: 'close' } }));
     for (const expected of [1, 2, 3]) {

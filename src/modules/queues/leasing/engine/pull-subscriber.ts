@@ -226,7 +226,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   /** Stores the leases of lanes above their part of `maxOutstanding`, for other owners to count. */
-  override beforeHandOver(): void {
+  override beforeHandOver(): undefined {
     if (this.busy === 0 || !this.isShared) return;
     for (const { lane, owned } of this.awake.values()) {
       if (lane.leases.size <= this.policy.maxOutstanding / this.totalPartitions) continue;

@@ -171,6 +171,13 @@ export class BatchingLane extends Lane {
     return !this.position.followsLive && !this.rows.full && !crowded;
   }
 
+  /** Whether a batch or a retry is due. */
+  canTakeBatch(rules: BatchRules, moment: BatchMoment): boolean {
+    this.closesAt = undefined;
+    this.advance(moment.now);
+    return this.order.hasNext(moment.now, true) || this.readyBatch(rules, moment).length > 0;
+  }
+
   /** Takes the deliveries of the next request, by ascending offset; none: nothing is due. */
   takeBatch(rules: BatchRules, moment: BatchMoment): readonly BatchMember[] {
     this.closesAt = undefined;
@@ -271,7 +278,16 @@ export class BatchingLane extends Lane {
     return size >= maxEvents + catchUpWaiting || bytes >= maxBytes + catchUpBytes;
   }
 
-  private takeReady(rules: BatchRules, { now, mono, atOnce }: BatchMoment): readonly BatchMember[] {
+  private takeReady(rules: BatchRules, moment: BatchMoment): readonly BatchMember[] {
+    const members = this.readyBatch(rules, moment);
+    if (members.length > 0) this.order.takeAll(members);
+    return members;
+  }
+
+  private readyBatch(
+    rules: BatchRules,
+    { now, mono, atOnce }: BatchMoment,
+  ): readonly BatchMember[] {
     const first = this.order.firstAllowed as BatchMember | undefined;
     if (first === undefined) return [];
     const { members, waitMs } = nextBatch(
@@ -285,7 +301,6 @@ export class BatchingLane extends Lane {
       this.closesAt = now + leftMs;
       return [];
     }
-    this.order.takeAll(members);
     return members;
   }
 

@@ -181,6 +181,13 @@ export class BatchingSubscriber extends PushSubscriber {
     return new BatchingLane(options, this);
   }
 
+  protected override canTake(owned: SubscriberLane, now: number): boolean {
+    const { batches } = this.target;
+    if (batches === undefined) return super.canTake(owned, now);
+    const moment = { now, mono: this.services.clock.monotonicMs(), atOnce: !this.breakerClosed };
+    return (owned.lane as BatchingLane).canTakeBatch(rulesOf(owned, batches), moment);
+  }
+
   protected override take(
     owned: SubscriberLane,
     now: number,

@@ -13,6 +13,8 @@ import type { LimitRange } from '../core/concurrency-limit.js';
 export interface PushPolicy extends DeliveryPolicy {
   /** Concurrent attempts. */
   readonly inFlight: LimitRange;
+  /** The limit of all processes together; null: each finds its own. */
+  readonly maxInFlight?: number | null;
   /** The longest time that one attempt can take. */
   readonly attemptTimeoutMs: number;
 }

@@ -8,8 +8,10 @@ import type { DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import type { CreateSubscriber, DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
+import { PlaceStore } from '../../persistence/place.store.js';
 import { EndpointMonitor } from '../endpoint-monitor.js';
 import { WebhookTargets } from '../webhook-targets.js';
+import { Admission } from './admission.js';
 import { BatchingSubscriber } from './batching-subscriber.js';
 import type { DeliveryListener, AttemptOutcome } from './ports.js';
 import { ShareQueues } from './share-queues.js';
@@ -18,6 +20,7 @@ import { ShareQueues } from './share-queues.js';
 @Injectable()
 export class PushDelivery implements DeliveryMode, DeliveryListener {
   private readonly shareQueues = new ShareQueues();
+  private readonly admission: Admission;
 
   constructor(
     private readonly targets: WebhookTargets,
@@ -28,7 +31,10 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     private readonly endpoints: EndpointMonitor,
     private readonly accepts: AcceptQueue,
     @Inject(EgressProxy) private readonly proxy: EgressProxy | null,
-  ) {}
+    private readonly places: PlaceStore,
+  ) {
+    this.admission = new Admission(quotas.of('webhook_requests'));
+  }
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
     const { targets, quotas, shareQueues } = this;
@@ -42,6 +48,8 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
       attempts: quotas.of('webhook_requests'),
       extraAttempts: quotas.of('webhook_growth'),
       shareQueues,
+      admission: this.admission,
+      places: this.places,
       accepts: this.accepts,
     });
   };

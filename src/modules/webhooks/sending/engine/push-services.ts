@@ -2,8 +2,10 @@ import type { AcceptQueue } from '#common/http/accept-queue.js';
 import type { Quota } from '#common/quota/quota.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { Admission } from './admission.js';
 import type { DeliveryListener, DeliveryTargets } from './ports.js';
 import type { ShareQueues } from './share-queues.js';
+import type { PlaceLeases } from './shared-places.js';
 
 /** The webhook subscribers of a process share these services. */
 export interface PushServices extends SubscriberServices {
@@ -15,5 +17,7 @@ export interface PushServices extends SubscriberServices {
   /** Counts only the attempts above each subscriber's initial concurrency limit. */
   readonly extraAttempts: Quota;
   readonly shareQueues: ShareQueues;
+  readonly admission: Admission;
+  readonly places: PlaceLeases;
   readonly accepts: Pick<AcceptQueue, 'pause'>;
 }

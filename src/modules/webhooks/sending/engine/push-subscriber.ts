@@ -8,9 +8,11 @@ import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/en
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { Breaker, ProbeSearch } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
+import { idleConnectionMs } from '../send-limits.js';
 import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
 import type { PushServices } from './push-services.js';
 import { countRequest, entriesOfRequest } from './request-entries.js';
+import { SharedPlaces } from './shared-places.js';
 
 interface Taken {
   readonly owned: SubscriberLane;
@@ -39,6 +41,12 @@ export class PushSubscriber extends Subscriber {
   private readonly holder: Holder;
   /** Whether the last `hasRoom` found this subscriber's share of `webhook_requests` used up. */
   private waitsForShare = false;
+  /** Whether the last `hasRoom` found no room in the whole process. */
+  private waitsForAdmission = false;
+  /** Monotonic: from this time on, an attempt probably needs a new connection. */
+  private connectedUntil = -Infinity;
+  /** Undefined until it shares its `maxInFlight` with another process. */
+  private places: SharedPlaces | undefined;
   private inFlight = 0;
   /** The number of running attempts above the initial concurrency limit. */
   private extra = 0;
@@ -98,6 +106,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   override get maySleep(): boolean {
+    if (this.places?.isIdle === false) return false;
     const isHeld = this.gone || this.holdUntil > this.services.clock.monotonicMs();
     // A new subscriber would ask for a new access token, and providers limit or bill those.
     const hasToken = this.target.hasToken === true;
@@ -164,13 +173,18 @@ export class PushSubscriber extends Subscriber {
     for (const { lane } of lanes) lane.outcomes.retryEarly(now);
   }
 
+  /** The next owner must leave room for the requests that go on here. */
+  override beforeHandOver(): Promise<void> | undefined {
+    return this.sharedPlaces()?.report();
+  }
+
   /**
-   * A sole owner aborts its requests when it loses its last lane. The next owner uses the whole
-   * limit, so requests that kept running would exceed that limit.
+   * Under a concurrency limit, it aborts its requests when it loses its last lane. A sole next owner
+   * uses the whole limit, so requests that kept running would exceed that limit.
    */
   override partitionLost(topic: string): void {
     super.partitionLost(topic);
-    if (this.lanes.size > 0 || !this.needsOneOwner) return;
+    if (this.lanes.size > 0 || (!this.needsOneOwner && this.policy.maxInFlight == null)) return;
     // This process is about to acquire the partition again, or still has others.
     if (this.services.assignedOf(topic).length > 0) return;
     this.running.abort(new Error('Its partition has moved.'));
@@ -191,20 +205,47 @@ export class PushSubscriber extends Subscriber {
     const mono = this.services.clock.monotonicMs();
     this.groups.refill(mono);
     let sends = false;
+    let lacksPlace = false;
+    const places = this.sharedPlaces();
     while (this.mayStart(mono)) {
+      if (places?.allows(this.inFlight, mono) === false) {
+        lacksPlace = [...this.lanes].some((each) => each.mayDeliver && this.canTake(each, now));
+        break;
+      }
       const found = this.nextOf(now);
       if (found === undefined) break;
       sends = true;
       found.delivery.startedAt = mono;
       this.rate.started(mono);
+      if (mono >= this.connectedUntil) this.services.admission.countConnect();
       void this.attempt(found.owned, found.delivery);
     }
-    this.planWake(now, mono);
+    if (this.places !== undefined) this.wake(this.places.adjust(lacksPlace, mono), mono);
+    // Without a place, a timer for due deliveries would fire without pause.
+    if (!lacksPlace) this.planWake(now, mono);
     return sends;
   }
 
+  /** Undefined: the subscription has no `maxInFlight`, or this process may use all of it. */
+  private sharedPlaces(): SharedPlaces | undefined {
+    if (this.policy.maxInFlight == null || !this.isShared) return undefined;
+    return (this.places ??= new SharedPlaces(
+      {
+        uid: this.state.uid,
+        usage: () => ({
+          limit: this.policy.inFlight.to,
+          // A process that has become the sole owner gives all places back.
+          running: this.sharedPlaces() ? this.inFlight : 0,
+          timeoutMs: this.attemptTimeoutMs,
+        }),
+        answered: () => this.proceed(),
+      },
+      this.services,
+    ));
+  }
+
   private mayStart(mono: number): boolean {
-    if (this.halted || this.gone || !this.hasRoom) return false;
+    if (this.halted || this.gone || !this.hasRoom(mono)) return false;
     return mono >= this.blockedUntil(mono) && this.breaker.allows(mono);
   }
 
@@ -214,13 +255,15 @@ export class PushSubscriber extends Subscriber {
   }
 
   /** Whether the limits allow one more attempt. The end of each attempt makes room. */
-  private get hasRoom(): boolean {
-    this.waitsForShare = false;
+  private hasRoom(mono: number): boolean {
+    this.waitsForShare = this.waitsForAdmission = false;
     if (this.inFlight >= this.limit.value) return false;
-    const { attempts, extraAttempts } = this.services;
+    const { attempts, extraAttempts, admission } = this.services;
     const isBeyond = this.inFlight >= this.policy.inFlight.from;
     this.waitsForShare = !attempts.allows(this.holder);
-    if (!this.waitsForShare && (!isBeyond || extraAttempts.allows(this.holder))) return true;
+    this.waitsForAdmission = !admission.allows(mono >= this.connectedUntil);
+    if (!this.waitsForShare && (!isBeyond || extraAttempts.allows(this.holder)))
+      return !this.waitsForAdmission;
     // The quota is the real limit now. A trial of any higher limit would measure nothing.
     this.limit.restrict(this.inFlight);
     return false;
@@ -278,6 +321,7 @@ export class PushSubscriber extends Subscriber {
       const outcome = await this.send(owned, delivery);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
+      if (ended.delivered) this.connectedUntil = startedAt + tookMs + idleConnectionMs;
       this.applyAndLog(owned, delivery, outcome, tookMs);
       const heldUntil = Math.max(this.holdUntil, this.breaker.nextProbeAt ?? 0);
       this.services.listener.attempted(this.state, outcome, heldUntil - startedAt - tookMs);
@@ -289,6 +333,7 @@ export class PushSubscriber extends Subscriber {
       const wasFull = this.inFlight >= this.limit.value;
       this.count(-1);
       owned.attemptEnded();
+      this.services.admission.serve();
       if (ended !== undefined && (!ended.delivered || ended.tookMs > LONGEST_TURN_MS))
         this.services.shareQueues.passOn(this);
       const heldBack = this.pump() && wasFull;
@@ -302,6 +347,11 @@ export class PushSubscriber extends Subscriber {
   /** Whether the lane works off a backlog that no rate limit paces. */
   private isBulk({ lane: { position }, owner }: SubscriberLane): boolean {
     return position.isBefore(owner.liveOffset) && this.policy.maxPerSecond === null;
+  }
+
+  /** Whether `take` would return a delivery. Putting one back instead would cost its tenant a turn. */
+  protected canTake(owned: SubscriberLane, now: number): boolean {
+    return owned.lane.canTake(now);
   }
 
   protected take(owned: SubscriberLane, now: number, probe?: number): Delivery | undefined {
@@ -341,7 +391,7 @@ export class PushSubscriber extends Subscriber {
     if (this.breaker.state !== 'closed' && delivery !== this.probe) return false;
     if (!this.membersOf(delivery).every((member) => owned.decoding.isLoaded(member))) return false;
     const mono = this.services.clock.monotonicMs();
-    if (mono < this.holdUntil) return false;
+    if (mono < this.holdUntil || this.sharedPlaces()?.covers(mono) === false) return false;
     // Attempts that all waited for a slow database would otherwise exceed the rate together.
     return this.policy.maxPerSecond === null || mono - delivery.startedAt <= LONGEST_LOAD_MS;
   }
@@ -544,14 +594,16 @@ export class PushSubscriber extends Subscriber {
     let at = blockedUntil > mono ? blockedUntil : Infinity;
     // Even without a probe, the lanes must pass other tenants' events before those expire.
     if (this.isDown) at = Math.min(at, mono + MOVE_LANES_MS);
-    if (this.waitsForShare) {
+    if (this.waitsForAdmission) {
+      this.services.admission.join(this, this.places?.allows(this.inFlight, mono) === true);
+    } else if (this.waitsForShare) {
       this.services.shareQueues.join(this);
       // Poll too: fast attempts and other tenants free the quota without waking this subscriber.
       at = Math.min(at, mono + RECHECK_MS);
     }
     for (const owned of this.lanes) {
       if (!owned.mayDeliver || blockedUntil === Infinity) at = Math.min(at, mono + RECHECK_MS);
-      else if (owned.lane.nextDue !== undefined && this.hasRoom) {
+      else if (owned.lane.nextDue !== undefined && this.hasRoom(mono)) {
         at = Math.min(at, Math.max(blockedUntil, mono + owned.lane.nextDue - now));
       }
     }

@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
 import type { LimitRange } from '../core/concurrency-limit.js';
+import { Admission, CONNECTS_PER_TURN } from './admission.js';
 import { ShareQueues } from './share-queues.js';
 import { SubscriberSimulation } from './testing/subscriber-simulation.js';
 
@@ -126,6 +127,30 @@ describe("a subscription's concurrent attempts", () => {
     for (const simulation of both)
       while (simulation.open.length > 0) await simulation.answer(Infinity, 100);
     expect(shared.used).toBe(0);
+  });
+
+  const burst = (customers: number, attempts: Quota): SubscriberSimulation[] => {
+    const shared = { attempts, admission: new Admission(attempts) };
+    for (let at = 0; at < customers; at += 1)
+      start(automatic, { ...shared, tenant: `t${at}` }).fill(1);
+    return simulations;
+  };
+
+  it('wait in order and without timers while the process has no room', async () => {
+    const all = burst(4, new Quota(2));
+    expect(all.slice(2).filter(({ subscriber }) => subscriber['wakeTimer'])).toHaveLength(0);
+    all[0]!.fill(5);
+    await all[0]!.answer(1, 10);
+    expect(all.map(({ open }) => open.length)).toEqual([0, 1, 1, 0]);
+  });
+
+  it('connect to only some hosts in each turn of the event loop, even if none answers', async () => {
+    const attempts = new Quota(Infinity);
+    burst(3 * CONNECTS_PER_TURN, attempts);
+    for (const turns of [1, 2, 3]) {
+      expect(attempts.used).toBe(turns * CONNECTS_PER_TURN);
+      await nextTurn();
+    }
   });
 
   it('begin without an event of their own when another subscription makes room', async () => {

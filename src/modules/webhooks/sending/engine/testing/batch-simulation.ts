@@ -15,6 +15,8 @@ import type { BatchLimits } from '../../core/batch-rules.js';
 import { BatchingSubscriber } from '../batching-subscriber.js';
 import type { AttemptOutcome, DeliveryTarget, PushPolicy } from '../ports.js';
 import { ShareQueues } from '../share-queues.js';
+import { Admission } from '../admission.js';
+import { MemoryPlaces } from './memory-places.js';
 
 /** A status, the rejected offsets of a 200, or a promise of a status. */
 export type Reply = number | readonly number[] | Promise<number>;
@@ -113,6 +115,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
     return this.pass(0);
   }
 
+  readonly places = new MemoryPlaces();
+
   protected createSubscriber(state: SubscriptionState, shared: SubscriberServices) {
     return new BatchingSubscriber(state, {
       ...shared,
@@ -124,6 +128,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       countsOf: () => new DeliveryCounts(),
       attempts: new Quota(Infinity),
       shareQueues: new ShareQueues(),
+      admission: new Admission(new Quota(Infinity)),
+      places: this.places,
       accepts: { pause: undefined },
       extraAttempts: new Quota(0),
     });

@@ -18,6 +18,8 @@ import type { AttemptOutcome, PushPolicy } from '../ports.js';
 import type { PushServices } from '../push-services.js';
 import { PushSubscriber } from '../push-subscriber.js';
 import { ShareQueues } from '../share-queues.js';
+import { Admission } from '../admission.js';
+import { MemoryPlaces } from './memory-places.js';
 import '#shared/delivery/core/testing/check-transitions.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
@@ -62,6 +64,9 @@ export class SubscriberSimulation {
       attempts = new Quota(Infinity),
       extraAttempts = new Quota(Infinity),
       shareQueues = new ShareQueues(),
+      admission = undefined as Admission | undefined,
+      places = new MemoryPlaces(),
+      perTenant = null as PushPolicy['perTenant'],
       id = 'u',
       tenant = state.tenant,
       liveOffset = 0,
@@ -75,6 +80,7 @@ export class SubscriberSimulation {
       ordered: false,
       inFlight,
       maxInFlight,
+      perTenant,
       maxPerSecond: null,
       schedule,
       attemptTimeoutMs,
@@ -109,6 +115,8 @@ export class SubscriberSimulation {
       attempts,
       extraAttempts,
       shareQueues,
+      admission: admission ?? new Admission(attempts),
+      places,
       bulk: this.bulk,
       accepts: this.accepts,
     };

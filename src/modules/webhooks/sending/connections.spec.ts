@@ -1,0 +1,21 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { systemClock } from '#common/time/clock.js';
+import { Connections } from './connections.js';
+import { certificateGroups } from './send-limits.js';
+
+describe('the connections of client certificates', () => {
+  it('are kept only for the most recently used ones', async () => {
+    const connections = new Connections(() => () => undefined, systemClock, 1);
+    const groupOf = (id: string) =>
+      connections.of({ id, pem: { cert: '', key: '' }, expiresAt: 0 });
+    const busy = groupOf('busy');
+    for (let at = 0; at < 2 * certificateGroups; at += 1) {
+      groupOf(String(at));
+      expect(groupOf('busy')).toBe(busy);
+    }
+    await nextTurn();
+    expect(connections['open'].size).toBe(certificateGroups + 1);
+    await connections.close();
+  });
+});
