@@ -43,7 +43,8 @@ export class PushSubscriber extends Subscriber {
   private waitsForShare = false;
   /** Whether the last `hasRoom` found no room in the whole process. */
   private waitsForAdmission = false;
-  /** Monotonic: from this time on, an attempt probably needs a new connection. */
+  /** Its recent attempts have probably left this many connections, open until the monotonic time. */
+  private connections = 0;
   private connectedUntil = -Infinity;
   /** Undefined until it shares its `maxInFlight` with another process. */
   private places: SharedPlaces | undefined;
@@ -217,7 +218,7 @@ export class PushSubscriber extends Subscriber {
       sends = true;
       found.delivery.startedAt = mono;
       this.rate.started(mono);
-      if (mono >= this.connectedUntil) this.services.admission.countConnect();
+      if (this.needsConnection(mono)) this.services.admission.countConnect();
       void this.attempt(found.owned, found.delivery);
     }
     if (this.places !== undefined) this.wake(this.places.adjust(lacksPlace, mono), mono);
@@ -261,12 +262,22 @@ export class PushSubscriber extends Subscriber {
     const { attempts, extraAttempts, admission } = this.services;
     const isBeyond = this.inFlight >= this.policy.inFlight.from;
     this.waitsForShare = !attempts.allows(this.holder);
-    this.waitsForAdmission = !admission.allows(mono >= this.connectedUntil);
+    this.waitsForAdmission = !admission.allows(this.needsConnection(mono));
     if (!this.waitsForShare && (!isBeyond || extraAttempts.allows(this.holder)))
       return !this.waitsForAdmission;
     // The quota is the real limit now. A trial of any higher limit would measure nothing.
     this.limit.restrict(this.inFlight);
     return false;
+  }
+
+  private needsConnection(mono: number): boolean {
+    return this.inFlight >= this.connections || mono >= this.connectedUntil;
+  }
+
+  private noteConnections(count: number, mono: number): void {
+    if (count < this.connections && mono < this.connectedUntil) return;
+    this.connections = count;
+    this.connectedUntil = mono + idleConnectionMs;
   }
 
   /** Lanes take turns: a lane that returned a delivery moves to the end. */
@@ -321,7 +332,7 @@ export class PushSubscriber extends Subscriber {
       const outcome = await this.send(owned, delivery);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
-      if (ended.delivered) this.connectedUntil = startedAt + tookMs + idleConnectionMs;
+      if (ended.delivered) this.noteConnections(among, startedAt + tookMs);
       this.applyAndLog(owned, delivery, outcome, tookMs);
       const heldUntil = Math.max(this.holdUntil, this.breaker.nextProbeAt ?? 0);
       this.services.listener.attempted(this.state, outcome, heldUntil - startedAt - tookMs);

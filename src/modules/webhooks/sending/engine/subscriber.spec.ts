@@ -153,6 +153,14 @@ describe("a subscription's concurrent attempts", () => {
     }
   });
 
+  it('wait for a turn of the event loop only beyond their open connections', async () => {
+    const simulation = start({ from: 256, to: 256 });
+    simulation.fill(3);
+    await simulation.answer(3, 10);
+    simulation.fill(200);
+    expect(simulation.open).toHaveLength(3 + CONNECTS_PER_TURN);
+  });
+
   it('begin without an event of their own when another subscription makes room', async () => {
     const attempts = new Quota(1);
     const release = attempts.take(['other'])!;
