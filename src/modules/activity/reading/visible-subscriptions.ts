@@ -4,7 +4,10 @@ import { IdOrder, type IdWindow } from '#common/collections/id-order.js';
 import { passes } from '#common/collections/sorted-page.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { subscribedTopics, topicViews } from '#kafka/contracts/subscription-topics.js';
-import { subscriptionsState, type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateGroup, StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';

@@ -2,7 +2,10 @@ import { Injectable } from '@nestjs/common';
 
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { sqsQueuesState, type QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
-import { subscriptionsState, type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import { idKey, type StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -10,8 +13,22 @@ import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { requirePublishing, requireScope, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionBroken } from '#shared/subscriptions/subscription.errors.js';
-import { attributesOf, redrivePolicyIn, targetProblem, type Attributes, type RedriveSource } from '../domain/queue-attributes.js';
-import { arnOf, idOf, nameInArn, nameInUrl, queueOf, sourcesLeftBy, type Queue } from '../domain/queue.js';
+import {
+  attributesOf,
+  redrivePolicyIn,
+  targetProblem,
+  type Attributes,
+  type RedriveSource,
+} from '../domain/queue-attributes.js';
+import {
+  arnOf,
+  idOf,
+  nameInArn,
+  nameInUrl,
+  queueOf,
+  sourcesLeftBy,
+  type Queue,
+} from '../domain/queue.js';
 import { invalidValue, noSuchQueue } from '../domain/sqs.errors.js';
 
 /** Everything that exists under an id, whoever may see it. */

@@ -8,7 +8,10 @@ import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
-import { rematchOffset, type MatchedPosition } from '#shared/subscriptions/domain/subscription-matcher.js';
+import {
+  rematchOffset,
+  type MatchedPosition,
+} from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Seek } from '#shared/subscriptions/kind-adapter.js';
 import { recordCuts, recordSeek } from '#shared/subscriptions/persistence/offset-history.js';
 import { runOnce, stepOperations } from '#shared/subscriptions/persistence/operations.js';

@@ -1,7 +1,12 @@
 import { pipeline } from 'node:stream/promises';
 import { from as copyFrom, to as copyTo } from 'pg-copy-streams';
 
-import { CONNECT_TIMEOUT_MS, TimelyClient, type Session, DATA_FORMAT } from '#common/database/session.js';
+import {
+  CONNECT_TIMEOUT_MS,
+  TimelyClient,
+  type Session,
+  DATA_FORMAT,
+} from '#common/database/session.js';
 
 /** Both servers must write a value as the same text, and a large table must meet no time limit. */
 const SETTINGS = `${DATA_FORMAT};

@@ -156,15 +156,18 @@ describe('a quiet subscription', () => {
   ])(
     'of a tenant needs room in the sample of %d, or trouble of its own',
     async (size, expected) => {
-      const { log, rows, define, check } = worldOf('webhook', 0, size);
+      const { topics, rows, define, check } = worldOf('webhook', 0, size);
+      const changeTopic = (version: number) =>
+        topics.apply({ uid: 't', version, state: { name: 'orders' } as never });
       define(null);
       define({ tenant: 'acme' });
       const reads = [await check(2)];
-      log.end += 1;
-      reads.push(await check(2));
+      changeTopic(1);
+      reads.push(await check());
       rows.busy.add('uid');
       reads.push(await check());
       rows.busy.clear();
+      changeTopic(2);
       reads.push(await check(2));
       define({ tenant: 'acme', status: 'paused' });
       expect([...reads, await check()]).toEqual(expected);

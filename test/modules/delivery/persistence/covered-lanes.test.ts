@@ -6,7 +6,16 @@ import { expireEarlyEnds } from '#shared/delivery/persistence/early-ends.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
 import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
-import { acquireOne, checkpoint, dead, freshPartitions, lane, openDeliverySchema, TOPIC_ID, type DeliverySchema } from './delivery-schema.js';
+import {
+  acquireOne,
+  checkpoint,
+  dead,
+  freshPartitions,
+  lane,
+  openDeliverySchema,
+  TOPIC_ID,
+  type DeliverySchema,
+} from './delivery-schema.js';
 
 const proof = (subscriptionUid: string, filterRevision = 1) => ({
   subscriptionUid,

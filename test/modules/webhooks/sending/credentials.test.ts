@@ -10,7 +10,10 @@ import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { designWebhook, type WebhookInput } from '#modules/subscriptions/domain/webhook/webhook-definition.js';
+import {
+  designWebhook,
+  type WebhookInput,
+} from '#modules/subscriptions/domain/webhook/webhook-definition.js';
 import { WebhookEncryption } from '#modules/subscriptions/kinds/webhook-encryption.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { WebhookSenders } from '#modules/webhooks/sending/webhook-senders.js';

@@ -74,8 +74,8 @@ describe('a webhook without unfinished events', () => {
       engine['known'].trim(most);
       return hook.awake.subscribers;
     };
-    await hook.add(1);
-    await hook.pass(0);
+    for (const { lanes } of engine['owners'].values()) lanes.wake(hook.state.uid);
+    await hook.owner.save();
     expect(leftOf(0)).toBe(1);
     for (const { lanes } of engine['owners'].values()) lanes.sleep(Infinity);
     expect([leftOf(1), leftOf(0)]).toEqual([1, 0]);
