@@ -3,6 +3,7 @@ import type { LaneRow, StoredBatch } from '#shared/delivery/core/checkpoint.js';
 import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneChanges, LaneJournal } from '#shared/delivery/core/lane/lane-journal.js';
 import { pushKind, type LaneKind } from '#shared/delivery/core/lane/lane-options.js';
+import { DELIVERY_BYTES } from '#shared/delivery/core/lane/lane-reading.js';
 import type { LaneRule } from '#shared/delivery/core/lane/lane-rules.js';
 import { dueUnder, type PauseWithEnd } from '#shared/delivery/core/retry-schedule.js';
 import { BatchFill, nextPauseOf, type BatchLimits } from './batch-rules.js';
@@ -163,11 +164,26 @@ export class BatchingLane extends Lane {
     return !this.reading.halted && this.hasRoomToCatchUp;
   }
 
+  override get overflows(): boolean {
+    return super.overflows || (this.probeBytes > 0 && this.options.mayLookAhead?.() === false);
+  }
+
+  override get lookAheadBytes(): number {
+    return Math.max(super.lookAheadBytes, this.probeBytes);
+  }
+
+  /** The events that it holds only as candidates for probes. Thousands of receivers may be down. */
+  private get probeBytes(): number {
+    const { batchLimits, breakerClosed } = this.subscription;
+    if (breakerClosed || batchLimits !== undefined) return 0;
+    const { size } = this.contents.withoutRow;
+    return size === 0 ? 0 : size * DELIVERY_BYTES + this.order.bytes;
+  }
+
   private get hasRoomToCatchUp(): boolean {
     const { batchLimits, breakerClosed } = this.subscription;
     if (batchLimits === undefined && breakerClosed) return this.reading.hasRoomToCatchUp;
-    const crowded =
-      batchLimits === undefined ? this.reading.overflows : this.isCrowded(batchLimits);
+    const crowded = batchLimits === undefined ? this.overflows : this.isCrowded(batchLimits);
     return !this.position.followsLive && !this.rows.full && !crowded;
   }
 

@@ -1,3 +1,4 @@
+import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import { BatchSimulation, range } from './testing/batch-simulation.js';
 import { SubscriberSimulation } from './testing/subscriber-simulation.js';
 
@@ -58,15 +59,31 @@ describe.each([false, true])('a webhook without batches (ordered: %s)', (ordered
     expect(simulation.accepted).toEqual([70]);
   });
 
-  it('gets past more bad events than fit into memory', async () => {
+  it('holds only its share of memory while the receiver is down', async () => {
+    simulation.lookAhead.capacity = 8_000;
     await publishBad(100);
-    for (let round = 0; round < 40; round += 1) {
-      await publish(1);
-      await simulation.pass(MINUTE, 4);
-    }
-    expect(simulation.accepted).toEqual(range(100, 140));
-    expect(simulation.rows).toEqual(dead(100));
+    const [{ lane }] = [...simulation.owner.subscriber['lanes']] as [SubscriberLane];
+    expect([...lane.deliveries].filter(({ rowState }) => rowState === 'none').length).toBeLessThan(
+      10,
+    );
+    simulation.reply = () => 200;
+    await simulation.pass(MINUTE, 3);
+    expect([new Set(simulation.accepted).size, simulation.lookAhead.used]).toEqual([100, 0]);
   });
+
+  it.each([Infinity, 8_000])(
+    'gets past more bad events than fit into memory (quota: %d)',
+    async (bytes) => {
+      simulation.lookAhead.capacity = bytes;
+      await publishBad(100);
+      for (let round = 0; round < 40; round += 1) {
+        await publish(1);
+        await simulation.pass(MINUTE, 4);
+      }
+      expect(simulation.accepted).toEqual(range(100, 140));
+      expect(simulation.rows).toEqual(dead(100));
+    },
+  );
 
   it('gets past a long queue behind bad keys', async () => {
     await publishBad(12);

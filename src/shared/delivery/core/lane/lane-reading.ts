@@ -10,7 +10,7 @@ import type { LaneRows } from './lane-rows.js';
 import type { LaneRules } from './lane-rules.js';
 
 /** An estimate of the memory of a delivery, without its record and texts. */
-const DELIVERY_BYTES = 1024;
+export const DELIVERY_BYTES = 1024;
 /** A lane reads at most this many times `lookAhead` events past an event that has no row. */
 export const MOST_WINDOWS = 5;
 
