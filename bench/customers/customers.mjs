@@ -12,6 +12,8 @@ const ANSWER_AFTER_MS = 150;
 const EVENTS_PER_CALL = 10;
 const CALL_EVERY_MS = 50;
 const BURST_PER_CALL = 100;
+/** Each fails twice within 6 s, and 20 failures open a breaker. */
+const EVENTS_PER_BREAKER = 12;
 
 /** Linux routes all of 127.0.0.0/8 to the loopback interface. */
 export const hostOf = (customer) =>
@@ -100,6 +102,33 @@ export class Customers {
     return (await times(Math.ceil(count / BURST_PER_CALL), publish)).flat();
   }
 
+  /** Gives up to 1,000 endpoints that are down enough events to open their breakers. @returns these */
+  async openBreakers() {
+    const down = Math.min(1_000, Math.ceil(this.count / 10));
+    const events = [];
+    while (events.length < down * EVENTS_PER_BREAKER) {
+      events.push(...(await this.#publish(BURST_PER_CALL, (number) => (number % down) * 10)));
+      await pause(250);
+    }
+    return events;
+  }
+
+  /** Keeps all partitions moving with events for nobody, until the signal aborts. */
+  async keepBusy(signal) {
+    const events = Array.from({ length: 8 }, (_, at) => ({
+      specversion: '1.0',
+      source: 'bench',
+      type: 'other',
+      id: `${at}`,
+      partitionkey: `${at}`,
+    }));
+    for (let call = 0; !signal.aborted; call += 1) {
+      const path = `/v1/topics/${TOPICS[call % TOPICS.length]}/events`;
+      await this.platform.call('POST', path, events, 'application/cloudevents-batch+json');
+      await pause(CALL_EVERY_MS);
+    }
+  }
+
   /** Waits for the acknowledged events of working endpoints. @returns them, arrived or not */
   async arrivalOf(events = this.#events) {
     const due = events.filter(({ error, customer }) => !error && !this.#isDown(customer));
@@ -134,11 +163,11 @@ export class Customers {
     return setTimeout(() => response.end(), ANSWER_AFTER_MS);
   }
 
-  async #publish(count) {
+  async #publish(count, customerOf = (number) => number % this.count) {
     const sentAt = performance.now();
     const events = Array.from({ length: count }, (_, index) => {
       const number = this.#events.length + index;
-      return { number, customer: number % this.count, sentAt, arrivedAt: Infinity };
+      return { number, customer: customerOf(number), sentAt, arrivedAt: Infinity };
     });
     this.#events.push(...events);
     const batch = events.map(({ number, customer }) => ({

@@ -38,9 +38,13 @@ async function restart(ending, customers, seconds) {
 }
 
 /** Every run begins with this phase. */
-export async function create(customers, { seconds }) {
+export async function create(customers, { seconds, traffic }) {
   const began = performance.now();
-  await customers.subscribe();
+  const done = new AbortController();
+  await Promise.all([
+    customers.subscribe().finally(() => done.abort()),
+    traffic && customers.keepBusy(done.signal),
+  ]);
   const rate = (customers.count * 1000) / (performance.now() - began);
   // The delivery module learns of a subscription after the response.
   await pause(seconds * 500);
@@ -78,5 +82,24 @@ export const phases = {
 
   stop: (customers, { seconds }) => restart('stop', customers, seconds),
   kill: (customers, { seconds }) => restart('kill', customers, seconds),
+
+  async outage(customers, { seconds }) {
+    customers.hasOutage = true;
+    const waiting = await customers.openBreakers();
+    await pause(seconds * 1000);
+    const down = await steadyLoad('the others, beside open breakers', customers, seconds);
+    const { megabytes } = await usageOfAll(customers.platform);
+    const began = performance.now();
+    const [live] = await Promise.all([customers.load(seconds), customers.recover()]);
+    const others = await customers.arrivalOf(live.filter(({ customer }) => customer % 10 !== 0));
+    const last = percentile((await customers.arrivalOf(waiting)).map(arrivalTime), 1);
+    return {
+      ...down,
+      'memory with open breakers, MB': megabytes,
+      'the others, while those return: p99, ms': percentile(others.map(waitOf), 0.99),
+      'until those have caught up, ms': last - began,
+    };
+  },
+
   pages,
 };

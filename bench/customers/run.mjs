@@ -20,6 +20,7 @@ const { values, positionals } = parseArgs({
     burst: { type: 'string', default: '20000' },
     patience: { type: 'string', default: '120' },
     against: { type: 'string' },
+    traffic: { type: 'boolean' },
     tls: { type: 'boolean' },
     upgrade: { type: 'boolean' },
   },
@@ -32,7 +33,11 @@ function countOf(text) {
 }
 
 const sizes = values.customers.split(',').map(countOf);
-const options = { seconds: countOf(values.seconds), burst: countOf(values.burst) };
+const options = {
+  seconds: countOf(values.seconds),
+  burst: countOf(values.burst),
+  traffic: values.traffic,
+};
 const patienceMs = countOf(values.patience) * 1000;
 const names = Object.keys(phases);
 const unknown = positionals.find((name) => !names.includes(name));
