@@ -159,3 +159,11 @@ export async function withSession<T>(
     await client.end();
   }
 }
+
+/** Makes the transaction fail if it waits longer than `ms` for a lock. */
+export async function limitLockWaits(
+  transaction: { query(sql: string): Promise<unknown> },
+  ms: number,
+): Promise<void> {
+  await transaction.query(`SET LOCAL lock_timeout = ${ms}`);
+}

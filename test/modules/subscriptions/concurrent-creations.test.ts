@@ -117,6 +117,22 @@ describe('creations that arrive together', () => {
     expect(await store.countByTopic(uid)).toBe(3);
   });
 
+  it('do not all wait for a lock that one of them needs', async () => {
+    const [{ name, uid }, other] = [await app.createTopic(), await app.createTopic()];
+    const [blocked, free] = [uniqueName('hook'), uniqueName('hook')];
+    await create([other.name], blocked);
+    const { statuses } = await unitOfWork.run(async ({ manager }) => {
+      await manager.query(`UPDATE subscriptions SET name = 'locked' WHERE id = $1`, [blocked]);
+      const both = createTogether([name, blocked], [name, free]);
+      await eventually(
+        () => store.countByTopic(uid),
+        (count) => count === 1,
+      );
+      return { statuses: both };
+    });
+    expect(await statuses).toEqual([409, 201]);
+  });
+
   it('get only their own refusals', async () => {
     const [{ name, uid }, deleted] = [await app.createTopic(), await app.createTopic()];
     await unitOfWork.run((tx) => deleteTopic(tx, deleted.uid));

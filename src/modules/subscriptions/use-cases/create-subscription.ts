@@ -3,9 +3,9 @@ import { Inject, Injectable } from '@nestjs/common';
 import { GroupCommits } from '#common/async/group-commit.js';
 import { waitAtMost } from '#common/async/wait.js';
 import { meansDatabaseUnavailable } from '#common/database/database.errors.js';
+import { limitLockWaits } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
-import * as s from '#common/json/schema.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { optionFields } from '#kafka/contracts/subscription-options.js';
@@ -16,12 +16,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import {
-  requireChoiceOfId,
-  requireSubscription,
-  seesSubscription,
-  tenantFor,
-} from '#shared/auth/permissions.js';
+import { requireChoiceOfId, requireSubscription, seesSubscription, tenantFor } from '#shared/auth/permissions.js';
 import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
@@ -42,6 +37,7 @@ import { requireRightToTopics, SubscriptionTopics } from '../kinds/subscription-
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
+import * as s from '#common/json/schema.js';
 
 /** A creation writes its own row and three of the outbox. */
 const ROWS_PER_CREATION = 4;
@@ -133,6 +129,8 @@ export class CreateSubscription {
   /** @param creations on the same topics */
   private async insert(tx: UnitOfWorkTransaction, creations: readonly Creation[]): Promise<void> {
     const subscriptions = creations.map(({ subscription }) => subscription);
+    // The lock of one tenant, which may be in deletion, must not hold up the others.
+    if (creations.length > 1) await limitLockWaits(tx.manager, GATHER_MS);
     await this.fence.pass(
       tx.manager,
       subscriptions.map(({ tenant }) => tenant),

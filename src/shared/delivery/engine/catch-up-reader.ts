@@ -153,9 +153,9 @@ export class CatchUpReader implements LoopOwner {
 
   /** Hands the slice out in steps, between which live events go first. */
   async beforeTake({ records, nextOffset }: LogSlice): Promise<void> {
+    if (records.length >= BULK_RECORDS) await this.owner.services.bulk.turn();
     const { liveOffset, recentEvents, services } = this.owner;
     const until = Math.min(nextOffset, liveOffset);
-    if (records.length >= BULK_RECORDS) await services.bulk.turn();
     const now = services.clock.monotonicMs();
     const events = records
       .filter(({ offset }) => offset < until)
