@@ -39,6 +39,7 @@ import { ClearedSubscriptions } from './persistence/cleared-subscriptions.js';
 import { DeletedTopics } from './persistence/deleted-topics.js';
 import { CreateSubscriptions1798588800013 } from './persistence/migrations/1798588800013-create-subscriptions.js';
 import { IndexSubscriptionLists1798588800026 } from './persistence/migrations/1798588800026-index-subscription-lists.js';
+import { MarkUnfinishedDeletions1798588800028 } from './persistence/migrations/1798588800028-mark-unfinished-deletions.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
@@ -49,6 +50,7 @@ import { CheckEventTypes } from './use-cases/check-event-types.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
 import { CreateSubscription } from './use-cases/create-subscription.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
+import { DropTopic } from './use-cases/drop-topic.js';
 import { FollowPortal } from './use-cases/follow-portal.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { ManageSecrets } from './use-cases/manage-secrets.js';
@@ -65,6 +67,7 @@ const useCases = [
   ClearTenant,
   CreateSubscription,
   DeleteSubscription,
+  DropTopic,
   FollowPortal,
   ManageDeadLetters,
   ManageSecrets,
@@ -93,6 +96,7 @@ const fromSettings: Provider[] = [
         CreateTransport1798588800001,
         CreateSubscriptions1798588800013,
         IndexSubscriptionLists1798588800026,
+        MarkUnfinishedDeletions1798588800028,
         CreateTenantFence1798588800004,
       ],
     }),

@@ -4,7 +4,7 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
-import { ChangeStatus } from '#modules/subscriptions/use-cases/change-status.js';
+import { DropTopic } from '#modules/subscriptions/use-cases/drop-topic.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
@@ -28,7 +28,7 @@ const create = (topics: readonly string[], id = uniqueName('hook')) =>
   });
 
 const deleteTopic = (tx: UnitOfWorkTransaction, uid: string) =>
-  app.app.get(ChangeStatus, { strict: false }).breakAll(tx, uid);
+  app.app.get(DropTopic, { strict: false }).begin(tx, uid);
 
 type Manager = UnitOfWorkTransaction['manager'];
 

@@ -3,7 +3,7 @@ import { EventData } from '#common/events/event-data.js';
 import { topicDeleted } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
-import { ChangeStatus } from '#modules/subscriptions/use-cases/change-status.js';
+import { DropTopic } from '#modules/subscriptions/use-cases/drop-topic.js';
 import { uniqueName } from '../../support/client.js';
 import { StreamsApp, testBed, type TestBed } from '../streams/streams-app.js';
 
@@ -222,9 +222,9 @@ describe('subscriptions', () => {
     const deleted = await app.createTopic();
     const { id } = await created({ topic: deleted.name });
     const unitOfWork = app.app.get<UnitOfWork>(unitOfWorkOf('subscriptions'), { strict: false });
-    const changeStatus = app.app.get(ChangeStatus, { strict: false });
-    await unitOfWork.run((tx) => changeStatus.breakAll(tx, deleted.uid));
-    await unitOfWork.run((tx) => changeStatus.breakAll(tx, newUid()));
+    const dropTopic = app.app.get(DropTopic, { strict: false });
+    await unitOfWork.run((tx) => dropTopic.begin(tx, deleted.uid));
+    await unitOfWork.run((tx) => dropTopic.begin(tx, newUid()));
     expect((await call('GET', id)).body).toMatchObject({
       status: 'broken',
       reason: 'topic-deleted',

@@ -7,7 +7,7 @@ import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { DeliveryKinds } from '#modules/subscriptions/kinds/delivery-kinds.js';
 import { SubscriptionTopics } from '#modules/subscriptions/kinds/subscription-topics.js';
 import { SubscriptionStore } from '#modules/subscriptions/persistence/subscription.store.js';
-import { ChangeStatus } from '#modules/subscriptions/use-cases/change-status.js';
+import { DropTopic } from '#modules/subscriptions/use-cases/drop-topic.js';
 import { OperationNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { uniqueName } from '../../support/client.js';
 import { untilMatches } from '../../support/until-passes.js';
@@ -182,15 +182,15 @@ describe('a webhook with topics', () => {
     ];
     const { id, call } = await create({ topics: [first.name, second.name] });
     const unitOfWork = app.app.get<UnitOfWork>(unitOfWorkOf('subscriptions'), { strict: false });
-    const changeStatus = app.app.get(ChangeStatus, { strict: false });
-    await unitOfWork.run((tx) => changeStatus.breakAll(tx, second.uid));
+    const dropTopic = app.app.get(DropTopic, { strict: false });
+    await unitOfWork.run((tx) => dropTopic.begin(tx, second.uid));
     expect(await call('GET')).toMatchObject({ status: 'active', topics: [first.name] });
     expect(await reaches([first.name], id)).toBe(false);
     expect(await reaches([first.name, second.name], id)).toBe(true);
     await expect(call('PATCH', { topics: [first.name, second.name] })).rejects.toThrow(
       'TOPIC_NOT_FOUND',
     );
-    await unitOfWork.run((tx) => changeStatus.breakAll(tx, first.uid));
+    await unitOfWork.run((tx) => dropTopic.begin(tx, first.uid));
     expect(await call('GET')).toMatchObject({ status: 'broken' });
   });
 });

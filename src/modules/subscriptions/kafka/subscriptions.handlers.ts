@@ -25,6 +25,7 @@ import { HandlesEvent, HandlesRequest } from '#kafka/transport/server/handles.de
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
+import { DropTopic } from '../use-cases/drop-topic.js';
 import { ReencryptSubscriptions } from '../use-cases/reencrypt-subscriptions.js';
 
 /** The events and requests that other modules send to this one. */
@@ -32,6 +33,7 @@ import { ReencryptSubscriptions } from '../use-cases/reencrypt-subscriptions.js'
 export class SubscriptionsHandlers {
   constructor(
     private readonly changeStatus: ChangeStatus,
+    private readonly dropTopic: DropTopic,
     private readonly reencryptUseCase: ReencryptSubscriptions,
     private readonly store: SubscriptionStore,
   ) {}
@@ -41,7 +43,7 @@ export class SubscriptionsHandlers {
     @Payload() topic: { readonly uid: string },
     @Ctx() context: MessageContext,
   ): Promise<void> {
-    await this.changeStatus.breakAll(context.transaction, topic.uid);
+    await this.dropTopic.begin(context.transaction, topic.uid);
   }
 
   @HandlesEvent(webhookEndpointDisabled, 'subscriptions')

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import type { EntityManager } from 'typeorm';
+import { InjectDataSource } from '@nestjs/typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
 import { lockKey, shareLocks, takeLock } from '#common/database/advisory-lock.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { TopicName } from '../domain/webhook/webhook-topics.js';
@@ -11,6 +12,8 @@ import type { TopicName } from '../domain/webhook/webhook-topics.js';
  */
 @Injectable()
 export class DeletedTopics {
+  constructor(@InjectDataSource('subscriptions') private readonly dataSource: DataSource) {}
+
   /** Locks the topics until the transaction ends. @throws TopicNotFound if one was deleted */
   async lockExisting(manager: EntityManager, topics: readonly TopicName[]): Promise<void> {
     if (topics.length === 0) return;
@@ -25,13 +28,28 @@ export class DeletedTopics {
     if (deleted) throw new TopicNotFound(deleted.topic);
   }
 
-  /** Remembers the topic for a day, far longer than a creation takes. */
+  /** Remembers the topic until `finish`, and at least for a day: far longer than a creation takes. */
   async remember(manager: EntityManager, topicUid: string): Promise<void> {
     await takeLock(manager, lockKey.name(topicUid));
-    await manager.query(`DELETE FROM deleted_topics WHERE deleted_at < now() - interval '1 day'`);
     await manager.query(
-      `INSERT INTO deleted_topics (topic_uid) VALUES ($1) ON CONFLICT DO NOTHING`,
+      `DELETE FROM deleted_topics WHERE is_finished AND deleted_at < now() - interval '1 day'`,
+    );
+    await manager.query(
+      `INSERT INTO deleted_topics (topic_uid, is_finished) VALUES ($1, false) ON CONFLICT DO NOTHING`,
       [topicUid],
     );
+  }
+
+  /** The uids of the deleted topics that subscriptions may still have. */
+  async unfinished(): Promise<readonly string[]> {
+    const rows = await this.dataSource.query<{ uid: string }[]>(
+      `SELECT topic_uid AS uid FROM deleted_topics WHERE NOT is_finished ORDER BY deleted_at`,
+    );
+    return rows.map(({ uid }) => uid);
+  }
+
+  /** Notes that each subscription of the topic has lost it, or is broken. */
+  async finish(manager: EntityManager, uid: string): Promise<void> {
+    await manager.query(`UPDATE deleted_topics SET is_finished = true WHERE topic_uid = $1`, [uid]);
   }
 }

@@ -155,16 +155,21 @@ export class SubscriptionStore {
     return rows.length < MOST_CANDIDATES ? rows.map(({ uid }) => uid) : undefined;
   }
 
-  /** Locks all subscriptions of a topic until the transaction ends. */
-  async lockByTopic(manager: EntityManager, topicUid: string): Promise<readonly Subscription[]> {
-    const entries = JSON.stringify([{ topicUid }]);
-    const rows = manager
-      .createQueryBuilder(SubscriptionEntity, 's')
-      .where('s.topic_uid = :topicUid OR s.topics @> :entries', { topicUid, entries });
-    return subscriptionsOf(await rows.orderBy('s.uid').setLock('pessimistic_write').getMany());
+  /** The uids of the subscriptions that have a topic, and then of those that have removed it. */
+  async uidsByTopic(
+    topicUid: string,
+    limit: number | null = null,
+    manager = this.dataSource.manager,
+  ): Promise<readonly string[]> {
+    const rows = await manager.query<{ uid: string }[]>(
+      `SELECT uid FROM subscriptions s WHERE s.topic_uid = $1::uuid OR s.topics @> $2
+       ORDER BY $1::text = ANY(${subscribed('topicUid', 's.topic_uid')}) DESC LIMIT $3`,
+      [topicUid, JSON.stringify([{ topicUid }]), limit],
+    );
+    return rows.map(({ uid }) => uid);
   }
 
-  /** Locks some subscriptions of a tenant, in the same order as `lockByTopic`. */
+  /** Locks some subscriptions of a tenant, in the same order as `lockByUids`. */
   async lockByTenant(
     manager: EntityManager,
     tenant: string,
@@ -177,7 +182,7 @@ export class SubscriptionStore {
     );
   }
 
-  /** Locks those of the subscriptions that exist, in the same order as `lockByTopic`. */
+  /** Locks those of the subscriptions that exist. The fixed order prevents deadlocks. */
   async lockByUids(
     manager: EntityManager,
     uids: readonly string[],

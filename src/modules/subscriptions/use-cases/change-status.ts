@@ -3,11 +3,9 @@ import { Inject, Injectable } from '@nestjs/common';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
 import {
-  subscriptionBroken,
   subscriptionDisabled,
   subscriptionPaused,
   subscriptionResumed,
-  subscriptionUpdated,
   type SubscriptionLifecycle,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { EndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
@@ -16,8 +14,6 @@ import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { disable, enable, pause, resume, type Subscription } from '../domain/subscription.js';
-import { withoutTopic } from '../domain/webhook/webhook-topics.js';
-import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 
@@ -28,7 +24,6 @@ export class ChangeStatus {
     private readonly writer: SubscriptionWriter,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly store: SubscriptionStore,
-    private readonly deletedTopics: DeletedTopics,
   ) {}
 
   /**
@@ -68,17 +63,6 @@ export class ChangeStatus {
     const at = this.clock.now();
     const disabled = disable(present, reason, at);
     if (disabled !== present) await this.writer.update(tx, disabled, subscriptionDisabled, at);
-  }
-
-  /** Breaks the subscriptions of a deleted topic, unless they have others, and prevents new ones. */
-  async breakAll(tx: UnitOfWorkTransaction, topicUid: string): Promise<void> {
-    await this.deletedTopics.remember(tx.manager, topicUid);
-    const at = this.clock.now();
-    for (const present of await this.store.lockByTopic(tx.manager, topicUid)) {
-      const changed = withoutTopic(present, topicUid, at);
-      const event = changed.status === present.status ? subscriptionUpdated : subscriptionBroken;
-      if (changed !== present) await this.writer.update(tx, changed, event, at);
-    }
   }
 
   /** @param rule returns the subscription itself if nothing changes */
