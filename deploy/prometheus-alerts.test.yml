@@ -244,6 +244,31 @@ tests:
         exp_samples:
           - { value: 1, labels: '{alertname="MillraceMetricsMissing"}' }
 
+  - name: memory that fills up
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_memory_free_bytes{limit="heap"}'
+        values: '99x30'
+      - series: 'millrace_memory_reserve_bytes{limit="heap"}'
+        values: '100x30'
+      - series: 'millrace_memory_free_bytes{limit="container"}'
+        values: '199x30'
+      - series: 'millrace_memory_reserve_bytes{limit="container"}'
+        values: '100x30'
+      - series: 'millrace_memory_free_bytes{limit="machine"}'
+        values: '200x30'
+      - series: 'millrace_memory_reserve_bytes{limit="machine"}'
+        values: '100x30'
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, limit) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceMemoryLow",limit="container"}' }
+          - { value: 1, labels: '{alertname="MillraceMemoryLow",limit="heap"}' }
+          - { value: 1, labels: '{alertname="MillraceMemoryFull",limit="heap"}' }
+
   - name: disks that fill up
     interval: 1m
     input_series:

@@ -281,6 +281,28 @@ groups:
             Their events wait in Kafka. The log of the process names the partitions, with their
             progress or their error. If it shows progress, wait: a restart begins from nothing.
 
+      - alert: MillraceMemoryLow
+        expr: millrace_memory_free_bytes < 2 * millrace_memory_reserve_bytes
+        for: 15m
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.limit }} of {{ $labels.instance }} is short of memory.'
+          description: >-
+            Millrace will refuse new subscriptions and other definitions if it grows further. Add
+            memory, or delete subscriptions.
+
+      - alert: MillraceMemoryFull
+        expr: millrace_memory_free_bytes < millrace_memory_reserve_bytes
+        for: 1m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The {{ $labels.limit }} of {{ $labels.instance }} has only its reserve of memory.'
+          description: >-
+            New subscriptions and other definitions get 503, while delivery continues. Add memory,
+            or delete subscriptions.
+
       - alert: MillraceDiskLow
         expr: |
           millrace_disk_free_bytes < 2 * millrace_disk_reserve_bytes

@@ -4,6 +4,7 @@ import { APP_FILTER, APP_PIPE } from '@nestjs/core';
 import { TaskRunner } from './async/task-runner.js';
 import { HealthRegistry } from './health/health-registry.js';
 import { HealthController } from './health/health.controller.js';
+import { MemoryGuard } from './health/memory-guard.js';
 import { AcceptQueue } from './http/accept-queue.js';
 import { ProblemFilter } from './http/problem.filter.js';
 import { validationPipe } from './http/validation-pipe.js';
@@ -26,6 +27,7 @@ import { CLOCK, systemClock } from './time/clock.js';
     { provide: APP_PIPE, useFactory: validationPipe },
     AcceptQueue,
     HealthRegistry,
+    MemoryGuard,
     MetricsRegistry,
     HttpMetrics,
     OpenApiRegistry,
@@ -38,6 +40,7 @@ import { CLOCK, systemClock } from './time/clock.js';
     CLOCK,
     AcceptQueue,
     HealthRegistry,
+    MemoryGuard,
     MetricsRegistry,
     HttpMetrics,
     OpenApiRegistry,

@@ -6,10 +6,10 @@ import { storageConfig } from '#common/config/storage.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { diskSpaceOf, diskStateOf, inMegabytes } from '#common/health/disk-space.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
+import { StandingWarning } from '#common/health/standing-warning.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 
 const MEASURE_MS = 2_000;
-const REMIND_MS = 600_000;
 const ADVICE = "Free disk space, shorten a topic's retention, or delete a topic.";
 
 /**
@@ -18,10 +18,11 @@ const ADVICE = "Free disk space, shorten a topic's retention, or delete a topic.
  */
 @Injectable()
 export class DiskWatch implements OnApplicationBootstrap {
-  private readonly logger = new Logger('Disk');
+  private readonly warning = new StandingWarning(
+    new Logger('Disk'),
+    'The disk has enough free space again.',
+  );
   private freeBytes = Number.NaN;
-  private detail: string | undefined;
-  private logged = { state: 'fine', at: 0 };
 
   constructor(
     @Inject(storageConfig.KEY) private readonly storage: ConfigType<typeof storageConfig>,
@@ -39,7 +40,7 @@ export class DiskWatch implements OnApplicationBootstrap {
       everyMs: MEASURE_MS,
       run: () => this.measure(),
     });
-    this.health.register('disk', async () => ({ ok: true, detail: this.detail }));
+    this.health.register('disk', async () => this.warning.health);
     showGauge(
       this.metrics,
       'millrace_disk_free_bytes',
@@ -61,24 +62,13 @@ export class DiskWatch implements OnApplicationBootstrap {
       this.freeBytes = space.freeBytes;
       const state = diskStateOf(space, reserveBytes);
       const left = `${inMegabytes(space.freeBytes)} are free. The embedded broker takes no events at ${inMegabytes(reserveBytes)}.`;
-      this.report(
+      this.warning.report(
         state,
         `The disk is ${state === 'full' ? 'full' : 'nearly full'}: ${left} ${ADVICE}`,
       );
     } catch (error) {
       this.freeBytes = Number.NaN;
-      this.report('unknown', 'The free disk space is unknown.', ` ${messageOf(error)}`);
+      this.warning.report('unknown', 'The free disk space is unknown.', ` ${messageOf(error)}`);
     }
-  }
-
-  /** @param cause only for the log, because `/readyz` needs no key */
-  private report(state: string, warning: string, cause = ''): void {
-    const at = performance.now();
-    const isFine = state === 'fine';
-    this.detail = isFine ? undefined : `Warning: ${warning}`;
-    if (state === this.logged.state && (isFine || at - this.logged.at < REMIND_MS)) return;
-    this.logged = { state, at };
-    if (isFine) this.logger.log('The disk has enough free space again.');
-    else this.logger.warn(warning + cause);
   }
 }

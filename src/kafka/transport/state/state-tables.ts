@@ -9,6 +9,7 @@ import {
 
 import { retryUntilAborted } from '#common/async/back-off.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
+import { MemoryGuard } from '#common/health/memory-guard.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
 import { keyedRecord } from '../connection/record-sender.js';
 import { TransportCore } from '../transport-core.js';
@@ -27,6 +28,7 @@ export class StateTables implements OnApplicationBootstrap, OnApplicationShutdow
   constructor(
     private readonly core: TransportCore,
     private readonly health: HealthRegistry,
+    private readonly memory: MemoryGuard,
   ) {}
 
   /** The table of a contract, created at the first call. Call it before the application starts. */
@@ -83,6 +85,7 @@ export class StateTables implements OnApplicationBootstrap, OnApplicationShutdow
       this.health.register(`state.${name}`, async () => table.health());
     }
     await Promise.all([...this.tables.values()].map((table) => this.startOne(table)));
+    if (!this.stopping.signal.aborted) this.memory.start();
   }
 
   private async startOne(table: FollowedTable<unknown>): Promise<void> {

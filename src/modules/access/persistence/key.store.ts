@@ -6,6 +6,7 @@ import { allRows } from '#common/database/all-rows.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import { markSoleKey } from '#common/database/key-mark.js';
 import type { Reencrypted } from '#common/encryption/cipher.js';
+import { MemoryGuard } from '#common/health/memory-guard.js';
 import {
   keyExpiring,
   keysState,
@@ -41,11 +42,12 @@ export class KeyStore {
     @InjectRepository(KeyEntity, 'access') private readonly keys: Repository<KeyEntity>,
     @InjectUnitOfWork('access') private readonly unitOfWork: UnitOfWork,
     private readonly tenants: TenantStore,
+    private readonly memory: MemoryGuard,
   ) {}
 
   /**
    * Stores a key. Resolves when requests can use it.
-   * @throws KeyExists, TenantDeleted
+   * @throws KeyExists, TenantDeleted, MemoryFull
    */
   async add(creator: Principal, key: ApiKeyRecord): Promise<void> {
     await this.unitOfWork.run(async (tx) => {
@@ -55,6 +57,7 @@ export class KeyStore {
         .catch((error: unknown) => {
           throw isTaken(error) ? new KeyExists(key.id) : error;
         });
+      this.memory.admit(key);
       tx.publishState(keysState, key.uid, FIRST_VERSION, keyStateOf(key));
       const details = { scopes: key.scopes, expiresAt: key.expiresAt?.toISOString() };
       recordAction(tx, auditEntry(creator, 'key.created', keySubject(key), details));

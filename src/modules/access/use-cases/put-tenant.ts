@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
+import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
@@ -43,11 +44,12 @@ export class PutTenant {
     @InjectUnitOfWork('access') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly store: TenantStore,
+    private readonly memory: MemoryGuard,
   ) {}
 
   /**
    * The limits hold on all topics, so a key with any limit cannot set them.
-   * @throws KeyLimited, TenantInvalid, TenantDeleted, PreconditionFailed
+   * @throws KeyLimited, TenantInvalid, TenantDeleted, MemoryFull, PreconditionFailed
    */
   execute(principal: Principal, request: TenantWrite): Promise<PutResult> {
     requireUnlimited(principal);
@@ -75,6 +77,7 @@ export class PutTenant {
     definition?: TenantDefinition,
   ): Promise<Tenant> {
     const tenant = { ...newTenant(newUid(), id, this.clock.now()), ...definition };
+    this.memory.admit(tenant);
     await this.store.save(tx, tenant);
     recordAction(tx, auditEntry(principal, 'tenant.created', tenantSubject(tenant)));
     return tenant;

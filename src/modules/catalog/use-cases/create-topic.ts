@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { newUid } from '#common/entities/ids.js';
+import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { LogRequestInvalid, LogTopicExists } from '#kafka/client/log.errors.js';
 import { topicsState, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
@@ -28,6 +29,7 @@ export class CreateTopic {
     private readonly positions: LogPositions,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly memory: MemoryGuard,
   ) {}
 
   /**
@@ -110,6 +112,7 @@ export class CreateTopic {
   }
 
   private newTopic(name: string, input: TopicInput): Topic {
+    this.memory.admit(input);
     return {
       ...newTopicSettings(input),
       uid: newUid(),

@@ -4,6 +4,7 @@ import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
 import { compileSchema } from '#common/events/schema/compile-schema.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
+import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { schemaCheckingOf, schemasState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -65,6 +66,7 @@ export class PutSchema {
     private readonly schemas: SchemaStore,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly memory: MemoryGuard,
   ) {}
 
   /** @throws the errors of the catalog and of src/shared/auth, SchemaInvalid, PreconditionFailed */
@@ -132,6 +134,7 @@ export class PutSchema {
   }
 
   private async save(tx: UnitOfWorkTransaction, current: SchemaSubject, revised: SchemaSubject) {
+    if (current.version === 0) this.memory.admit(revised);
     if (current.version === 0) await this.schemas.insert(tx.manager, revised);
     else await this.schemas.update(tx.manager, revised);
     const { uid, newest: number, schema, version } = revised;

@@ -7,6 +7,7 @@ import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
 import { lacksTenant, TenantRequired } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
+import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -67,6 +68,7 @@ export class PutSource {
     private readonly cipher: Cipher,
     private readonly store: SourceStore,
     private readonly fence: TenantFence,
+    private readonly memory: MemoryGuard,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
   }
@@ -74,7 +76,7 @@ export class PutSource {
   /**
    * @throws ScopeMissing, TopicForbidden, TenantForbidden, IdForbidden, TopicNotFound,
    * SourceNotFound, SourceIdTaken, SourceInvalid, TenantImmutable, TooManySources, PreconditionFailed,
-   * TenantRequired, TenantDeleted
+   * TenantRequired, TenantDeleted, MemoryFull
    */
   async execute(principal: Principal, input: SourceInput, options: PutOptions): Promise<PutResult> {
     const { topic } = input.definition;
@@ -140,6 +142,7 @@ export class PutSource {
       createdAt,
       version: 1,
     };
+    this.memory.admit(source);
     await this.store.save(tx, source);
     recordAction(tx, auditEntry(principal, 'source.created', subjectOf('source', source)));
     return source;

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { errorCode, expecting } from '#common/errors/error-code.js';
+import { MemoryGuard } from '#common/health/memory-guard.js';
 import { putTopic } from '#kafka/contracts/catalog.contracts.js';
 import { createSubscription } from '#kafka/contracts/subscription-commands.contracts.js';
 import { requireSubscription, requireTopic } from '#shared/auth/permissions.js';
@@ -53,6 +54,7 @@ export class CreateQueue {
     private readonly directory: QueueDirectory,
     private readonly commands: Commands,
     private readonly store: MetadataStore,
+    private readonly memory: MemoryGuard,
   ) {}
 
   /**
@@ -102,6 +104,7 @@ export class CreateQueue {
     const retentionSeconds = Number(retention ?? DEFAULT_RETENTION_SECONDS);
     requireDelayWithin(queue.delaySeconds ?? 0, retentionSeconds);
     const content = { name, tags, purges: 0, attributes: withChanges({}, attributes) };
+    this.memory.admit(content);
     await this.store.put(id, () => ({
       ...content,
       subscriptionUid: null,

@@ -6,6 +6,8 @@ import { meansDatabaseUnavailable } from '#common/database/database.errors.js';
 import { limitLockWaits } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { MemoryGuard } from '#common/health/memory-guard.js';
+import * as s from '#common/json/schema.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { optionFields } from '#kafka/contracts/subscription-options.js';
@@ -37,7 +39,6 @@ import { requireRightToTopics, SubscriptionTopics } from '../kinds/subscription-
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
-import * as s from '#common/json/schema.js';
 
 /** A creation writes its own row and three of the outbox. */
 const ROWS_PER_CREATION = 4;
@@ -73,6 +74,7 @@ export class CreateSubscription {
     private readonly fence: TenantFence,
     private readonly settings: SubscriptionSettings,
     private readonly tenants: TenantDirectory,
+    private readonly memory: MemoryGuard,
   ) {
     this.topics = table.indexBy(({ name }) => name);
   }
@@ -82,7 +84,7 @@ export class CreateSubscription {
    * @param dryRun whether to check the subscription without storing it
    * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid,
    * TopicNotFound, TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid,
-   * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, and the errors of
+   * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, MemoryFull, and the errors of
    * SubscriptionSettings, SubscriptionTopics, requireRightToMove and requireDeadLetterTopic
    */
   async execute(
@@ -143,6 +145,7 @@ export class CreateSubscription {
       const subject = subjectOf('subscription', subscription);
       recordAction(tx, auditEntry(principal, 'subscription.created', subject));
     }
+    this.memory.admit(subscriptions);
   }
 
   /** After the insert, so that a repeated request learns that its id is taken. */
