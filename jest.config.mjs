@@ -101,6 +101,8 @@ const SLOW = [
   'docs/site',
   'conformance/bad-peers',
   'crash/abuse',
+  'crash/customers',
+  'crash/full-memory',
   'crash/shop',
   'crash/backup',
   'e2e/moved-work',

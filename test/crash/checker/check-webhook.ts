@@ -13,6 +13,7 @@ export interface Attempt {
   readonly messageId: string;
   readonly key: string;
   readonly sequence: number;
+  readonly path?: string | undefined;
   readonly came: Moment;
   /** Time of the response, or of the end of the connection; undefined: it is still open. */
   readonly ended: Moment | undefined;

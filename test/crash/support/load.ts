@@ -106,7 +106,7 @@ async function sendOverRest(target: Target, plan: LoadPlan, events: readonly Sen
  * Sends events of a key until all are acknowledged, always with the same ids, as a publisher must
  * after 503, 429 or a lost response. Any other error is a bug of the test.
  */
-async function publishUntilStored(target: Target, plan: LoadPlan, events: readonly Sent[]) {
+export async function publishUntilStored(target: Target, plan: LoadPlan, events: readonly Sent[]) {
   for (let sends = 1; ; sends += 1) {
     const stored = await (plan.send?.(events) ?? sendOverRest(target, plan, events));
     if (stored !== undefined) return { stored, sends };

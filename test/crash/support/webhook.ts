@@ -54,7 +54,7 @@ interface DeadLetterPage {
 
 type Selection =
   | { readonly topic: string }
-  | { readonly topics: readonly string[]; readonly transform: object };
+  | { readonly topics: readonly string[]; readonly transform?: object; readonly tenant?: string };
 
 const PAUSES = [1, 1, 1, 1, 1, 1];
 

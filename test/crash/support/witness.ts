@@ -119,6 +119,7 @@ export class Witness {
     const seen: Mutable<Attempt> = {
       messageId,
       ...data,
+      path: request.url,
       came: this.now(),
       ended: undefined,
       status: undefined,
