@@ -18,7 +18,12 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { requireChoiceOfId, requireSubscription, seesSubscription, tenantFor } from '#shared/auth/permissions.js';
+import {
+  requireChoiceOfId,
+  requireSubscription,
+  seesSubscription,
+  tenantFor,
+} from '#shared/auth/permissions.js';
 import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
