@@ -6,6 +6,7 @@ import { dataSourceOptions } from '#common/database/data-source-options.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
 import { completeRestore, RESTORED } from '#platform/backup/after-restore.js';
 import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
+import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
 import { raiseEpochs } from '#shared/delivery/persistence/floors.js';
 import { kitEntities } from '#shared/subscriptions/persistence/kit.entity.js';
 import { createScratchDatabase, type ScratchDatabase } from '../database/scratch-database.js';
@@ -17,7 +18,11 @@ let dataDir: string;
 
 beforeAll(async () => {
   database = await createScratchDatabase();
-  const schema = { module: 'queues', entities: kitEntities, migrations: deliveryMigrations };
+  const schema = {
+    module: 'queues',
+    entities: kitEntities,
+    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003],
+  };
   await migrateSchema(database.url, schema);
   dataSource = new DataSource(dataSourceOptions(database.url, schema, () => undefined));
   await dataSource.initialize();
