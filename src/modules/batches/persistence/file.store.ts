@@ -25,7 +25,7 @@ export class FileStore {
     return { files: page.data.map(fileOf), next: page.nextCursor };
   }
 
-  /** What a subscription has written, and the state of its destination. */
+  /** Returns the totals of a subscription's files, and the state of its destination. */
   totals(uid: string): Promise<SubscriptionEntity | undefined> {
     return findSubscription(this.dataSource.manager, uid);
   }

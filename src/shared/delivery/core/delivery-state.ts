@@ -1,4 +1,4 @@
-/** What a delivery waits for, or what is happening to it. */
+/** The states of a delivery. */
 export type DeliveryState =
   // It was just created, and is in none of the lane's lists yet.
   | 'new'

@@ -1,4 +1,4 @@
-/** What the columns `state` and `topic_id` of a pending record mean. Pure. */
+/** Interprets the columns `state` and `topic_id` of a pending record. Pure. */
 import type { PendingState } from './checkpoint.js';
 
 const retrying = ['retry', 'redrive'] as const;

@@ -26,7 +26,7 @@ const LEAST = 1 / 32;
 /** The pinned rows, in multiples of `lookAhead`, at which a lane stops reading and feeding. */
 const MOST_PINNED = { reading: 2, feeding: 3 };
 
-/** What floods need from their lane, besides its parts. */
+/** Floods call these functions of their lane. */
 interface FloodedLane {
   /** Creates the delivery of an event. */
   admit(offer: Offer, readAt: number): void;
