@@ -57,7 +57,8 @@ export class KeyStore {
         .catch((error: unknown) => {
           throw isTaken(error) ? new KeyExists(key.id) : error;
         });
-      this.memory.admit(key);
+      // The operator must always be able to replace a leaked key.
+      if (key.tenant !== null) this.memory.admit(key);
       tx.publishState(keysState, key.uid, FIRST_VERSION, keyStateOf(key));
       const details = { scopes: key.scopes, expiresAt: key.expiresAt?.toISOString() };
       recordAction(tx, auditEntry(creator, 'key.created', keySubject(key), details));

@@ -1,3 +1,4 @@
+import { ownedBy, type Holder } from '#common/quota/quota.js';
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { startOffsetOf, type PassedOffsets } from '#shared/subscriptions/domain/delivery-status.js';
@@ -43,6 +44,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private closed = false;
   /** The bytes that this lane has taken from the quota `look_ahead_bytes`. */
   private lookAheadBytes = 0;
+  private holder: Holder | undefined;
   /**
    * The quota's answer at the last `countLookAhead`. If it changed unnoticed by the catch-up
    * reader, requests would wait for a reader that sleeps.
@@ -183,8 +185,13 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const held = this.closed ? 0 : this.lane.lookAheadBytes;
     if (held === 0 && this.lookAheadBytes === 0) return;
     const { name, services } = this.owner;
-    const holder = [`subscription ${this.subscriber.state.id}`, `partition ${nameOf(name)}`];
-    services.lookAhead.add(holder, held - this.lookAheadBytes);
+    const { state, isDown } = this.subscriber;
+    const own = [`subscription ${state.id}`, `partition ${nameOf(name)}`];
+    // They have one share together, so that any number of them leaves room for the healthy ones.
+    const holder = isDown ? ['receivers that are down', ...ownedBy(state.tenant, ...own)] : own;
+    services.lookAhead.add(this.holder ?? holder, -this.lookAheadBytes);
+    services.lookAhead.add(holder, held);
+    this.holder = holder;
     this.lookAheadBytes = held;
     this.mayLookAhead = held === 0 || services.lookAhead.allows(holder);
   }

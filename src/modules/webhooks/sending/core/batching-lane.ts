@@ -119,6 +119,8 @@ function nextBatch(first: BatchMember, ready: Iterable<BatchMember>, rules: Batc
 const HOLDS_FLOOR_MS = 100;
 /** How much later a batch is due if its sample has no result yet. */
 const SAMPLE_MS = 250;
+/** A lane may always read this many events for probes, so that one bad event hides no others. */
+const FEWEST_CANDIDATES = 4;
 
 /** The present state of a lane's subscription. */
 export interface BatchingSubscription {
@@ -177,7 +179,7 @@ export class BatchingLane extends Lane {
     const { batchLimits, breakerClosed } = this.subscription;
     if (breakerClosed || batchLimits !== undefined) return 0;
     const { size } = this.contents.withoutRow;
-    return size === 0 ? 0 : size * DELIVERY_BYTES + this.order.bytes;
+    return size < FEWEST_CANDIDATES ? 0 : size * DELIVERY_BYTES + this.order.bytes;
   }
 
   private get hasRoomToCatchUp(): boolean {

@@ -66,6 +66,7 @@ describe.each([false, true])('a webhook without batches (ordered: %s)', (ordered
     expect([...lane.deliveries].filter(({ rowState }) => rowState === 'none').length).toBeLessThan(
       10,
     );
+    expect([...simulation.lookAhead['all'].inner!.keys()]).toEqual(['receivers that are down']);
     simulation.reply = () => 200;
     await simulation.pass(MINUTE, 3);
     expect([new Set(simulation.accepted).size, simulation.lookAhead.used]).toEqual([100, 0]);
