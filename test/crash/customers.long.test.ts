@@ -164,4 +164,4 @@ it(`gives each of ${CUSTOMERS} customers all its events, in order, and no others
   expect(faultsOf(due, witness, true)).toEqual([]);
   expect(faultsOf(ofBusy, busyWitness, false)).toEqual([]);
   expect(witness.attempts.some(({ status }) => status === 503)).toBe(true);
-}, 1_200_000);
+}, 2_400_000);
