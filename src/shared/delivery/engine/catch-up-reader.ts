@@ -1,4 +1,4 @@
-import { GroupCommit } from '#common/async/group-commit.js';
+import { GroupCommits } from '#common/async/group-commit.js';
 import { groupBy } from '#common/collections/group-by.js';
 import type { EpochEnd, LogSlice } from '#kafka/client/event-log.js';
 import {
@@ -58,7 +58,10 @@ export class CatchUpReader implements LoopOwner {
   private readonly reading = new Set<BehindLane>();
   /** The lanes that wait at the live offset, by tenant. */
   private readonly atLive = new Map<string | null, Set<BehindLane>>();
-  private readonly epochEnds = new Map<number, GroupCommit<null, EpochEnd | undefined>>();
+  private readonly epochEnds = new GroupCommits<number, EpochEnd | undefined>(([epoch]) => {
+    const { name, services } = this.owner;
+    return services.eventLog.admin.epochEnd(name.topic, name.partition, epoch!);
+  });
   private readonly loop: PartitionLoop;
   private offset = 0;
   private isLowestTurn = false;
@@ -114,10 +117,7 @@ export class CatchUpReader implements LoopOwner {
    * @throws LogUnavailable, LogTopicGone
    */
   epochEnd(epoch: number): Promise<EpochEnd | undefined> {
-    const { name, services } = this.owner;
-    const ask = () => services.eventLog.admin.epochEnd(name.topic, name.partition, epoch);
-    if (!this.epochEnds.has(epoch)) this.epochEnds.set(epoch, new GroupCommit(ask));
-    return this.epochEnds.get(epoch)!.run(null, 0);
+    return this.epochEnds.run(String(epoch), epoch, 0);
   }
 
   close(): void {

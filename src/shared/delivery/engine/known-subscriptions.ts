@@ -4,6 +4,7 @@ import {
   flowSettingsOf,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
 import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Definition } from '../core/sleeping-lane.js';
@@ -56,10 +57,9 @@ export function startIn(
   state: SubscriptionState,
   { name, topicId }: Pick<LaneOwner, 'name' | 'topicId'>,
 ): { readonly startOffset: number; readonly startEpoch: number | undefined } {
-  const { start, startEpochs, kafkaTopicId } =
-    state.topics?.find(({ topic }) => topic === name.topic) ?? state;
-  const startOffset = topicId === kafkaTopicId ? (start[name.partition] ?? 0) : 0;
-  return { startOffset, startEpoch: startEpochs?.[name.partition] };
+  const entry = state.topics?.find(({ topic }) => topic === name.topic) ?? state;
+  const startOffset = startOffsetOf(entry, { topicId, partition: name.partition });
+  return { startOffset, startEpoch: entry.startEpochs?.[name.partition] };
 }
 
 /** The subscriptions of one delivery kind that a process knows. No method visits the sleeping ones. */

@@ -29,7 +29,7 @@ export interface PassedOffsets {
 
 /** A subscription's first offset in the event's partition. A recreated topic is read from 0. */
 export const startOffsetOf = (
-  { kafkaTopicId, start }: SubscriptionState,
+  { kafkaTopicId, start }: Pick<SubscriptionState, 'start' | 'kafkaTopicId'>,
   { topicId, partition }: Pick<EventPosition, 'topicId' | 'partition'>,
 ): number => (topicId === kafkaTopicId ? (start[partition] ?? 0) : 0);
 
