@@ -44,9 +44,10 @@ describe('with full memory', () => {
     await app.client.must('DELETE', `/v1/${path}old${query}`);
   });
 
-  it('no key can be created', async () => {
+  it('a tenant gets no new key, but the operator can replace a leaked one', async () => {
     fill();
-    const json = { scopes: ['publish'] };
+    await app.client.must('POST', '/v1/keys', { json: { scopes: ['publish'] } });
+    const json = { scopes: ['publish'], tenant: 'acme' };
     expect(await app.client.call('POST', '/v1/keys', { json })).toMatchObject(refusal);
   });
 });
