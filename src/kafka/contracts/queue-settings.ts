@@ -70,7 +70,7 @@ export const queueFields = {
     s.integer({
       ...queueLimits.maxOutstanding,
       description:
-        'Messages that are leased or returned. Beyond it, workers get only those that become due.',
+        'Messages that all workers together may have leased.',
     }),
     DEFAULT_OUTSTANDING,
   ),

@@ -8,6 +8,8 @@ export const stallReasons = [
   'partition-offline',
   'registry-unavailable',
   'too-many-pending',
+  'too-many-failures',
+  // Only 0.1.0 reports these two. Its stored alerts may have them.
   'too-many-dead-letters',
   'too-many-delayed',
   'too-many-leased',

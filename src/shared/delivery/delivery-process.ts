@@ -29,6 +29,7 @@ import {
 } from './delivery-module.options.js';
 import { DeliveryEngine, type DeliveryLimits } from './engine/delivery-engine.js';
 import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
+import { DelayedStore } from './persistence/delayed.store.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { RateBucketStore } from './persistence/rate-buckets.js';
 
@@ -51,6 +52,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     private readonly tables: StateTables,
     partitions: PartitionWatch,
     store: PostgresCheckpointStore,
+    delayedRows: DelayedStore,
     buckets: RateBucketStore,
     subscriptions: SubscriptionDirectory,
     quotas: Quotas,
@@ -66,6 +68,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       groupId: `${kafka.prefix}${module}.delivery`,
       eventLog,
       store,
+      delayedRows,
       buckets,
       subscriptions,
       createSubscriber: mode.createSubscriber,

@@ -52,7 +52,7 @@ export interface WorkOptions extends Partial<QueueDefinition> {
 
 /** Why a queue hands out nothing although messages wait. */
 export interface QueueStall {
-  /** A stable name, such as `too-many-dead-letters`. */
+  /** A stable name, such as `too-many-leased`. */
   readonly reason: string;
   /** What has stopped, and how to end it. */
   readonly message: string;

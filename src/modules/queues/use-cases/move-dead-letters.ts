@@ -118,10 +118,7 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
       publish: (event, key) =>
         this.ingest.publish({ topic, principal, event, deduplication: { key, windowSeconds } }),
       errorSeconds: () => this.directory.find(uid)?.settings.resultSeconds ?? ERROR_SECONDS,
-      count: (moved, failed) => {
-        this.count(moved, failed);
-        if (moved > 0) this.delivery.rowsRemoved(uid);
-      },
+      count: (moved, failed) => this.count(moved, failed),
       warn: (reason) =>
         this.logger.warn(`Dead letters of ${id} cannot be moved to ${topic} yet: ${reason}`),
       monotonicMs: () => this.clock.monotonicMs(),

@@ -28,7 +28,7 @@ export const nameOf = ({ topic, partition }: PartitionName): string => `${topic}
  * `retry`: waits for its next attempt, or its attempt takes long. `parked`: waits behind an earlier
  * event of its key, or for its turn beside a flood.
  * `redrive`: is sent again on request. `dead`: is a dead letter. `done`: is
- * settled; the row stays until the stored floor passes it. `delayed`: waits for its first due time
+ * settled; the row stays until the stored floor passes it. `delayed`: waits for its due time
  * or for its key, and its owner does not have it in memory.
  */
 export type PendingState = 'retry' | 'parked' | 'redrive' | 'dead' | 'done' | 'delayed';
@@ -206,6 +206,8 @@ export interface LaneRow {
   readonly batches?: readonly StoredBatch[] | undefined;
   /** Running leases without pending records. Only a queue with limits or debounce lists them. */
   readonly leases?: readonly PackedLeases[] | undefined;
+  /** Whether the subscription has `delayed` rows. Set only during an acquisition. */
+  readonly hasDelayed?: true | undefined;
   /** The number of the lane's `delayed` rows in each key slot. Set only during an acquisition. */
   readonly keySlots?: readonly (readonly [slot: number, rows: number])[] | undefined;
 }
@@ -280,6 +282,9 @@ export interface PartitionCheckpoint extends PartitionName {
 export interface PendingRecord extends PartitionName, PendingFields {
   /** Whether `unpackLeases` created this record. Such a record has no summary yet. */
   readonly wasPacked?: boolean;
+  /** Only `DelayedRows` sets these: whether the row has its event, and who has requested a retry. */
+  readonly hasRecord?: boolean;
+  readonly requestedBy?: string | null | undefined;
 }
 
 /** A requested retry. */
@@ -320,8 +325,6 @@ export interface LanePage {
   readonly covered: readonly CoveredLanes[];
   /** Leaves out the `dead` and `delayed` rows whose offsets the new owner will not read again. */
   readonly pending: readonly PendingRecord[];
-  /** Rows per subscription that count against its limit: all but `done` and `delayed`. */
-  readonly counts: ReadonlyMap<string, number>;
   /** Where the next page begins; undefined: this is the last one. */
   readonly nextCursor?: string | undefined;
 }
@@ -378,9 +381,4 @@ export interface CheckpointStore {
    *   the lane had too many `delayed` rows for one call
    */
   seek(move: LaneMove): Promise<readonly PendingRecord[] | undefined>;
-  /** Counts the rows of each subscription in each partition, except `done` and `delayed` ones. */
-  counts(
-    subscriptionUids: readonly string[],
-    partitions: readonly PartitionName[],
-  ): Promise<readonly (readonly number[])[]>;
 }

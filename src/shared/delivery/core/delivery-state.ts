@@ -16,9 +16,9 @@ export type DeliveryState =
   | 'dead-lettering'
   // Queues only: it was acknowledged or cancelled while unread, and waits for its `done` row.
   | 'acknowledged'
-  // Queues only: it must wait long. It waits for the checkpoint that stores it as `delayed`.
+  // It must wait long. It waits for the checkpoint that stores it as `delayed`.
   | 'deferring'
-  // Queues only: its `delayed` row is nearly due, and a checkpoint must store it as `retry` first.
+  // Its `delayed` row is nearly due, and a checkpoint must store it as `retry` first.
   | 'recalling'
   // The lane has let go of it: it has ended, only its row remains, or it will be read again.
   | 'finished';
@@ -37,6 +37,6 @@ export const transitions: Readonly<Record<DeliveryState, readonly DeliveryState[
   'dead-lettering': ['finished', 'ready', 'blocked'],
   acknowledged: ['finished'],
   deferring: ['finished', 'ready', 'blocked', 'retrying', 'withdrawn'],
-  recalling: ['retrying', 'blocked', 'withdrawn'],
+  recalling: ['ready', 'retrying', 'blocked', 'withdrawn'],
   finished: [],
 };

@@ -124,6 +124,11 @@ export class Delivery extends ListLinks<Delivery> {
     return this.#state === 'ready' || this.#state === 'blocked' || this.#state === 'retrying';
   }
 
+  /** Whether it waits for the checkpoint that defers or recalls it. */
+  get isMoving(): boolean {
+    return this.#state === 'deferring' || this.#state === 'recalling';
+  }
+
   get isActive(): boolean {
     return this.isWaiting || this.#state === 'in-flight';
   }
@@ -149,7 +154,18 @@ export class Delivery extends ListLinks<Delivery> {
    * without one, `due` may stand for an attempt that a former owner is still running.
    */
   get skipsSchedule(): boolean {
-    return this.requestedRetry?.state === 'requested' && this.hasFailed;
+    return this.isRequested && this.hasFailed;
+  }
+
+  /** Whether a user has requested a retry that has not started yet. */
+  get isRequested(): boolean {
+    return this.requestedRetry?.state === 'requested';
+  }
+
+  /** When a `retrying` delivery may start: at `due`, or sooner as a requested or early retry. */
+  get startsAt(): number {
+    const due = this.skipsSchedule ? 0 : (this.due ?? 0);
+    return typeof this.earlyAt === 'number' ? Math.min(this.earlyAt, due) : due;
   }
 
   /** Whether the running attempt is a requested retry, whose failure uses up no attempt. */
@@ -198,6 +214,14 @@ export class Delivery extends ListLinks<Delivery> {
     this.error = error;
     this.due = null;
     this.moveTo('dead-lettering');
+  }
+
+  defer(): void {
+    this.moveTo('deferring');
+  }
+
+  recall(): void {
+    this.moveTo('recalling');
   }
 
   finish(): void {

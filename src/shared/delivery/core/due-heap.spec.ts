@@ -5,8 +5,7 @@ import { DueHeap } from './due-heap.js';
 type Step =
   | { readonly set: number; readonly due: number }
   | { readonly delete: number }
-  | { readonly take: number }
-  | { readonly shift: number };
+  | { readonly take: number };
 
 const items = fc.nat({ max: 7 });
 const times = fc.nat({ max: 20 });
@@ -16,7 +15,6 @@ const steps: fc.Arbitrary<readonly Step[]> = fc.array(
     fc.record({ set: items, due: times }),
     fc.record({ delete: items }),
     fc.record({ take: times }),
-    fc.record({ shift: fc.nat({ max: 5 }) }),
   ),
   { maxLength: 120, size: 'max' },
 );
@@ -37,9 +35,6 @@ const apply = (queue: DueHeap<number>, naive: NaiveQueue, step: Step): void => {
   } else if ('delete' in step) {
     queue.delete(step.delete);
     naive.dues.delete(step.delete);
-  } else if ('shift' in step) {
-    queue.shift(step.shift);
-    for (const [item, due] of naive.dues) naive.dues.set(item, due + step.shift);
   } else {
     const isDue = (naive.nextDue ?? Infinity) <= step.take;
     const taken = queue.take(step.take);

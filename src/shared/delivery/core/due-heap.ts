@@ -37,7 +37,7 @@ export class DueHeap<Item> {
     this.heap.push({ item, due });
     this.rise(this.heap.length - 1);
     // Rebuild the heap, or stale entries stay until they reach the top, which can take hours.
-    if (this.heap.length > 2 * this.dues.size + STALE_ENTRIES) this.shift(0);
+    if (this.heap.length > 2 * this.dues.size + STALE_ENTRIES) this.rebuild();
   }
 
   delete(item: Item): void {
@@ -54,12 +54,11 @@ export class DueHeap<Item> {
     return first.item;
   }
 
-  /** Delays all items. */
-  shift(byMs: number): void {
+  private rebuild(): void {
     const all = [...this.dues];
     this.heap.length = 0;
     this.dues.clear();
-    for (const [item, due] of all) this.set(item, due + byMs);
+    for (const [item, due] of all) this.set(item, due);
   }
 
   private dropStale(): void {

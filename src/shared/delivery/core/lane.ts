@@ -3,12 +3,13 @@ import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { LaneRow, PendingRecord } from './checkpoint.js';
 import type { DebounceOptions } from './debounce/bursts.js';
 import { LaneDebounce } from './debounce/lane-debounce.js';
+import { LaneDelays, type DelayOptions } from './delays/lane-delays.js';
 import type { Delivery } from './delivery.js';
 import { LaneFloods } from './floods/lane-floods.js';
 import { LaneCheckpoints } from './lane/lane-checkpoints.js';
 import { LaneContents } from './lane/lane-contents.js';
 import { LaneJournal } from './lane/lane-journal.js';
-import { pushKind, type LaneKind, type LaneOptions, type Offer } from './lane/lane-options.js';
+import { pushKind, type LaneKind, type Offer } from './lane/lane-options.js';
 import { LaneOrder } from './lane/lane-order.js';
 import { LaneOutcomes } from './lane/lane-outcomes.js';
 import type { LaneParts } from './lane/lane-parts.js';
@@ -20,7 +21,7 @@ import type { LaneLimiter } from './limits/lane-limiter.js';
 import { FormerlySettled } from './settled-offsets.js';
 
 /** The options of a lane and of its rules. */
-export type LaneSetup = LaneOptions & DebounceOptions;
+export type LaneSetup = DebounceOptions & DelayOptions;
 
 /**
  * A lane holds the unfinished events of one subscription in one partition. This class joins the
@@ -38,6 +39,7 @@ export class Lane {
   readonly checkpoints: LaneCheckpoints;
   readonly limits: LaneLimiter;
   readonly floods: LaneFloods;
+  readonly delays: LaneDelays;
   protected readonly debounce: LaneDebounce;
   protected readonly rules = new LaneRules();
   protected readonly journal: LaneJournal;
@@ -73,14 +75,19 @@ export class Lane {
       admit: (offer, readAt) => this.admit(offer, readAt),
       needsEachEvent: () => this.debounce.bursts.isOn,
       isFull: () => this.debounce.stopsReading,
-      waitsForDelay: (delivery) => this.waitsForDelay(delivery),
+      waitsForDelay: (delivery) => this.delays.holdsUp(delivery),
     });
     this.debounce = new LaneDebounce(options, this.parts, {
       catchesUp: () => this.wantsMore,
       feeds: (before) => this.floods.wantsFeeding(before),
     });
-    rules.all.push(this.floods, this.debounce);
-    budget.exempt = () => order.held.withRow.size + this.debounce.bursts.rows;
+    const { bursts } = this.debounce;
+    this.delays = new LaneDelays(options, this.parts, {
+      take: (delivery) => this.debounce.takeBurst(delivery),
+      put: (delivery, burst) => bursts.add(delivery, burst),
+    });
+    rules.all.push(this.floods, this.debounce, this.delays);
+    budget.exempt = () => order.held.withRow.size + bursts.rows + this.delays.recalled.size;
     if (row === undefined) journal.rowMoved();
   }
 
@@ -114,8 +121,28 @@ export class Lane {
 
   /** Takes a pending record from Postgres: one that was stored earlier, or a user's redrive. */
   restore(stored: PendingRecord, readAt: number): void {
+    const { deliveries } = this.contents;
+    const present = deliveries.find(stored);
+    if (present?.state === 'deferring') this.delays.reenter(present);
     this.contents.restore(stored, readAt);
     this.floods.restored(stored);
+    const delivery = deliveries.find(stored);
+    if (delivery !== undefined && stored.lease === undefined) this.delays.admit(delivery);
+  }
+
+  /** Takes a row that a user has redriven or resent. It may have to follow deferred ones of its key. */
+  redrive(stored: PendingRecord, readAt: number): void {
+    const isNew = this.contents.deliveries.find(stored) === undefined;
+    this.restore(stored, readAt);
+    const delivery = this.contents.deliveries.find(stored);
+    if (isNew && delivery?.isWaiting) this.delays.follow(delivery);
+  }
+
+  /** Takes a `delayed` row that is nearly due. @returns false if its event is still in memory */
+  recall(stored: PendingRecord, readAt: number): boolean {
+    const delivery = this.delays.recall(stored, readAt);
+    if (delivery && stored.requestedBy) this.retryNow(delivery, stored.requestedBy);
+    return delivery !== undefined;
   }
 
   /** Holds deliveries again that waited for a changed filter. Call it after the last `restore`. */
@@ -147,6 +174,7 @@ export class Lane {
   /** Reads again from `offset`. Settled events before `settledBefore` are not delivered again. */
   jump(offset: number, reason: BehindReason, settledBefore: number): void {
     this.floods.cut(settledBefore);
+    if (settledBefore < Infinity) this.delays.readsAgain(settledBefore);
     this.reading.jump(offset, reason, settledBefore);
   }
 
@@ -216,12 +244,8 @@ export class Lane {
   review(readBefore: number, liveOffset: number): void {
     const before = readBefore - this.debounce.rowDelayMs;
     this.debounce.review(before);
+    this.delays.reviewRetries();
     this.reviewWaiting(before, liveOffset);
-  }
-
-  /** Corrects the lane's count of rows for `maxPending`. @param stored the count in Postgres */
-  recount(stored: number): void {
-    this.options.budget.rows = stored + this.journal.newRows;
   }
 
   /**
@@ -232,10 +256,15 @@ export class Lane {
     const readsFrom = Math.min(floor, this.position.fromOffset ?? floor);
     const isWhole =
       this.checkpoints.isIdle && this.floods.isEmpty && !this.contents.skipsFrom(readsFrom);
-    return isWhole ? this.checkpoints.row(readsFrom) : undefined;
+    return isWhole && this.delays.keys.isEmpty ? this.checkpoints.row(readsFrom) : undefined;
   }
 
   // Requests of users
+
+  /** Whether the lane has taken this requested retry before. */
+  knowsRetry(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): boolean {
+    return this.contents.deliveries.find(position)?.requestedRetry?.operationId === operationId;
+  }
 
   /** Lets a delivery skip its pause, because a user requested a retry. */
   retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
@@ -268,7 +297,8 @@ export class Lane {
     const byMs = Math.max(0, now - this.reading.haltedAt);
     this.reading.haltedAt = null;
     this.journal.rowMoved();
-    this.postponeRetries(byMs);
+    this.outcomes.postponeRetries(byMs);
+    this.delays.shifted();
   }
 
   // Steps that a subclass may replace
@@ -282,17 +312,20 @@ export class Lane {
     this.reading.review(readBefore, liveOffset);
   }
 
-  protected postponeRetries(byMs: number): void {
-    this.outcomes.postponeRetries(byMs);
-  }
-
-  /** Whether a delivery waits for a long delay: its own, or that of the first one of its key. */
-  protected waitsForDelay(_delivery: Delivery): boolean {
-    return false;
-  }
-
   private admit(offer: Offer, readAt: number): void {
-    this.add(offer, readAt);
+    const { offset, recordKey, due = null, fault } = offer;
+    const { delays, contents } = this;
+    const mayFollow = delays.keys.mayHave(recordKey) && this.options.ordered();
+    const mayLeave =
+      (mayFollow || due !== null || fault !== undefined) && !contents.deliveries.at(offset);
+    // A due time keeps the delivery out of the ready list, from which a removal is slow.
+    this.add(mayLeave ? { ...offer, due: due ?? 0 } : offer, readAt);
+    const delivery = mayLeave ? contents.deliveries.at(offset) : undefined;
+    if (delivery?.isWaiting) {
+      if (delivery.state !== 'retrying') delivery.due = due;
+      if (delays.follow(delivery)) return;
+      delays.admit(delivery);
+    }
     this.debounce.offered(offer);
   }
 }

@@ -12,7 +12,6 @@ export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
   if (stored === undefined || !lanes.some(({ leases }) => leases?.length)) return acquired;
   const { topicId } = stored;
   const pending = [...acquired.pending];
-  const counts = new Map(acquired.counts);
   const places = groupBy(pending.keys(), (at) => pending[at]!.subscriptionUid);
   for (const { subscriptionUid, leases = [] } of lanes) {
     const rows = new Map<number, number>();
@@ -24,7 +23,6 @@ export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
         const row: PendingRecord | undefined = pending[at];
         // A pending record is newer than the list, so it wins. Only a resend's row lacks the lease.
         if (row !== undefined && row.state !== 'redrive') continue;
-        if (row === undefined) counts.set(subscriptionUid, (counts.get(subscriptionUid) ?? 0) + 1);
         const name = { subscriptionUid, topic, partition, topicId, offset };
         const event = {
           orderKey: storedOrderKey(key),
@@ -37,5 +35,5 @@ export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
     }
   }
   const emptied = lanes.map((lane) => ({ ...lane, leases: undefined }));
-  return { ...acquired, lanes: emptied, pending, counts };
+  return { ...acquired, lanes: emptied, pending };
 }

@@ -61,7 +61,6 @@ const acquisitions: fc.Arbitrary<AcquiredPartition> = fc.record({
   lanes,
   pending,
   covered: fc.constant([]),
-  counts: fc.constant(new Map<string, number>()),
 });
 
 const logs: fc.Arbitrary<LogBounds> = fc
@@ -223,7 +222,6 @@ const storedOf = (change: Partial<AcquiredPartition>): AcquiredPartition => ({
   ],
   pending: [],
   covered: [],
-  counts: new Map(),
   ...change,
 });
 

@@ -13,8 +13,6 @@ const STATE_SETS = {
   finished: ['dead', 'done'],
   /** Later events of the same key wait for these. */
   blocking: [...retrying, 'delayed'],
-  /** These count against `maxPending`. */
-  limited: [...waiting, 'dead'],
   /** A new owner loads all of these, and a seek ends them. */
   loaded: [...waiting, 'done'],
   /** These rows may lack the record, which only the log has then. */

@@ -102,9 +102,8 @@ class World {
     this.beforePage(partition, from, rows);
     const lanes = this.lanesOf(partition).slice(from, from + rows);
     this.loadedLanes += lanes.length;
-    const counts = new Map(lanes.map(({ subscriptionUid }) => [subscriptionUid, 1]));
     const nextCursor = lanes.length === rows ? `${from + rows}` : undefined;
-    return { lanes, covered: this.covered, pending: [], counts, nextCursor };
+    return { lanes, covered: this.covered, pending: [], nextCursor };
   }
 }
 
@@ -171,7 +170,7 @@ describe('acquiring partitions', () => {
     world.beforeCommit = failOnce();
     await world.acquisitions.acquire(orders(1));
     expect(world.owned).toMatchObject([{ ownerEpoch: 1, reconciled: { lanes } }]);
-    expect([world.loadedLanes, world.owned[0]!.counts.size]).toEqual([100, 100]);
+    expect(world.loadedLanes).toBe(100);
   });
 
   it('starts the others while the store always fails for one', async () => {

@@ -189,9 +189,9 @@ export class Acquisitions {
       const reconciled = leaveBehind(reconcileWithLog(unpacked, log), (uid) =>
         knows(uid, name.topic),
       );
-      const { ownerEpoch, counts } = unpacked;
+      const { ownerEpoch } = unpacked;
       const { topicId, endOffset } = log;
-      const ownership = { name, topicId, endOffset, ownerEpoch, reconciled, counts };
+      const ownership = { name, topicId, endOffset, ownerEpoch, reconciled };
       return [{ each, ownership, checkpoint: firstCheckpoint(ownership, loaded.lanes) }];
     });
     if (checked.length === 0) return;
@@ -223,7 +223,6 @@ const joinPages = ({ acquired, pages }: Acquisition): AcquiredPartition => ({
   lanes: pages.flatMap(({ lanes }) => lanes),
   covered: pages.flatMap(({ covered }) => covered),
   pending: pages.flatMap(({ pending }) => pending),
-  counts: new Map(pages.flatMap(({ counts }) => [...counts])),
 });
 
 /**

@@ -20,7 +20,6 @@ import {
   nameOf,
   type CheckpointStore,
   type PartitionName,
-  type PendingRecord,
   type StoredSeek,
 } from '../core/checkpoint.js';
 import { defaultLaneLimits, type LaneLimits } from '../core/lane/lane-options.js';
@@ -71,6 +70,7 @@ export interface DeliveryEngineOptions {
   readonly groupId: string;
   readonly eventLog: EventLog;
   readonly store: CheckpointStore;
+  readonly delayedRows: SubscriberServices['delayedRows'];
   readonly buckets: SubscriberServices['buckets'];
   readonly subscriptions: SubscriptionSource;
   readonly createSubscriber: CreateSubscriber;
@@ -91,7 +91,6 @@ const LANES_SLEEP_EVERY_MS = 1_000;
 const SUBSCRIBERS_SLEEP_EVERY_MS = 15_000;
 /** Above this number, it sleeps with its last lane. Each takes about 10 kB. */
 const MOST_SUBSCRIBERS = 2_000;
-const RECOUNTED_AT_ONCE = 20;
 
 /**
  * Delivers events to subscriptions: at least once, in the order of their keys if requested, and to
@@ -130,9 +129,6 @@ export class DeliveryEngine implements PartitionGroupListener {
   private retried: ReadonlySet<string> = new Set();
   /** The floors that were last committed to Kafka. See `mirrorFloors`. */
   private readonly mirrored = new WeakMap<PartitionOwner, number>();
-  /** Subscriptions that have reached their limit on rows, in the order of their next recounts. */
-  private readonly full = new Set<Subscriber>();
-  private readonly withRemovedRows = new Set<string>();
 
   constructor(private readonly options: DeliveryEngineOptions) {
     const { store, eventLog, log } = options;
@@ -155,6 +151,8 @@ export class DeliveryEngine implements PartitionGroupListener {
       decoder: options.decoder,
       decodingListener: options.decodingListener,
       buckets: options.buckets,
+      delayedRows: options.delayedRows,
+      onRecalled: () => void (this.retried = new Set()),
       records: new RecordLoader(store, eventLog),
       log,
       partitionCount: partitionCounts(eventLog, options.clock, log),
@@ -246,11 +244,6 @@ export class DeliveryEngine implements PartitionGroupListener {
       owner?.lanes.ifAwake(uid)?.savesEnd(request.offset),
     );
     if (due.length > 0 && this.checkpointer.healthy) await this.checkpointer.save();
-  }
-
-  /** Counts a subscription's rows again at the next poll, so that removed ones make room. */
-  rowsRemoved(subscriptionUid: string): void {
-    this.withRemovedRows.add(subscriptionUid);
   }
 
   onAssigned(partitions: readonly TopicPartition[]): void {
@@ -373,7 +366,6 @@ export class DeliveryEngine implements PartitionGroupListener {
       subscribers: this.topicOf(ownership.name.topic),
       onLogLost: (lost) => this.acquireAgain(lost),
       onChange: (changed) => this.checkpointer.add(changed),
-      onFull: (subscriber) => this.full.add(subscriber),
     });
     this.acquiredAt.set(owner.name.topic, clock.monotonicMs());
     this.owners.set(nameOf(owner.name), owner);
@@ -439,7 +431,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     }
   }
 
-  /** Polls for what users requested, and for room that deleted rows made. */
+  /** Polls for what users requested. */
   private async pollRequests(): Promise<void> {
     if (this.owners.size === 0 || this.polling) return;
     this.polling = true;
@@ -449,7 +441,7 @@ export class DeliveryEngine implements PartitionGroupListener {
         throw error;
       });
       this.storeResponds = true;
-      await this.checkpointer.between(() => this.takeRedriven(hasRequests));
+      if (hasRequests) await this.checkpointer.between(() => this.takeRedriven());
       if (hasRequests) await this.takeSeeks();
       if (hasRequests) await this.takeRetries();
       else this.retried = new Set();
@@ -468,11 +460,9 @@ export class DeliveryEngine implements PartitionGroupListener {
     return [...this.owners.values()].map(({ name }) => name);
   }
 
-  private async takeRedriven(hasRequests: boolean): Promise<void> {
-    const names = this.ownedNames();
-    const redriven = hasRequests ? await this.options.store.takeRedriven(names) : [];
+  private async takeRedriven(): Promise<void> {
+    const redriven = await this.options.store.takeRedriven(this.ownedNames());
     for (const [name, found] of groupBy(redriven, nameOf)) this.owners.get(name)?.redrive(found);
-    await this.recount(this.toRecount(redriven), names);
   }
 
   /** Moves lanes one by one, so that checkpoints need not wait for all of them. */
@@ -501,7 +491,6 @@ export class DeliveryEngine implements PartitionGroupListener {
       throw error;
     }
     this.retried = new Set();
-    await this.recount([seek.subscriptionUid], [owner.name]);
     return false;
   }
 
@@ -515,28 +504,5 @@ export class DeliveryEngine implements PartitionGroupListener {
     const retries = unknown.length === 0 ? [] : await store.requestedRetries(unknown, names);
     for (const [name, found] of groupBy(retries, nameOf)) this.owners.get(name)?.retryNow(found);
     if (this.retried === known) this.retried = new Set(present);
-  }
-
-  /** The subscriptions whose rows may have changed outside checkpoints. Full ones take turns. */
-  private toRecount(redriven: readonly PendingRecord[]): readonly string[] {
-    for (const each of this.full) if (!each.budget.exhausted) this.full.delete(each);
-    const turn = [...this.full].slice(0, RECOUNTED_AT_ONCE);
-    for (const each of turn) {
-      this.full.delete(each);
-      this.full.add(each);
-    }
-    const uids = [...turn.map(({ state }) => state.uid), ...this.withRemovedRows];
-    this.withRemovedRows.clear();
-    return [...new Set([...uids, ...redriven.map(({ subscriptionUid }) => subscriptionUid)])];
-  }
-
-  private async recount(uids: readonly string[], names: readonly PartitionName[]): Promise<void> {
-    if (uids.length === 0) return;
-    const counts = await this.options.store.counts(uids, names);
-    for (const [row, uid] of uids.entries()) {
-      for (const [column, name] of names.entries()) {
-        this.owners.get(nameOf(name))?.recount(uid, counts[row]?.[column] ?? 0);
-      }
-    }
   }
 }

@@ -54,12 +54,11 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   constructor(
     readonly owner: ReadingOwner,
     readonly subscriber: Subscriber,
-    stored: { readonly row: LaneRow | undefined; readonly rows: number },
+    row: LaneRow | undefined,
   ) {
     this.topic = subscriber.topics.get(owner.name.topic)!;
     const { state } = this;
     this.budget = subscriber.budget.share();
-    this.budget.rows = stored.rows;
     this.lane = subscriber.createLane({
       subscriptionUid: state.uid,
       topicId: owner.topicId,
@@ -80,7 +79,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       groups: subscriber.groups,
       limits: owner.services.laneLimits,
       summarise: (delivery) => this.eventOf(delivery).summary,
-      row: stored.row,
+      keeper: subscriber.delayed,
+      row,
       ...startIn(state, owner),
       liveOffset: owner.liveOffset,
       filterRevision: newestRevision(state),
@@ -154,7 +154,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** The lane's row, if that is all there is to know of the lane. @param floor the stored one */
   wholeRow(floor: number): LaneRow | undefined {
-    const isEmpty = !this.closed && this.inFlight === 0 && this.budget.rows === 0;
+    const isEmpty = !this.closed && this.inFlight === 0;
     return isEmpty && !this.subscriber.needsItsLanes ? this.lane.wholeRow(floor) : undefined;
   }
 
@@ -163,12 +163,6 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (!this.lane.checkpoints.savesEnd(offset)) return false;
     this.owner.laneChanged(this.lane.subscriptionUid);
     return true;
-  }
-
-  /** Corrects the lane's count of rows for `maxPending`. @param stored the count in Postgres */
-  recount(stored: number): void {
-    this.lane.recount(stored);
-    this.progressed();
   }
 
   /** Prepares a checkpoint, and lets the readers go on. @param readBefore see `Lane.review` */

@@ -59,12 +59,10 @@ export class PartitionLanes {
   /** Stored state of subscriptions that this process does not know yet. */
   private readonly unattached = new Map<string, StoredLane>();
 
-  /** @param rowCounts the pending records that counted against each limit at the acquisition */
   constructor(
     private readonly owner: Partition,
     private readonly subscribers: TopicSubscribers,
     { lanes, covered, pending: rows }: ReconciledState,
-    private readonly rowCounts: ReadonlyMap<string, number>,
   ) {
     const { unattached, unstarted } = this;
     for (const row of lanes) unattached.set(row.subscriptionUid, { row, pending: [] });
@@ -81,7 +79,6 @@ export class PartitionLanes {
         if (
           known.awake ||
           unattached.has(uid) ||
-          rowCounts.has(uid) ||
           !obeys(row, definitionIn(known.state, owner.name.topic))
         )
           unstarted.set(uid, filterRevision);
@@ -160,7 +157,7 @@ export class PartitionLanes {
     if (!isCovered && !this.sleeping.has(uid)) return this.awake.get(uid);
     const { subscriber, state } = this.subscribers.get(uid)!;
     const row = isCovered ? this.rowOfCovered(state) : this.sleeping.get(uid);
-    return this.open(subscriber, row, [], 0);
+    return this.open(subscriber, row, []);
   }
 
   /** The lane to offer a live event to. A sleeping lane wakes only for an event that matches. */
@@ -187,8 +184,7 @@ export class PartitionLanes {
     this.unattached.delete(uid);
     known.awake?.partitionGained();
     const row = proven === undefined ? stored : this.rowOfCovered(state, proven);
-    const isEmpty = pending.length === 0 && !this.rowCounts.get(uid);
-    if (this.left.delete(uid) || !isEmpty || !this.maySleep(row))
+    if (this.left.delete(uid) || pending.length > 0 || !this.maySleep(row))
       this.open(known.subscriber, row, pending);
     else if (row === undefined && this.startsAtFloor(state))
       this.putToSleep(state, this.rowOfCovered(state), false);
@@ -221,10 +217,9 @@ export class PartitionLanes {
     subscriber: Subscriber,
     row: LaneRow | undefined,
     pending: readonly PendingRecord[],
-    rows = this.rowCounts.get(subscriber.state.uid) ?? 0,
   ): OwnedLane {
     const { uid } = subscriber.state;
-    const owned = new OwnedLane(this.owner, subscriber, { row, rows });
+    const owned = new OwnedLane(this.owner, subscriber, row);
     owned.isHeld = this.holds?.(subscriber) === true;
     const now = this.owner.services.clock.monotonicMs();
     // A leased event keeps its key, even before a redriven one with a lower offset.

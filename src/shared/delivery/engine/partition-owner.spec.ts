@@ -64,18 +64,16 @@ describe('a partition with idle lanes', () => {
   let owner: PartitionOwner;
   /** Open reads of lanes that catch up. */
   let reads: ((slice: LogSlice) => void)[];
-  let full: Set<Subscriber>;
   let wakes: number;
 
   beforeEach(() => {
     reads = [];
     wakes = Infinity;
-    full = new Set();
     const reader = { next: () => new Promise((resolve) => reads.push(resolve)), close: ignore };
     const nothing = { lanes: [], covered: [], pending: [], gaps: [], retire: null };
     const reconciled = { floor: 0, leaderEpoch: -1, readUntil: 0, ...nothing };
     owner = new PartitionOwner(
-      { name, topicId, endOffset: 0, ownerEpoch: 1, reconciled, counts: new Map() },
+      { name, topicId, endOffset: 0, ownerEpoch: 1, reconciled },
       {
         eventLog: { read: () => reader } as unknown as EventLog,
         clock,
@@ -90,7 +88,6 @@ describe('a partition with idle lanes', () => {
         decoder,
         onLogLost: ignore,
         onChange: ignore,
-        onFull: (subscriber) => full.add(subscriber),
       },
     );
   });
@@ -365,11 +362,9 @@ describe('a partition with idle lanes', () => {
     };
     owner.redrive([{ ...row, subscriptionUid: 'a', state: 'redrive', operationId: 'o' }]);
     owner.retryNow([{ ...name, ...OF_LANE, subscriptionUid: 'b', operationId: 'p' }]);
-    owner.recount('c', 1);
-    owner.recount('d', 0);
     resent!.deliver();
     expect(save()).toMatchObject({ ends: [{ offset: 7 }], failedRetries: [{ operationId: 'p' }] });
-    expect(owner.allLanes.map(({ state }) => state.uid)).toEqual(['a', 'b', 'c']);
+    expect(owner.allLanes.map(({ state }) => state.uid)).toEqual(['a', 'b']);
   });
 
   it('lets one that wakes during a handover start no attempt', async () => {
@@ -406,13 +401,6 @@ describe('a partition with idle lanes', () => {
       lanes: [{ subscriptionUid: 'a', reason: 'halted' }],
       failedRetries: [{ subscriptionUid: 'b' }],
     });
-  });
-
-  it('reports one that is at its limit on rows', () => {
-    const subscriber = subscribe('a');
-    owner.recount('a', 10);
-    save();
-    expect(full.has(subscriber)).toBe(true);
   });
 
   it('lets one catch up when it wakes, and stores what it reads after it rests again', async () => {

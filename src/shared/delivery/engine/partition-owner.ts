@@ -57,8 +57,6 @@ export interface Ownership {
   readonly ownerEpoch: number;
   readonly endOffset: number;
   readonly reconciled: ReconciledState;
-  /** The number of pending records that count against each subscription's limit, by its uid. */
-  readonly counts: ReadonlyMap<string, number>;
 }
 
 /** The engine provides these services and callbacks to each partition. */
@@ -73,8 +71,6 @@ export interface PartitionServices extends LaneServices {
   readonly onLogLost: (owner: PartitionOwner) => void;
   /** The partition has changes to store, or unsettled events. Called often. */
   readonly onChange: (owner: PartitionOwner) => void;
-  /** A subscription has as many rows as it may have. Called often. */
-  readonly onFull: (subscriber: Subscriber) => void;
 }
 
 /** A checkpoint and the lanes' parts of it. */
@@ -126,7 +122,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.topicId = ownership.topicId;
     this.ownerEpoch = ownership.ownerEpoch;
     this.endOffset = ownership.endOffset;
-    this.lanes = new PartitionLanes(this, services.subscribers, reconciled, ownership.counts);
+    this.lanes = new PartitionLanes(this, services.subscribers, reconciled);
     this.nextOffset = reconciled.floor;
     this.behind = new CatchUpReader(this);
     this.window = new ReadWindow(services.windowLimits);
@@ -216,7 +212,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const now = this.services.clock.monotonicMs();
     for (const one of stored) {
       const owned = this.lanes.wake(one.subscriptionUid);
-      if (owned !== undefined) owned.lane.restore(one, now);
+      if (owned !== undefined) owned.lane.redrive(one, now);
       else this.lanes.keepUnattached(one);
       this.laneChanged(one.subscriptionUid);
     }
@@ -229,7 +225,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const touched = new Set<Subscriber>();
     for (const one of retries) {
       const owned = this.lanes.wake(one.subscriptionUid);
-      if (owned === undefined) continue;
+      if (owned === undefined || owned.lane.knowsRetry(one, one.operationId)) continue;
       owned.lane.retryNow(one, one.operationId);
       this.lanes.active.add(owned);
       touched.add(owned.subscriber);
@@ -265,10 +261,6 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.remove(subscriptionUid);
     this.lanes.open(owned.subscriber, row, kept);
     return false;
-  }
-
-  recount(uid: string, rows: number): void {
-    (rows > 0 ? this.lanes.wake(uid) : this.lanes.ifAwake(uid))?.recount(rows);
   }
 
   /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
@@ -382,7 +374,6 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const floor = this.presentFloor();
     for (const lane of this.lanes.active) {
       lane.lane.checkpoints.reviewSettled(floor);
-      if (lane.subscriber.budget.exhausted) this.services.onFull(lane.subscriber);
       // A lane with a part in this checkpoint is not idle, so it stays until the next one.
       if (!lane.isIdle) continue;
       this.lanes.active.delete(lane);

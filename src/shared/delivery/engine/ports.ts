@@ -6,7 +6,7 @@ import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { LogSubject } from '#shared/subscriptions/domain/log-subject.js';
 import type { ConcurrencySettings } from '#shared/subscriptions/domain/one-owner.js';
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
-import type { PendingRecord } from '../core/checkpoint.js';
+import type { PartitionName, PendingRecord } from '../core/checkpoint.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 
 /** When a subscription's events are delivered. */
@@ -50,6 +50,22 @@ export interface SubscriptionSource {
   onChange(listener: (uid: string, state: SubscriptionState | undefined) => void): () => void;
 }
 
+/** Where an event is in the log. */
+export type EventPosition = Pick<PendingRecord, 'topicId' | 'partition' | 'offset'>;
+
+/** A `delayed` row, and whether it waits for its key. */
+export type DelayedRow = PendingRecord & { readonly blocked?: boolean | undefined };
+
+/** A search for the `delayed` rows that are due by `until`, or whose retries a user has requested. */
+export interface DueSearch {
+  readonly partitions: readonly PartitionName[];
+  readonly until: number;
+  readonly limit: number;
+  readonly skipped?: SkippedGroups | undefined;
+  /** With it, the search also finds retries that are due only because the schedule has changed. */
+  readonly schedule?: RetrySchedule | undefined;
+}
+
 /** The `delayed` rows that are due first, without those that wait for their key. */
 export interface DueRows {
   /** By due time. */
@@ -69,17 +85,15 @@ export interface DelayedCounts {
 /** Reads `delayed` rows. Only checkpoints change them. Times are Unix milliseconds. */
 export interface DelayedRows {
   /** The `delayed` row of an event, also if it waits for its key. */
-  find(
-    subscriptionUid: string,
-    position: Pick<PendingRecord, 'topicId' | 'partition' | 'offset'>,
-  ): Promise<PendingRecord | undefined>;
-  dueUntil(
-    subscriptionUid: string,
-    partitions: readonly number[],
-    until: number,
+  find(subscriptionUid: string, position: EventPosition): Promise<DelayedRow | undefined>;
+  dueUntil(subscriptionUid: string, search: DueSearch): Promise<DueRows>;
+  /** For each of these rows, the next rows of its key by offset, `limit` at most. */
+  followers(
+    firsts: readonly PendingRecord[],
     limit: number,
-    skipped?: SkippedGroups,
-  ): Promise<DueRows>;
+  ): Promise<readonly (readonly PendingRecord[])[]>;
+  /** The offsets of a lane's `delayed` rows, from a position on. */
+  offsetsFrom(subscriptionUid: string, position: EventPosition): Promise<readonly number[]>;
   count(
     subscriptionUid: string,
     now: number,

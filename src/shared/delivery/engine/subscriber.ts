@@ -3,6 +3,7 @@ import { inTopic, topicViews } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
+import type { PartitionName } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import { Lane, type LaneSetup } from '../core/lane.js';
 import { PendingBudget } from '../core/lane/pending-budget.js';
@@ -11,9 +12,10 @@ import { RateLimit } from '../core/limits/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 import type { BulkPace } from './bulk-pace.js';
 import type { DecodingServices } from './decoding.js';
+import { DelayedEvents, type RecallServices } from './delayed-events.js';
 import type { LaneOwner } from './lane-owner.js';
 import { LimitWatch } from './limit-watch.js';
-import type { DeliverableEvent, LoggedEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
+import type { DeliverableEvent, LoggedEvent, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
 import { SharedRate, type RateBuckets } from './shared-rate.js';
 import { SubscriberTopic } from './subscriber-topic.js';
@@ -24,16 +26,15 @@ export interface OwnedPartition extends Pick<LaneOwner, 'name' | 'topicId' | 'li
   readonly lanes: {
     sleepsAt(uid: string): number | undefined;
     wakeIfBehind(uid: string): void;
-    wake(uid: string): unknown;
+    wake(uid: string): SubscriberLane | undefined;
   };
 }
 
 /** Services that all subscribers of a process share. */
-export interface SubscriberServices extends DecodingServices {
+export interface SubscriberServices extends DecodingServices, Omit<RecallServices, 'clock'> {
   readonly bulk: BulkPace;
   readonly buckets: RateBuckets;
   readonly records: RecordLoader;
-  readonly log: DeliveryLog;
   /** Undefined: the attempt log is switched off. */
   readonly recorder?: AttemptRecorder | undefined;
   /** How many partitions a topic has; undefined: not known at present. */
@@ -44,13 +45,8 @@ export interface SubscriberServices extends DecodingServices {
   readonly ownedOf: (topic: string) => ReadonlyMap<number, OwnedPartition>;
   /** When this process last acquired a partition of a topic, monotonic; undefined: never. */
   readonly acquiredAt?: (topic: string) => number | undefined;
-  readonly maxPending: number;
   /** The delivery kind adds its counters for metrics. */
   readonly countsOf?: (topic: string) => { superseded: number };
-  /** Whether progress can be saved at present. */
-  readonly saves: () => boolean;
-  /** Saves the present state with the next write. @returns whether that succeeded */
-  readonly save: () => Promise<boolean>;
 }
 
 /** A lane, as its subscription uses it. */
@@ -89,6 +85,7 @@ export abstract class Subscriber {
   readonly topics = new Map<string, SubscriberTopic>();
   readonly groups: GroupLimits;
   readonly limitWatch: LimitWatch;
+  readonly delayed: DelayedEvents;
   /** `PartitionLanes` counts them. Unlike `lanes`, this includes those that have stopped for a seek. */
   awakeLanes = 0;
   protected readonly lanes = new Set<SubscriberLane>();
@@ -107,6 +104,7 @@ export abstract class Subscriber {
   ) {
     this.budget = new PendingBudget(services.maxPending);
     this.limitWatch = new LimitWatch(this, this.lanes, services.log);
+    this.delayed = new DelayedEvents(this, this.lanes, services);
     this.useTopics();
     this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
     this.sharedRate = new SharedRate(current.uid, services, burstMs);
@@ -166,7 +164,7 @@ export abstract class Subscriber {
 
   /** Whether none of its lanes may fall asleep at present, not even an idle one. */
   get needsItsLanes(): boolean {
-    return false;
+    return this.delayed.hasRows;
   }
 
   /** Whether its sleeping lanes must wake before a handover, to tell the next owner something. */
@@ -199,6 +197,30 @@ export abstract class Subscriber {
 
   get schedule(): RetrySchedule {
     return this.policy.schedule;
+  }
+
+  /** The schedule, if a change of it also applies to the retries that wait already. */
+  get scheduleOfWaiting(): RetrySchedule | undefined {
+    return this.schedule;
+  }
+
+  /** The partitions in which it has a lane, awake or asleep. */
+  get partitions(): readonly PartitionName[] {
+    const owners = [...this.topics.keys()].flatMap((each) => [
+      ...this.services.ownedOf(each).values(),
+    ]);
+    const sleepers = owners.filter(({ lanes }) => lanes.sleepsAt(this.current.uid) !== undefined);
+    return [...sleepers, ...Array.from(this.lanes, ({ owner }) => owner)].map(({ name }) => name);
+  }
+
+  /** Its lane in a partition, which wakes if it sleeps. */
+  laneIn({ topic, partition }: PartitionName): SubscriberLane | undefined {
+    return this.services.ownedOf(topic).get(partition)?.lanes.wake(this.current.uid);
+  }
+
+  /** See `DelayKeeper`. */
+  keeps(_delivery: Delivery): boolean {
+    return false;
   }
 
   /** Whether the subscription is paused or disabled. */
@@ -249,11 +271,13 @@ export abstract class Subscriber {
 
   /** This process has let go of a partition of the topic, and has closed the lane there. */
   partitionLost(_topic: string): void {
+    this.delayed.outdate();
     this.isGathered = false;
   }
 
   detach(lane: SubscriberLane): void {
     this.lanes.delete(lane);
+    this.delayed.outdate();
     lane.lane.limits.close();
   }
 
@@ -262,6 +286,7 @@ export abstract class Subscriber {
     this.isGathered = false;
     this.useTopics();
     this.useLimits();
+    if (this.delayed.hasRows) this.delayed.lookAgain();
     for (const lane of this.lanes) lane.subscriptionChanged();
     this.pump();
   }

@@ -28,8 +28,6 @@ import { keptRecords } from './kept-records.js';
 import { limitRanges, type PageRange } from './lane-pages.js';
 import { lanesOf, storeFloorsAndLanes, storeLanes } from './lanes.js';
 import {
-  countAll,
-  countOf,
   endPending,
   hasRequests,
   pendingOf,
@@ -141,13 +139,6 @@ export class PostgresCheckpointStore implements CheckpointStore {
     );
   }
 
-  async counts(
-    subscriptionUids: readonly string[],
-    partitions: readonly PartitionName[],
-  ): Promise<readonly (readonly number[])[]> {
-    return countOf(this.dataSource.manager, subscriptionUids, partitions);
-  }
-
   private remember(partition: AcquiredPartition): void {
     const key = nameOf(partition);
     this.epochs.set(key, Math.max(this.epochs.get(key) ?? 0, partition.ownerEpoch));
@@ -216,7 +207,6 @@ async function readPages(
   const ranges = await limitRanges(manager, from, rows);
   const lanes = groupBy(await lanesOf(manager, ranges), nameOf);
   const pending = groupBy(await takePending(manager, ranges), nameOf);
-  const counts = groupBy(await countAll(manager, ranges), nameOf);
   const covered = groupBy(await coveredIn(manager, ranges), nameOf);
   const pageOf = (name: string, { until }: PageRange): LanePage => {
     const own = (lanes.get(name) ?? []).map(({ lane }) => lane);
@@ -228,7 +218,6 @@ async function readPages(
         uids: uids.filter((uid) => !withRow.has(uid)),
       })),
       pending: pending.get(name) ?? [],
-      counts: new Map(counts.get(name)?.map((row) => [row.subscriptionUid, row.count])),
       nextCursor: until ?? undefined,
     };
   };

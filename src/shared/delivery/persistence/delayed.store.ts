@@ -6,21 +6,30 @@ import { mayHaveRows } from '#common/database/row-probe.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
-import type {
-  FreedKey,
-  LaneGap,
-  PartitionCheckpoint,
-  PartitionName,
-  PendingName,
-  PendingRecord,
+import {
+  type FreedKey,
+  type LaneGap,
+  type PartitionCheckpoint,
+  type PartitionName,
+  type PendingName,
+  type PendingRecord,
+  nameOf,
 } from '../core/checkpoint.js';
 import { storedOrderKey } from '../core/order-key.js';
+import { postpone } from '../core/retry-schedule.js';
 import { stateIn } from '../core/stored-states.js';
-import type { DelayedCounts, DelayedRows, DueRows } from '../engine/ports.js';
+import type {
+  DelayedCounts,
+  DelayedRows,
+  DueRows,
+  DelayedRow,
+  DueSearch,
+  EventPosition,
+} from '../engine/ports.js';
 import { EARLY_ENDS_OF_FLOOR, expireEarlyEnds, removeEarlyEnds } from './early-ends.js';
 import { lockFloor } from './floors.js';
-import { COLUMNS, pendingRecordOf, type PendingRow } from './pending-records.js';
-import { failRequestedRetries } from './requested-retries.js';
+import { COLUMNS, pendingRecordOf, type PendingRow, POSTPONED_MS } from './pending-records.js';
+import { failRequestedRetries, SAME_EVENT } from './requested-retries.js';
 
 const REMOVED_AT_ONCE = 5_000;
 /** More lost rows of a subscription become one gap: `recordGaps` compares each with all stored ones. */
@@ -44,9 +53,9 @@ export async function removeDelayed(
   return removed === REMOVED_AT_ONCE;
 }
 
-const ROWS_OF_KEY = `SELECT id, "offset", blocked FROM pending_records e
+const ROWS_OF_KEY = `SELECT * FROM pending_records e
   WHERE e.subscription_uid = k.uid AND e.partition = k.partition AND e.key_slot IS NOT NULL
-    AND sha256(e.order_key) = sha256(k.order_key)`;
+    AND sha256(e.order_key) = sha256(k.order_key) AND e.topic = k.topic`;
 
 /**
  * Applies `FreedKey` to keys that are freed or have new rows. It reads two rows of each key, however
@@ -54,12 +63,13 @@ const ROWS_OF_KEY = `SELECT id, "offset", blocked FROM pending_records e
  */
 export async function unblockFirstRows(
   manager: EntityManager,
-  changes: readonly Pick<PartitionCheckpoint, 'partition' | 'writes' | 'freedKeys'>[],
+  changes: readonly Pick<PartitionCheckpoint, 'topic' | 'partition' | 'writes' | 'freedKeys'>[],
 ): Promise<void> {
-  const keys = changes.flatMap(({ partition, writes, freedKeys = [] }) =>
+  const keys = changes.flatMap(({ topic, partition, writes, freedKeys = [] }) =>
     [...freedKeys, ...writes.filter(({ keySlot }) => keySlot !== undefined)].map(
       ({ subscriptionUid, orderKey }, at) => ({
         subscriptionUid,
+        topic,
         partition,
         orderKey,
         isFreed: at < freedKeys.length,
@@ -70,15 +80,15 @@ export async function unblockFirstRows(
   await manager.query(
     `UPDATE pending_records SET blocked = NOT blocked WHERE id = ANY (ARRAY(
        SELECT r.id FROM (
-         SELECT uid, partition, order_key, bool_or(freed) AS freed
-         FROM unnest($1::uuid[], $2::int[], $3::bytea[], $4::boolean[])
-           AS given (uid, partition, order_key, freed) GROUP BY 1, 2, 3) AS k, LATERAL (
+         SELECT uid, topic, partition, order_key, bool_or(freed) AS freed
+         FROM unnest($1::uuid[], $2::int[], $3::bytea[], $4::boolean[], $5::text[])
+           AS given (uid, partition, order_key, freed, topic) GROUP BY 1, 2, 3, 4) AS k, LATERAL (
          SELECT id, blocked, row_number() OVER (ORDER BY "offset") = 1
            AND (k.freed OR bool_or(NOT blocked) OVER ()) AS is_next
          FROM ((${ROWS_OF_KEY} AND NOT blocked ORDER BY "offset" LIMIT 1)
            UNION ALL (${ROWS_OF_KEY} AND blocked ORDER BY "offset" LIMIT 1)) AS firsts) AS r
        WHERE r.blocked = r.is_next))`,
-    columnsOf(keys, 'subscriptionUid', 'partition', 'orderKey', 'isFreed'),
+    columnsOf(keys, 'subscriptionUid', 'partition', 'orderKey', 'isFreed', 'topic'),
   );
 }
 
@@ -88,40 +98,112 @@ export interface DelayedPartition extends PartitionName {
   readonly topicId: string;
 }
 
-/** The `delayed` rows of queues, which their owner does not have in memory, and other rows without events. */
+const DELAYED_COLUMNS = `${COLUMNS}, e.blocked, e.record_headers IS NOT NULL AS "hasRecord",
+  ${POSTPONED_MS} AS "postponedMs",
+  (SELECT operation_id FROM requested_retries r WHERE ${SAME_EVENT} LIMIT 1) AS "requestedBy"`;
+
+type DelayedColumns = PendingRow & { readonly postponedMs: number };
+
+function delayedRowOf({ postponedMs, ...columns }: DelayedColumns): DelayedRow {
+  const row = pendingRecordOf(columns);
+  if (postponedMs === 0) return row;
+  return { ...row, due: row.due! + postponedMs, pause: postpone(row.pause!, postponedMs) };
+}
+
+/** The rows that a search may return. No index fits the test of partitions, so none misleads a plan. */
+const IS_SEARCHED = `e.subscription_uid = $1 AND e.state = 'delayed' AND NOT e.blocked
+    AND e.topic || '/' || e.partition = ANY ($2::text[])
+    AND (e.tenant = ANY ($5::bytea[])) IS NOT TRUE AND (e.order_key = ANY ($6::bytea[])) IS NOT TRUE`;
+const SEARCHED = `pending_records e WHERE ${IS_SEARCHED}`;
+const SINCE = 'coalesce(e.waits_since, e.due)';
+/** The longest pause of the schedule `$7` after each number of attempts. */
+const PAUSES = `(SELECT attempts::int, ms * interval '1 millisecond' AS pause
+  FROM unnest($7::float8[]) WITH ORDINALITY AS s (ms, attempts)) AS s`;
+const NOT_HELD = '(e.not_before > $3) IS NOT TRUE';
+
+/** The reasons to recall a row by the time `$3`. They take turns, so none starves another. */
+const REASONS = [
+  `SELECT id FROM ${SEARCHED} AND e.due <= $3::timestamptz ORDER BY e.due, e."offset"`,
+  // An untried event does not wait until a million overdue retries are through.
+  `SELECT id FROM ${SEARCHED} AND e.attempts = 0 AND ${SINCE} <= $3 ORDER BY ${SINCE}, e."offset"`,
+  `SELECT id FROM requested_retries r, LATERAL (
+     SELECT * FROM pending_records e WHERE ${SAME_EVENT} OFFSET 0) AS e
+   WHERE r.subscription_uid = $1 AND ${IS_SEARCHED}`,
+  // The last two find the retries that `dueUnder` moves forward.
+  `SELECT id FROM ${PAUSES}, LATERAL (
+     SELECT id FROM ${SEARCHED} AND e.attempts = s.attempts AND ${SINCE} <= $3 - s.pause
+       AND ${NOT_HELD} ORDER BY ${SINCE} LIMIT $4) AS shortened`,
+  `SELECT id FROM ${SEARCHED} AND e.attempts > cardinality($7) AND ${SINCE} <= $3 AND ${NOT_HELD}
+   ORDER BY e.attempts, ${SINCE}`,
+].map((sql) => `SELECT id, row_number() OVER () AS turn FROM (${sql} LIMIT $4) AS reason`);
+
+/** It returns at least one row, for `next`. */
+const DUE_ROWS = `
+  SELECT * FROM (SELECT least(
+    (SELECT due FROM ${SEARCHED} AND e.due > $3::timestamptz ORDER BY e.due LIMIT 1),
+    (SELECT min(since + pause) FROM ${PAUSES}, LATERAL (
+      SELECT ${SINCE} AS since FROM ${SEARCHED} AND e.attempts = s.attempts
+        AND ${SINCE} > $3 - s.pause ORDER BY ${SINCE} LIMIT 1) AS first)) AS next) AS later
+  LEFT JOIN (
+    SELECT ${DELAYED_COLUMNS} FROM pending_records e WHERE id = ANY (ARRAY(
+      SELECT id FROM (${REASONS.join(' UNION ALL ')}) AS found
+      GROUP BY id ORDER BY min(turn), id DESC LIMIT $4))) AS recalled ON true
+  ORDER BY due, "offset"`;
+
+/** The `delayed` rows, which their owner does not have in memory, and other rows without events. */
 export class DelayedStore implements DelayedRows {
   constructor(private readonly dataSource: DataSource) {}
 
   async find(
-    ...[subscriptionUid, { topicId, partition, offset }]: Parameters<DelayedRows['find']>
-  ): Promise<PendingRecord | undefined> {
-    const [row] = await this.dataSource.query<PendingRow[]>(
-      `SELECT ${COLUMNS} FROM pending_records e WHERE subscription_uid = $1 AND topic_id = $2
+    subscriptionUid: string,
+    { topicId, partition, offset }: EventPosition,
+  ): Promise<DelayedRow | undefined> {
+    const [row] = await this.dataSource.query<DelayedColumns[]>(
+      `SELECT ${DELAYED_COLUMNS} FROM pending_records e WHERE subscription_uid = $1 AND topic_id = $2
          AND partition = $3 AND "offset" = $4 AND state = 'delayed'`,
       [subscriptionUid, topicId, partition, offset],
     );
-    return row && pendingRecordOf(row);
+    return row && delayedRowOf(row);
   }
 
-  async dueUntil(
-    ...[subscriptionUid, partitions, until, limit, skipped]: Parameters<DelayedRows['dueUntil']>
-  ): Promise<DueRows> {
-    const parameters = [subscriptionUid, partitions, new Date(until)];
-    const tenants = skipped?.tenants.map((tenant) => Buffer.from(tenant)) ?? [];
-    const keys = skipped?.keys.map(storedOrderKey) ?? [];
-    const delayed = `pending_records e
-      WHERE e.subscription_uid = $1 AND e.state = 'delayed' AND NOT e.blocked
-        AND e.partition = ANY ($2::int[]) AND (e.tenant = ANY ($5::bytea[])) IS NOT TRUE
-        AND (e.order_key = ANY ($6::bytea[])) IS NOT TRUE`;
-    const rows = await this.dataSource.query<PendingRow[]>(
-      `(SELECT ${COLUMNS} FROM ${delayed} AND e.due <= $3 ORDER BY e.due, e."offset" LIMIT $4)
-       UNION ALL (SELECT ${COLUMNS} FROM ${delayed} AND e.due > $3 ORDER BY e.due LIMIT 1)
-       ORDER BY due, "offset"`,
-      [...parameters, limit, tenants, keys],
+  async dueUntil(subscriptionUid: string, search: DueSearch): Promise<DueRows> {
+    const { partitions, until, limit, skipped, schedule } = search;
+    const rows = await this.dataSource.query<(DelayedColumns & { next: Date | null })[]>(DUE_ROWS, [
+      subscriptionUid,
+      partitions.map(nameOf),
+      new Date(until),
+      limit,
+      skipped?.tenants.map((tenant) => Buffer.from(tenant)) ?? [],
+      skipped?.keys.map(storedOrderKey) ?? [],
+      schedule?.pausesMs.map((ms) => ms * (1 + schedule.jitter)) ?? null,
+    ]);
+    const records = rows.filter(({ state }) => state === 'delayed').map(delayedRowOf);
+    return { records, nextDue: rows[0]!.next?.getTime() ?? null };
+  }
+
+  async followers(firsts: readonly PendingRecord[], limit: number): Promise<PendingRecord[][]> {
+    const rows = await this.dataSource.query<(DelayedColumns & { line: number })[]>(
+      `SELECT k.line::int, ${DELAYED_COLUMNS}
+       FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bytea[], $5::bigint[]) WITH ORDINALITY
+         AS k (uid, topic, partition, order_key, first, line), LATERAL (
+         ${ROWS_OF_KEY} AND blocked AND "offset" > k.first ORDER BY "offset" LIMIT $6) AS e
+       ORDER BY e."offset"`,
+      [...columnsOf(firsts, 'subscriptionUid', 'topic', 'partition', 'orderKey', 'offset'), limit],
     );
-    const records = rows.map(pendingRecordOf);
-    const next = (records.at(-1)?.due ?? until) > until ? records.pop() : undefined;
-    return { records, nextDue: next?.due ?? null };
+    const lines = groupBy(rows, ({ line }) => line);
+    return firsts.map((_, at) => lines.get(at + 1)?.map(delayedRowOf) ?? []);
+  }
+
+  async offsetsFrom(
+    subscriptionUid: string,
+    { topicId, partition, offset }: EventPosition,
+  ): Promise<readonly number[]> {
+    const [{ offsets }] = await this.dataSource.query<[{ offsets: number[] }]>(
+      `SELECT ARRAY(SELECT "offset"::float8 FROM pending_records WHERE subscription_uid = $1
+         AND topic_id = $2 AND partition = $3 AND "offset" >= $4 AND state = 'delayed') AS offsets`,
+      [subscriptionUid, topicId, partition, offset],
+    );
+    return offsets;
   }
 
   async count(
@@ -222,12 +304,12 @@ async function expirePart(
     `DELETE FROM pending_records WHERE id IN (
        SELECT id FROM pending_records
        WHERE topic = $1 AND partition = $2 AND state = 'delayed' AND "offset" < $4 AND topic_id = $3
-       ORDER BY "offset" LIMIT $5)
+         AND record_headers IS NULL ORDER BY "offset" LIMIT $5)
      RETURNING ${NAME}, order_key AS "orderKey", key_slot IS NOT NULL AND NOT blocked AS "wasNext"`,
     [topic, partition, topicId, startOffset, REMOVED_AT_ONCE],
   );
   const freedKeys = expired.filter(({ wasNext }) => wasNext);
-  await unblockFirstRows(manager, [{ partition, writes: [], freedKeys }]);
+  await unblockFirstRows(manager, [{ topic, partition, writes: [], freedKeys }]);
   await recordGaps(manager, [{ topic, partition, gaps: gapsOf(expired, topicId) }]);
   await stepOperations(manager, await failRequestedRetries(manager, partition, expired));
   return expired.length === REMOVED_AT_ONCE;

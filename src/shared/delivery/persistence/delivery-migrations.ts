@@ -7,6 +7,7 @@ import {
 import { IndexLanesBehind1798588800024 } from './migrations/1798588800024-index-lanes-behind.js';
 import { CreateCoveredLanes1798588800025 } from './migrations/1798588800025-create-covered-lanes.js';
 import { CreateRequestPlaces1798588800027 } from './migrations/1798588800027-create-request-places.js';
+import { DeferRetries1798588800037 } from './migrations/1798588800037-defer-retries.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -17,4 +18,5 @@ export const deliveryMigrations = [
   IndexLanesBehind1798588800024,
   CreateCoveredLanes1798588800025,
   CreateRequestPlaces1798588800027,
+  DeferRetries1798588800037,
 ];

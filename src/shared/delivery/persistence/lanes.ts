@@ -140,10 +140,13 @@ export async function lanesOf(
       putEpoch: number | null;
       floods: string | null;
       hasKeySlots: boolean;
+      hasDelayed: true | null;
     })[]
   >(
     `SELECT p.topic, p.partition, batches, floods, put_epoch AS "putEpoch",
        EXISTS (${KEY_SLOTS}) AS "hasKeySlots",
+       (SELECT true FROM pending_records e WHERE e.subscription_uid = lanes.subscription_uid
+         AND state = 'delayed' ORDER BY blocked, due LIMIT 1) AS "hasDelayed",
        json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
@@ -154,7 +157,7 @@ export async function lanesOf(
     rangeParameters(ranges),
   );
   const stored: StoredLane[] = [];
-  for (const { batches, putEpoch, floods, hasKeySlots, lane, ...name } of rows) {
+  for (const { batches, putEpoch, floods, hasKeySlots, hasDelayed, lane, ...name } of rows) {
     stored.push({
       ...name,
       lane: {
@@ -162,6 +165,7 @@ export async function lanesOf(
         settled: lane.settled && { ...lane.settled, except: unpackOffsets(lane.settled.except) },
         floods: floods === null ? undefined : unpackFloods(floods),
         keySlots: hasKeySlots ? await countKeySlots(manager, { ...name, lane }) : undefined,
+        hasDelayed: hasDelayed ?? undefined,
         leases: lane.leases ?? undefined,
         batches: batches ?? undefined,
         putEpoch: putEpoch ?? undefined,
@@ -171,22 +175,22 @@ export async function lanesOf(
   return stored;
 }
 
-/** Only queues have key slots, and a queue has one topic. The OFFSET keeps it a lookup for each lane. */
+/** The OFFSET keeps it a lookup for each lane. */
 const KEY_SLOTS = `SELECT key_slot AS slot FROM pending_records e
   WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
-    AND key_slot IS NOT NULL OFFSET 0`;
+    AND e.topic = lanes.topic AND key_slot IS NOT NULL OFFSET 0`;
 
 /** No limit bounds these rows, so a GROUP BY could time out at each try. */
 async function countKeySlots(
   manager: EntityManager,
-  { partition, lane }: StoredLane,
+  { topic, partition, lane }: StoredLane,
 ): Promise<LaneRow['keySlots']> {
   const counts = new Map<number, number>();
   await forEachRow<{ slot: number }>(
     manager,
-    `SELECT slot FROM (VALUES ($1::uuid, $2::int)) AS lanes (subscription_uid, partition),
+    `SELECT slot FROM (VALUES ($1::uuid, $2::int, $3)) AS lanes (subscription_uid, partition, topic),
        LATERAL (${KEY_SLOTS}) AS slots`,
-    [lane.subscriptionUid, partition],
+    [lane.subscriptionUid, partition, topic],
     ({ slot }) => counts.set(slot, (counts.get(slot) ?? 0) + 1),
   );
   return [...counts];

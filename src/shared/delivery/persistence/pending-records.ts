@@ -9,13 +9,12 @@ import {
   recordOffsets,
   type SubscriptionOffset,
 } from '#shared/subscriptions/persistence/offset-history.js';
-import {
-  nameOf,
-  type PartitionCheckpoint,
-  type PartitionName,
-  type PendingEnd,
-  type PendingRecord,
-  type PendingWrite,
+import type {
+  PartitionCheckpoint,
+  PartitionName,
+  PendingEnd,
+  PendingRecord,
+  PendingWrite,
 } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
 import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
@@ -251,16 +250,27 @@ const KEPT_UNLESS_GIVEN = ['record_key', 'record_value', 'record_headers', 'reco
   )
   .join(', ');
 
+const pausedMsOfLane = (row: string): string => `(
+  SELECT paused_ms FROM (
+    SELECT topic, paused_ms FROM lanes
+    WHERE subscription_uid = ${row}.subscription_uid AND partition = ${row}.partition OFFSET 0) AS l
+  WHERE l.topic = ${row}.topic)`;
+
+/** SQL: the milliseconds by which pauses have postponed the `delayed` row `e` since it was written. */
+export const POSTPONED_MS = `CASE WHEN e.state = 'delayed' AND e.paused_ms IS NOT NULL
+  THEN greatest(${pausedMsOfLane('e')} - e.paused_ms, 0) ELSE 0 END`;
+
 const STORE = `
   INSERT INTO pending_records AS e
     (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
      record_timestamp, record_value, lease, expired_leases, first_delivered_at, ended_lease,
-     key_slot, tenant, debug, burst, blocked, dead_at)
+     key_slot, tenant, debug, burst, blocked, paused_ms, dead_at)
   SELECT topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
     record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease, expired_leases,
     first_delivered_at, ended_lease, key_slot, tenant, debug, burst, key_slot IS NOT NULL,
+    CASE WHEN state = 'delayed' AND waits_since IS NOT NULL THEN ${pausedMsOfLane('w')} END,
     CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
   FROM unnest($1::text[], $2::int[], $3::uuid[], $4::text[], $5::bigint[], $6::text[], $7::bytea[],
       $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
@@ -281,6 +291,7 @@ const STORE = `
     first_delivered_at = excluded.first_delivered_at, ended_lease = excluded.ended_lease,
     key_slot = excluded.key_slot, blocked = excluded.blocked, move_error = NULL,
     tenant = excluded.tenant, debug = excluded.debug, burst = excluded.burst,
+    paused_ms = excluded.paused_ms,
     dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END,
     ${KEPT_UNLESS_GIVEN}
   WHERE ${NOT_TO_BE_TAKEN}`;
@@ -340,7 +351,7 @@ async function endRows(
 const parametersOf = (ends: readonly PartitionEnd[]): unknown[] =>
   columnsOf(ends, 'subscriptionUid', 'topicId', 'partition', 'offset');
 
-/** Delays the stored retries of subscriptions. */
+/** Postpones retries after a pause. `delayed` ones may be millions: see `POSTPONED_MS`. */
 export async function shiftRetries(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
@@ -350,59 +361,23 @@ export async function shiftRetries(
   );
   if (shifts.length === 0) return;
   await manager.query(
-    `UPDATE pending_records e SET due = e.due + s.delay, waits_since = e.waits_since + s.delay,
-       not_before = e.not_before + s.delay
-     FROM (
-       SELECT topic, partition, subscription_uid, sum(by_ms) * interval '1 millisecond' AS delay
+    `WITH s AS (
+       SELECT topic, partition, subscription_uid, sum(by_ms) AS ms,
+         sum(by_ms) * interval '1 millisecond' AS delay
        FROM unnest($1::text[], $2::int[], $3::uuid[], $4::float8[])
          AS given (topic, partition, subscription_uid, by_ms)
        GROUP BY topic, partition, subscription_uid
-     ) AS s
+     ), summed AS (
+       UPDATE lanes l SET paused_ms = l.paused_ms + s.ms FROM s
+       WHERE (l.subscription_uid, l.partition, l.topic) = (s.subscription_uid, s.partition, s.topic)
+     )
+     UPDATE pending_records e SET due = e.due + s.delay, waits_since = e.waits_since + s.delay,
+       not_before = e.not_before + s.delay
+     FROM s
      WHERE e.topic = s.topic AND e.partition = s.partition
-       AND e.subscription_uid = s.subscription_uid AND e.state = 'retry' AND e.burst IS NULL`,
+       AND e.subscription_uid = s.subscription_uid AND e.state = 'retry' AND e.waits_since IS NOT NULL`,
     columnsOf(shifts, 'topic', 'partition', 'subscriptionUid', 'byMs'),
   );
-}
-
-/** Condition of rows `e` that count against their subscription's limit. */
-const COUNTS_AGAINST_LIMIT = stateIn('limited', 'e.state');
-
-/** The number of a subscription's rows in a partition that count against its limit. */
-interface PendingCount extends PartitionName {
-  readonly subscriptionUid: string;
-  readonly count: number;
-}
-
-/** Counts per partition and subscription, without zeros. */
-export const countAll = (
-  manager: EntityManager,
-  ranges: readonly PageRange[],
-): Promise<readonly PendingCount[]> =>
-  manager.query<PendingCount[]>(
-    `SELECT p.topic, p.partition, e.subscription_uid AS "subscriptionUid", count(*)::int AS count
-     FROM ${RANGES}, LATERAL (${PENDING_IN_RANGE}) AS e
-     WHERE ${COUNTS_AGAINST_LIMIT} GROUP BY 1, 2, 3`,
-    rangeParameters(ranges),
-  );
-
-/** Counts in the order of the subscriptions and, for each, of the partitions. */
-export async function countOf(
-  manager: EntityManager,
-  subscriptionUids: readonly string[],
-  partitions: readonly PartitionName[],
-): Promise<readonly (readonly number[])[]> {
-  const found = await manager.query<PendingCount[]>(
-    `SELECT e.topic, e.partition, e.subscription_uid AS "subscriptionUid", count(*)::int AS count
-     FROM pending_records e
-       JOIN unnest($1::text[], $2::int[]) AS p (topic, partition)
-         ON e.topic = p.topic AND e.partition = p.partition
-     WHERE e.subscription_uid = ANY ($3::uuid[]) AND ${COUNTS_AGAINST_LIMIT}
-     GROUP BY e.topic, e.partition, e.subscription_uid`,
-    [...namesOf(partitions), subscriptionUids],
-  );
-  const keyOf = (uid: string, name: PartitionName): string => `${uid} ${nameOf(name)}`;
-  const counts = new Map(found.map((row) => [keyOf(row.subscriptionUid, row), row.count]));
-  return subscriptionUids.map((uid) => partitions.map((name) => counts.get(keyOf(uid, name)) ?? 0));
 }
 
 /** Records from an offset on that the log has lost, and their new topic id. */

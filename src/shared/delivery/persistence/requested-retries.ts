@@ -19,6 +19,10 @@ import { stateIn } from '../core/stored-states.js';
 import { namesOf, shareFloorsOf } from './floors.js';
 import { ALL_LANES } from './lane-positions.js';
 
+/** SQL: whether the requested retry `r` names the pending record `e`. */
+export const SAME_EVENT = `r.subscription_uid = e.subscription_uid AND r.topic_id = e.topic_id
+  AND r.partition = e.partition AND r."offset" = e."offset"`;
+
 /** Operations that request retries in these partitions. */
 export async function retryOperations(
   manager: EntityManager,
@@ -32,7 +36,7 @@ export async function retryOperations(
   return rows.map(({ id }) => id);
 }
 
-/** The retries that these operations request in these partitions. */
+/** The retries that these operations request in these partitions. A search finds the `delayed` ones. */
 export async function requestedRetries(
   manager: EntityManager,
   operationIds: readonly string[],
@@ -41,9 +45,11 @@ export async function requestedRetries(
   return manager.query<StoredRetry[]>(
     `SELECT topic, partition, subscription_uid AS "subscriptionUid", topic_id AS "topicId",
        "offset"::float8 AS "offset", operation_id AS "operationId"
-     FROM requested_retries
+     FROM requested_retries r
        JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)
-     WHERE operation_id = ANY ($3) ORDER BY topic, partition, "offset"`,
+     WHERE operation_id = ANY ($3)
+       AND (SELECT state FROM pending_records e WHERE ${SAME_EVENT}) IS DISTINCT FROM 'delayed'
+     ORDER BY topic, partition, "offset"`,
     [...namesOf(partitions), operationIds],
   );
 }
@@ -196,12 +202,15 @@ async function askForEvents(
   const rows = await manager.query<unknown[]>(
     `WITH released AS (
        UPDATE pending_records SET due = least(due, $5)
-       WHERE subscription_uid = $1 AND state = 'delayed' AND id = ANY ($3::bigint[]) RETURNING *
+       WHERE subscription_uid = $1 AND state = 'delayed' AND id = ANY ($3::bigint[])
+         AND attempts = 0 RETURNING *
      ), waiting AS (
        SELECT * FROM pending_records
        WHERE subscription_uid = $1 AND ${stateIn('waiting')} AND lease IS NULL
          AND (NOT $4 OR attempts > 0 OR id = ANY ($3::bigint[]))
        UNION ALL SELECT * FROM released
+       UNION ALL SELECT * FROM pending_records
+       WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked AND attempts > 0
      ), chosen AS (
        SELECT * FROM waiting WHERE id = ANY ($3::bigint[])
      )

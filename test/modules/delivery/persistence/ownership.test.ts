@@ -7,19 +7,7 @@ import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint
 import { containsOffset, packOffsets } from '#shared/delivery/persistence/packed-offsets.js';
 import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { eventually } from '../../../support/eventually.js';
-import {
-  checkpoint,
-  acquireOne,
-  dead,
-  end,
-  freshPartitions,
-  lane,
-  openDeliverySchema,
-  retry,
-  TOPIC_ID,
-  waitingSessions,
-  type DeliverySchema,
-} from './delivery-schema.js';
+import { checkpoint, acquireOne, dead, end, freshPartitions, lane, openDeliverySchema, retry, TOPIC_ID, waitingSessions, type DeliverySchema } from './delivery-schema.js';
 
 describe('an acquisition', () => {
   let schema: DeliverySchema;
@@ -63,15 +51,14 @@ describe('an acquisition', () => {
     const [first] = await store.acquire([partition], 3);
     const second = await store.nextPage(first!, 3);
     const third = await store.nextPage({ ...first!, ...second }, 3);
-    const contents = [first!, second!, third!].map(({ lanes, pending, counts }) => [
+    const contents = [first!, second!, third!].map(({ lanes, pending }) => [
       lanes.map(({ subscriptionUid }) => subscriptionUid),
       offsetsOf(pending),
-      [...counts],
     ]);
     expect(contents).toEqual([
-      [[uids[0]], [1, 2, 3, 4], [[uids[0], 4]]],
-      [uids.slice(1, 4), [], []],
-      [[uids[4]], [9], [[uids[5], 1]]],
+      [[uids[0]], [1, 2, 3, 4]],
+      [uids.slice(1, 4), []],
+      [[uids[4]], [9]],
     ]);
     expect(third!.nextCursor).toBeUndefined();
   });
@@ -130,7 +117,6 @@ describe('an acquisition', () => {
       stored: undefined,
       lanes: [],
       pending: [],
-      counts: new Map(),
     });
     expect(await acquireOne(store, partition!)).toEqual({ ...first, ownerEpoch: 2 });
   });
@@ -204,7 +190,7 @@ describe('an acquisition', () => {
       ],
       ends: [end(live, 13, false)],
     });
-    const { pending, counts, lanes } = await acquireOne(store, partition);
+    const { pending, lanes } = await acquireOne(store, partition);
     expect(pending.map(({ offset, state }) => [offset, state])).toEqual([
       [11, 'retry'],
       [12, 'parked'],
@@ -226,16 +212,7 @@ describe('an acquisition', () => {
       pause: retry(live, 11).pause,
       operationId: null,
     });
-    expect(counts).toEqual(
-      new Map([
-        [live, 6],
-        [behind, 3],
-      ]),
-    );
     expect(lanes).toHaveLength(2);
-    const others = freshPartitions(1);
-    expect(await store.counts([live], [others[0]!, partition])).toEqual([[0, 6]]);
-    expect(await store.counts([randomUUID(), live], [partition])).toEqual([[0], [6]]);
   });
 
   it('waits for a write of the former owner, and finds its rows', async () => {

@@ -7,18 +7,7 @@ import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retr
 import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
 import { SeekStore } from '#shared/delivery/persistence/seeks.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
-import {
-  checkpoint,
-  acquireOne,
-  dead,
-  type DeliverySchema,
-  freshPartitions,
-  lane,
-  openDeliverySchema,
-  passed,
-  retry,
-  TOPIC_ID,
-} from './delivery-schema.js';
+import { checkpoint, acquireOne, dead, type DeliverySchema, freshPartitions, lane, openDeliverySchema, passed, retry, TOPIC_ID } from './delivery-schema.js';
 
 describe('requested seeks', () => {
   let schema: DeliverySchema;
@@ -80,7 +69,6 @@ describe('requested seeks', () => {
     // The dead letter at the new position no longer stands for the event that is read again.
     const own = acquired.pending.filter(({ subscriptionUid }) => subscriptionUid === uid);
     expect(own.map(({ offset }) => offset)).toEqual([2, 3]);
-    expect(acquired.counts.get(uid)).toBe(3);
   });
 
   it('finish their operation, and those of the seeks that they replaced, once', async () => {

@@ -1,7 +1,7 @@
 import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
-import '#shared/delivery/core/testing/check-transitions.js';
 import { LeasingLane } from './leasing-lane.js';
+import '#shared/delivery/core/testing/check-transitions.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
 const FAULT = { code: 'TEST.REFUSED', message: 'refused' };
@@ -22,13 +22,7 @@ function laneOf(): LeasingLane {
     liveOffset: 9,
     filterRevision: 1,
   };
-  const lane = new LeasingLane(
-    options,
-    { nearUntil: 0, deferred: ignore },
-    ignore,
-    () => 0,
-    ignore,
-  );
+  const lane = new LeasingLane(options, ignore, () => 0, ignore);
   lane.offer({ offset: 0, recordKey: 'k', record }, 0);
   return lane;
 }

@@ -1,21 +1,16 @@
-/** Long because a queue's rules replace many steps of `Lane`, and need its protected parts. */
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import {
-  OF_LANE,
-  type EndedLease,
-  type KeptRecord,
-  type LaneRow,
-  type LeaseId,
-  type PendingRecord,
-  type ResultWrite,
+import type {
+  EndedLease,
+  KeptRecord,
+  LeaseId,
+  PendingRecord,
+  ResultWrite,
 } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
 import type { LaneKind, Offer } from '#shared/delivery/core/lane/lane-options.js';
 import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
-import { postpone } from '#shared/delivery/core/retry-schedule.js';
-import { LaneDelays, type DelayKeeper } from './lane-delays.js';
 import { LeaseEnds } from './lease-ends.js';
 import type { MessageState } from './message-counts.js';
 import { ofQueue, QueueDelivery } from './queue-delivery.js';
@@ -28,6 +23,7 @@ const REVIEW_EVERY_MS = 50;
 
 const queueKind: LaneKind = {
   reliesOnLog: true,
+  hasDelays: true,
   mayCancel: true,
   redrivesFollowPolicy: true,
   keysWaitForCheckpoint: true,
@@ -46,16 +42,11 @@ type Position = Pick<QueueDelivery, 'topicId' | 'offset'>;
  * is stored, a key waits until that end is stored, and only dead letters store their record. Pure.
  */
 export class LeasingLane extends Lane {
-  readonly delays: LaneDelays;
   readonly leases = new LeaseEnds();
   private readonly young: YoungLeases;
   /** Events that were acknowledged or cancelled unread, until their `done` rows are stored. */
   private readonly acknowledged = new Set<QueueDelivery>();
   private reviewedBefore = -Infinity;
-  /** Whether an event became a dead letter although there was no room for its row. */
-  private exceedsRows = false;
-  /** Requested retries of `delayed` rows that are not recalled yet: operations by offset. */
-  private readonly requested = new Map<number, string>();
 
   /**
    * @param onFault called for each event that becomes a dead letter without an attempt
@@ -64,15 +55,13 @@ export class LeasingLane extends Lane {
    */
   constructor(
     options: LaneSetup,
-    keeper: DelayKeeper,
     private readonly onFault: () => void,
     private readonly wantedReady: () => number,
     private readonly onDeadLetters: () => void,
   ) {
     super(options, queueKind);
-    this.delays = new LaneDelays(this.parts, options, keeper);
     this.young = new YoungLeases(this.parts, options);
-    this.rules.all.push(this.delays, {
+    this.rules.all.push({
       collect: (changes) => this.collectLeases(changes),
       stored: (changes) => this.stored(changes),
     });
@@ -114,11 +103,6 @@ export class LeasingLane extends Lane {
     return this.acknowledged.size > 0;
   }
 
-  /** Counts the events that wait to be delivered again, also those that are due already. */
-  get scheduled(): number {
-    return this.order.scheduled - this.delays.untried;
-  }
-
   find(position: Position): QueueDelivery | undefined {
     const delivery = this.contents.deliveries.find(position);
     return delivery && ofQueue(delivery);
@@ -149,7 +133,7 @@ export class LeasingLane extends Lane {
     if (this.hasUnknownKeys) return undefined;
     const { order } = this;
     const delivery = onlyScheduled ? order.nextScheduled(now) : order.next(now);
-    if (delivery?.due != null) this.delays.dismiss(delivery);
+    if (delivery !== undefined) this.delays.dismiss(delivery);
     return delivery && ofQueue(delivery);
   }
 
@@ -242,29 +226,6 @@ export class LeasingLane extends Lane {
   }
 
   /**
-   * Whether the lane knows every event that a `delayed` row may have to wait for.
-   * @param unreadFrom the first offset that the filter has not seen yet
-   */
-  mayRecall(stored: PendingRecord, unreadFrom: number): boolean {
-    if (stored.keySlot === undefined) return true;
-    const isRead = stored.offset <= unreadFrom || stored.topicId !== this.options.topicId;
-    return isRead && !this.position.isSearching && this.delays.keys.hasSeenAllBefore(stored);
-  }
-
-  /**
-   * Brings a delayed event back from its row when it is nearly due, unless it is still in memory.
-   */
-  recall(stored: PendingRecord, readAt: number): void {
-    if (this.find(stored) !== undefined) return;
-    const delivery = this.contents.addStored(stored, readAt);
-    this.delays.recall(delivery);
-    if (stored.keySlot !== undefined) this.delays.keys.recall(delivery);
-    const operationId = this.requested.get(delivery.offset);
-    this.requested.delete(delivery.offset);
-    if (operationId !== undefined) this.retryNow(delivery, operationId);
-  }
-
-  /**
    * Brings a message into memory, so that the caller can end it at once.
    * @param row its `delayed` row, if it has one
    */
@@ -303,7 +264,6 @@ export class LeasingLane extends Lane {
     this.withdraw(delivery);
     delivery.load(record);
     this.outcomes.deadLetter(delivery, fault, false);
-    this.exceedsRows ||= this.rows.full;
     this.onFault();
   }
 
@@ -374,38 +334,20 @@ export class LeasingLane extends Lane {
     return super.canRejoin(liveOffset, readBefore);
   }
 
-  override wholeRow(floor: number): LaneRow | undefined {
-    const remembers = !this.delays.keys.isEmpty || this.requested.size > 0;
-    return remembers ? undefined : super.wholeRow(floor);
-  }
-
   override applySettings(liveOffset: number): void {
     super.applySettings(liveOffset);
     this.young.applySettings();
   }
 
-  protected override waitsForDelay(delivery: QueueDelivery): boolean {
-    return this.delays.isDistant(delivery) || this.delays.isDistant(this.order.firstOf(delivery));
-  }
-
   protected override add(offer: Offer, readAt: number): void {
     this.young.readAgain(offer);
-    const { offset, recordKey, record, due, fault } = offer;
-    const { keys } = this.delays;
-    const isPlain = due == null && fault === undefined && !keys.mayHave(recordKey);
-    if (isPlain || this.contents.deliveries.at(offset)) return super.add(offer, readAt);
-    // The delivery may be deferred or refused below. A due time keeps it out of the ready list,
-    // from which a removal is slow.
-    super.add({ ...offer, due: due ?? 0 }, readAt);
-    const delivery = this.find({ topicId: this.options.topicId, offset });
+    const { offset, record, due, fault } = offer;
+    const mayWait = due != null && this.contents.deliveries.at(offset) === undefined;
+    super.add(offer, readAt);
+    const delivery = mayWait ? this.find({ topicId: this.options.topicId, offset }) : undefined;
     if (delivery === undefined) return;
-    if (fault !== undefined) return this.refuse(delivery, record, fault);
-    this.unloadLarge(delivery);
-    if (keys.takeFollower(delivery)) {
-      this.debounce.left(delivery);
-      this.delays.defer(delivery);
-    } else this.delays.admit(delivery);
-    if (delivery.state !== 'retrying') delivery.due = due ?? null;
+    if (fault !== undefined) this.refuse(delivery, record, fault);
+    else this.unloadLarge(delivery);
   }
 
   /** Restores a row. Its stored lease continues, unless a seek came after the lease began. */
@@ -413,18 +355,13 @@ export class LeasingLane extends Lane {
     const present = this.find(stored);
     // A user has resent the event, so the resend replaces the ack that is not stored yet.
     if (present?.state === 'acknowledged') this.endAcknowledged(present);
-    if (present?.state === 'deferring') {
-      this.delays.dismiss(present);
-      this.delays.reenter(present);
-    }
     super.restore(stored, readAt);
     const delivery = this.find(stored);
     const { lease, due, state } = stored;
     if (state === 'redrive' && delivery?.lease === null) delivery.voidReceipts();
     // A resend's row has no lease. Write the running one, or a new owner would not continue it.
     if (state === 'redrive' && delivery?.lease) this.rows.keep(delivery);
-    if (state !== 'retry' || delivery === undefined) return;
-    if (lease === undefined) return this.delays.admit(delivery);
+    if (state !== 'retry' || delivery === undefined || lease === undefined) return;
     if (stored.wasPacked) this.young.unpacked(delivery);
     const waits = delivery.state === 'retrying' || delivery.state === 'blocked';
     const continues = waits && lease.seek === this.position.seek;
@@ -442,32 +379,15 @@ export class LeasingLane extends Lane {
     const delivery = this.find(position);
     if (delivery?.requestedRetry?.operationId === operationId) return;
     if (delivery?.state === 'in-flight') return this.journal.retryFailed(position, operationId);
-    const isRow = delivery === undefined && position.offset !== OF_LANE.offset;
-    if (isRow) this.requested.set(position.offset, operationId);
-    else if (delivery?.due != null) delivery.due = 0;
+    if (delivery?.due != null) delivery.due = 0;
     super.retryNow(position, operationId);
   }
 
   protected override reviewWaiting(readBefore: number, liveOffset: number): void {
     if (readBefore < this.reviewedBefore + REVIEW_EVERY_MS) return;
     this.reviewedBefore = readBefore;
-    if (this.exceedsRows && this.position.followsLive) this.reading.goBehind('full', liveOffset);
-    this.exceedsRows = false;
-    this.delays.review(readBefore);
+    this.delays.reviewKeys(readBefore);
     super.reviewWaiting(readBefore, liveOffset);
-  }
-
-  /**
-   * Postpones retries by the time for which the subscription was paused. The ends of leases and the
-   * delays before a first delivery do not move.
-   */
-  protected override postponeRetries(byMs: number): void {
-    for (const delivery of this.contents.deliveries) {
-      if (delivery.state !== 'retrying' || delivery.pause === null) continue;
-      delivery.pause = postpone(delivery.pause, byMs);
-      this.order.wait(delivery, (delivery.due ?? 0) + byMs);
-      this.rows.keep(delivery);
-    }
   }
 
   private collectLeases(changes: LaneChanges): LaneChanges {
@@ -498,7 +418,6 @@ export class LeasingLane extends Lane {
 
   private endAcknowledged(delivery: QueueDelivery): void {
     this.acknowledged.delete(delivery);
-    this.rows.count(-1);
     this.contents.forget(delivery);
   }
 }

@@ -60,6 +60,7 @@ export class QueueDelivery extends Delivery {
     if (stored.state !== 'redrive') this.expiredLeases = stored.expiredLeases ?? 0;
     this.firstDeliveredAt = stored.firstDeliveredAt ?? null;
     this.endedLease = stored.endedLease ?? null;
+    if (stored.state === 'delayed') this.lastLease = this.endedLease?.id ?? null;
   }
 
   override resetAttempts(): void {
@@ -69,14 +70,6 @@ export class QueueDelivery extends Delivery {
 
   acknowledge(): void {
     this.moveTo('acknowledged');
-  }
-
-  defer(): void {
-    this.moveTo('deferring');
-  }
-
-  recall(): void {
-    this.moveTo('recalling');
   }
 
   /** Notes that a worker is about to get the message. @returns `firstDeliveredAt` */

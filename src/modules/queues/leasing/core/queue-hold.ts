@@ -1,4 +1,5 @@
 import type { Hold } from '#kafka/contracts/lease-shapes.js';
+import { BRAKED_PER_SECOND } from './failure-brake.js';
 
 /** The state of a queue that hands out nothing at the moment. */
 export interface QueueFacts {
@@ -6,8 +7,8 @@ export interface QueueFacts {
   readonly leased: number;
   /** Whether the queue has several owners, and this one has used its part of `maxOutstanding`. */
   readonly isAtPart: boolean;
-  /** How many messages wait to be delivered again. */
-  readonly scheduled: number;
+  /** Set while `FailureBrake` is on: its limit. */
+  readonly brakedAfter: number | undefined;
   /** Whether messages are ready or due, or the topic has unread ones. */
   readonly hasWaiting: boolean;
   /** Whether the topic has unread messages, and no lane has room to read them. */
@@ -20,8 +21,8 @@ export interface QueueFacts {
   readonly hasLimited: boolean;
   readonly isRateLimited: boolean;
   readonly waitsForRegistry: boolean;
-  /** Set if the queue has as many rows as it may have. */
-  readonly fullRows: { readonly deadLetters: number; readonly others: number } | undefined;
+  /** Whether the queue has as many rows in memory as it may have. */
+  readonly hasFullRows: boolean;
 }
 
 /** Why a queue hands out nothing. `stalls` is false if the queue only obeys its settings. */
@@ -35,29 +36,26 @@ const stall = (reason: Hold['reason'], message: string): QueueHold => ({
   stalls: true,
 });
 
-function limitOf({ maxOutstanding, leased, scheduled, fullRows, isAtPart }: QueueFacts) {
-  if (fullRows !== undefined && fullRows.deadLetters > fullRows.others) {
+function limitOf({ maxOutstanding, leased, brakedAfter, hasFullRows, isAtPart }: QueueFacts) {
+  if (brakedAfter !== undefined) {
     return stall(
-      'too-many-dead-letters',
-      'The queue has no room for further dead letters, so new messages wait in the topic. Redrive or delete dead letters.',
+      'too-many-failures',
+      `${brakedAfter} messages in a row have failed, so workers get only ${BRAKED_PER_SECOND} new ones a second. The next success ends that.`,
     );
   }
   const reached = isAtPart
     ? 'Some partitions have reached their part of the'
     : 'The queue has reached its';
   const limit = `${reached} maxOutstanding of ${maxOutstanding}`;
-  if (isAtPart || leased + scheduled >= maxOutstanding) {
-    return leased > scheduled || scheduled === 0
-      ? stall('too-many-leased', `${limit} with leased messages. Settle them, or raise the limit.`)
-      : stall(
-          'too-many-delayed',
-          `${limit} with messages that were returned. Raise the limit, or retry them now.`,
-        );
-  }
-  if (fullRows === undefined) return undefined;
+  if (isAtPart || leased >= maxOutstanding)
+    return stall(
+      'too-many-leased',
+      `${limit} with leased messages. Settle them, or raise the limit.`,
+    );
+  if (!hasFullRows) return undefined;
   return stall(
     'too-many-waiting',
-    'The queue has no room to store further messages. Raise maxOutstanding, or redrive or delete dead letters.',
+    'The queue has reached maxPending, its limit on waiting messages in memory. It goes on as workers finish them.',
   );
 }
 

@@ -2,17 +2,18 @@ import type { Cancellation, CancelResult } from '#kafka/contracts/lease-shapes.j
 import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import { topicIdOf } from '#shared/delivery/core/delivery.js';
 import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
+import type { DelayedEvents } from '#shared/delivery/engine/delayed-events.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { ofQueue, type QueueDelivery } from '../core/queue-delivery.js';
-import type { DelayedMessages, DelayedQueue } from './delayed-messages.js';
 import type { LaneLeases } from './lane-leases.js';
+import type { OwnedQueue } from './queue-lanes.js';
 
 /** Cancels the messages of a queue: in memory, in the log, or in a `delayed` row. */
 export class Cancellations {
   constructor(
-    private readonly queue: DelayedQueue,
-    private readonly delayed: DelayedMessages,
+    private readonly queue: OwnedQueue,
+    private readonly delayed: DelayedEvents,
     private readonly services: SubscriberServices,
   ) {}
 
@@ -77,15 +78,11 @@ export class Cancellations {
     lane.recallToEnd(message, row, this.services.clock.monotonicMs());
     const delivery = lane.find(message);
     if (delivery === undefined) return 'absent';
-    const result = isMoving(delivery) ? lane.cancel(delivery) : cancelRead(leases, delivery);
+    const result = delivery.isMoving ? lane.cancel(delivery) : cancelRead(leases, delivery);
     owned.deliveryEnded();
     return result;
   }
 }
-
-/** A moving delivery must end in `cancelRow`, or a running search for due rows could revive it. */
-const isMoving = ({ state }: QueueDelivery): boolean =>
-  state === 'deferring' || state === 'recalling';
 
 const hasEnded = ({ deadLettering }: LaneLeases, delivery: QueueDelivery): boolean =>
   delivery.state === 'acknowledged' ||
@@ -104,7 +101,8 @@ function setAsideCopiesOf(
 }
 
 function cancelRead(leases: LaneLeases, delivery: QueueDelivery): CancelResult {
-  if (isMoving(delivery) || hasEnded(leases, delivery)) return 'absent';
+  // A moving delivery must end in `cancelRow`, or a running search for due rows could revive it.
+  if (delivery.isMoving || hasEnded(leases, delivery)) return 'absent';
   return leases.lane.cancel(delivery);
 }
 

@@ -12,6 +12,7 @@ import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js'
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
+import type { FailureBrake } from '../core/failure-brake.js';
 import { EXPIRED, EXPIRED_ALONE, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
@@ -90,6 +91,7 @@ export class LaneLeases {
     private readonly services: SubscriberServices & { readonly counts: DeliveryCounts },
     readonly policy: () => PullPolicy,
     private readonly subscription: ReportedSubscription,
+    private readonly brake: FailureBrake,
   ) {
     if (!(owned.lane instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
     this.lane = owned.lane;
@@ -112,8 +114,7 @@ export class LaneLeases {
 
   /** The first offset that the filter has not seen yet. */
   get unreadFrom(): number {
-    const { followsLive, nextOffset, fromOffset } = this.lane.position;
-    return followsLive ? this.owned.owner.liveOffset : Math.max(nextOffset, fromOffset ?? 0);
+    return this.lane.position.unreadFrom(this.owned.owner.liveOffset);
   }
 
   /** Whether the lane is still reading, and has not reached its partition's offset in `offsets`. */
@@ -198,6 +199,7 @@ export class LaneLeases {
 
   /** Notes a success in the results, the metrics and the attempt log. */
   recordAck(delivery: QueueDelivery, moment: Moment, result?: AckResult | null): void {
+    this.brake.succeeded();
     this.results.acked(delivery, result);
     const { counts } = this.services;
     counts.succeededAttempts += 1;
@@ -219,6 +221,7 @@ export class LaneLeases {
     const pauseMs = backoffAfter(this.policy(), delivery.attempts + 1, Math.random());
     if (pauseMs === undefined) return this.deadLetter(delivery, failure);
     if (!isLogged) {
+      this.brake.failed(delivery);
       this.services.counts.failedAttempts += 1;
       this.entryOf(delivery, moment, failure)?.record();
     }
@@ -228,6 +231,7 @@ export class LaneLeases {
 
   /** Makes the event a dead letter, which contains its record. */
   async deadLetter(delivery: QueueDelivery, failure: Failure): Promise<SettleResult> {
+    this.brake.failed(delivery);
     this.deadLettering.add(delivery);
     const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
     this.deadLettering.delete(delivery);

@@ -12,7 +12,6 @@ import {
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import type { Subscriber } from '#shared/delivery/engine/subscriber.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
-import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
@@ -22,6 +21,7 @@ import { PullSubscriber } from './pull-subscriber.js';
 import { StallReporter } from './stall-reporter.js';
 
 const MiB = 1024 * 1024;
+const BRAKE_AFTER = 10_000;
 const REPORT_STALLS_EVERY_MS = 1_000;
 
 /** The engine's limits for queues. `maxRepeated` is 0, so that no acknowledged message returns. */
@@ -47,7 +47,6 @@ export class PullDelivery implements DeliveryMode {
   constructor(
     @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies<PullPolicy>,
     private readonly store: DeadLetterStore,
-    private readonly delayedRows: DelayedStore,
     private readonly progress: ProgressQueries,
     private readonly stallStore: StallStore,
     private readonly reporter: Reporter,
@@ -63,15 +62,16 @@ export class PullDelivery implements DeliveryMode {
   }
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
-    const { policies, delayedRows, store: deadLetters } = this;
+    const { policies, store: deadLetters } = this;
     const counts = this.metrics.of(state.topic);
     const { recorder } = this.reporter;
     const onDeadLetters = (uid: string): void => this.onDeadLetters?.(uid);
-    const own = { policies, onDeadLetters, delayedRows, deadLetters, counts, recorder };
+    const own = { policies, onDeadLetters, deadLetters, counts, recorder };
     return new PullSubscriber(state, {
       ...services,
       countsOf: () => counts,
       ...own,
+      brakeAfter: BRAKE_AFTER,
       storedLeases: (uid, now) => this.progress.leases(uid, now),
       admin: this.eventLog.admin,
     });
@@ -84,11 +84,6 @@ export class PullDelivery implements DeliveryMode {
   /** Wakes a subscription's subscriber; undefined: this process has none of its partitions. */
   find(subscriptionUid: string): PullSubscriber | undefined {
     return this.ifAssigned(this.engine?.subscriber(subscriptionUid));
-  }
-
-  /** See `DeliveryEngine.rowsRemoved`. */
-  rowsRemoved(subscriptionUid: string): void {
-    this.engine?.rowsRemoved(subscriptionUid);
   }
 
   private ifAssigned(subscriber: Subscriber | undefined): PullSubscriber | undefined {

@@ -14,21 +14,17 @@ import type {
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Lane, LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
-import type {
-  DelayedRows,
-  DeliverableEvent,
-  DeliveryPolicies,
-} from '#shared/delivery/engine/ports.js';
+import type { DeliverableEvent, DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
+import { FailureBrake } from '../core/failure-brake.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
 import { Cancellations } from './cancellations.js';
-import { DelayedMessages } from './delayed-messages.js';
 import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
 import { MissedEvents } from './missed-events.js';
@@ -40,8 +36,9 @@ import { TopicEnd, type TopicEndServices } from './topic-end.js';
 /** Services that all subscribers with workers share. */
 export interface PullServices extends SettlingServices, TopicEndServices, LeaseCapServices {
   readonly policies: DeliveryPolicies<PullPolicy>;
-  readonly delayedRows: DelayedRows;
   readonly counts: DeliveryCounts;
+  /** See `FailureBrake`. */
+  readonly brakeAfter: number;
   /** Called when a subscription may have new stored dead letters, also those of a former owner. */
   readonly onDeadLetters?: (subscriptionUid: string) => void;
 }
@@ -89,7 +86,7 @@ export class PullSubscriber extends Subscriber {
   private largestDemand = 0;
   /** Calls that wait until lanes have read as far ahead as they may. */
   private readingAhead = 0;
-  private readonly delayed: DelayedMessages;
+  private readonly brake: FailureBrake;
   private readonly settling: Settling;
   private readonly topicEnd: TopicEnd;
   /** Divides `maxOutstanding` among partitions; undefined: no division is needed at present. */
@@ -106,7 +103,8 @@ export class PullSubscriber extends Subscriber {
     this.useLimits();
     const { budget, all: lanes, groups } = this;
     const queue = { uid: state.uid, budget, lanes, groups, pump: () => void this.pump() };
-    this.delayed = new DelayedMessages(queue, services);
+    this.brake = new FailureBrake(services.brakeAfter);
+    this.delayed.lookAgain();
     this.cancellations = new Cancellations(queue, this.delayed, services);
     const lacksLeases = (): boolean => this.lacksLeases;
     this.settling = new Settling({ ...queue, lacksLeases }, this.delayed, services);
@@ -134,8 +132,12 @@ export class PullSubscriber extends Subscriber {
     return this.all.isInUse || this.delayed.isRecalling || decoding.isWaiting;
   }
 
+  override get scheduleOfWaiting(): undefined {
+    return undefined;
+  }
+
   override get maySleep(): boolean {
-    return super.maySleep && this.rests && !this.needsItsLanes;
+    return super.maySleep && !this.brake.isOn && this.rests && !this.needsItsLanes;
   }
 
   /** Whether checkpoints can be saved at present. Otherwise workers get no events. */
@@ -182,7 +184,7 @@ export class PullSubscriber extends Subscriber {
     const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
-    return new LeasingLane(options, this.delayed, onFault, wantedReady, onDeadLetters);
+    return new LeasingLane(options, onFault, wantedReady, onDeadLetters);
   }
 
   override findMissed(owned: SubscriberLane & { owner: LaneOwner }, from: number): MissedEvents {
@@ -191,7 +193,7 @@ export class PullSubscriber extends Subscriber {
 
   override attach(owned: SubscriberLane): void {
     super.attach(owned);
-    const leases = new LaneLeases(owned, this.services, () => this.policy, this.state);
+    const leases = new LaneLeases(owned, this.services, () => this.policy, this.state, this.brake);
     this.awake.set(owned.owner.name.partition, leases);
   }
 
@@ -288,10 +290,15 @@ export class PullSubscriber extends Subscriber {
     await this.readToEnd();
     await this.readAhead();
     const queue = { lanes: this.all, budget: this.budget, groups: this.groups };
-    const counting = countsOf(queue, this.services.records, this.now, this.isFull);
+    const counting = countsOf(
+      queue,
+      this.services.records,
+      this.now,
+      this.isFull || this.brake.isOn,
+    );
     const [counts, { due, notDue, blocked }] = await Promise.all([counting, this.delayed.count()]);
     // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
-    const available = counts.available + (this.budget.exhausted || counts.limited ? 0 : due);
+    const available = counts.available + (counts.limited ? 0 : due);
     return {
       ...counts,
       ready: counts.ready + due,
@@ -306,7 +313,7 @@ export class PullSubscriber extends Subscriber {
   hold(): Hold | null {
     const { now } = this;
     const mono = this.services.clock.monotonicMs();
-    const isOpen = this.saves && !this.halted && !this.canTake(now, mono);
+    const isOpen = this.saves && !this.halted && (this.brake.isOn || !this.canTake(now, mono));
     const facts = isOpen ? laneFactsOf(this.all, this.budget, now) : undefined;
     const hold =
       facts &&
@@ -315,6 +322,7 @@ export class PullSubscriber extends Subscriber {
         hasWaiting: facts.hasWaiting || this.delayed.hasDue,
         maxOutstanding: this.policy.maxOutstanding,
         leased: this.busy,
+        brakedAfter: this.brake.isOn ? this.brake.limit : undefined,
         isAtPart: this.isAtPart(now),
         isRateLimited: mono < this.nextOfRate(mono),
       });
@@ -468,21 +476,14 @@ export class PullSubscriber extends Subscriber {
     return this.busy < this.policy.maxOutstanding && mono >= this.nextOfRate(mono);
   }
 
-  /** Whether so many events are leased or returned that new ones must wait. */
   private get isFull(): boolean {
-    return this.outstanding >= this.ownPart;
-  }
-
-  private get outstanding(): number {
-    let outstanding = this.busy;
-    for (const { lane } of this.awake.values()) outstanding += lane.scheduled;
-    return outstanding;
+    return this.busy >= this.ownPart;
   }
 
   private canTake(now: number, mono: number): boolean {
-    const { isFull } = this;
+    const isBraked = mono < this.brake.nextAt;
     const has = (leases: LaneLeases): boolean =>
-      leases.owned.mayDeliver && this.hasRoomIn(leases) && leases.lane.hasNext(now, isFull);
+      leases.owned.mayDeliver && this.hasRoomIn(leases) && leases.lane.hasNext(now, isBraked);
     return this.mayGive(mono) && [...this.awake.values()].some(has);
   }
 
@@ -490,16 +491,14 @@ export class PullSubscriber extends Subscriber {
     if (!this.mayGive(mono)) return undefined;
     const taken: Taken[] = [];
     let bytes = 0;
-    // Both counts visit all lanes, so they are not repeated for each delivery.
     const most = Math.min(maxEvents, this.policy.maxOutstanding - this.busy);
-    const mayFill = this.outstanding + most > this.ownPart;
     let room = most;
     for (const [partition, leases] of this.turns()) {
       if (room === 0) break;
       if (!leases.owned.mayDeliver) continue;
       const deliveries: QueueDelivery[] = [];
       while (room > 0 && bytes < maxBytes && mono >= this.rate.nextAt && this.hasRoomIn(leases)) {
-        const delivery = this.takeFrom(leases, now, mayFill && this.isFull);
+        const delivery = this.takeFrom(leases, now, mono < this.brake.nextAt);
         if (delivery === undefined) break;
         const alone = comesAlone(delivery, this.policy);
         const isFirst = room === most;
@@ -515,6 +514,7 @@ export class PullSubscriber extends Subscriber {
         leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
         bytes += delivery.bytes || (delivery.unloaded?.bytes ?? 0);
         this.rate.started(mono);
+        this.brake.taken(delivery, mono);
         this.taken += 1;
         leases.taken += 1;
         deliveries.push(delivery);
@@ -535,10 +535,10 @@ export class PullSubscriber extends Subscriber {
   }
 
   /** A delivery that was passed over goes first. Otherwise new ones could hold it up for ever. */
-  private takeFrom(leases: LaneLeases, now: number, isFull: boolean): QueueDelivery | undefined {
-    if (leases !== this.passedOver) return leases.lane.take(now, isFull);
+  private takeFrom(leases: LaneLeases, now: number, isBraked: boolean): QueueDelivery | undefined {
+    if (leases !== this.passedOver) return leases.lane.take(now, isBraked);
     this.passedOver = undefined;
-    return leases.lane.take(now, true) ?? leases.lane.take(now, isFull);
+    return leases.lane.take(now, true) ?? leases.lane.take(now, isBraked);
   }
 
   private async give(
@@ -570,7 +570,7 @@ export class PullSubscriber extends Subscriber {
       return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, worker);
     });
     this.taken -= count;
-    if (given.length > 0) this.heldSince = undefined;
+    if (given.length > 0 && !this.brake.isOn) this.heldSince = undefined;
     for (const { leases } of taken) leases.owned.deliveryEnded();
     this.pump();
     if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
@@ -616,6 +616,7 @@ export class PullSubscriber extends Subscriber {
     if (this.readsOn) consider(this.delayed.recallAt - now);
     if (this.cap)
       consider(this.cap.partitionCount === Infinity ? RECHECK_MS : this.cap.countAt - mono);
+    if (isAsked) consider(this.brake.nextAt - mono);
     const rateMs = this.nextOfRate(mono) - mono;
     if (isAsked) consider(!this.saves || this.lacksLeases ? RECHECK_MS : rateMs);
     for (const { lane, owned } of this.awake.values()) {

@@ -7,17 +7,16 @@ import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record
 import { limitWaitsOf } from '#shared/delivery/status/limit-waits.js';
 import { countMessages } from '../core/message-counts.js';
 import type { QueueFacts } from '../core/queue-hold.js';
-import type { DelayedQueue } from './delayed-messages.js';
 import type { LaneLeases } from './lane-leases.js';
-import type { QueueLanes } from './queue-lanes.js';
+import type { OwnedQueue, QueueLanes } from './queue-lanes.js';
 
 /**
  * Counts the unfinished deliveries of lanes.
- * @param isFull whether new events must wait, because too many are outstanding
+ * @param isFull whether new events must wait, for `maxOutstanding` or for the brake
  * @throws LogUnavailable, or an error of the store
  */
 export async function countsOf(
-  { lanes, budget, groups }: Omit<DelayedQueue, 'uid' | 'pump'>,
+  { lanes, budget, groups }: Omit<OwnedQueue, 'uid' | 'pump'>,
   records: RecordLoader,
   now: number,
   isFull: boolean,
@@ -111,7 +110,10 @@ async function eventOf(
   }
 }
 
-type LaneFacts = Omit<QueueFacts, 'maxOutstanding' | 'leased' | 'isAtPart' | 'isRateLimited'>;
+type LaneFacts = Omit<
+  QueueFacts,
+  'maxOutstanding' | 'leased' | 'brakedAfter' | 'isAtPart' | 'isRateLimited'
+>;
 
 /** Facts about a queue's lanes that help to explain why it hands out nothing. */
 export function laneFactsOf(
@@ -130,10 +132,7 @@ export function laneFactsOf(
   const hasWaiting = ({ lane }: LaneLeases): boolean =>
     lane.hasReady(now) || (budget.exhausted && !lane.floods.isEmpty);
   for (const { lane } of lanes) lane.advance(now);
-  let scheduled = 0;
-  for (const { lane } of lanes) scheduled += lane.scheduled;
   return {
-    scheduled,
     hasWaiting: sleepsBehind || unread.length > 0 || lanes.some(hasWaiting),
     cannotRead,
     cannotDebounce: unread.some(({ lane }) => lane.cannotDebounce),
@@ -141,15 +140,6 @@ export function laneFactsOf(
     waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
     // Messages that are not due matter only if they keep the queue from reading others.
     hasBlocked: lanes.some(({ lane }) => lane.hasBlocked(cannotRead ? Infinity : now)),
-    fullRows: budget.exhausted ? rowsOf(lanes, budget.held, now) : undefined,
+    hasFullRows: budget.exhausted,
   };
-}
-
-/** Splits the budget's rows. A row without a delivery in memory is a dead letter. */
-function rowsOf(lanes: readonly LaneLeases[], held: number, now: number): LaneFacts['fullRows'] {
-  let others = 0;
-  for (const { lane } of lanes) {
-    for (const [{ rowState }] of lane.messageStates(now)) if (rowState !== 'none') others += 1;
-  }
-  return { deadLetters: held - others, others };
 }

@@ -1,3 +1,5 @@
+import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
+import type { GroupLimits } from '#shared/delivery/core/limits/group-limits.js';
 import type { OwnedPartition } from '#shared/delivery/engine/subscriber.js';
 import type { LaneLeases } from './lane-leases.js';
 
@@ -65,4 +67,14 @@ export class QueueLanes {
       this.calls -= 1;
     }
   }
+}
+
+/** The view of a queue that counting, settling and cancelling need. */
+export interface OwnedQueue {
+  readonly uid: string;
+  readonly budget: PendingBudget;
+  readonly groups: GroupLimits;
+  readonly lanes: QueueLanes;
+  /** Serves waiting workers. */
+  pump(): void;
 }

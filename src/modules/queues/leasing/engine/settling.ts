@@ -8,12 +8,14 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
+import type { DelayedEvents } from '#shared/delivery/engine/delayed-events.js';
+import type { DelayedRow, EventPosition } from '#shared/delivery/engine/ports.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { failureOf } from '../core/failures.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
-import type { DelayedMessages, DelayedQueue, EventPosition } from './delayed-messages.js';
 import { momentOf, type LaneLeases, type LeasedRun, type Moment } from './lane-leases.js';
+import type { OwnedQueue } from './queue-lanes.js';
 
 /** The services that settling needs. */
 export interface SettlingServices extends SubscriberServices {
@@ -26,7 +28,7 @@ export interface SettlingServices extends SubscriberServices {
   };
 }
 
-/** `not-in-memory`: the message of an ack has ended, or only its row remains. */
+/** `not-in-memory`: the message has ended, or only its row remains. */
 type Verdict = SettleResult | 'not-in-memory';
 
 /** One message that a worker settles. Each step of `Settling.settle` may change its verdict. */
@@ -44,11 +46,14 @@ interface Receipt extends EventPosition {
 const compare = (one: LeaseId, other: LeaseId): number =>
   one.ownerEpoch - other.ownerEpoch || one.number - other.number;
 
+const isEndOf = ({ lease }: Receipt, ended: EndedLease | null | undefined): ended is EndedLease =>
+  ended?.id.seek === lease.seek && compare(ended.id, lease) === 0;
+
 /** Applies what workers say about their messages: ack, nack, reject, extend or release. */
 export class Settling {
   constructor(
-    private readonly queue: DelayedQueue & { lacksLeases(): boolean },
-    private readonly delayed: DelayedMessages,
+    private readonly queue: OwnedQueue & { lacksLeases(): boolean },
+    private readonly delayed: DelayedEvents,
     private readonly services: SettlingServices,
   ) {}
 
@@ -68,7 +73,7 @@ export class Settling {
     if (loading.length > 0) await Promise.all(loading);
     await this.save(receipts);
     const absent = receipts.filter(({ verdict }) => verdict === 'not-in-memory');
-    if (absent.length > 0) await this.ackRows(absent);
+    if (absent.length > 0) await this.settleRows(absent, settlement);
     // A message that is still `not-in-memory` has left memory again. `not-saved` asks for a retry.
     return receipts.map(({ verdict }) => (verdict === 'not-in-memory' ? 'not-saved' : verdict));
   }
@@ -115,28 +120,54 @@ export class Settling {
     }
   }
 
-  /** Decides acks of messages that are not in memory by their rows. Ends their `delayed` rows. */
-  private async ackRows(receipts: readonly Receipt[]): Promise<void> {
+  /** Decides about messages that are not in memory by their rows. It recalls `delayed` ones. */
+  private async settleRows(receipts: readonly Receipt[], settlement: Settlement): Promise<void> {
+    const isAck = settlement.verb === 'ack';
     const rows = await this.services.deadLetters.unfinishedAmong(this.queue.uid, receipts);
     const waiting = receipts.filter((receipt) => rows.get(receipt) === 'ended');
-    for (const receipt of receipts) receipt.verdict = rows.get(receipt) ?? 'done';
+    for (const receipt of receipts)
+      receipt.verdict = isAck ? (rows.get(receipt) ?? 'done') : 'ended';
     if (waiting.length === 0) return;
     for (const receipt of waiting) receipt.verdict = 'not-saved';
     // A request may name a message twice, and its row must be recalled only once.
-    const verdicts = new Map<string, Verdict>();
+    const verdicts = new Map<string, Verdict | Promise<Verdict>>();
+    const nameOf = ({ topicId, partition, offset }: Receipt) => `${topicId}/${partition}/${offset}`;
     await this.delayed.withRows(waiting, (receipt, row) => {
-      const name = `${receipt.topicId}/${receipt.partition}/${receipt.offset}`;
-      receipt.verdict = verdicts.get(name) ?? this.ackRow(receipt, row);
-      verdicts.set(name, receipt.verdict);
+      if (verdicts.has(nameOf(receipt))) return;
+      const verdict = isAck ? this.ackRow(receipt, row) : this.changeRow(receipt, row, settlement);
+      verdicts.set(nameOf(receipt), verdict);
     });
-    if (verdicts.size > 0) await this.save(waiting);
+    if (verdicts.size === 0) return;
+    for (const receipt of waiting) receipt.verdict = await verdicts.get(nameOf(receipt))!;
+    await this.save(waiting);
+  }
+
+  /** Applies a late `nack` or `extend` to a retry that has left memory. */
+  private changeRow(
+    receipt: Receipt,
+    row: DelayedRow | undefined,
+    settlement: Settlement,
+  ): Verdict | Promise<Verdict> {
+    const { leases } = receipt;
+    if (!leases?.owned.mayDeliver) return 'elsewhere';
+    const { lane, owned, moment } = leases;
+    if (row !== undefined) {
+      if (row.blocked || !isEndOf(receipt, row.endedLease)) return 'ended';
+      if (!lane.delays.mayRecall(row, owned.owner.liveOffset)) return 'not-saved';
+      if (lane.recall(row, moment.mono)) lane.delays.reenter(lane.find(row)!);
+    }
+    const verdict = apply(leases, receipt, settlement, moment);
+    owned.deliveryEnded();
+    return verdict;
   }
 
   private ackRow(receipt: Receipt, row: PendingRecord | undefined): Verdict {
     const { leases } = receipt;
     if (!leases?.owned.mayDeliver) return 'elsewhere';
+    const last = leases.lane.find(receipt)?.lastLease ?? row?.endedLease?.id;
+    if (last && compare(last, receipt.lease) > 0) return 'leased-again';
     leases.lane.recallToEnd(receipt, row, leases.moment.mono);
-    const verdict = ackLate(leases, receipt);
+    const verdict = ackLate(leases, receipt, undefined, true);
     leases.owned.deliveryEnded();
     return verdict;
   }
@@ -202,8 +233,9 @@ function apply(
   // From here on the receipt is late: its lease has ended, or this owner never knew it.
   if (settlement.verb === 'ack')
     return needsEvent(leases, receipt) ? readAndAck(leases, receipt) : ackLate(leases, receipt);
-  const ended = delivery?.endedLease;
-  if (!ended || ended.id.seek !== lease.seek || compare(ended.id, lease) !== 0) return 'ended';
+  if (delivery === undefined || delivery.isMoving) return 'not-in-memory';
+  const ended = delivery.endedLease;
+  if (!isEndOf(receipt, ended)) return 'ended';
   if (!mayChangeLate(delivery, ended, settlement, moment.now)) return 'ended';
   if (settlement.verb === 'extend' && !lane.limits.mayResume(delivery)) return 'ended';
   const isLogged = delivery.attempts > ended.attempts;
@@ -261,8 +293,14 @@ function mayChangeLate(
 /**
  * Decides every late ack. It counts unless the message is dead, or another worker has had it since.
  * @param event the message's tenant and key, if `needsEvent` asked for them
+ * @param isRecalled whether the caller has recalled the message, while no search runs
  */
-function ackLate(leases: LaneLeases, receipt: Receipt, event?: GroupedEvent): Verdict {
+function ackLate(
+  leases: LaneLeases,
+  receipt: Receipt,
+  event?: GroupedEvent,
+  isRecalled = false,
+): Verdict {
   const { lane, owned, moment } = leases;
   const delivery = lane.find(receipt);
   if (delivery === undefined) {
@@ -271,8 +309,8 @@ function ackLate(leases: LaneLeases, receipt: Receipt, event?: GroupedEvent): Ve
     return 'done';
   }
   if (delivery.state === 'acknowledged') return 'done';
-  // A running search for due rows could bring the message back, so `ackRows` must end it.
-  if (lane.delays.keys.isMoving(delivery)) return 'not-in-memory';
+  // A running search for due rows could bring the message back, so `settleRows` must end it.
+  if (delivery.isMoving && !isRecalled) return 'not-in-memory';
   if (delivery.state === 'dead-lettering' || leases.deadLettering.has(delivery)) return 'dead';
   if (delivery.lastLease && compare(delivery.lastLease, receipt.lease) > 0) return 'leased-again';
   return leases.ack(delivery, moment, receipt.result);

@@ -41,6 +41,8 @@ interface BatchFailure {
   readonly blamesEvents: boolean;
   /** Whether the receiver has accepted a request since the batch's previous failure. */
   readonly receiverWorks: boolean;
+  /** Whether waiting batches are about to fill `maxPending`. Only single events can leave memory. */
+  readonly isCrowded: boolean;
 }
 
 /**
@@ -51,12 +53,12 @@ interface BatchFailure {
  */
 export function stepAfter(
   { failures, suspected }: Pick<StoredBatch, 'failures' | 'suspected'>,
-  { blamesEvents, receiverWorks }: BatchFailure,
+  { blamesEvents, receiverWorks, isCrowded }: BatchFailure,
   schedule: RetrySchedule,
 ): 'wait' | 'sample' | 'halve' {
   const usedUp = failures > schedule.pausesMs.length;
   if (usedUp && (blamesEvents || receiverWorks)) return 'halve';
-  const searches = suspected || (failures >= REPEATED && (blamesEvents || usedUp));
+  const searches = suspected || ((failures >= REPEATED || isCrowded) && (blamesEvents || usedUp));
   if (!searches) return 'wait';
   return receiverWorks ? 'halve' : 'sample';
 }

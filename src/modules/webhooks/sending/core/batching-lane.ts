@@ -163,7 +163,7 @@ export class BatchingLane extends Lane {
   }
 
   override get wantsMore(): boolean {
-    return !this.reading.halted && this.hasRoomToCatchUp;
+    return !this.reading.halted && !this.delays.stopsReading && this.hasRoomToCatchUp;
   }
 
   override get overflows(): boolean {

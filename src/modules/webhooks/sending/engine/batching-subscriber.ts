@@ -23,6 +23,7 @@ interface RequestEnd {
   /** How many requests the receiver has accepted. */
   readonly accepted: number;
   readonly schedule: RetrySchedule;
+  readonly isCrowded: boolean;
 }
 
 /** The limits of a target's batches, for the deliveries of one lane. */
@@ -107,7 +108,7 @@ class BatchRequest {
   /** Counts the failure of a batch of several events, and schedules its next step. */
   failed(
     { error, retryAfterMs = 0 }: FailedOutcome,
-    { now, accepted, schedule }: RequestEnd,
+    { now, accepted, schedule, isCrowded }: RequestEnd,
   ): void {
     const { members, lane } = this;
     const batch = this.batch!;
@@ -115,7 +116,7 @@ class BatchRequest {
     const receiverWorks = accepted > batch.acceptedBefore;
     batch.failures += 1;
     batch.acceptedBefore = accepted;
-    const step = stepAfter(batch, { blamesEvents, receiverWorks }, schedule);
+    const step = stepAfter(batch, { blamesEvents, receiverWorks, isCrowded }, schedule);
     const soon = notBeforeOf(now, retryAfterMs) ?? now;
     const extra = { random: Math.random(), retryAfterMs };
     const pause = pauseAfter(nextPauseOf(schedule, batch.failures), 1, now, extra)!;
@@ -276,7 +277,8 @@ export class BatchingSubscriber extends PushSubscriber {
 
   private get requestEnd(): RequestEnd {
     const { accepted, schedule } = this;
-    return { now: this.services.clock.now().getTime(), accepted, schedule };
+    const { isCrowded } = this.budget;
+    return { now: this.services.clock.now().getTime(), accepted, schedule, isCrowded };
   }
 
   /** Loads a batch, and stores it unless Postgres is down, so that a crash keeps its members. */

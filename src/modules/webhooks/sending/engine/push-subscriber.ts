@@ -8,6 +8,7 @@ import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/en
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { Breaker, ProbeSearch } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
+import { OutageSuspects } from '../core/outage-suspects.js';
 import { idleConnectionMs } from '../send-limits.js';
 import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
 import type { PushServices } from './push-services.js';
@@ -34,6 +35,8 @@ const REPORT_AGAIN_MS = 1_000;
 export class PushSubscriber extends Subscriber {
   protected readonly breaker = new Breaker();
   private readonly probeSearch = new ProbeSearch();
+  /** Undefined until an ordered event fails, and again after the next success. */
+  private suspects: OutageSuspects<SubscriberLane> | undefined;
   private readonly limit: ConcurrencyLimit;
   protected running = new AbortController();
   private hasEnded = false;
@@ -154,6 +157,7 @@ export class PushSubscriber extends Subscriber {
     this.loadAgainAt = 0;
     this.breaker.probeNow();
     this.probeSearch.passTurn();
+    if (this.delayed.hasRows) this.delayed.lookAgain();
     this.proceed();
   }
 
@@ -165,6 +169,21 @@ export class PushSubscriber extends Subscriber {
     if (owned.lane.position.followsLive && (isOpen || this.gone))
       owned.goBehind(this.gone ? 'halted' : 'breaker');
     if (isOpen) this.retryEarly([owned]);
+    for (const delivery of owned.lane.deliveries) this.suspect(owned, delivery);
+  }
+
+  override keeps(delivery: Delivery): boolean {
+    return this.suspects?.has(delivery) === true;
+  }
+
+  override detach(owned: SubscriberLane): void {
+    super.detach(owned);
+    this.suspects?.removeLane(owned);
+  }
+
+  private suspect(owned: SubscriberLane, delivery: Delivery, isRefused?: boolean): void {
+    if (this.policy.ordered && this.lanes.has(owned))
+      (this.suspects ??= new OutageSuspects()).add(owned, delivery, isRefused);
   }
 
   /** Lets an ordered webhook probe with retries, because they may block all other events. */
@@ -222,6 +241,11 @@ export class PushSubscriber extends Subscriber {
       void this.attempt(found.owned, found.delivery);
     }
     if (this.places !== undefined) this.wake(this.places.adjust(lacksPlace, mono), mono);
+    if (this.readsOn) {
+      this.delayed.recall(now);
+      const inMs = this.delayed.recallAt - now;
+      if (inMs > 0) this.wake(mono + inMs, mono);
+    }
     // Without a place, a timer for due deliveries would fire without pause.
     if (!lacksPlace) this.planWake(now, mono);
     return sends;
@@ -474,6 +498,8 @@ export class PushSubscriber extends Subscriber {
     this.breaker.succeeded();
     this.probeSearch.succeeded();
     this.budget.reserveForOtherKeys();
+    for (const owned of this.suspects?.release(this.delayed.now) ?? []) owned.progressed();
+    this.suspects = undefined;
     if (wasOpen) for (const owned of this.lanes) this.recover(owned);
   }
 
@@ -498,6 +524,7 @@ export class PushSubscriber extends Subscriber {
     if (isOpen) this.makeRoom(owned, delivery, rejected && delivery === this.probe);
     const endsRequestedRetries = delivery.isRequestedAttempt || delivery === this.probe;
     this.waitAgain(owned, delivery, failed, wasClosed);
+    this.suspect(owned, delivery, rejected && failed.error.status! < 500);
     if (!isOpen) return;
     // Return to the initial concurrency, because a recovering receiver may bear less than before.
     this.limit.restrict(0);

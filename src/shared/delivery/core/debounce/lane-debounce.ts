@@ -1,4 +1,4 @@
-import type { PendingRecord } from '../checkpoint.js';
+import type { Burst, PendingRecord } from '../checkpoint.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from '../lane/lane-journal.js';
 import type { Offer } from '../lane/lane-options.js';
@@ -82,6 +82,13 @@ export class LaneDebounce implements LaneRule {
 
   left(delivery: Delivery): void {
     if (this.bursts.delete(delivery)) this.parts.order.keptBack.delete(delivery);
+  }
+
+  /** Stops debouncing a delivery that leaves memory. @returns the burst for its row */
+  takeBurst(delivery: Delivery): Burst | undefined {
+    const burst = this.bursts.of(delivery);
+    this.left(delivery);
+    return burst;
   }
 
   /** A dropped event may supersede a ready one, so ready keys wait until the lane reads again. */

@@ -34,7 +34,7 @@ interface FloodedLane {
   needsEachEvent(): boolean;
   /** Whether another rule has no room for further events. */
   isFull(): boolean;
-  /** Whether a delivery waits for a long delay: its own, or that of the first one of its key. */
+  /** Whether a delivery waits for a retry or a long delay, or behind one that does. */
   waitsForDelay(delivery: Delivery): boolean;
 }
 
@@ -109,6 +109,13 @@ export class LaneFloods implements LaneRule {
     if (this.isEmpty && rows.pinned <= 0) return false;
     const hasTooManyRows = rows.pinned > this.options.limits.maxWaiting;
     return hasTooManyRows || contents.isCrowded || (!this.isEmpty && rows.full);
+  }
+
+  /** A retry and the events behind it take no place in the tenant's window. */
+  failed(delivery: Delivery): void {
+    if (!this.isOn) return;
+    this.left(delivery);
+    for (const each of this.parts.order.followers(delivery)) this.sizes.perTenant.delete(each);
   }
 
   left(delivery: Delivery): void {
@@ -266,8 +273,8 @@ export class LaneFloods implements LaneRule {
   private track(delivery: Delivery | undefined): void {
     if (delivery === undefined) return;
     const { perTenant, perKey } = this.sizes;
-    perKey.add(delivery);
-    // Long delays do not count for a tenant, or they would keep its due events in the log.
+    if (delivery.attempts === 0) perKey.add(delivery);
+    // Long waits do not count for a tenant, or they would keep its due events in the log.
     if (!this.lane.waitsForDelay(delivery)) perTenant.add(delivery);
     if (!this.isEmpty) this.parts.rows.pin(delivery);
   }

@@ -103,7 +103,9 @@ export class LaneContents {
     const origin = { topicId, offset, recordKey, tenant, ordered, readAt, ofFormerTopic };
     // Redriven events keep the order of their offsets, whatever their tenants.
     const delivery = this.kind.createDelivery({ ...origin, sharesTurn: redriven });
-    delivery.restore(stored, this.kind.reliesOnLog ? redriven : stored.state !== 'parked');
+    const hasRecord = stored.hasRecord ?? stored.state !== 'parked';
+    delivery.restore(stored, this.kind.reliesOnLog ? redriven : hasRecord);
+    this.rows.count(delivery);
     delivery.due = this.dueOf(delivery);
     if (!ofFormerTopic) this.skip.delete(offset);
     this.deliveries.add(delivery);
@@ -118,6 +120,10 @@ export class LaneContents {
   /** Whether the lane ignores this offset, because the event has ended or only its row remains. */
   skips(offset: number): boolean {
     return this.skip.has(offset);
+  }
+
+  skipAt(offset: number): void {
+    this.skip.add(offset);
   }
 
   /** Whether `skips` holds for this offset or a later one. */
@@ -142,7 +148,7 @@ export class LaneContents {
   close(delivery: Delivery): void {
     // Without a confirmed row, only the lane's settled offsets can record that the event has ended.
     if (delivery.rowState !== 'stored') this.journal.unsaved.push(delivery.offset);
-    this.rows.end(delivery);
+    this.journal.end(delivery);
     this.order.limits.release(delivery);
     this.release(delivery);
     const { topicId, offset } = delivery;
@@ -209,7 +215,7 @@ export class LaneContents {
   private remove(delivery: Delivery): void {
     this.withoutRow.delete(delivery);
     this.deliveries.delete(delivery);
-    this.rows.unpin(delivery);
+    this.rows.uncount(delivery);
     delivery.finish();
   }
 

@@ -79,13 +79,6 @@ describe('the journal of a lane', () => {
     expect(collect(kept).writes).toMatchObject([expected]);
   });
 
-  it('counts the rows that are not stored yet', () => {
-    const kept = journal();
-    for (const rowState of ['none', 'writing', 'stored'] as const)
-      kept.write(deliveryOf(1, { rowState }));
-    expect(kept.newRows).toBe(2);
-  });
-
   it('does not end a row that was never stored', () => {
     const kept = journal();
     const delivery = deliveryOf(1);

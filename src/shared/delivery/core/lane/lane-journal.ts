@@ -123,16 +123,6 @@ export class LaneJournal {
     return this.done.size > 0;
   }
 
-  /** By how much the next checkpoint changes the number of rows that count against `maxPending`. */
-  get newRows(): number {
-    let count = 0;
-    for (const { state, rowState } of this.dirty) {
-      if (state !== 'deferring') count += 1;
-      if (state !== 'recalling' && rowState === 'stored') count -= 1;
-    }
-    return count;
-  }
-
   hasUnsavedEnd(offset: number): boolean {
     return this.unsaved.includes(offset) || this.ended.some((end) => end.offset === offset);
   }
@@ -272,7 +262,8 @@ export class LaneJournal {
     const state = stateOf(delivery, this.options);
     const record = delivery.rowHasRecord ? null : (delivery.record ?? null);
     const { orderKey } = delivery;
-    const isStored = state === 'dead' || (state === 'retry' && keepsRecords);
+    const isRetry = state === 'retry' || (state === 'delayed' && delivery.pause !== null);
+    const isStored = state === 'dead' || (isRetry && keepsRecords);
     return {
       // V8 is slow to add many properties after a spread, so this does not use `nameFor`.
       subscriptionUid,

@@ -20,6 +20,8 @@ export interface LaneLimits {
   readonly lookAhead: number;
   /** Under limits, the deliveries that a tenant or key may have besides its concurrency. */
   readonly floodWindow: number;
+  /** The distant retries that may stay in memory. */
+  readonly keptRetries: number;
   /** After this time, a delivery must release the floor: it gets a row, or its lane goes behind. */
   readonly settleWithinMs: number;
   /** The most deliveries that a crash may repeat, besides those since the last checkpoint. */
@@ -38,6 +40,7 @@ export const defaultLaneLimits: LaneLimits = {
   catchUpReady: 256,
   lookAhead: 10_000,
   floodWindow: 256,
+  keptRetries: 32,
   settleWithinMs: 1_000,
   maxRepeated: 16,
   askRegistryAgainMs: 1_000,
@@ -95,6 +98,8 @@ export interface LaneKind {
   readonly keysWaitForCheckpoint: boolean;
   /** Whether a changed schedule applies only to later pauses. */
   readonly keepsDueTimes: boolean;
+  /** Whether an event can have a delay before its first attempt. */
+  readonly hasDelays: boolean;
   /** Whether users can cancel events, so that one may end without an attempt or a successor. */
   readonly mayCancel: boolean;
   createDelivery(origin: DeliveryOrigin): Delivery;
@@ -108,6 +113,7 @@ export const pushKind: LaneKind = {
   redrivesFollowPolicy: false,
   keysWaitForCheckpoint: false,
   keepsDueTimes: false,
+  hasDelays: false,
   mayCancel: false,
   createDelivery: (origin) => new Delivery(origin),
   // A delivery may fail while a checkpoint stores it as `parked`. Its next row needs the record.

@@ -185,8 +185,7 @@ describe('the queue of a lane', () => {
     const queue = orderOf();
     queue.enter(deliveryOf(1, null));
     const delivery = queue.next(0);
-    if (delivery !== undefined) queue.wait(delivery, 100);
-    queue.shift(50);
+    if (delivery !== undefined) queue.wait(delivery, 150);
     expect(queue.nextDue).toBe(150);
     expect(queue.next(149)).toBeUndefined();
     expect(queue.next(150)).toBe(delivery);

@@ -60,11 +60,6 @@ export class LaneOrder {
     return this.ready.size;
   }
 
-  /** Deliveries that wait for a time, or whose time has come. */
-  get scheduled(): number {
-    return this.dues.size;
-  }
-
   /** The ready delivery whose turn is next. Without tenants, it has waited longest. */
   get first(): Delivery | undefined {
     return this.ready.first;
@@ -199,8 +194,7 @@ export class LaneOrder {
     if (this.endOutOfTurn(delivery)) return this.block(delivery);
     delivery.waitUntil(due);
     this.keptBack.delete(delivery);
-    const at = typeof delivery.earlyAt === 'number' ? Math.min(delivery.earlyAt, due) : due;
-    this.dues.set(delivery, delivery.skipsSchedule ? AT_ONCE : at);
+    this.dues.set(delivery, delivery.startsAt);
   }
 
   /**
@@ -258,11 +252,6 @@ export class LaneOrder {
     if (hasReady) this.ready.prune(({ state }) => state === 'ready');
   }
 
-  /** Delays all retries. The caller changes the `due` of each delivery. */
-  shift(byMs: number): void {
-    this.dues.shift(byMs);
-  }
-
   /** The delivery directly before this one in its key. */
   before(delivery: Delivery): Delivery | undefined {
     return this.keys.before(delivery);
@@ -311,7 +300,7 @@ export class LaneOrder {
         ? (this.dues.take(now) ?? waiting())
         : (waiting() ?? this.dues.take(now));
       if (delivery === undefined) return undefined;
-      if (!this.requestPlaces(delivery)) continue;
+      if (!this.limits.request(delivery)) continue;
       this.start(delivery);
       return delivery;
     }
@@ -324,17 +313,11 @@ export class LaneOrder {
     if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
   }
 
-  private requestPlaces(delivery: Delivery): boolean {
-    if (this.limits.request(delivery)) return true;
-    if (delivery.state === 'retrying') for (const rule of this.rules.all) rule.limited?.(delivery);
-    return false;
-  }
-
   /** Moves due deliveries into the lines of their limits, until one is found that may start. */
   private limitDue(now: number): void {
     while (this.limits.isOn && (this.nextDue ?? Infinity) <= now) {
       const delivery = this.dues.first!;
-      if (this.requestPlaces(delivery)) return;
+      if (this.limits.request(delivery)) return;
       this.dues.delete(delivery);
     }
   }

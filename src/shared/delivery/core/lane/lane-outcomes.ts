@@ -112,8 +112,8 @@ export class LaneOutcomes {
    * Lets waiting retries start before their due time, but not before their Retry-After. If an early
    * retry fails, `retryFailed` makes the delivery wait for its original due time.
    */
-  retryEarly(now: number): void {
-    for (const delivery of this.contents.deliveries) {
+  retryEarly(now: number, deliveries: Iterable<Delivery> = this.contents.deliveries): void {
+    for (const delivery of deliveries) {
       const { state, attempts, earlyAt, due, pause } = delivery;
       if (state !== 'retrying' || attempts === 0 || earlyAt !== null) continue;
       if (due === null || due <= now) continue;
@@ -140,7 +140,7 @@ export class LaneOutcomes {
   /** Cancels requested retries, because the receiver accepts nothing. Their schedule stays. */
   giveUpRetries(): void {
     for (const delivery of this.contents.deliveries) {
-      if (delivery.requestedRetry?.state !== 'requested') continue;
+      if (!delivery.isRequested) continue;
       this.endRequestedRetries([delivery]);
       if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due ?? 0);
     }
@@ -156,13 +156,15 @@ export class LaneOutcomes {
     }
   }
 
+  /** Postpones retries by the time of a pause. Leases, debouncing and first delays do not move. */
   postponeRetries(byMs: number): void {
     this.journal.shift(byMs);
     for (const delivery of this.contents.deliveries) {
-      if (delivery.due !== null && !this.rules.schedules(delivery)) delivery.due += byMs;
-      if (delivery.pause !== null) delivery.pause = postpone(delivery.pause, byMs);
+      if (delivery.pause === null || delivery.due === null) continue;
+      delivery.pause = postpone(delivery.pause, byMs);
+      if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due + byMs);
+      else delivery.due += byMs;
     }
-    this.order.shift(byMs);
   }
 
   private fail(delivery: Delivery, counts: boolean): void {

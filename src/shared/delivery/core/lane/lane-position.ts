@@ -113,6 +113,11 @@ export class LanePosition {
     return former.and(until, floor.unsettledBefore(nextOffset), nextOffset);
   }
 
+  /** The first offset that the filter has not seen yet. */
+  unreadFrom(liveOffset: number): number {
+    return this.followsLive ? liveOffset : Math.max(this.nextOffset, this.floor.value);
+  }
+
   /** Whether the lane is behind, and has yet to read offsets before this one. */
   isBefore(offset: number): boolean {
     return this.why !== null && this.catchUp < offset;

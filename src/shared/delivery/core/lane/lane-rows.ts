@@ -31,7 +31,7 @@ export class LaneRows {
 
   /** Stores the delivery with the next checkpoint, in its state at that time. */
   keep(delivery: Delivery): void {
-    if (!this.has(delivery)) this.budget.rows += 1;
+    this.count(delivery);
     if (delivery.error !== null) this.unpin(delivery);
     this.journal.write(delivery);
   }
@@ -52,7 +52,7 @@ export class LaneRows {
     if (delivery.attempts === 0 && delivery.operationId === null) this.budget.pinned.add(delivery);
   }
 
-  unpin(delivery: Delivery): void {
+  private unpin(delivery: Delivery): void {
     if (this.budget.pinned.size > 0) this.budget.pinned.delete(delivery);
   }
 
@@ -80,7 +80,7 @@ export class LaneRows {
 
   /** A redrive or resend has stored the delivery with its record. */
   adopt(delivery: Delivery): void {
-    if (!this.has(delivery)) this.budget.rows += 1;
+    this.count(delivery);
     this.stored(delivery, true);
   }
 
@@ -94,15 +94,14 @@ export class LaneRows {
     delivery.rowHasRecord ||= withRecord;
   }
 
-  /** Changes the budget's count: -1 for a row that becomes `done` or `delayed`, 1 if it returns. */
-  count(change: 1 | -1): void {
-    this.budget.rows += change;
+  /** Counts a delivery's row against the budget. Repeating this changes nothing. */
+  count(delivery: Delivery): void {
+    this.budget.rows.add(delivery);
   }
 
-  /** Ends the row of a delivery that is over. */
-  end(delivery: Delivery): void {
-    if (this.has(delivery)) this.budget.rows -= 1;
-    this.journal.end(delivery);
+  uncount(delivery: Delivery): void {
+    if (this.budget.rows.size > 0) this.budget.rows.delete(delivery);
+    this.unpin(delivery);
   }
 
   /**
@@ -114,7 +113,7 @@ export class LaneRows {
     for (const delivery of [next, ...this.order.followers(next)]) {
       if (delivery.rowState !== 'none' || !this.has(delivery)) continue;
       this.journal.dropWrite(delivery);
-      this.budget.rows -= 1;
+      this.uncount(delivery);
     }
   }
 

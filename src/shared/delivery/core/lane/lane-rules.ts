@@ -22,8 +22,6 @@ export interface LaneRule {
 
   /** A delivery was read or restored, and is about to enter `LaneOrder`. */
   entered?(delivery: Delivery, source: Offer | PendingRecord): void;
-  /** A scheduled delivery is due, but must wait for `perTenant` or `perKey`. */
-  limited?(delivery: Delivery): void;
   /** An attempt has failed. @param counts whether that uses up one of the delivery's attempts */
   failed?(delivery: Delivery, counts: boolean): void;
   /** A delivery has ended, or only its row remains. */

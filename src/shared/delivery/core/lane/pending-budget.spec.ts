@@ -1,11 +1,17 @@
 import * as fc from 'fast-check';
 
+import type { Delivery } from '../delivery.js';
 import { PendingBudget, type PendingShare } from './pending-budget.js';
 
 const steps = fc.array(
   fc.record({ to: fc.nat({ max: 5 }), rows: fc.option(fc.nat({ max: 9 }), { nil: undefined }) }),
   { maxLength: 60, size: 'max' },
 );
+
+function fill({ rows }: PendingShare, count: number): void {
+  rows.clear();
+  while (rows.size < count) rows.add({} as Delivery);
+}
 
 describe('the budget of pending records', () => {
   it('counts the rows of all lanes that were not released', () => {
@@ -20,9 +26,9 @@ describe('the budget of pending records', () => {
           } else {
             const share = shares.get(to) ?? budget.share();
             shares.set(to, share);
-            share.rows = rows;
+            fill(share, rows);
           }
-          const held = [...shares.values()].reduce((sum, share) => sum + share.rows, 0);
+          const held = [...shares.values()].reduce((sum, share) => sum + share.rows.size, 0);
           expect(budget.held).toBe(held);
           expect(budget.exhausted).toBe(held >= maximum);
           for (const share of shares.values()) expect(share.exhausted).toBe(held >= maximum);
@@ -34,8 +40,8 @@ describe('the budget of pending records', () => {
   it('ignores a second release of a share', () => {
     const budget = new PendingBudget(1);
     const [one, other] = [budget.share(), budget.share()];
-    one.rows = 1;
-    other.rows = 1;
+    fill(one, 1);
+    fill(other, 1);
     one.release();
     one.release();
     expect(budget.held).toBe(1);

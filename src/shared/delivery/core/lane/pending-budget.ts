@@ -1,24 +1,33 @@
 import type { Delivery } from '../delivery.js';
 
-/** Limits the pending records that a subscription's lanes may store in this process. Pure. */
+/** Limits the pending records that a subscription's lanes have in this process's memory. Pure. */
 export class PendingBudget {
   private readonly shares = new Set<PendingShare>();
   /** Rows that parked events must leave free, so that one stuck key cannot stop all others. */
   reserved = 0;
 
-  constructor(public maximum: number) {}
+  private readonly half: number;
+
+  constructor(public maximum: number) {
+    this.half = maximum / 2;
+  }
+
+  /** Whether half of `maxPending` is used, so that deliveries should not wait in memory. */
+  get isCrowded(): boolean {
+    return this.held > this.half && this.maximum - this.room > this.half;
+  }
 
   /** Rows of all lanes. */
   get held(): number {
     let held = 0;
-    for (const { rows } of this.shares) held += rows;
+    for (const { rows } of this.shares) held += rows.size;
     return held;
   }
 
   /** Rows that may still be added. */
   get room(): number {
     let room = this.maximum;
-    for (const { rows, exempt, pinned } of this.shares) room -= rows - exempt() - pinned.size;
+    for (const { rows, exempt, pinned } of this.shares) room -= rows.size - exempt() - pinned.size;
     return room;
   }
 
@@ -42,10 +51,11 @@ export class PendingBudget {
 
 /** One lane's share of a budget. */
 export class PendingShare {
-  rows = 0;
+  /** The deliveries that have a row, or get one with the next checkpoint. */
+  readonly rows = new Set<Delivery>();
   /** The deliveries whose rows do not count yet. See `LaneRows.pin`. */
   readonly pinned = new Set<Delivery>();
-  /** Held and debounced rows do not count. They wait for the reader, which a full budget stops. */
+  /** How many rows have other limits. Held and debounced ones wait for the reader, so must not stop it. */
   exempt = (): number => 0;
 
   constructor(
@@ -56,6 +66,10 @@ export class PendingShare {
   /** Whether all lanes together have reached the limit. */
   get exhausted(): boolean {
     return this.budget.exhausted;
+  }
+
+  get isCrowded(): boolean {
+    return this.budget.isCrowded;
   }
 
   /** Whether there is room for an event that waits behind its key. */

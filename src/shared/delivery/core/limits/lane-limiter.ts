@@ -38,8 +38,6 @@ export class LaneLimiter {
     this.permits.set(delivery, permit);
     if (this.groups!.request(permit)) return true;
     this.countWaiting(permit, 1);
-    // A retry that waits for a limit leaves a queue's `maxOutstanding`, so another message may go.
-    if (permit.wasScheduled) this.groups!.wake();
     return false;
   }
 

@@ -49,6 +49,7 @@ export const limits: LaneLimits = {
   catchUpBytes: 1_000,
   catchUpReady: Infinity,
   lookAhead: 9,
+  keptRetries: 0,
   floodWindow: 2,
   settleWithinMs: 1_000,
   askRegistryAgainMs: 0,
@@ -470,13 +471,12 @@ export class LaneSimulation {
       while (this.ledger.underWay.length > 0) this.succeed(0);
       this.checkpoint('stored');
       // Deliveries that the row limit blocks can proceed only when dead letters are redriven.
-      if (round % 50 === 49 && this.budget.exhausted) this.redrive(() => true);
     }
     this.checkRest();
   }
 
   private own(): void {
-    const ownership = this.store.acquire(UID);
+    const ownership = this.store.acquire();
     const reconciled = reconcileWithLog(
       ownership,
       this.log.bounds(ownership.stored?.leaderEpoch ?? -1),
@@ -493,7 +493,6 @@ export class LaneSimulation {
     const { options, log } = this;
     this.stopsForSeek = false;
     this.budget = new PendingBudget(options.maxPending).share();
-    this.budget.rows = this.store.counted;
     this.lane = new Lane({
       subscriptionUid: UID,
       topicId: log.topicId,
@@ -666,8 +665,8 @@ export class LaneSimulation {
     promise(this.lane['contents'].withoutRow.size === 0, 'deliveries without a row are left');
     promise(this.lane['contents']['skip'].size === 0, 'offsets to skip are left');
     promise(!this.lane['journal'].hasDone, 'rows must still be deleted');
-    const held = this.budget.rows;
-    const isExact = held === this.store.counted || this.resent > 0 || this.rereadDead;
+    const held = this.budget.rows.size;
+    const isExact = held === this.store.counted;
     for (const [name, total] of this.operations) {
       const ended = this.store.ended.get(name) ?? 0;
       promise(ended === total, `${name}: ${ended} of ${total}`);
@@ -685,6 +684,6 @@ export class LaneSimulation {
     const rows = [...this.store.rows.values()].map(({ offset, state }) => `${offset} ${state}`);
     const at = { reads: this.reads, end: this.log.end, floor: this.storedFloor, now: this.now };
     const position = { fromOffset, reason, nextOffset, liveBound, halted: lane['reading'].halted };
-    return JSON.stringify({ ...at, ...position, held: this.budget.rows, entries, rows });
+    return JSON.stringify({ ...at, ...position, held: this.budget.rows.size, entries, rows });
   }
 }

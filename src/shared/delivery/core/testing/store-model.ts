@@ -47,8 +47,9 @@ export class StoreModel {
 
   /** Rows that count against the limit. */
   get counted(): number {
-    return [...this.rows.values()].filter(({ state }) => state !== 'done' && state !== 'delayed')
-      .length;
+    return [...this.rows.values()].filter(
+      ({ state }) => !['done', 'dead', 'delayed'].includes(state),
+    ).length;
   }
 
   /** After a crash, everything from this offset on is read again. */
@@ -58,10 +59,23 @@ export class StoreModel {
 
   /** The `delayed` rows that do not wait for their key, by due time. */
   get delayed(): readonly PendingRecord[] {
-    const rows = [...this.rows.values()].filter(
-      ({ state, blocked }) => state === 'delayed' && !blocked,
-    );
-    return rows.map(stored).sort((one, other) => one.due! - other.due!);
+    return this.allDelayed
+      .filter(({ blocked }) => !blocked)
+      .sort((one, other) => one.due! - other.due!);
+  }
+
+  /** By offset. */
+  get allDelayed(): readonly (PendingRecord & { readonly blocked: boolean })[] {
+    return [...this.rows.values()]
+      .filter(({ state }) => state === 'delayed')
+      .sort((one, other) => one.offset - other.offset)
+      .map((row) =>
+        Object.assign(stored(row), {
+          blocked: row.blocked === true,
+          hasRecord: row.record !== null,
+          requestedBy: this.asked.get(nameOf(row)),
+        }),
+      );
   }
 
   row(topicId: string, offset: number): ModelRow | undefined {
@@ -105,7 +119,7 @@ export class StoreModel {
     return waiting.length;
   }
 
-  acquire(subscriptionUid: string): AcquiredPartition {
+  acquire(): AcquiredPartition {
     this.ownerEpoch += 1;
     this.sequence = 0;
     this.takeRedriven();
@@ -124,11 +138,16 @@ export class StoreModel {
       lanes:
         this.lane === undefined || this.lane.isImplied
           ? []
-          : [{ ...this.lane, keySlots: [...slots] }],
+          : [
+              {
+                ...this.lane,
+                keySlots: [...slots],
+                hasDelayed: this.allDelayed.length > 0 || undefined,
+              },
+            ],
       pending: rows
         .filter((row) => !['dead', 'delayed'].includes(row.state) || isReadAgain(row))
         .map(stored),
-      counts: new Map([[subscriptionUid, this.counted]]),
     };
   }
 
@@ -175,8 +194,7 @@ export class StoreModel {
   }
 
   delayedAt(topicId: string, offset: number): PendingRecord | undefined {
-    const row = this.row(topicId, offset);
-    return row?.state === 'delayed' ? stored(row) : undefined;
+    return this.allDelayed.find((row) => row.topicId === topicId && row.offset === offset);
   }
 
   unblockFirst(key: Buffer, isFreed: boolean): void {
@@ -216,8 +234,8 @@ export class StoreModel {
 
   private shift(byMs: number): void {
     for (const [name, row] of this.rows) {
-      if (row.state !== 'retry') continue;
-      const pause = row.pause && postpone(row.pause, byMs);
+      if (!['retry', 'delayed'].includes(row.state) || row.pause === null) continue;
+      const pause = postpone(row.pause, byMs);
       this.rows.set(name, { ...row, due: (row.due ?? 0) + byMs, pause });
     }
   }

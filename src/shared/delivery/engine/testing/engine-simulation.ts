@@ -169,6 +169,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       groupId: 'g',
       eventLog: this.log,
       store: this.store,
+      delayedRows: this.store,
       buckets: this.buckets,
       subscriptions: {
         values: () => [this.state],

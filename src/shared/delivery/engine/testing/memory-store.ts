@@ -1,5 +1,6 @@
 import type { PendingFacts } from '#shared/subscriptions/domain/undelivered.js';
-import type { CheckpointStore } from '../../core/checkpoint.js';
+import { type CheckpointStore, type PendingRecord, OF_LANE } from '../../core/checkpoint.js';
+import { dueUnder } from '../../core/retry-schedule.js';
 import { PARTITION, StoreModel } from '../../core/testing/store-model.js';
 import type { DelayedRows } from '../ports.js';
 
@@ -39,7 +40,7 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   }
 
   acquire: CheckpointStore['acquire'] = async () => {
-    const acquired = this.model.acquire(UID);
+    const acquired = this.model.acquire();
     this.ownerEpoch = acquired.ownerEpoch;
     return [acquired];
   };
@@ -77,23 +78,49 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
 
   nextPage = () => Promise.reject(new Error('One lane fits into the first page.'));
   hasRequests = async () =>
-    this.model.wanted !== undefined || [...this.model.rows.values()].some(({ taken }) => !taken);
+    this.model.wanted !== undefined ||
+    this.model.asked.size > 0 ||
+    [...this.model.rows.values()].some(({ taken }) => !taken);
   takeRedriven = async () => this.model.takeRedriven();
-  retryOperations = async () => [];
-  requestedRetries = async () => [];
-  counts = async () => [[this.model.counted]];
+  retryOperations = async () => [...new Set(this.model.asked.values())];
+  requestedRetries = async () =>
+    [...this.model.asked].flatMap(([name, operationId]) => {
+      const row = this.model.rows.get(name) ?? { ...OF_LANE, state: 'retry' };
+      return row.state === 'delayed'
+        ? []
+        : { ...row, ...PARTITION, subscriptionUid: UID, operationId };
+    });
 
-  dueUntil: DelayedRows['dueUntil'] = async (_uid, _partitions, until, limit, skipped) => {
+  dueUntil: DelayedRows['dueUntil'] = async (_, { until, limit, skipped, schedule }) => {
     const delayed = this.model.delayed.filter(
       ({ tenant, orderKey }) =>
         !skipped?.tenants.some((name) => name === tenant) &&
         !skipped?.keys.some((name) => name === orderKey?.toString('latin1')),
     );
-    const records = delayed.filter(({ due }) => due! <= until).slice(0, limit);
+    const timeOf = ({ due, pause, attempts, requestedBy }: PendingRecord): number => {
+      if (requestedBy) return 0;
+      if (!schedule || !pause || attempts === 0) return due!;
+      return Math.min(due!, dueUnder(schedule, attempts, { ...pause, due: due! }));
+    };
+    const records = delayed.filter((each) => timeOf(each) <= until).slice(0, limit);
+    const later = delayed.map(timeOf).filter((time) => time > until);
     if (this.searching !== undefined) await this.searching;
     this.whileReading?.();
-    return { records, nextDue: delayed.find(({ due }) => due! > until)?.due ?? null };
+    return { records, nextDue: later.length > 0 ? Math.min(...later) : null };
   };
+
+  followers: DelayedRows['followers'] = async (firsts, limit) =>
+    firsts.map((first) =>
+      this.model.allDelayed
+        .filter(
+          (row) =>
+            row.blocked && row.offset > first.offset && row.orderKey!.equals(first.orderKey!),
+        )
+        .slice(0, limit),
+    );
+
+  offsetsFrom: DelayedRows['offsetsFrom'] = async (_, from) =>
+    this.model.allDelayed.map(({ offset }) => offset).filter((offset) => offset >= from.offset);
 
   find: DelayedRows['find'] = async (_, { topicId, offset }) =>
     this.model.delayedAt(topicId, offset);

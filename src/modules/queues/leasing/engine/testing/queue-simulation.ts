@@ -18,6 +18,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
     return new Map([[this.state.topic, { topicId: TOPIC_ID, offsets }]]);
   };
 
+  brakeAfter = Infinity;
   /** The stored leases of partitions that other processes own. */
   leasesElsewhere: readonly number[] = [];
 
@@ -42,7 +43,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
     return new PullSubscriber(state, {
       ...shared,
       policies: { policyOf },
-      delayedRows: this.store,
+      brakeAfter: this.brakeAfter,
       deadLetters: this.store,
       admin: this,
       storedLeases: async () => this.leasesElsewhere,

@@ -11,14 +11,15 @@ import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import type { RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import { MemoryBucket } from '#shared/delivery/engine/testing/memory-bucket.js';
+import { MemoryStore } from '#shared/delivery/engine/testing/memory-store.js';
 import { SimulatedRegistry } from '#shared/delivery/engine/testing/simulated-registry.js';
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { LimitRange } from '../../core/concurrency-limit.js';
+import { Admission } from '../admission.js';
 import type { AttemptOutcome, PushPolicy } from '../ports.js';
 import type { PushServices } from '../push-services.js';
 import { PushSubscriber } from '../push-subscriber.js';
 import { ShareQueues } from '../share-queues.js';
-import { Admission } from '../admission.js';
 import { MemoryPlaces } from './memory-places.js';
 import '#shared/delivery/core/testing/check-transitions.js';
 
@@ -110,6 +111,8 @@ export class SubscriberSimulation {
       ownedOf: () => new Map(),
       buckets,
       maxPending: 100,
+      delayedRows: new MemoryStore(),
+      onRecalled: ignore,
       saves: () => true,
       save: () => Promise.resolve(true),
       attempts,

@@ -1,7 +1,7 @@
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
-import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { Delivery } from '../delivery.js';
 
-/** How many recalled messages of one tenant, and of one key, may wait in memory. */
+/** How many recalled events of one tenant, and of one key, may wait in memory. */
 const OF_TENANT = 100;
 const OF_KEY = 20;
 /** The share of a tenant or key once half of the room is taken, so that hundreds of them fit. */
@@ -10,15 +10,15 @@ const SMALL_SHARE = 4;
 type Member = Pick<Delivery, 'tenant' | 'recordKey'>;
 
 /**
- * Counts a queue's recalled messages by tenant and key. Without a share for each, a tenant or key
- * at its limit would fill the room, and no other's messages could be recalled. Pure.
+ * Counts a subscription's recalled events by tenant and key. Without a share for each, a tenant or key
+ * at its limit would fill the room, and no other's events could be recalled. Pure.
  */
 export class RecallShares {
   private readonly tenants = new Map<string, number>();
   private readonly keys = new Map<string, number>();
   private total = 0;
 
-  /** @param room how many recalled messages the queue may have */
+  /** @param room how many recalled events the subscription may have */
   constructor(
     private readonly settings: FlowSettings,
     private readonly room: number,
@@ -31,7 +31,7 @@ export class RecallShares {
     return { tenants: above(this.tenants, OF_TENANT), keys: above(this.keys, OF_KEY) };
   }
 
-  /** Whether the shares of a message's tenant and key have room for it. */
+  /** Whether the shares of an event's tenant and key have room for it. */
   hasRoomFor({ tenant, recordKey }: Member): boolean {
     const ofTenant = tenant ? (this.tenants.get(tenant) ?? 0) : 0;
     const ofKey = recordKey === null ? 0 : (this.keys.get(recordKey) ?? 0);

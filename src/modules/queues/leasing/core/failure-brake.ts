@@ -1,0 +1,45 @@
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+
+/** While the brake is on, workers get this many new messages a second. */
+export const BRAKED_PER_SECOND = 10;
+
+/**
+ * Slows a queue in which everything fails, so that its backlog stays in the log instead of becoming
+ * dead letters. One success releases it. Pure: the caller passes monotonic milliseconds.
+ */
+export class FailureBrake {
+  /** The messages that have failed for the first time since the last success. */
+  private failures = 0;
+  /** The tenant of all of them, if they have the same one. */
+  private tenant: string | undefined;
+  private takenUntil = -Infinity;
+
+  /** @param limit the failures in a row that apply the brake */
+  constructor(readonly limit: number) {}
+
+  /** The failures of a single tenant must not slow the others. */
+  get isOn(): boolean {
+    return this.failures >= this.limit && this.tenant === undefined;
+  }
+
+  /** When workers may get the next new message. Retries never wait for the brake. */
+  get nextAt(): number {
+    return this.isOn ? this.takenUntil : -Infinity;
+  }
+
+  taken({ attempts }: Delivery, now: number): void {
+    if (this.isOn && attempts === 0)
+      this.takenUntil = Math.max(this.takenUntil, now) + 1_000 / BRAKED_PER_SECOND;
+  }
+
+  /** Call it before the failure is counted in `attempts`. */
+  failed({ attempts, tenant }: Delivery): void {
+    if (attempts > 0) return;
+    this.tenant = this.failures === 0 || tenant === this.tenant ? tenant : undefined;
+    this.failures += 1;
+  }
+
+  succeeded(): void {
+    this.failures = 0;
+  }
+}

@@ -1,0 +1,163 @@
+import type { PendingRecord } from '../checkpoint.js';
+import type { Delivery } from '../delivery.js';
+import type { LaneChanges } from '../lane/lane-journal.js';
+import type { LaneOptions } from '../lane/lane-options.js';
+import type { LaneParts } from '../lane/lane-parts.js';
+import { slotOf, storedOrderKey } from '../order-key.js';
+
+/**
+ * Keeps the order of keys whose later events are deferred, and so exist only as `delayed` rows.
+ * The key's events in memory come first, and must all have rows. Otherwise the lane could drop
+ * one, and a recalled event would overtake it. When an event ends, the checkpoint frees its key,
+ * so that the key's next row can be recalled (docs/design/engine.md). Pure.
+ */
+export class DeferredKeys {
+  /** The number of `delayed` rows by `slotOf`. Too high a count only defers events needlessly. */
+  private readonly slots: Map<number, number>;
+  private readonly deferring = new Set<Delivery>();
+  private readonly recalling = new Map<string | null, Set<Delivery>>();
+  /** The keys that the next checkpoint frees. See `FreedKey`. */
+  private readonly freed: string[] = [];
+  /** For each key, the lowest deferred offset that the running search may have missed. */
+  private readonly unseenFrom = new Map<string | null, number>();
+
+  constructor(
+    private readonly parts: LaneParts,
+    private readonly options: LaneOptions & { readonly keeper?: { readonly isRecalling: boolean } },
+  ) {
+    this.slots = new Map(options.row?.keySlots);
+  }
+
+  get isEmpty(): boolean {
+    return this.slots.size === 0;
+  }
+
+  get isRecalling(): boolean {
+    return this.recalling.size > 0;
+  }
+
+  /** Whether the key, or another one of its slot, has deferred events. */
+  mayHave(key: string | null): boolean {
+    return !this.isEmpty && key !== null && this.slots.has(slotOf(key));
+  }
+
+  /**
+   * Takes a new delivery out of the lane's order if it may follow deferred events.
+   * @returns whether the caller must defer it
+   */
+  takeFollower(delivery: Delivery): boolean {
+    const { order, rows } = this.parts;
+    const key = delivery.orderKey;
+    if (key === null || !this.mayHave(key)) return false;
+    const isHeld = order.held.hasKey(key);
+    let last = -1;
+    for (const other of order.lastFirst(key)) {
+      if (other === delivery || !other.keepsOrder || !other.isActive) continue;
+      // An event without a row proves that the slot's rows belong to other keys.
+      if (last < 0 && !isHeld && !rows.has(other)) return false;
+      last = Math.max(last, other.offset);
+      if (other.rowState !== 'none' && !isHeld) break;
+      rows.ensure(other);
+    }
+    if (last > delivery.offset) {
+      // A changed filter has found this event late. It must go before the key's deferred ones.
+      rows.ensure(delivery);
+      return false;
+    }
+    this.take(delivery, last < 0 && !this.recalling.has(key));
+    return true;
+  }
+
+  /**
+   * Takes a waiting delivery and all later ones of its key out of the lane's order, if that is safe.
+   * @returns those that the caller must defer
+   */
+  takeTail(first: Delivery): readonly Delivery[] {
+    const { order, rows } = this.parts;
+    const key = first.orderKey!;
+    if (order.held.hasKey(key) || this.recalling.has(key)) return [];
+    const line = [...order.lastFirst(key)].filter(({ isActive }) => isActive);
+    const tail = line.splice(0, line.indexOf(first) + 1);
+    const isNext = first.state === 'blocked' && line.length === 0;
+    const mayLeave = tail.every(({ isWaiting, isRequested }) => isWaiting && !isRequested);
+    if (isNext || !mayLeave || !line.every((each) => rows.has(each))) return [];
+    for (const delivery of line) rows.ensure(delivery);
+    for (const delivery of tail) this.take(delivery, line.length === 0 && delivery === first);
+    return tail;
+  }
+
+  /** Resets `unseenFrom`. Call this before each search for due rows. */
+  beginSearch(): void {
+    this.unseenFrom.clear();
+    for (const delivery of this.deferring) this.noteUnseen(delivery);
+  }
+
+  /** Whether the search has seen all rows that may come before this one. */
+  hasSeenAllBefore({ offset, orderKey }: PendingRecord): boolean {
+    return offset <= (this.unseenFrom.get(orderKey!.toString('latin1')) ?? Infinity);
+  }
+
+  recall(delivery: Delivery): void {
+    const line = this.recalling.get(delivery.recordKey) ?? new Set();
+    this.recalling.set(delivery.recordKey, line.add(delivery));
+  }
+
+  /** Stops counting a deferred or recalled delivery, because it stays in memory or ends now. */
+  returned(delivery: Delivery): void {
+    const line = this.recalling.get(delivery.recordKey);
+    if (!this.deferring.delete(delivery) && !line?.delete(delivery)) return;
+    if (line?.size === 0) this.recalling.delete(delivery.recordKey);
+    this.count(delivery, -1);
+  }
+
+  /** Frees the key of a delivery that has ended. A delivery that was deferred frees nothing. */
+  forget(delivery: Delivery): void {
+    if (!this.isEmpty && !this.deferring.delete(delivery)) this.free(delivery);
+  }
+
+  /** Frees keys in the checkpoint that ends their events, so a crash cannot leave one blocked. */
+  collect(changes: LaneChanges): LaneChanges {
+    for (const each of changes.written) if (each.state === 'dead-lettering') this.free(each);
+    if (this.freed.length === 0) return changes;
+    const { subscriptionUid } = this.options;
+    const freedKeys = this.freed.map((key) => ({
+      subscriptionUid,
+      orderKey: storedOrderKey(key)!,
+    }));
+    return { ...changes, freedKeys };
+  }
+
+  /** @returns whether the checkpoint has freed keys */
+  stored({ freedKeys }: LaneChanges): boolean {
+    return freedKeys !== undefined && this.freed.splice(0, freedKeys.length).length > 0;
+  }
+
+  private free({ recordKey, rowState }: Delivery): void {
+    if (rowState === 'none' || !this.mayHave(recordKey)) return;
+    // The last one frees the key. Otherwise each end would bring a further stretch into memory.
+    for (const other of this.parts.order.lastFirst(recordKey!))
+      if (other.isActive && other.rowState !== 'none') return;
+    this.freed.push(recordKey!);
+  }
+
+  /** @param isFirst true frees the key now, because no earlier event in memory will do so */
+  private take(delivery: Delivery, isFirst: boolean): void {
+    this.parts.order.withdraw(delivery);
+    this.parts.order.leave(delivery);
+    this.deferring.add(delivery);
+    this.count(delivery, 1);
+    if (this.options.keeper?.isRecalling) this.noteUnseen(delivery);
+    if (isFirst) this.freed.push(delivery.recordKey!);
+  }
+
+  private count({ recordKey }: Delivery, change: 1 | -1): void {
+    const slot = slotOf(recordKey!);
+    const rows = (this.slots.get(slot) ?? 0) + change;
+    if (rows > 0) this.slots.set(slot, rows);
+    else this.slots.delete(slot);
+  }
+
+  private noteUnseen({ recordKey, offset }: Delivery): void {
+    this.unseenFrom.set(recordKey, Math.min(offset, this.unseenFrom.get(recordKey) ?? offset));
+  }
+}
