@@ -69,8 +69,7 @@ export const queueFields = {
   maxOutstanding: s.defaulted(
     s.integer({
       ...queueLimits.maxOutstanding,
-      description:
-        'Messages that all workers together may have leased.',
+      description: 'Messages that all workers together may have leased.',
     }),
     DEFAULT_OUTSTANDING,
   ),

@@ -7,7 +7,17 @@ import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { SeekStore } from '#shared/delivery/persistence/seeks.js';
 import { forget } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { GapList } from '#shared/subscriptions/persistence/gaps.js';
-import { checkpoint, acquireOne, freshPartitions, lane, openDeliverySchema, passed, retry, TOPIC_ID, type DeliverySchema } from './delivery-schema.js';
+import {
+  checkpoint,
+  acquireOne,
+  freshPartitions,
+  lane,
+  openDeliverySchema,
+  passed,
+  retry,
+  TOPIC_ID,
+  type DeliverySchema,
+} from './delivery-schema.js';
 
 const DUE = 1_800_000_000_000;
 
@@ -67,18 +77,29 @@ describe('delayed rows', () => {
       retry(uid, at, { state: 'delayed', due: DUE, orderKey: null, ...more }),
     );
     await store.write([checkpoint(partition, ownerEpoch, { writes })]);
-    const { records } = await delayed.dueUntil(uid, { partitions: [partition], until: DUE, limit: 9, skipped: { tenants: ['ä'], keys: ['\xff\0'] } });
+    const { records } = await delayed.dueUntil(uid, {
+      partitions: [partition],
+      until: DUE,
+      limit: 9,
+      skipped: { tenants: ['ä'], keys: ['\xff\0'] },
+    });
     expect(records).toMatchObject([{ offset: 2, tenant: 'ö' }, { offset: 3 }]);
   });
 
   it('are found and counted by their due time', async () => {
     const { uid, partition } = await laneWith(5);
-    expect(await delayed.dueUntil(uid, { partitions: [partition], until: DUE - 2, limit: 2 })).toMatchObject({
+    expect(
+      await delayed.dueUntil(uid, { partitions: [partition], until: DUE - 2, limit: 2 }),
+    ).toMatchObject({
       records: [{ offset: 4, due: DUE - 4 }, { offset: 3 }],
       nextDue: DUE - 1,
     });
-    expect(await delayed.dueUntil(uid, { partitions: [partition], until: DUE - 9, limit: 2 })).toEqual({ records: [], nextDue: DUE - 4 });
-    expect(await delayed.dueUntil(uid, { partitions: freshPartitions(1), until: DUE, limit: 2 })).toEqual({ records: [], nextDue: null });
+    expect(
+      await delayed.dueUntil(uid, { partitions: [partition], until: DUE - 9, limit: 2 }),
+    ).toEqual({ records: [], nextDue: DUE - 4 });
+    expect(
+      await delayed.dueUntil(uid, { partitions: freshPartitions(1), until: DUE, limit: 2 }),
+    ).toEqual({ records: [], nextDue: null });
     expect(await delayed.count(uid, DUE - 2, [0])).toEqual({ due: 3, notDue: 2, blocked: 0 });
   });
 
@@ -97,7 +118,9 @@ describe('delayed rows', () => {
       });
     const foundAfter = async (changes: Parameters<typeof checkpoint>[2]) => {
       await store.write([checkpoint(partition, ownerEpoch, { floor: 9, ...changes })]);
-      return (await delayed.dueUntil(uid, { partitions: [partition], until: DUE, limit: 9 })).records.map(({ offset }) => offset);
+      return (
+        await delayed.dueUntil(uid, { partitions: [partition], until: DUE, limit: 9 })
+      ).records.map(({ offset }) => offset);
     };
     expect(await foundAfter({ writes: [2, 3, 4].map(rowAt) })).toEqual([]);
     expect(await foundAfter({ freedKeys })).toEqual([2]);

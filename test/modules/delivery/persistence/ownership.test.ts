@@ -7,7 +7,19 @@ import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint
 import { containsOffset, packOffsets } from '#shared/delivery/persistence/packed-offsets.js';
 import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { eventually } from '../../../support/eventually.js';
-import { checkpoint, acquireOne, dead, end, freshPartitions, lane, openDeliverySchema, retry, TOPIC_ID, waitingSessions, type DeliverySchema } from './delivery-schema.js';
+import {
+  checkpoint,
+  acquireOne,
+  dead,
+  end,
+  freshPartitions,
+  lane,
+  openDeliverySchema,
+  retry,
+  TOPIC_ID,
+  waitingSessions,
+  type DeliverySchema,
+} from './delivery-schema.js';
 
 describe('an acquisition', () => {
   let schema: DeliverySchema;

@@ -7,7 +7,18 @@ import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retr
 import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
 import { SeekStore } from '#shared/delivery/persistence/seeks.js';
 import { OperationStore } from '#shared/subscriptions/persistence/operations.js';
-import { checkpoint, acquireOne, dead, type DeliverySchema, freshPartitions, lane, openDeliverySchema, passed, retry, TOPIC_ID } from './delivery-schema.js';
+import {
+  checkpoint,
+  acquireOne,
+  dead,
+  type DeliverySchema,
+  freshPartitions,
+  lane,
+  openDeliverySchema,
+  passed,
+  retry,
+  TOPIC_ID,
+} from './delivery-schema.js';
 
 describe('requested seeks', () => {
   let schema: DeliverySchema;

@@ -1,4 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
+import * as fc from 'fast-check';
 
 import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
 import {
@@ -7,6 +8,7 @@ import {
 } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { eventsOf, runsOf, type LeasedEvent } from './testing/leased-event.js';
 import { DELAY_FAULT, QueueSimulation } from './testing/queue-simulation.js';
+import { cases } from '../../../../../test/support/property-cases.js';
 
 const WEEK = 604_800_000;
 /** The queue may have this many rows more than its `maxOutstanding`. */
@@ -14,10 +16,10 @@ const MAX_PENDING = 8;
 
 let queue: QueueSimulation;
 
-async function start(ordered: boolean, maxOutstanding = 3): Promise<void> {
+async function start(ordered: boolean, maxOutstanding = 3, limits = {}): Promise<void> {
   const schedule = { pausesMs: [], jitter: 0 };
   const policy = { schedule, maxDeliveries: 5, maxPerSecond: null, leaseMs: 2 * WEEK };
-  queue = new QueueSimulation({ ...policy, ordered, maxOutstanding }, MAX_PENDING);
+  queue = new QueueSimulation({ ...policy, ...limits, ordered, maxOutstanding }, MAX_PENDING, 2);
   await queue.takeOver();
 }
 
@@ -293,27 +295,87 @@ describe('an event whose delay cannot be obeyed', () => {
     const dead = { state: 'dead', error: DELAY_FAULT, attempts: 0, record: expect.anything() };
     expect(queue.store.model.row(TOPIC_ID, 1)).toMatchObject(dead);
   });
+});
 
-  it('waits in the topic when the queue is full of dead letters, and the queue says so', async () => {
+describe('failures', () => {
+  const TWO = { concurrency: 2, maxPerSecond: null };
+  const nack = (given: readonly LeasedEvent[], delayMs = WEEK) =>
+    queue.owner.subscriber.settle(runsOf(given), { verb: 'nack', delayMs });
+  const settings = fc.record({
+    ordered: fc.boolean(),
+    maxOutstanding: fc.constantFrom(1, 3, 50),
+    perTenant: fc.constantFrom(null, TWO),
+    perKey: fc.constantFrom(null, TWO),
+  });
+  const job = fc.record({
+    key: fc.oneof(fc.constantFrom(undefined, 'k', 'k2756'), fc.nat(30).map(String)),
+    tenant: fc.constantFrom('x', 'x', 'y', undefined),
+    end: fc.constantFrom('ack', 'reject', 'nack', 'nack'),
+    crashes: fc.nat(30).map((n) => n === 1),
+  });
+
+  it('hold up only the later messages of their own keys, with any settings', async () => {
+    const list = fc.array(job, { maxLength: 70, size: 'max' });
+    await fc.assert(
+      fc.asyncProperty(settings, list, async (policy, jobs) => {
+        await start(policy.ordered, policy.maxOutstanding, policy);
+        publish(jobs.length, (index) => jobs[index]!);
+        const came: number[] = [];
+        for (let idle = 0; idle < 3; idle += 1, queue.now += 1_100) {
+          const given = await receive();
+          for (const one of given) {
+            const { end } = jobs[one.offset]!;
+            await (end === 'nack' ? nack([one]) : settle([one], end));
+            came.push(one.offset);
+            idle = 0;
+          }
+          if (given.some(({ offset }) => jobs[offset]!.crashes)) await crash();
+        }
+        await queue.kill();
+        const free = [...jobs.entries()].flatMap(([offset, { key, tenant }]) => {
+          const before = policy.ordered && key ? jobs.slice(0, offset) : [];
+          const waits = before.some(
+            (it) => it.end === 'nack' && it.key === key && it.tenant === tenant,
+          );
+          return waits ? [] : offset;
+        });
+        expect(came.sort((one, other) => one - other)).toEqual(free);
+      }),
+      { numRuns: cases(100) },
+    );
+  }, 600_000);
+
+  it.each([false, true])(
+    'can get another pause after leaving memory (ordered: %s)',
+    async (ordered) => {
+      await start(ordered);
+      publish(2, (index) => ({ key: String(index) }));
+      const given = await receive();
+      await nack(given);
+      expect(queue.store.model.delayed).toHaveLength(1);
+      expect(await nack(given, 0)).toEqual(['done', 'done']);
+      expect(await receive()).toMatchObject([{ deliveryCount: 2 }, { deliveryCount: 2 }]);
+    },
+  );
+
+  it.each([
+    ['slow the queue until one succeeds', undefined, 1, ['too-many-failures', true]],
+    ['of one tenant slow nobody', 'x', 3, [undefined, false]],
+  ])('in a row %s', async (_, tenant, braked, reason) => {
     await start(false);
-    for (let round = 0; round < 20; round += 1) {
-      publish(2, () => ({ delayMs: -1 }));
-      await counts();
-    }
-    expect(queue.store.model.counted).toBeLessThan(20);
-    expect(hold()).toEqual(['too-many-dead-letters', true]);
+    queue.brakeAfter = 3;
+    await crash();
+    publish(20, () => ({ tenant }));
+    await nack(await receive());
+    expect(hold()).toEqual(reason);
+    const given = await receive();
+    expect(given).toHaveLength(braked);
+    await settle(given);
+    expect(await receive()).toHaveLength(3);
   });
 });
 
 describe('a queue that hands out nothing although messages wait', () => {
-  it('is stalled by returned messages', async () => {
-    await start(true);
-    publish(4, (index) => ({ key: String(index) }));
-    await queue.owner.subscriber.settle(runsOf(await receive()), { verb: 'nack', delayMs: WEEK });
-    expect(await receive()).toEqual([]);
-    expect(hold()).toEqual(['too-many-delayed', true]);
-  });
-
   it('is stalled by leases until one ends', async () => {
     await start(false);
     publish(4, () => ({}));
@@ -321,18 +383,6 @@ describe('a queue that hands out nothing although messages wait', () => {
     expect(hold()).toEqual(['too-many-leased', true]);
     await settle(given);
     expect(queue.owner.subscriber.hold()).toBeNull();
-  });
-
-  it('is stalled by dead letters if the waiting messages are only rows', async () => {
-    await start(false, 20);
-    publish(29, (index) => ({ delayMs: index < 28 ? 0 : WEEK }));
-    for (let given; (given = await receive()).length > 0;) await settle(given, 'reject');
-    queue.now += WEEK;
-    await crash();
-    await settle(await receive(), 'reject');
-    publish(1, () => ({}));
-    expect(await receive()).toEqual([]);
-    expect(hold()).toEqual(['too-many-dead-letters', true]);
   });
 
   it.each([

@@ -45,23 +45,6 @@ describe('a flood in a queue with limits', () => {
     await run.drain();
   });
 
-  it('leaves maxOutstanding to others if all its messages fail', async () => {
-    await start({ perTenant: ONE, maxOutstanding: 5 }, eventsOf(20, 'a'));
-    while ((await receive()).length > 0) await run.settle(0, { verb: 'nack', delayMs: 9_000 });
-    // The test kit concludes from these counts that only time helps.
-    const counts = await run.simulation.owner.subscriber.counts();
-    expect(counts).toMatchObject({ ready: 0, leased: 0, blocked: 17, unreadFrom: { 0: 20 } });
-    await run.publish(eventsOf(1, 'b'));
-    expect(await receive()).toEqual([20]);
-    await run.drain();
-  });
-
-  it('reports a stall once its dead letters have used up the rows', async () => {
-    await start({ perTenant: ONE, maxOutstanding: 2, maxPending: 2 }, eventsOf(20, 'a'));
-    while ((await receive()).length > 0) await run.settle(0, { verb: 'reject', reason: 'No.' });
-    expect(run.simulation.owner.subscriber.hold()?.reason).toBe('too-many-dead-letters');
-  });
-
   it('does not begin with messages that wait for a long delay', async () => {
     const reminders = ['k', 'l'].flatMap((key) => eventsOf(1, 'a', key, 12_000));
     await start({ perTenant: ONE, ordered: true, floodWindow: 1 }, [

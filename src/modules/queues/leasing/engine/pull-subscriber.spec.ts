@@ -36,6 +36,8 @@ const settlement = fc.constantFrom<Settlement[]>(
   { verb: 'release' },
   { verb: 'nack', delayMs: 0 },
   { verb: 'nack', delayMs: 2_000 },
+  { verb: 'nack', delayMs: 7_000 },
+  { verb: 'nack', delayMs: 12_000 },
   { verb: 'extend', leaseMs: 5_000 },
   { verb: 'extend', leaseMs: 5_000, progress: '50' },
   { verb: 'reject', reason: 'no' },

@@ -29,6 +29,8 @@ export class Breaker {
   private current: BreakerState = 'closed';
   private probeAt = 0;
   private hasSucceeded = false;
+  /** See `tolerate`. */
+  private tolerated = { refusals: 0, left: 0 };
 
   constructor(private readonly options: BreakerOptions = defaultBreakerOptions) {
     this.pauseMs = options.firstPauseMs;
@@ -72,7 +74,17 @@ export class Breaker {
     if (this.current === 'closed' && !this.hasSucceeded) this.current = 'open';
   }
 
+  /**
+   * Closes for so many refused events in a row, because good ones may wait behind them. The pause
+   * keeps growing, so a receiver that refuses everything is still slowed down.
+   */
+  tolerate(refusals: number): void {
+    this.tolerated = { refusals, left: refusals };
+    this.current = 'closed';
+  }
+
   succeeded(): void {
+    if (this.tolerated.left > 0) this.tolerated.left = this.tolerated.refusals;
     this.hasSucceeded = true;
     this.failures = 0;
     this.pauseMs = this.options.firstPauseMs;
@@ -80,7 +92,8 @@ export class Breaker {
   }
 
   /** Records a failed attempt. @returns whether the breaker is open now */
-  failed(now: number): boolean {
+  failed(now: number, isRefusal = false): boolean {
+    if (isRefusal && this.current === 'closed' && (this.tolerated.left -= 1) >= 0) return false;
     this.failures += 1;
     if (this.current === 'closed' && this.failures < this.options.failures) return false;
     if (this.current === 'probing') {
@@ -93,6 +106,8 @@ export class Breaker {
   }
 }
 
+const MOST_TENANTS = 1_000;
+
 /**
  * Helps a breaker to tell bad events from a receiver that is down (docs/design/engine.md). Pure.
  */
@@ -103,16 +118,33 @@ export class ProbeSearch {
   private readonly acceptedBefore = new WeakMap<Delivery, number>();
   /** The offset of each lane's last probe with its newest event, to avoid choosing it twice. */
   private readonly tried = new WeakMap<Lane, number>();
+  /** Each tenant's failures in a row, and the accepted events when they could open the breaker. */
+  private tenants: Map<string | undefined, { failures: number; accepted: number }> | undefined;
 
-  succeeded(): void {
+  succeeded(tenant?: string): void {
+    this.tenants?.delete(tenant);
     this.accepted += 1;
     this.newestTurn = true;
   }
 
-  /** Records a failure. @returns whether any event was accepted since this delivery first failed */
+  /**
+   * Records a failure.
+   * @returns whether an event was accepted since this delivery first failed, or since its tenant has
+   *   only failures
+   */
   failed(delivery: Delivery): boolean {
     if (delivery.attempts === 0) this.acceptedBefore.set(delivery, this.accepted);
-    return this.accepted > (this.acceptedBefore.get(delivery) ?? 0);
+    const since = Math.min(this.acceptedBefore.get(delivery) ?? 0, this.countFor(delivery));
+    return this.accepted > since;
+  }
+
+  private countFor({ tenant }: Delivery): number {
+    if (tenant === undefined) return Infinity;
+    if (this.tenants === undefined || this.tenants.size > MOST_TENANTS) this.tenants = new Map();
+    const run = this.tenants.get(tenant) ?? { failures: 0, accepted: Infinity };
+    this.tenants.set(tenant, run);
+    if ((run.failures += 1) === defaultBreakerOptions.failures) run.accepted = this.accepted;
+    return run.accepted;
   }
 
   /** Makes the next `choose` return undefined, so that the probe can be a retry. */

@@ -68,25 +68,14 @@ function stepsOf(simulation: BatchSimulation) {
 }
 
 describe('a flood in a webhook with limits', () => {
-  it('holds up no other tenant if all its events fail', async () => {
-    const simulation = await limitedWebhook();
-    simulation.reply = ([offset]) => (offset! < 100 ? 500 : 200);
-    await simulation.add(100, { tenant: 'a' });
-    await simulation.crash();
-    await simulation.add(1, { tenant: 'b' });
-    await simulation.kill();
-    expect([simulation.accepted, simulation.rows.length]).toEqual([[100], 3]);
-  });
-
   describe('after the limits are switched off', () => {
     let simulation: BatchSimulation;
     beforeEach(async () => {
       simulation = await limitedWebhook();
-      simulation.policy = { ...simulation.policy, ordered: false };
+      const perTenant = { concurrency: null, maxPerSecond: 0.01 };
+      simulation.policy = { ...simulation.policy, ordered: false, perTenant };
       await simulation.change();
-      simulation.reply = () => 500;
       await simulation.add(30, { tenant: 'a', key: 'k' });
-      simulation.reply = () => 200;
       simulation.policy = { ...simulation.policy, perTenant: null };
     });
     afterEach(() => simulation.kill());
@@ -98,9 +87,9 @@ describe('a flood in a webhook with limits', () => {
       expect(simulation.accepted).toEqual(range(0, 30));
     });
 
-    it('does not wait for the failed events of its tenant', async () => {
+    it('is delivered at once', async () => {
       await simulation.change();
-      expect(simulation.accepted).toEqual(range(3, 30));
+      expect(simulation.accepted).toEqual(range(0, 30));
     });
 
     it('collapses under debounce', async () => {

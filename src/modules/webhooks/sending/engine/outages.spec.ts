@@ -45,10 +45,10 @@ describe('a webhook that cannot read the log', () => {
     webhook.policy = { ...webhook.policy, perTenant: { concurrency: 1, maxPerSecond: null } };
     await webhook.takeOver();
     webhook.reply = () => 500;
-    await webhook.add(20, { tenant: 'a' });
+    await webhook.add(40, { tenant: 'a' });
     expect(webhook.store.model.lane?.floods).toBeDefined();
-    await outage(() => (webhook.reply = () => 200), 20);
-    expect(webhook.accepted).toEqual(range(0, 20));
+    await outage(() => (webhook.reply = () => 200), 40);
+    expect(webhook.accepted).toEqual(range(0, 40));
   });
 });
 

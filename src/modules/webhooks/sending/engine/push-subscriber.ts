@@ -476,7 +476,7 @@ export class PushSubscriber extends Subscriber {
   protected applyOutcome(owned: SubscriberLane, delivery: Delivery, outcome: AttemptOutcome): void {
     switch (outcome.outcome) {
       case 'delivered':
-        this.succeeded();
+        this.succeeded(delivery.tenant);
         owned.lane.outcomes.delivered(delivery);
         return;
       case 'failed':
@@ -493,10 +493,10 @@ export class PushSubscriber extends Subscriber {
     }
   }
 
-  protected succeeded(): void {
+  protected succeeded(tenant?: string): void {
     const wasOpen = this.breaker.state !== 'closed';
     this.breaker.succeeded();
-    this.probeSearch.succeeded();
+    this.probeSearch.succeeded(tenant);
     this.budget.reserveForOtherKeys();
     for (const owned of this.suspects?.release(this.delayed.now) ?? []) owned.progressed();
     this.suspects = undefined;
@@ -519,13 +519,20 @@ export class PushSubscriber extends Subscriber {
     // An attempt from before the breaker opened says nothing about the receiver's present state.
     const isLate = !wasClosed && delivery !== this.probe;
     const rejected = this.isRejection(failed);
+    // A 500 may come from a broken receiver. With a 4xx, the receiver has looked at the event.
+    const isRefusal = rejected && failed.error.status! < 500;
     const isBadEvent = this.probeSearch.failed(delivery) && rejected && wasClosed;
-    const isOpen = isLate || (!isBadEvent && this.breaker.failed(mono));
+    const isOpen = isLate || (!isBadEvent && this.breaker.failed(mono, isRefusal));
     if (isOpen) this.makeRoom(owned, delivery, rejected && delivery === this.probe);
     const endsRequestedRetries = delivery.isRequestedAttempt || delivery === this.probe;
     this.waitAgain(owned, delivery, failed, wasClosed);
-    this.suspect(owned, delivery, rejected && failed.error.status! < 500);
+    this.suspect(owned, delivery, isRefusal);
     if (!isOpen) return;
+    if (isRefusal && delivery === this.probe && this.hasUntried) {
+      this.breaker.tolerate(this.budget.maximum / 2);
+      this.budget.reserveForOtherKeys();
+      return this.lanes.forEach((each) => this.recover(each));
+    }
     // Return to the initial concurrency, because a recovering receiver may bear less than before.
     this.limit.restrict(0);
     for (const each of this.lanes) {
@@ -535,6 +542,14 @@ export class PushSubscriber extends Subscriber {
     }
     if (endsRequestedRetries) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
     if (!isLate) this.retryEarly(this.lanes);
+  }
+
+  /** Whether events wait that have never been sent. */
+  private get hasUntried(): boolean {
+    return [...this.lanes].some(
+      ({ lane, owner }) =>
+        lane.newestOffset !== undefined || lane.position.isBefore(owner.liveOffset),
+    );
   }
 
   /** Whether the receiver answered a single event with a status that the event may have caused. */

@@ -171,12 +171,12 @@ describe('a webhook that has failed', () => {
     await hook.add(1);
   });
 
-  it('keeps its lane for a retry and for a dead letter, which counts against its limit', async () => {
+  it('keeps its lane for a retry, but not for a dead letter', async () => {
     expect((await rest()).lanes).toBe(1);
     await hook.pass(60_000, 3);
-    expect([hook.store.model.row(TOPIC_ID, 1)?.state, (await rest()).lanes]).toEqual(['dead', 1]);
+    expect([hook.store.model.row(TOPIC_ID, 1)?.state, (await rest()).lanes]).toEqual(['dead', 0]);
     await hook.crash();
-    expect([(await rest()).lanes, hook.owner.subscriber.budget.held]).toEqual([1, 1]);
+    expect([(await rest()).lanes, hook.owner.subscriber.budget.held]).toEqual([0, 0]);
   });
 
   it('keeps its breaker until a success', async () => {

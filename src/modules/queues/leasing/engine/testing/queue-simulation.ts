@@ -29,7 +29,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
   ) {
     // Small windows make lanes leave and rejoin the live reader often.
     const small = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
-    const lane = { ...pullLimits.lane, ...small, catchUpReady: 1, floodWindow };
+    const lane = { ...pullLimits.lane, ...small, catchUpReady: 1, keptRetries: 1, floodWindow };
     super({ ...pullLimits, maxPending, lane });
     const settings = { maxPerSecond: null };
     this.state = { ...this.state, kind: 'queue', settings } as SubscriptionState;
