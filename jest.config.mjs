@@ -102,6 +102,7 @@ const SLOW = [
   'conformance/bad-peers',
   'crash/abuse',
   'crash/customers',
+  'crash/failures',
   'crash/full-memory',
   'crash/shop',
   'crash/backup',

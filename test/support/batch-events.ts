@@ -2,6 +2,7 @@ import type { ReceivedRequest } from './receiver.js';
 
 /** The used attributes of an event in a batched webhook. */
 export interface BatchEvent {
+  readonly data?: unknown;
   readonly id: string;
   readonly millracemessageid: string;
 }

@@ -1,7 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
+import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
 import { eventually } from '../../support/eventually.js';
 import { nameOf, type Message } from '../checker/check-queue.js';
+import { failsNow, MIXED_PAUSES } from './failures.js';
 import { Load, type Target } from './load.js';
 import { call } from './rest.js';
 import { isUndecided, WatchedQueue, type Leased, type Watched } from './watched-queue.js';
@@ -14,8 +16,8 @@ const LARGEST_BACKLOG = 300;
 
 /**
  * The workers of a queue, which continue through crashes. Unreliable ones nack, cancel or
- * abandon some messages the first time. With several processes, they settle with another one than they
- * received from.
+ * abandon some messages the first time. Failing ones do that with a third of all deliveries. With
+ * several processes, they settle with another one than they received from.
  */
 export class Workers {
   private readonly seen = new Set<string>();
@@ -24,7 +26,7 @@ export class Workers {
   constructor(
     private readonly queue: Watched,
     private readonly targets: readonly Target[],
-    private state: 'unreliable' | 'reliable' | 'stopped' = 'unreliable',
+    private state: 'unreliable' | 'failing' | 'reliable' | 'stopped' = 'unreliable',
   ) {
     this.running = Array.from({ length: WORKERS }, (_, index) => this.work(index));
   }
@@ -104,6 +106,7 @@ export class Workers {
   }
 
   private decide(message: Leased): 'ack' | 'nack' | 'abandon' {
+    if (this.state === 'failing' && failsNow()) return Math.random() < 0.1 ? 'abandon' : 'nack';
     if (this.state !== 'unreliable' || this.seen.has(nameOf(message))) return 'ack';
     const { size } = this.seen.add(nameOf(message));
     if (size % 30 === 0) return 'abandon';
@@ -125,6 +128,7 @@ export class Workers {
  * ordering, one without, one with limits for each tenant and key, and one with debounce.
  * @param disturb gets a function that resolves when all queues have finished more messages
  * @param targets the processes that workers use
+ * @param manner `failing` also gives the queues long retry pauses
  * @returns the faults
  */
 export async function faultsOfQueues(
@@ -132,19 +136,23 @@ export async function faultsOfQueues(
   topic: string,
   disturb: (flow: () => Promise<unknown>) => Promise<void>,
   targets: readonly Target[] = [millrace],
+  manner: 'unreliable' | 'failing' = 'unreliable',
 ): Promise<string[]> {
   await call(millrace, 'PUT', `/v1/topics/${topic}`, { partitions: 4 });
+  const backoffSeconds = manner === 'failing' ? MIXED_PAUSES : [0];
+  const create = (settings: Partial<QueueSettings>) =>
+    WatchedQueue.create(millrace, topic, { backoffSeconds, ...settings });
   const queues = [
-    await WatchedQueue.create(millrace, topic, { ordering: 'key', resultSeconds: 3_600 }),
-    await WatchedQueue.create(millrace, topic, { ordering: 'none' }),
-    await WatchedQueue.create(millrace, topic, {
+    await create({ ordering: 'key', resultSeconds: 3_600 }),
+    await create({ ordering: 'none' }),
+    await create({
       perTenant: { concurrency: 4, maxPerSecond: 20 },
       perKey: { concurrency: 2, maxPerSecond: null },
     }),
   ];
   const debounce = { seconds: 0.3, maxSeconds: 1.5 };
-  const debounced = await WatchedQueue.create(millrace, topic, { debounce });
-  const teams = [debounced, ...queues].map((queue) => new Workers(queue, targets));
+  const debounced = await create({ debounce });
+  const teams = [debounced, ...queues].map((queue) => new Workers(queue, targets, manner));
   const isAhead = (count: number) =>
     queues.some(({ finished }) => count - finished > LARGEST_BACKLOG);
   const tenantOf = (key: string) => `tenant-${key.at(-1)}`;
