@@ -190,6 +190,42 @@ describe('subscription page: deliveries', () => {
     await expectText(page, 'There is no such dead letter.');
   });
 
+  it('opens with the failure groups, and retries, deletes and redrives one', async () => {
+    const { millrace } = harness;
+    const topic = await millrace.createTopic({ partitions: 1 });
+    const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
+    await publishAll(
+      millrace,
+      topic,
+      Array.from({ length: 9 }, (_, data) => ({ type: 'order.paid', data })),
+    );
+    const reason =
+      'Request for order 4711 failed with status code 503, because the warehouse is closed for its inventory';
+    await worker.settle('nack', await worker.lease(4), { reason, delaySeconds: 3_600 });
+    await worker.settle('reject', await worker.lease(3), { reason: HOSTILE });
+    await worker.settle('reject', await worker.lease(2), { reason: 'No such customer' });
+    const page = await harness.open(`/subscriptions/${worker.id}`);
+    const row = (index: number) => rowsOf(page, 'Failures').nth(index);
+    await expectRows(page, 'Failures', 3);
+    await expectHostileAsText(page);
+    await expectGoodLooks(page, 'subscription-failures');
+    for (const index of [0, 2]) {
+      await row(index).getByRole('link').click();
+      await page.getByRole('figure', { name: 'Payload' }).waitFor();
+      await page.goBack();
+    }
+    await press(row(1), 'Delete');
+    await press(page, 'Delete 3 dead letters');
+    await expectText(page, '3 of 3 dead letters deleted.');
+    await expectRows(page, 'Failures', 2);
+    await press(row(0), 'Retry now');
+    await worker.settle('ack', await worker.lease(4));
+    await expectRows(page, 'Failures', 1);
+    await press(row(0), 'Redrive');
+    await press(page, 'Redrive 2 dead letters');
+    await worker.lease(2);
+  });
+
   it("pages through a queue's dead letters, and counts those of all pages", async () => {
     const { millrace } = harness;
     const topic = await millrace.createTopic({ partitions: 1 });

@@ -1,5 +1,6 @@
 import { Client } from 'pg';
 
+import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
@@ -69,6 +70,26 @@ describe("the states of an event's fate", () => {
     hook.respond(failing());
     await post(`${hook.path}/seek`, { to: { offsets: { 0: 1 } } });
     expect((await reaches(1, hook.id, { state: 'delivered' })).deadLetterId).toBe(second);
+  });
+
+  it('takes an expired dead letter for no delivery, and the audit log has the expiry', async () => {
+    const once = { retry: { scheduleSeconds: [] } };
+    const [hook, keeping] = [await subscribe(topic, once), await subscribe(topic, once)];
+    for (const each of [hook, keeping]) each.respond(failing('a1'));
+    await publish('a1');
+    for (const each of [hook, keeping]) await each.waitForDeadLetters(1);
+    const json = { deadLetterRetentionSeconds: 1 };
+    await millrace.must('PATCH', hook.path, { json });
+    await reaches(0, hook.id, { state: 'dead-letter-removed' });
+    const { data } = await eventually(
+      () => millrace.must<{ data: AuditEntry[] }>('GET', '/v1/audit?action=dead-letters.expired'),
+      (page) => page.data.length > 0,
+    );
+    expect(data).toMatchObject([{ subject: { id: hook.id }, details: { count: 1 } }]);
+    await millrace.must('GET', `/v1/operations/${data[0]!.details.operationId}`);
+    expect(await keeping.deadLetters()).toHaveLength(1);
+    const stream = { ...json, topic, kind: 'stream' };
+    expect((await millrace.call('POST', '/v1/subscriptions', { json: stream })).status).toBe(409);
   });
 
   it('shows an ack at once, also behind an open lease, and ends a wait with a purge', async () => {

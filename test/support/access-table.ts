@@ -254,6 +254,8 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'subscription',
     request: json({ events: [{ partition: 0, offset: 999 }] }),
   },
+  'GET /v1/subscriptions/{id}/failure-groups': { scope: manage, limit: 'subscription' },
+  'POST /v1/subscriptions/{id}/dead-letters/delete': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/dead-letters': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/dead-letters/redrive': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/dead-letters/{deadLetterId}': {

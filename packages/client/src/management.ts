@@ -57,7 +57,15 @@ export function managementOf(connection: Connection) {
       stats: route('GET', `${SUBSCRIPTION}/stats`),
       /** Starts an operation that replays or skips events. It never acts twice. */
       seek: withBody('POST', `${SUBSCRIPTION}/seek`, NO_QUERY),
-      /** Returns the progress of an operation, by the id that `seek` has returned. */
+      /** Lists retries and dead letters by their cause, the largest group first. */
+      failureGroups: list(`${SUBSCRIPTION}/failure-groups`),
+      /** Starts an operation that retries waiting events: `retryNow(id, { group })`. */
+      retryNow: withBody('POST', `${SUBSCRIPTION}/retry-now`, NO_QUERY),
+      /** Starts an operation that delivers dead letters again. */
+      redrive: withBody('POST', `${SUBSCRIPTION}/dead-letters/redrive`, NO_QUERY),
+      /** Starts an operation that deletes dead letters permanently. */
+      deleteDeadLetters: withBody('POST', `${SUBSCRIPTION}/dead-letters/delete`, NO_QUERY),
+      /** Returns the progress of an operation, by its id. */
       operation: route('GET', '/v1/operations/{id}'),
       /** Returns a webhook's newest signing secret: `whsec_…`. */
       secret: async (id: string, options?: CommonOptions) =>

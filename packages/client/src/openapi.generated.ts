@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 2ad445c08299fcfb08f66c57386cb00fd4746b0486ca9a01c91d8507c2f89e5a
+ * Source: 6906bbaf6ada5ff408420821cf3727a557b289c15ed92f188071a9152302d531
  */
 export interface paths {
     "/livez": {
@@ -1351,6 +1351,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/subscriptions/{id}/dead-letters/delete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Delete many dead letters
+         * @description Deletes those in `ids` or `group`, or `all`, permanently. `dryRun` only counts them, and returns a `confirmation` that deletes the counted ones and no others.
+         */
+        post: operations["SubscriptionDeadLettersController_deleteMany"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/subscriptions/{id}/dead-letters/redrive": {
         parameters: {
             query?: never;
@@ -1362,7 +1382,7 @@ export interface paths {
         put?: never;
         /**
          * Redrive dead letters
-         * @description Delivers dead letters again with all their attempts: those in `ids`, those that match `filter`, or all. `dryRun` only counts them, and returns a `confirmation` that redrives the counted ones and no others.
+         * @description Delivers dead letters again with all their attempts: those in `ids` or `group`, those that match `filter`, or all. `dryRun` only counts them, and returns a `confirmation` that redrives the counted ones and no others.
          */
         post: operations["SubscriptionDeadLettersController_redrive"];
         delete?: never;
@@ -1391,6 +1411,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/subscriptions/{id}/failure-groups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List failure groups
+         * @description Groups retries and dead letters by event type and error, the largest group first. A retry, a redrive and a deletion accept the id of a group.
+         */
+        get: operations["DeliveriesController_failureGroups"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/subscriptions/{id}/retry-now": {
         parameters: {
             query?: never;
@@ -1402,7 +1442,7 @@ export interface paths {
         put?: never;
         /**
          * Retry waiting events now
-         * @description Ends the wait of the events in `messageIds`, or of all. In a queue, all means all that have failed: delays stay. Dead letters need a redrive.
+         * @description Ends the wait of the events in `messageIds` or `group`, or of all. In a queue, all means all that have failed: delays stay. Dead letters need a redrive.
          */
         post: operations["DeliveriesController_retryNow"];
         delete?: never;
@@ -3166,6 +3206,8 @@ export interface components {
                     [key: string]: unknown;
                 } | null;
             } | null;
+            /** @description A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never. */
+            deadLetterRetentionSeconds?: number | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -3231,6 +3273,8 @@ export interface components {
                     [key: string]: unknown;
                 } | null;
             } | null;
+            /** @description A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never. */
+            deadLetterRetentionSeconds?: number | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -3349,6 +3393,8 @@ export interface components {
                     [key: string]: unknown;
                 } | null;
             } | null;
+            /** @description A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never. */
+            deadLetterRetentionSeconds?: number | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -3433,6 +3479,18 @@ export interface components {
              */
             previousExpiresInSeconds?: number;
         };
+        DeleteLettersBody: {
+            /** @description Change nothing. Return what would happen, and a `confirmation`. */
+            dryRun?: boolean | null;
+            /** @description Carries out a dry run. Send it without other fields. */
+            confirmation?: string;
+            /** @description Only these ids. */
+            ids?: string[];
+            /** @description Only those of the failure group with this id. */
+            group?: string;
+            /** @description Deletes all dead letters. */
+            all?: boolean;
+        };
         RedriveBody: {
             /** @description Change nothing. Return what would happen, and a `confirmation`. */
             dryRun?: boolean | null;
@@ -3440,6 +3498,8 @@ export interface components {
             confirmation?: string;
             /** @description Only these ids. */
             ids?: string[];
+            /** @description Only those of the failure group with this id. */
+            group?: string;
             /** @description Redrive only dead letters whose events pass this filter expression. */
             filter?: {
                 [key: string]: unknown;
@@ -3448,6 +3508,8 @@ export interface components {
         RetryNowBody: {
             /** @description Retry only events with these message ids. */
             messageIds?: string[];
+            /** @description Only those of the failure group with this id. */
+            group?: string;
         };
         ChosenEventBody: {
             /** @description Required for a webhook with several topics. */
@@ -4515,6 +4577,7 @@ export interface components {
                     [key: string]: unknown;
                 } | null;
             } | null;
+            deadLetterRetentionSeconds: number | null;
             /** @description As requested. */
             start: ("earliest" | "latest") | {
                 /** Format: date-time */
@@ -4571,12 +4634,12 @@ export interface components {
             id: string;
             subscriptionUid: string;
             /** @enum {string} */
-            type: "redrive" | "resend" | "retry" | "seek" | "purge" | "flush";
+            type: "redrive" | "resend" | "retry" | "seek" | "purge" | "flush" | "delete";
             /** @enum {string} */
             status: "running" | "done";
             /** @description Number of its events; of a seek, purge or flush: its partitions. */
             total: number;
-            /** @description Delivered events, or finished partitions. */
+            /** @description Delivered events, deleted dead letters, or finished partitions. */
             delivered: number;
             /** @description Events that became dead letters again, were purged, or whose retry failed. */
             failed: number;
@@ -4602,12 +4665,12 @@ export interface components {
             id: string;
             subscriptionUid: string;
             /** @enum {string} */
-            type: "redrive" | "resend" | "retry" | "seek" | "purge" | "flush";
+            type: "redrive" | "resend" | "retry" | "seek" | "purge" | "flush" | "delete";
             /** @enum {string} */
             status: "running" | "done";
             /** @description Number of its events; of a seek, purge or flush: its partitions. */
             total: number;
-            /** @description Delivered events, or finished partitions. */
+            /** @description Delivered events, deleted dead letters, or finished partitions. */
             delivered: number;
             /** @description Events that became dead letters again, were purged, or whose retry failed. */
             failed: number;
@@ -4821,6 +4884,52 @@ export interface components {
             /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
             offlinePartitions?: number[];
         };
+        FailureGroupView: {
+            /** @description The same cause always has the same id. */
+            id: string;
+            /** @description The event type. */
+            type: string;
+            /** @description The last error's code. */
+            code: string;
+            /** @description The receiver's HTTP status, or one that the message names. */
+            status: number | null;
+            /** @description The start of the error's message, with `*` for ids and numbers. */
+            pattern: string;
+            retrying: number;
+            deadLetters: number;
+            /**
+             * Format: date-time
+             * @description When the first of these events began to fail in this way.
+             */
+            firstFailedAt: string;
+            /** Format: date-time */
+            lastFailedAt: string;
+            example: {
+                /** @example msg_… */
+                messageId: string;
+                /** @description The event's key. Null: it has none, or `keyBase64`. */
+                key: string | null;
+                /** @description Replaces `key` if the key is not text, or is empty. */
+                keyBase64?: string;
+                /**
+                 * @description The record has a key and a null value: the key is deleted.
+                 * @enum {boolean}
+                 */
+                tombstone?: true;
+                eventId: string;
+                source: string;
+                type: string;
+                partition: number;
+                offset: number;
+                topic: string;
+                error: components["schemas"]["AttemptFaultView"];
+                deadLetterId: string | null;
+            };
+        };
+        FailureGroupPageView: {
+            data: components["schemas"]["FailureGroupView"][];
+            nextCursor: string | null;
+        };
         ReadTokenView: {
             /**
              * @description For `?access_token=`.
@@ -5010,7 +5119,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
@@ -5051,6 +5160,8 @@ export interface components {
                 /** @description Of the operation that the action has started. */
                 operationId?: string;
                 deadLetterId?: string;
+                /** @description Of dead letters. */
+                count?: number;
                 messageId?: string;
                 /** @description The encryption keys that a new one replaces. */
                 formerKeys?: string[];
@@ -9259,6 +9370,7 @@ export interface operations {
                      *           "allTenants": false,
                      *           "raw": false,
                      *           "transform": null,
+                     *           "deadLetterRetentionSeconds": null,
                      *           "startOffsets": {
                      *             "0": 0
                      *           },
@@ -9385,6 +9497,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9454,6 +9567,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9546,6 +9660,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9670,6 +9785,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9740,6 +9856,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9883,6 +10000,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9975,6 +10093,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -10067,6 +10186,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -10159,6 +10279,7 @@ export interface operations {
                      *       "allTenants": false,
                      *       "raw": false,
                      *       "transform": null,
+                     *       "deadLetterRetentionSeconds": null,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -11566,6 +11687,79 @@ export interface operations {
             };
         };
     };
+    SubscriptionDeadLettersController_deleteMany: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "ids": [
+                 *         "7"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["DeleteLettersBody"];
+            };
+        };
+        responses: {
+            /** @description With `dryRun`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "total": 1,
+                     *       "confirmation": "v1.…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["RedriveCountView"];
+                };
+            };
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "delete",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["OperationView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     SubscriptionDeadLettersController_redrive: {
         parameters: {
             query?: never;
@@ -11694,6 +11888,74 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["WaitingEventPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeliveriesController_failureGroups: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "5f0c2a9be17d4c36",
+                     *           "type": "order.created",
+                     *           "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *           "status": null,
+                     *           "pattern": "The receiver did not answer within timeoutSeconds.",
+                     *           "retrying": 120,
+                     *           "deadLetters": 3,
+                     *           "firstFailedAt": "2026-03-02T09:30:00.000Z",
+                     *           "lastFailedAt": "2026-03-02T09:30:30.000Z",
+                     *           "example": {
+                     *             "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *             "partition": 0,
+                     *             "offset": 41,
+                     *             "key": "1042",
+                     *             "eventId": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "error": {
+                     *               "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *               "message": "The receiver did not answer within timeoutSeconds."
+                     *             },
+                     *             "topic": "orders",
+                     *             "deadLetterId": "7"
+                     *           }
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["FailureGroupPageView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -13092,7 +13354,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */

@@ -1,8 +1,10 @@
+import type { Page } from '#common/collections/paging.js';
 import * as s from '#common/json/schema.js';
 import { auditEntrySchema } from './audit.contracts.js';
 import { backlogRequest } from './backlog.contracts.js';
 import { defineRequest, type JsonSchema } from './contract.js';
 import {
+  groupIdSchema,
   healthFields,
   offlineFields,
   pendingCountsSchema,
@@ -14,6 +16,7 @@ import {
   type DeadLetterWithEvent,
   type DeliveryGap,
   type DeliveryProgress,
+  type FailureGroup,
   type OfflinePartitions,
   type OperationState,
   type RedriveCount,
@@ -90,11 +93,30 @@ export type DeadLetterDeletion = s.Infer<typeof deadLetterDeletion>;
 export const operationRequest = aboutSubscription({ operationId: s.string(), audit });
 export type OperationRequest = s.Infer<typeof operationRequest>;
 
-/** Selects dead letters: those in `ids`, those that pass `filter`, or all (both null). */
+const group = s.optional(groupIdSchema);
+
+/** Selects dead letters to delete; empty: all. */
+const letterChoice = s.closed({ ids: s.optional(s.array(s.string())), group });
+export type LetterChoice = s.Infer<typeof letterChoice>;
+
+/** The chosen letters as a count saw them. */
+const countedDeletion = s.closed({
+  ...letterChoice.properties,
+  deadBefore: s.time(),
+  total: s.integer(),
+});
+export type CountedDeletion = s.Infer<typeof countedDeletion>;
+
+/** Deletes counted letters. */
+const deletionRequest = s.closed({ ...operationRequest.properties, letters: countedDeletion });
+export type DeletionRequest = s.Infer<typeof deletionRequest>;
+
+/** Selects dead letters: those in `ids` or `group`, those that pass `filter`, or all. */
 const redriveRequest = s.closed({
   ...operationRequest.properties,
   ids: s.nullable(s.array(s.string())),
   filter: s.nullable(s.anyObject()),
+  group,
   deadSince: s.optional(s.time('A redrive without a count leaves out those that died earlier.')),
 });
 export type RedriveRequest = s.Infer<typeof redriveRequest>;
@@ -118,6 +140,7 @@ export type ResendRequest = s.Infer<typeof resendRequest>;
 /** Selects waiting events; null: all. */
 const retryRequest = s.closed({
   ...operationRequest.properties,
+  group,
   messageIds: s.nullable(s.array(s.string())),
 });
 export type RetryRequest = s.Infer<typeof retryRequest>;
@@ -290,6 +313,25 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       `Deletes one dead letter of a ${kind} subscription.`,
       deadLetterDeletion,
       s.object({ deleted: s.confirmed() }),
+    ),
+    failureGroups: request<PageRequest, Page<FailureGroup>>(
+      'failure-groups.list',
+      `Retries and dead letters of a ${kind} subscription by their cause.`,
+      pageRequest,
+      s.object({ data: anyList, nextCursor: s.nullable(s.string()) }),
+      OPERATION_TIMEOUT_MS,
+    ),
+    countDeletion: request<AboutSubscription & LetterChoice, CountedDeletion>(
+      'deletion.count',
+      `Counts dead letters of a ${kind} subscription for a deletion.`,
+      aboutSubscription(letterChoice.properties),
+      countedDeletion,
+      OPERATION_TIMEOUT_MS,
+    ),
+    deleteDeadLetters: operation(
+      'dead-letters.delete',
+      `Deletes the counted dead letters of a ${kind} subscription`,
+      deletionRequest,
     ),
     redrive: operation(
       'dead-letters.redrive',

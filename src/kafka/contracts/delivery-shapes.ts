@@ -115,6 +115,36 @@ export const deadLetterSchema = s.named('DeadLetterSummaryView', {
 });
 export type DeadLetterSummary = s.Infer<typeof deadLetterSchema>;
 
+/** The form of a failure group's id. */
+export const GROUP_ID = /^[0-9a-f]{16}$/;
+
+/** Selects the events of one failure group. */
+export const groupIdSchema = s.string({
+  pattern: GROUP_ID.source,
+  description: 'Only those of the failure group with this id.',
+});
+
+/** A subscription's retries and dead letters that have the same cause. */
+export const failureGroupSchema = s.named('FailureGroupView', {
+  id: s.string('The same cause always has the same id.'),
+  type: s.string('The event type.'),
+  code: s.string("The last error's code."),
+  status: s.nullable(s.integer("The receiver's HTTP status, or one that the message names.")),
+  pattern: s.string("The start of the error's message, with `*` for ids and numbers."),
+  retrying: s.integer(),
+  deadLetters: s.integer(),
+  firstFailedAt: s.time('When the first of these events began to fail in this way.'),
+  lastFailedAt: s.time(),
+  example: s.object({
+    ...eventSummaryFields,
+    ...positionFields,
+    topic: s.string(),
+    error: attemptFaultSchema,
+    deadLetterId: s.nullable(s.string()),
+  }),
+});
+export type FailureGroup = s.Infer<typeof failureGroupSchema>;
+
 /** A header of a Kafka record: its value as text, or as base64 if the bytes are not UTF-8. */
 export const recordHeaderSchema = s.named('RecordHeaderView', {
   name: s.string(),
@@ -207,10 +237,10 @@ export type Undelivered = s.Infer<typeof undeliveredSchema>;
 export const operationSchema = s.named('OperationView', {
   id: s.string({ example: 'op-webhook-…' }),
   subscriptionUid: s.string(),
-  type: s.choice(['redrive', 'resend', 'retry', 'seek', 'purge', 'flush']),
+  type: s.choice(['redrive', 'resend', 'retry', 'seek', 'purge', 'flush', 'delete']),
   status: s.choice(['running', 'done']),
   total: s.integer('Number of its events; of a seek, purge or flush: its partitions.'),
-  delivered: s.integer('Delivered events, or finished partitions.'),
+  delivered: s.integer('Delivered events, deleted dead letters, or finished partitions.'),
   failed: s.integer('Events that became dead letters again, were purged, or whose retry failed.'),
   createdAt: s.time(),
   finishedAt: s.nullable(s.time()),

@@ -20,6 +20,13 @@ export const optionFields = {
     false,
   ),
   transform: s.defaulted(transformSchema, null),
+  deadLetterRetentionSeconds: s.defaulted(
+    s.nullable(
+      s.integer({ minimum: 1, maximum: 315_360_000 }),
+      'A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never.',
+    ),
+    null,
+  ),
 };
 export type SubscriptionOptions = s.ObjectOf<typeof optionFields>;
 

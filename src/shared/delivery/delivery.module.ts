@@ -17,7 +17,9 @@ import { LaneAdapter } from './lane-adapter.js';
 import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
 import { DeadLetterStore } from './persistence/dead-letter.store.js';
 import { DelayedStore } from './persistence/delayed.store.js';
+import { DeletionStore } from './persistence/deletion.store.js';
 import { deliveryMigrations } from './persistence/delivery-migrations.js';
+import { FailureGroupStore } from './persistence/failure-group.store.js';
 import { laneTables } from './persistence/lane-tables.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { NewDeadLetters } from './persistence/new-dead-letters.js';
@@ -29,7 +31,9 @@ import { RowSweep } from './persistence/row-sweep.js';
 import { SeekStore } from './persistence/seeks.js';
 import { WaitingStore } from './persistence/waiting.store.js';
 import { AnnounceDeadLetters } from './use-cases/announce-dead-letters.js';
+import { DeleteDeadLetters } from './use-cases/delete-dead-letters.js';
 import { DeliverAgain } from './use-cases/deliver-again.js';
+import { ListFailureGroups } from './use-cases/list-failure-groups.js';
 import { ListWaitingEvents } from './use-cases/list-waiting-events.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { SweepExpired } from './use-cases/sweep-expired.js';
@@ -39,6 +43,8 @@ const stores = [
   PostgresCheckpointStore,
   DeadLetterStore,
   DelayedStore,
+  DeletionStore,
+  FailureGroupStore,
   LimitReportStore,
   NewDeadLetters,
   ProgressQueries,
@@ -79,6 +85,8 @@ export class DeliveryModule {
         ...stores.map((store) => storeOf(store, module)),
         AnnounceDeadLetters,
         ManageDeadLetters,
+        DeleteDeadLetters,
+        ListFailureGroups,
         DeliveryProcess,
         ListWaitingEvents,
         DeliverAgain,

@@ -8,4 +8,5 @@ import '../scheduling.test.js';
 import '../tenants.test.js';
 import '../tenant-deletion.test.js';
 import '../hidden-fields.test.js';
+import '../failure-groups.test.js';
 import '../progress.test.js';

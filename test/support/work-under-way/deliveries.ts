@@ -2,6 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import type { FailureGroup } from '#kafka/contracts/delivery-shapes.js';
 import { BatchJob } from '../batch-job.js';
 import { eventually } from '../eventually.js';
 import { rowsOf } from '../file-rows.js';
@@ -84,7 +85,12 @@ const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', s
     await site.call('POST', 'subscriptions/work/retry-now', { messageIds: [returned, delayed] });
     const rest = await site.receive('work', orders.length - 3);
     expect(idsOf(rest.filter(({ deliveryCount }) => deliveryCount > 1))).toEqual([returned]);
-    await site.call('POST', 'subscriptions/work/dead-letters/redrive', {});
+    const groups = await site.call<{ data: FailureGroup[] }>(
+      'GET',
+      'subscriptions/work/failure-groups',
+    );
+    const group = groups.data.find(({ example }) => example.messageId === dead)!.id;
+    await site.call('POST', 'subscriptions/work/dead-letters/redrive', { group });
     const redriven = await site.receive('work', 1);
     expect(idsOf(redriven)).toEqual([dead]);
     const all = [...rest, ...redriven];

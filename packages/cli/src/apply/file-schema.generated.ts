@@ -307,6 +307,14 @@ export const fileSchema: object = {
               }
             }
           },
+          "deadLetterRetentionSeconds": {
+            "type": [
+              "integer",
+              "null"
+            ],
+            "minimum": 1,
+            "maximum": 315360000
+          },
           "queue": {
             "type": [
               "object",

@@ -736,6 +736,8 @@ export interface components {
                                 readonly [key: string]: unknown;
                             } | null;
                         } | null;
+                        /** @description A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never. */
+                        readonly deadLetterRetentionSeconds?: number | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -973,6 +975,7 @@ export interface components {
                             readonly [key: string]: unknown;
                         } | null;
                     } | null;
+                    readonly deadLetterRetentionSeconds: number | null;
                     /** @description As requested. */
                     readonly start: ("earliest" | "latest") | {
                         /** Format: date-time */
@@ -1337,6 +1340,7 @@ export interface components {
                                 readonly [key: string]: unknown;
                             } | null;
                         } | null;
+                        readonly deadLetterRetentionSeconds: number | null;
                         /** @description As requested. */
                         readonly start: ("earliest" | "latest") | {
                             /** Format: date-time */
@@ -1672,6 +1676,8 @@ export interface components {
                                 readonly [key: string]: unknown;
                             } | null;
                         } | null;
+                        /** @description A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never. */
+                        readonly deadLetterRetentionSeconds?: number | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -1946,6 +1952,8 @@ export interface components {
                                 readonly [key: string]: unknown;
                             } | null;
                         } | null;
+                        /** @description A queue or webhook deletes letters that have been dead this long, also existing ones. Null: never. */
+                        readonly deadLetterRetentionSeconds?: number | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -2179,7 +2187,7 @@ export interface components {
                 /** Format: date-time */
                 readonly at: string;
                 /** @enum {string} */
-                readonly action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                readonly action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 readonly actor: {
                     /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
                     readonly keyId: string;
@@ -2219,6 +2227,8 @@ export interface components {
                     /** @description Of the operation that the action has started. */
                     readonly operationId?: string;
                     readonly deadLetterId?: string;
+                    /** @description Of dead letters. */
+                    readonly count?: number;
                     readonly messageId?: string;
                     /** @description The encryption keys that a new one replaces. */
                     readonly formerKeys?: readonly string[];

@@ -40,13 +40,22 @@ export class UnsupportedByKind extends errorClass('SUBSCRIPTIONS.KIND_LACKS', 'c
   }
 }
 
+/** A deletion or a retry does not say clearly which events it means. */
+export class ChoiceInvalid extends errorClass('SUBSCRIPTIONS.CHOICE_INVALID', 'invalid') {
+  constructor(fields: string) {
+    super(`Select the events in one way: with ${fields}.`);
+  }
+}
+
 /** A redrive selects dead letters in two ways. */
 export class RedriveChoiceInvalid extends errorClass(
   'SUBSCRIPTIONS.REDRIVE_CHOICE_INVALID',
   'invalid',
 ) {
   constructor() {
-    super('A redrive accepts either `ids` or `filter`. Omit both to redrive all dead letters.');
+    super(
+      'A redrive accepts one of `ids`, `group` and `filter`. Omit them to redrive all dead letters.',
+    );
   }
 }
 

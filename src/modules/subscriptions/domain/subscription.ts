@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import * as s from '#common/json/schema.js';
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
+import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
 import { optionFields, type SubscriptionOptions } from '#kafka/contracts/subscription-options.js';
 import { inTopic, subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import {
@@ -16,7 +17,7 @@ import {
   type SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StartPosition } from '#shared/subscriptions/positions/start-position.js';
-import { FieldImmutable, TransitionRefused } from './subscription.errors.js';
+import { FieldImmutable, TransitionRefused, UnsupportedByKind } from './subscription.errors.js';
 
 /** The number of filter revisions that a subscription keeps. */
 export const MAX_FILTER_REVISIONS = 32;
@@ -98,6 +99,17 @@ export interface SubscriptionIdentity {
 /** All options of a subscription. */
 export const optionsOf = ({ options }: Subscription): SubscriptionOptions =>
   s.withDefaults(optionFields, options);
+
+/** The options of a definition, with their defaults. @throws UnsupportedByKind */
+export function requireOptions(
+  kind: Subscription['kind'],
+  input: SubscriptionInput,
+): SubscriptionOptions {
+  const options = s.withDefaults(optionFields, input);
+  if (options.deadLetterRetentionSeconds !== null && kind !== 'queue' && kind !== 'webhook')
+    throw new UnsupportedByKind(kind, 'dead letters');
+  return options;
+}
 
 /** The `topics` of a definition; undefined: it has `topic`. */
 export const requestedTopics = (

@@ -22,6 +22,7 @@ import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { ManageDeadLetters } from '../use-cases/manage-dead-letters.js';
 import {
   deadLetterWithEventSchema,
+  DeleteLettersBody,
   failedExample,
   RedriveBody,
   redriveCountSchema,
@@ -96,6 +97,29 @@ export class SubscriptionDeadLettersController {
     await this.deadLetters.delete(principal, id, deadLetterId);
   }
 
+  @Post('delete')
+  @HttpCode(200)
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Delete many dead letters',
+    description:
+      'Deletes those in `ids` or `group`, or `all`, permanently. `dryRun` only counts them, and returns a `confirmation` that deletes the counted ones and no others.',
+    request: { ids: [letter.id] },
+    response: sample.operation('delete'),
+    variants: { 200: { total: 1, ...sample.confirmable } },
+  })
+  @ApiResponse({ status: 200, schema: redriveCountSchema, description: 'With `dryRun`.' })
+  @ApiResponse({ status: 202, schema: operationSchema, headers: acceptedHeaders })
+  async deleteMany(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Body() body: DeleteLettersBody,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<OperationState | RedriveCountView> {
+    const deletion = await this.deadLetters.deleteMany(principal, id, body);
+    return 'id' in deletion ? accepted(reply.code(202), deletion) : deletion;
+  }
+
   @Post('redrive')
   @ExactNumbers()
   @HttpCode(200)
@@ -103,7 +127,7 @@ export class SubscriptionDeadLettersController {
   @Explain({
     summary: 'Redrive dead letters',
     description:
-      'Delivers dead letters again with all their attempts: those in `ids`, those that match `filter`, or all. `dryRun` only counts them, and returns a `confirmation` that redrives the counted ones and no others.',
+      'Delivers dead letters again with all their attempts: those in `ids` or `group`, those that match `filter`, or all. `dryRun` only counts them, and returns a `confirmation` that redrives the counted ones and no others.',
     request: { ids: [letter.id] },
     response: sample.operation('redrive'),
     variants: { 200: { total: 1, ...sample.confirmable } },

@@ -3,8 +3,10 @@ import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { PageQuery } from '#common/http/page-query.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import {
+  failureGroupSchema,
   operationSchema,
   testDeliverySchema,
   type OperationState,
@@ -16,6 +18,7 @@ import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
+import { ChoiceInvalid } from '../domain/subscription.errors.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import {
   failedExample,
@@ -24,6 +27,8 @@ import {
   TestBody,
   waitingPageSchema,
 } from './delivery.dto.js';
+
+const { attempts: _, ...example } = failedExample;
 
 /** Events that wait for delivery, and deliveries on request. */
 @ApiTags('subscriptions')
@@ -61,13 +66,42 @@ export class DeliveriesController {
     return { data: reply.waiting, nextCursor: reply.next, ...progress };
   }
 
+  @Get('failure-groups')
+  @RequireScope('manage')
+  @Explain({
+    summary: 'List failure groups',
+    description:
+      'Groups retries and dead letters by event type and error, the largest group first. A retry, a redrive and a deletion accept the id of a group.',
+    response: sample.page({
+      id: '5f0c2a9be17d4c36',
+      type: example.type,
+      code: example.error.code,
+      status: null,
+      pattern: example.error.message,
+      retrying: 120,
+      deadLetters: 3,
+      firstFailedAt: sample.at,
+      lastFailedAt: sample.later,
+      example: { ...example, topic: 'orders', deadLetterId: '7' },
+    }),
+  })
+  @ApiResponse({ status: 200, schema: s.page(failureGroupSchema) })
+  failureGroups(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Query() query: PageQuery,
+  ) {
+    const page = { limit: query.limit, after: query.cursor ?? null };
+    return this.askDelivery.execute(principal, id, 'failureGroups', page);
+  }
+
   @Post('retry-now')
   @HttpCode(202)
   @RequireScope('manage')
   @Explain({
     summary: 'Retry waiting events now',
     description:
-      'Ends the wait of the events in `messageIds`, or of all. In a queue, all means all that have failed: delays stay. Dead letters need a redrive.',
+      'Ends the wait of the events in `messageIds` or `group`, or of all. In a queue, all means all that have failed: delays stay. Dead letters need a redrive.',
     request: { messageIds: [sample.messageId] },
     response: sample.operation('retry'),
   })
@@ -79,8 +113,9 @@ export class DeliveriesController {
     @Body() body: RetryNowBody,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OperationState> {
-    const { messageIds = null } = body;
-    const operation = await this.askDelivery.start(principal, id, 'retry', { messageIds });
+    const { messageIds = null, group } = body;
+    if (messageIds && group) throw new ChoiceInvalid('`messageIds` or `group`');
+    const operation = await this.askDelivery.start(principal, id, 'retry', { messageIds, group });
     return accepted(reply, operation);
   }
 

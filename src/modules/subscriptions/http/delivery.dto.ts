@@ -14,6 +14,7 @@ import * as s from '#common/json/schema.js';
 import {
   deadLetterSchema,
   debugField,
+  groupIdSchema,
   offlineFields,
   progressSchema,
   recordHeaderSchema,
@@ -48,11 +49,22 @@ class TwoStepBody extends bodyOf({
   confirmation: s.optional(s.string('Carries out a dry run. Send it without other fields.')),
 }) {}
 
-/** Body of POST …/dead-letters/redrive. An empty one selects all. */
-export class RedriveBody extends TwoStepBody {
+class LettersBody extends TwoStepBody {
   @ChosenIds('Only these ids.')
   readonly ids?: string[];
 
+  @OptionalField(groupIdSchema)
+  readonly group?: string;
+}
+
+/** Body of POST …/dead-letters/delete. */
+export class DeleteLettersBody extends LettersBody {
+  @OptionalField(s.boolean('Deletes all dead letters.'))
+  readonly all?: boolean;
+}
+
+/** Body of POST …/dead-letters/redrive. An empty one selects all. */
+export class RedriveBody extends LettersBody {
   @OptionalField(s.anyObject('Redrive only dead letters whose events pass this filter expression.'))
   readonly filter?: FilterExpression;
 }
@@ -61,6 +73,9 @@ export class RedriveBody extends TwoStepBody {
 export class RetryNowBody {
   @ChosenIds('Retry only events with these message ids.')
   readonly messageIds?: string[];
+
+  @OptionalField(groupIdSchema)
+  readonly group?: string;
 }
 
 const topicSchema = s.string({
@@ -138,7 +153,7 @@ const confirmableFields = {
   expiresAt: s.time('When the confirmation expires.'),
 };
 
-/** The dry run of a redrive. */
+/** The dry run of a redrive or a deletion. */
 export const redriveCountSchema = s.named('RedriveCountView', {
   ...confirmableFields,
   total: s.integer('Number of the selected dead letters.'),

@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { Cipher } from '#common/encryption/cipher.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
+import type { DeletionRequest, SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { SeekPositions } from '#kafka/contracts/delivery-shapes.js';
 import { ConfirmationNotAlone, ConfirmationOutdated } from '../domain/subscription.errors.js';
 
@@ -11,6 +11,7 @@ const VALID_MS = 15 * 60_000;
 /** The decisions of a dry run. They include the operation's id, so it starts only once. */
 interface Plans {
   readonly redrive: { readonly operationId: string };
+  readonly deletion: Pick<DeletionRequest, 'operationId' | 'letters'>;
   readonly seek: SeekPositions &
     Pick<SeekRequest, 'operationId' | 'topic' | 'topicId' | 'leaderEpochs'>;
 }

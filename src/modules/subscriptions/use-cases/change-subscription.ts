@@ -3,9 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { requireIfMatch } from '#common/entities/etag.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { requireAudience } from '#common/events/tenant-rule.js';
-import * as s from '#common/json/schema.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { optionFields } from '#kafka/contracts/subscription-options.js';
 import type {
   SubscriptionInput,
   SubscriptionPatch,
@@ -29,6 +27,7 @@ import { FieldImmutable, SubscriptionIdTaken } from '../domain/subscription.erro
 import {
   changedFields,
   changesFilter,
+  requireOptions,
   requireSameIdentity,
   withFilter,
   type FilterStart,
@@ -198,7 +197,7 @@ export class ChangeSubscription {
     // The caller must be allowed to publish to a new dead-letter topic. This check runs again,
     // because another request may have changed the queue before the lock.
     requireRightToMove(principal, wanted, present);
-    const options = s.withDefaults(optionFields, input);
+    const options = requireOptions(present.kind, input);
     requireAudience({ tenant: present.tenant, ...options }, topic);
     const recordHeaders = requireRecordHeaders(present.kind, input.recordHeaders ?? []);
     requireNoHeadersInBatches(wanted, recordHeaders);

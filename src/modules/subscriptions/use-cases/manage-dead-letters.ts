@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import { compileFilter } from '#common/events/filter/compile-filter.js';
-import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
+import type { LetterChoice, RedriveRequest } from '#kafka/contracts/delivery-requests.js';
 import type {
   DeadLetterWithEvent,
   OperationState,
@@ -12,22 +12,30 @@ import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { auditEntry, operationEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { ConfirmationOutdated, RedriveChoiceInvalid } from '../domain/subscription.errors.js';
+import {
+  ChoiceInvalid,
+  ConfirmationOutdated,
+  RedriveChoiceInvalid,
+} from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { Confirmations, requireAlone, type Confirmable } from '../kinds/confirmations.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { AskDelivery } from './ask-delivery.js';
 import { ReadSubscriptions } from './read-subscriptions.js';
 
-/** Selects dead letters by id, by a filter over their events, or all. */
+/** Selects dead letters by id, by failure group, by a filter over their events, or all. */
 export interface RedriveChoice {
   readonly ids?: readonly string[] | null;
+  readonly group?: string;
   readonly filter?: FilterExpression | null;
   /** Whether only to count them. */
   readonly dryRun?: boolean | null;
   /** Selects those that a dry run has counted. */
   readonly confirmation?: string;
 }
+
+type DeletionChoice = LetterChoice &
+  Pick<RedriveChoice, 'dryRun' | 'confirmation'> & { readonly all?: boolean };
 
 /** Reads, deletes and redrives dead letters. The module of the subscription's kind stores them. */
 @Injectable()
@@ -68,6 +76,30 @@ export class ManageDeadLetters {
   }
 
   /**
+   * Starts a deletion of many dead letters, at once or after a dry run.
+   * @throws ChoiceInvalid, ConfirmationNotAlone, ConfirmationOutdated, and the errors of AskDelivery
+   */
+  async deleteMany(
+    principal: Principal,
+    id: string,
+    { confirmation, ...choice }: DeletionChoice,
+  ): Promise<OperationState | (RedriveCount & Confirmable)> {
+    const subscription = await this.subscriptions.get(principal, id);
+    const { uid, kind } = subscription;
+    if (confirmation !== undefined) requireAlone(choice);
+    const plan =
+      confirmation === undefined
+        ? await this.planDeletion(subscription, choice)
+        : this.confirmations.open('deletion', uid, confirmation);
+    const { total } = plan.letters;
+    if (choice.dryRun) return { total, ...this.confirmations.issue('deletion', uid, plan) };
+    const subject = subjectOf('subscription', subscription);
+    const details = { operationId: plan.operationId, count: total };
+    const audit = auditEntry(principal, 'dead-letters.deleted', subject, details);
+    return this.kinds.ask(kind, 'deleteDeadLetters', { subscriptionUid: uid, ...plan, audit });
+  }
+
+  /**
    * Starts a redrive, at once or after a dry run.
    * @throws RedriveChoiceInvalid, FilterInvalid, ConfirmationNotAlone, ConfirmationOutdated, and
    *   the errors of AskDelivery
@@ -81,17 +113,26 @@ export class ManageDeadLetters {
       requireAlone(choice);
       return this.confirm(principal, id, confirmation);
     }
-    const { ids = null, filter = null, dryRun } = choice;
-    if (ids !== null && filter !== null) throw new RedriveChoiceInvalid();
+    const { ids = null, filter = null, group, dryRun } = choice;
+    if ([ids, filter, group].filter(Boolean).length > 1) throw new RedriveChoiceInvalid();
     compileFilter(filter);
     return dryRun === true
-      ? this.count(await this.subscriptions.get(principal, id), { ids, filter })
-      : this.askDelivery.start(principal, id, 'redrive', { ids, filter });
+      ? this.count(await this.subscriptions.get(principal, id), { ids, filter, group })
+      : this.askDelivery.start(principal, id, 'redrive', { ids, filter, group });
+  }
+
+  private async planDeletion({ uid, kind }: Subscription, { ids, group, all }: DeletionChoice) {
+    // A script that has lost its group must not delete all dead letters.
+    if ([ids, group, all].filter(Boolean).length !== 1)
+      throw new ChoiceInvalid('`ids`, `group` or `"all": true`');
+    const request = { subscriptionUid: uid, ids, group };
+    const letters = await this.kinds.ask(kind, 'countDeletion', request);
+    return { operationId: newOperationId(kind), letters };
   }
 
   private async count(
     { uid, kind }: Subscription,
-    letters: Pick<RedriveRequest, 'ids' | 'filter'>,
+    letters: Pick<RedriveRequest, 'ids' | 'filter' | 'group'>,
   ) {
     const plan = { operationId: newOperationId(kind) };
     const request = { subscriptionUid: uid, ...plan, ...letters };

@@ -1,10 +1,13 @@
 import { Controller, type Type } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import type {
+  AboutSubscription,
   DeadLetterDeletion,
   DeadLetterPage,
   DeadLetterRequest,
+  DeletionRequest,
   DeliveryRequests,
+  LetterChoice,
   OperationRequest,
   PageRequest,
   RedriveRequest,
@@ -19,7 +22,9 @@ import type {
   RedriveCount,
 } from '#kafka/contracts/delivery-shapes.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
+import { DeleteDeadLetters } from '../use-cases/delete-dead-letters.js';
 import { DeliverAgain } from '../use-cases/deliver-again.js';
+import { ListFailureGroups } from '../use-cases/list-failure-groups.js';
 import { ListWaitingEvents } from '../use-cases/list-waiting-events.js';
 import { ManageDeadLetters } from '../use-cases/manage-dead-letters.js';
 
@@ -34,6 +39,8 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
       private readonly listWaitingEvents: ListWaitingEvents,
       private readonly letters: ManageDeadLetters,
       private readonly deliverAgain: DeliverAgain,
+      private readonly listFailureGroups: ListFailureGroups,
+      private readonly deletions: DeleteDeadLetters,
     ) {}
 
     @HandlesRequest(requests.waiting)
@@ -55,6 +62,21 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
     async delete(@Payload() request: DeadLetterDeletion): Promise<{ readonly deleted: true }> {
       await this.letters.delete(request);
       return { deleted: true };
+    }
+
+    @HandlesRequest(requests.failureGroups)
+    failureGroups(@Payload() request: PageRequest) {
+      return this.listFailureGroups.execute(request);
+    }
+
+    @HandlesRequest(requests.countDeletion)
+    countDeletion(@Payload() { subscriptionUid, ids, group }: AboutSubscription & LetterChoice) {
+      return this.deletions.count(subscriptionUid, { ids, group });
+    }
+
+    @HandlesRequest(requests.deleteDeadLetters)
+    deleteMany(@Payload() request: DeletionRequest): Promise<OperationState> {
+      return this.deletions.start(request);
     }
 
     @HandlesRequest(requests.redrive)

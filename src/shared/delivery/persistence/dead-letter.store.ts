@@ -173,7 +173,7 @@ export class DeadLetterStore {
 type RemovedRow = SubscriptionOffset & { readonly id: string };
 
 /** Removes dead letters, and records that they were no successes. */
-async function removeDead(
+export async function removeDead(
   manager: EntityManager,
   uid: string,
   condition: string,
@@ -191,7 +191,8 @@ async function removeDead(
 const removing = (condition: string): string => `
   WITH target AS (
     SELECT e.id, ${OFFSET_COLUMNS}, ${PASSED} AS passed FROM ${WITH_POSITIONS}
-    WHERE e.subscription_uid = $1 AND e.state = 'dead' AND ${condition} FOR UPDATE OF e
+    WHERE e.subscription_uid = $1 AND e.state = 'dead' AND ${condition}
+    ORDER BY e.id FOR UPDATE OF e
   ), dropped AS (
     DELETE FROM pending_records e USING target t WHERE e.id = t.id AND t.passed
   ), settled AS (

@@ -21,6 +21,7 @@ const SMALL_TABLES = [
   'endpoints',
   'seeks',
   'dead_letter_announcements',
+  'dead_letter_deletions',
   'new_dead_letters',
   'stalls',
   'limit_reports',

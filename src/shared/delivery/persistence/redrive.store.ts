@@ -36,13 +36,12 @@ interface CountedLetters {
 
 /**
  * Stores which letters are dead now, for a later operation. A repeat keeps the first result.
- * @param ids null: all
  * @returns their number
  */
 async function storeCount(
   dataSource: DataSource,
   { id, subscriptionUid }: NewOperation,
-  ids: readonly string[] | null,
+  { ids, group }: Revived,
 ): Promise<number> {
   const [{ total }] = await dataSource.query<[{ total: number }]>(
     `WITH displaced AS (
@@ -55,9 +54,10 @@ async function storeCount(
        coalesce(array_agg(id ORDER BY id), '{}'), coalesce(array_agg(dead_at ORDER BY id), '{}')
      FROM pending_records
      WHERE subscription_uid = $1 AND state = 'dead' AND ($3::bigint[] IS NULL OR id = ANY ($3))
+       AND ($4::text IS NULL OR failure_group = $4)
      ON CONFLICT (subscription_uid, operation_id) DO UPDATE SET counted_at = c.counted_at
      RETURNING cardinality(ids) AS total`,
-    [subscriptionUid, id, ids],
+    [subscriptionUid, id, ids, group],
   );
   return total;
 }
@@ -85,7 +85,11 @@ export type DeadLetterPredicate = (
 ) => boolean | Promise<boolean>;
 
 /** Selects a subscription's dead letters; null: all. */
-export type DeadLetterSelection = readonly string[] | DeadLetterPredicate | null;
+export type DeadLetterSelection =
+  | readonly string[]
+  | { readonly group: string }
+  | DeadLetterPredicate
+  | null;
 
 /** An event of the topic to resend. */
 export interface ChosenRecord extends RecordPosition {
@@ -115,16 +119,16 @@ export class RedriveStore {
   ): Promise<OperationState | undefined> {
     const known = await findOperation(this.dataSource.manager, operation.id);
     if (known !== undefined) return known;
-    const ids = await this.idsOf(operation.subscriptionUid, selection);
+    const letters = await this.lettersOf(operation.subscriptionUid, selection);
     return runOnce(this.dataSource, operation, (manager) =>
-      reviveDead(manager, operation, { ids, deadSince }),
+      reviveDead(manager, operation, { ...letters, deadSince }),
     );
   }
 
   /** Counts dead letters, and remembers them for `redriveCounted` with the same operation. */
   async count(operation: NewOperation, selection: DeadLetterSelection): Promise<number> {
-    const ids = await this.idsOf(operation.subscriptionUid, selection);
-    return storeCount(this.dataSource, operation, ids);
+    const letters = await this.lettersOf(operation.subscriptionUid, selection);
+    return storeCount(this.dataSource, operation, letters);
   }
 
   /**
@@ -160,12 +164,14 @@ export class RedriveStore {
     });
   }
 
-  private async idsOf(
+  private async lettersOf(
     subscriptionUid: string,
     selection: DeadLetterSelection,
-  ): Promise<readonly string[] | null> {
-    if (typeof selection === 'function') return this.matching(subscriptionUid, selection);
-    return selection?.filter(isRowId) ?? null;
+  ): Promise<Revived> {
+    if (typeof selection === 'function')
+      return { ids: await this.matching(subscriptionUid, selection) };
+    if (selection !== null && 'group' in selection) return { ids: null, ...selection };
+    return { ids: selection?.filter(isRowId) ?? null };
   }
 
   /** Applies the filter before the transaction, which a long list would otherwise make long. */
@@ -218,6 +224,7 @@ function isMeantRow(row: DeadRow, isMeant: DeadLetterPredicate): boolean | Promi
 interface Revived {
   /** Null: all. */
   readonly ids: readonly string[] | null;
+  readonly group?: string;
   /** When each of `ids` must have been dead-lettered. */
   readonly deadAts?: readonly string[];
   readonly deadSince?: string | undefined;
@@ -230,7 +237,7 @@ interface Revived {
 async function reviveDead(
   manager: EntityManager,
   { id, subscriptionUid }: NewOperation,
-  { ids, deadAts, deadSince }: Revived,
+  { ids, group, deadAts, deadSince }: Revived,
 ): Promise<number> {
   // A seek changes dead letters that stay dead, and holds these floors meanwhile.
   await shareFloorsOfLanes(manager, subscriptionUid);
@@ -245,8 +252,9 @@ async function reviveDead(
        WHERE subscription_uid = $1 AND state = 'dead' AND ($2::bigint[] IS NULL OR id = ANY($2))
          AND ($5::jsonb IS NULL OR dead_at = ($5::jsonb ->> id::text)::timestamptz)
          AND ($6::timestamptz IS NULL OR dead_at >= $6)
+         AND ($7::text IS NULL OR failure_group = $7)
        FOR UPDATE SKIP LOCKED)`,
-    [subscriptionUid, ids, new Date(), id, deadAtById ?? null, deadSince ?? null],
+    [subscriptionUid, ids, new Date(), id, deadAtById ?? null, deadSince ?? null, group],
   );
   return revived;
 }

@@ -162,6 +162,7 @@ export class RequestedRetryStore {
    * with it. If there are no others, that operation is returned.
    * @param rowIds the chosen events; those that they wait for are added; null: all
    * @param onlyFailed whether an event that has never failed needs to be chosen: it has a delay
+   * @param group only the retries of this failure group
    * @returns undefined if the subscription was deleted
    */
   async ask(
@@ -169,12 +170,13 @@ export class RequestedRetryStore {
     topics: readonly string[],
     rowIds: readonly number[] | null,
     onlyFailed = false,
+    group?: string,
   ): Promise<OperationState | undefined> {
     const state = await runOnce(this.dataSource, operation, async (manager) => {
       // Wait for a checkpoint that is ending events. Those that end later find this request.
       await shareFloorsOf(manager, topics);
       await askForLanes(manager, operation);
-      return askForEvents(manager, operation, rowIds, onlyFailed);
+      return askForEvents(manager, operation, rowIds, onlyFailed, group);
     });
     return state?.total === 0 ? ((await this.running(operation)) ?? state) : state;
   }
@@ -198,6 +200,7 @@ async function askForEvents(
   { id, subscriptionUid }: NewOperation,
   rowIds: readonly number[] | null,
   onlyFailed: boolean,
+  group: string | undefined,
 ): Promise<number> {
   const rows = await manager.query<unknown[]>(
     `WITH released AS (
@@ -208,9 +211,11 @@ async function askForEvents(
        SELECT * FROM pending_records
        WHERE subscription_uid = $1 AND ${stateIn('waiting')} AND lease IS NULL
          AND (NOT $4 OR attempts > 0 OR id = ANY ($3::bigint[]))
+         AND ($6::text IS NULL OR (failure_group = $6 AND state = 'retry'))
        UNION ALL SELECT * FROM released
        UNION ALL SELECT * FROM pending_records
        WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked AND attempts > 0
+         AND ($6::text IS NULL OR failure_group = $6)
      ), chosen AS (
        SELECT * FROM waiting WHERE id = ANY ($3::bigint[])
      )
@@ -224,7 +229,7 @@ async function askForEvents(
          AND (c."offset" > w."offset" OR c.topic_id <> w.topic_id)))
      ORDER BY topic_id, partition, "offset"
      ON CONFLICT DO NOTHING RETURNING 1`,
-    [subscriptionUid, id, rowIds, onlyFailed, new Date()],
+    [subscriptionUid, id, rowIds, onlyFailed, new Date(), group],
   );
   return rows.length;
 }

@@ -109,13 +109,13 @@ export class DeliverAgain {
    * @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable
    */
   async retry(request: RetryRequest): Promise<OperationState> {
-    const { subscriptionUid, messageIds } = request;
+    const { subscriptionUid, messageIds, group } = request;
     const topics = topicViews(await this.directory.require(subscriptionUid)).map(
       ({ topic }) => topic,
     );
     const rowIds = messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds)));
     const operation = requestedOperation('retry', request, this.unitOfWork);
-    const state = await this.retries.ask(operation, topics, rowIds, this.options.hasDelays);
+    const state = await this.retries.ask(operation, topics, rowIds, this.options.hasDelays, group);
     return this.delivery.carryOut(subscriptionUid, state);
   }
 
@@ -125,7 +125,13 @@ export class DeliverAgain {
   }
 
   /** The filter sees what the subscription's own filter sees. */
-  private selectionOf({ subscriptionUid, ids, filter }: RedriveRequest): DeadLetterSelection {
+  private selectionOf({
+    subscriptionUid,
+    ids,
+    filter,
+    group,
+  }: RedriveRequest): DeadLetterSelection {
+    if (group !== undefined) return { group };
     if (ids !== null || filter === null) return ids;
     const passes = compileFilter(filter);
     let found: Promise<SubscriptionState> | undefined;

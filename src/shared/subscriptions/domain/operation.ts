@@ -7,7 +7,8 @@ import {
 const OPERATION_ID = /^op-([a-z]+)-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** Creates an operation's id. It names the kind, and so the module that knows the operation. */
-export const newOperationId = (kind: SubscriptionKind): string => `op-${kind}-${newUid()}`;
+export const newOperationId = (kind: SubscriptionKind, uid = newUid()): string =>
+  `op-${kind}-${uid}`;
 
 /** The kind whose module runs the operation; undefined: this is no operation's id. */
 export function kindOfOperation(id: string): SubscriptionKind | undefined {

@@ -34,6 +34,7 @@ describe("delivery's tables", () => {
   const tables = [
     'covered_lanes',
     'dead_letter_announcements',
+    'dead_letter_deletions',
     'deleted_subscriptions',
     'early_ends',
     'endpoints',

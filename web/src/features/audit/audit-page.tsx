@@ -48,6 +48,8 @@ const ACTIONS: Record<Entry['action'], string> = {
   'subscription.flushed': 'Flushed files',
   'subscription.deleted': 'Deleted a subscription',
   'dead-letter.deleted': 'Deleted a dead letter',
+  'dead-letters.deleted': 'Deleted dead letters',
+  'dead-letters.expired': 'Deleted expired dead letters',
   'message.cancelled': 'Cancelled a message',
   'secret.read': 'Read a secret',
   'secret.rotated': 'Rotated a secret',

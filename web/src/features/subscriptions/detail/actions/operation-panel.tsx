@@ -14,6 +14,7 @@ const WORDS: Record<Operation['type'], typeof EVENTS> = {
   redrive: EVENTS,
   resend: EVENTS,
   retry: EVENTS,
+  delete: { unit: 'dead letter', done: 'deleted' },
   seek: { unit: 'partition', done: 'moved' },
   purge: { unit: 'partition', done: 'emptied' },
   flush: { unit: 'partition', done: 'written' },
@@ -38,7 +39,7 @@ function Outcome({ operation }: { operation: Operation }) {
   );
   const { unit, done } = WORDS[type];
   // A seek can also skip events, so it is not always a replay.
-  const name = type === 'seek' ? 'move' : type;
+  const name = type === 'seek' ? 'move' : type === 'delete' ? 'deletion' : type;
   const failures = failed > 0 ? `, ${formatCount(failed)} failed` : '';
   const figures = `${formatCount(delivered)} of ${plural(total, unit)} ${done}${failures}.`;
   if (status === 'done')
@@ -57,7 +58,7 @@ function Outcome({ operation }: { operation: Operation }) {
   );
 }
 
-/** The progress of a redrive, retry, seek, purge or flush. */
+/** The progress of a redrive, retry, deletion, seek, purge or flush. */
 export function OperationPanel({ id }: { id: string }) {
   const { uid } = useSubscription();
   const refresh = useRefresh();

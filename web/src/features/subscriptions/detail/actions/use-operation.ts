@@ -12,7 +12,8 @@ export function useOperation<Input = void>(
   const { mutate, isPending, error, reset } = useMutation({ mutationFn: start });
   function onSuccess({ id }: { id: string }) {
     onStarted?.();
-    setParams({ operation: id, cursor });
+    // A dead letter's panel would cover the progress.
+    setParams({ operation: id, cursor, letter: undefined });
   }
   // A callback of `mutate` does not run after the user has left the page.
   return { start: (input: Input) => mutate(input, { onSuccess }), busy: isPending, error, reset };

@@ -1,40 +1,41 @@
-import { useMutation } from '@tanstack/react-query';
-import { useState } from 'react';
-import { api, MillraceError } from '../../../../api/client';
-import { Confirm, type Closable } from '../../../../components';
+import { useQuery } from '@tanstack/react-query';
+import { useId } from 'react';
+import { api, type Schemas } from '../../../../api/client';
+import { Confirm, Loading, type Closable } from '../../../../components';
 import { plural } from '../../../../lib/format';
-import { useRefresh, useSubscription } from '../use-subscription';
+import { useOperation } from '../actions/use-operation';
+import { useSubscription } from '../use-subscription';
 
-/** Passes over letters that are gone, so the user can repeat it after a failure. */
-async function deleteAll(id: string, letters: readonly string[]): Promise<void> {
-  for (const deadLetterId of letters) {
-    try {
-      await api('DELETE', '/v1/subscriptions/{id}/dead-letters/{deadLetterId}', {
-        params: { id, deadLetterId },
-      });
-    } catch (error) {
-      if (!(error instanceof MillraceError && error.code === 'SUBSCRIPTIONS.DEAD_LETTER_NOT_FOUND'))
-        throw error;
-    }
-  }
-}
+type Body = Schemas['DeleteLettersBody'];
 
-/** Deletes the dead letters that were selected when it opened. */
-export function DeleteLettersDialog(props: Closable & { ids: string[]; onDeleted: () => void }) {
+/** Counts the dead letters that were chosen when it opened, and deletes the counted ones. */
+export function DeleteLettersDialog({ onClose, ...choice }: Closable & Body) {
   const { id } = useSubscription();
-  const [ids] = useState(props.ids);
-  const remove = useMutation({ mutationFn: () => deleteAll(id, ids), onSettled: useRefresh() });
-  const action = `Delete ${plural(ids.length, 'dead letter')}`;
+  const post = (body: Body) =>
+    api('POST', '/v1/subscriptions/{id}/dead-letters/delete', { params: { id }, body });
+  const { data: counted, ...count } = useQuery({
+    queryKey: ['deletion-count', useId()],
+    queryFn: () => post({ ...choice, dryRun: true }) as Promise<Schemas['RedriveCountView']>,
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+  const { start, busy, error } = useOperation(
+    (confirmation: string) => post({ confirmation }) as Promise<Schemas['OperationView']>,
+    onClose,
+  );
+  const action = `Delete ${counted ? plural(counted.total, 'dead letter') : 'dead letters'}`;
   return (
     <Confirm
       title={`${action}?`}
       action={action}
       danger
-      busy={remove.isPending}
-      error={remove.error}
-      onConfirm={() => remove.mutate(undefined, { onSuccess: props.onDeleted })}
-      onClose={props.onClose}
+      disabled={!counted?.total}
+      busy={busy}
+      error={count.error ?? error}
+      onConfirm={() => counted && start(counted.confirmation)}
+      onClose={onClose}
     >
+      {count.isFetching && <Loading what="the count" />}
       <p>You cannot redrive a deleted dead letter. The topic does not change.</p>
     </Confirm>
   );

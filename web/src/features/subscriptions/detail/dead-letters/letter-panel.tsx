@@ -52,12 +52,10 @@ function Contents({ letter }: { letter: Letter }) {
   );
 }
 
-function LetterActions({ letter, onDeleted }: { letter: Letter; onDeleted: () => void }) {
+function LetterActions({ letter }: { letter: Letter }) {
   const { topic } = useSubscription();
   const ids = [letter.id];
-  const remove = (close: () => void) => (
-    <DeleteLettersDialog ids={ids} onClose={close} onDeleted={onDeleted} />
-  );
+  const remove = (close: () => void) => <DeleteLettersDialog ids={ids} onClose={close} />;
   return (
     <>
       <OpenEventButton position={{ topic, ...letter }} />
@@ -77,9 +75,9 @@ function LetterActions({ letter, onDeleted }: { letter: Letter; onDeleted: () =>
 }
 
 /** One dead letter with its event and its error. */
-export function LetterPanel(props: Closable & { id: string; onDeleted: () => void }) {
+export function LetterPanel(props: Closable & { id: string }) {
   const { id, uid } = useSubscription();
-  const { id: deadLetterId, onClose, onDeleted } = props;
+  const { id: deadLetterId, onClose } = props;
   const query = useQuery({
     queryKey: ['dead-letter', uid, deadLetterId],
     queryFn: ({ signal }) =>
@@ -95,7 +93,7 @@ export function LetterPanel(props: Closable & { id: string; onDeleted: () => voi
       title={titleOf(letter?.type)}
       subtitle={letter && <Id value={letter.eventId} label="Copy the event's id" />}
       badges={letter && <Chip tone="bad">Dead letter</Chip>}
-      actions={letter && <LetterActions letter={letter} onDeleted={onDeleted} />}
+      actions={letter && <LetterActions letter={letter} />}
       onClose={onClose}
     >
       {hasStatus(query.error, 404) ? (

@@ -38,9 +38,8 @@ const facts: Column<Letter>[] = [
 /** The subscription's dead letters, to redrive or delete. */
 export function LettersTab() {
   const [opened, closePanel] = usePanel('letter');
-  const [deletions, setDeletions] = useState(0);
   const list = useList(
-    ['dead-letters', deletions],
+    ['dead-letters'],
     (request) => api('GET', '/v1/subscriptions/{id}/dead-letters', request),
     keyOf,
   );
@@ -79,6 +78,9 @@ export function LettersTab() {
       <DialogButton small dialog={(close) => <RedriveDialog onClose={close} />}>
         Redrive all
       </DialogButton>
+      <DialogButton small dialog={(close) => <DeleteLettersDialog all onClose={close} />}>
+        Delete all
+      </DialogButton>
     </>
   );
   return (
@@ -105,13 +107,7 @@ export function LettersTab() {
             <DialogButton
               small
               disabled={ids.length === 0}
-              dialog={(close) => (
-                <DeleteLettersDialog
-                  ids={ids}
-                  onClose={close}
-                  onDeleted={() => setDeletions(deletions + 1)}
-                />
-              )}
+              dialog={(close) => <DeleteLettersDialog ids={ids} onClose={close} />}
             >
               Delete selected
             </DialogButton>
@@ -128,17 +124,7 @@ export function LettersTab() {
           </Empty>
         }
       />
-      {opened && (
-        <LetterPanel
-          key={opened}
-          id={opened}
-          onClose={closePanel}
-          onDeleted={() => {
-            closePanel();
-            setDeletions(deletions + 1);
-          }}
-        />
-      )}
+      {opened && <LetterPanel key={opened} id={opened} onClose={closePanel} />}
     </Panel>
   );
 }

@@ -34,12 +34,13 @@ function Counted({ total }: { total: number }) {
   );
 }
 
-/** Counts dead letters: those in `ids`, those of a filter, or all. Then it redrives the counted ones. */
+/** Counts dead letters: those in `ids` or `group`, those of a filter, or all. Then it redrives the counted ones. */
 export function RedriveDialog({
   ids,
+  group,
   byFilter,
   onClose,
-}: Closable & { ids?: string[]; byFilter?: boolean }) {
+}: Closable & { ids?: string[]; group?: string; byFilter?: boolean }) {
   const { id, status } = useSubscription();
   const navigate = useNavigate();
   const [cursor] = useParam('cursor');
@@ -48,7 +49,7 @@ export function RedriveDialog({
   const count = useQuery({
     queryKey: ['redrive-count', useId(), text],
     queryFn: () =>
-      post(id, { ids, filter: filter.value as Body['filter'], dryRun: true }) as Promise<
+      post(id, { ids, group, filter: filter.value as Body['filter'], dryRun: true }) as Promise<
         Schemas['RedriveCountView']
       >,
     enabled: !byFilter,
@@ -72,7 +73,7 @@ export function RedriveDialog({
     void navigate({
       to: '/subscriptions/$id/dead-letters',
       params: { id },
-      search: { operation, cursor },
+      search: { operation, cursor: group ? undefined : cursor },
     });
   }
   return (

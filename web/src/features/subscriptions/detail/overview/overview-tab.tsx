@@ -1,5 +1,6 @@
 import { ActivityPlots } from '../../../start/activity-plots';
 import { useSubscription } from '../use-subscription';
+import { FailuresPanel } from './failures-panel';
 import { Figures } from './figures';
 import { HealthPanel } from './health-panel';
 import { LastDeliveries } from './last-deliveries';
@@ -14,6 +15,7 @@ export function OverviewTab() {
   return (
     <>
       <Figures />
+      {(kind === 'queue' || kind === 'webhook') && <FailuresPanel />}
       <div className="with-aside">
         <div className="stack">
           <HealthPanel />

@@ -106,6 +106,8 @@ export function SettingsPanel() {
           ...(webhook && webhookFacts(webhook, tenant)),
           ...(queue && queueFacts(queue)),
           ...(batch && batchFacts(batch)),
+          'Dead letters kept for':
+            more.deadLetterRetentionSeconds && formatSeconds(more.deadLetterRetentionSeconds),
           Decoding: more.raw && 'None: raw bytes',
           'Kafka headers': more.recordHeaders.join(', ') || null,
           Start: startOf(more.start),

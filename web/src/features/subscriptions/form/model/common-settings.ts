@@ -84,5 +84,13 @@ export const RECORD_HEADERS: Setting = {
   type: 'words',
 };
 
+/** The retention of a queue's or webhook's dead letters. */
+export const RETENTION: Setting = {
+  path: 'deadLetterRetentionSeconds',
+  label: 'Keep dead letters (seconds)',
+  hint: 'Older ones are deleted, also existing ones. Empty: they stay.',
+  type: 'number',
+};
+
 /** The choices of `ordering`. */
 export const ORDERINGS = { none: 'Any order', key: 'In order for each key' };

@@ -1,4 +1,4 @@
-import { ORDERINGS, RAW, RECORD_HEADERS } from './common-settings';
+import { ORDERINGS, RAW, RECORD_HEADERS, RETENTION } from './common-settings';
 import { flowGroups } from './flow-settings';
 import type { Group } from './setting';
 
@@ -59,6 +59,7 @@ export const QUEUE: readonly Group[] = [
         hint: 'Empty: what workers return is not kept.',
         type: 'number',
       },
+      RETENTION,
       RECORD_HEADERS,
       RAW,
     ],

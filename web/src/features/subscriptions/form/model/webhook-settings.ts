@@ -1,4 +1,4 @@
-import { ORDERINGS, RAW, RECORD_HEADERS } from './common-settings';
+import { ORDERINGS, RAW, RECORD_HEADERS, RETENTION } from './common-settings';
 import { CREDENTIALS } from './credential-settings';
 import { flowGroups } from './flow-settings';
 import type { Group, Texts } from './setting';
@@ -78,6 +78,7 @@ export const WEBHOOK: readonly Group[] = [
         type: 'secret',
         fixed: true,
       },
+      RETENTION,
       RECORD_HEADERS,
       RAW,
     ],

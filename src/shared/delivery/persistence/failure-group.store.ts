@@ -1,0 +1,60 @@
+import type { DataSource } from 'typeorm';
+
+import type { EventSummary, FailureGroup } from '#kafka/contracts/delivery-shapes.js';
+
+/** A position in a list of failure groups: after the one with this size and id. */
+export type GroupPosition = readonly [size: number, id: string];
+
+const FAILED = `subscription_uid = $1 AND state IN ('retry', 'delayed', 'dead')`;
+
+/** The index `pending_records_failed` has all that the count needs, in the order of the groups. */
+const LIST = `
+  SELECT g.*, failure_cause(e.summary, e.error) AS cause, e.summary,
+    json_build_object('topic', e.topic, 'partition', e.partition, 'offset', e."offset",
+      'error', e.error, 'deadLetterId', CASE WHEN e.state = 'dead' THEN e.id::text END) AS example
+  FROM (
+    SELECT failure_group AS id, count(*)::int AS size, count(dead_at)::int AS "deadLetters",
+      min(first_failed_at) AS first, max(last_failed_at) AS last
+    FROM pending_records WHERE ${FAILED} AND failure_group IS NOT NULL GROUP BY 1
+    HAVING $3::bigint IS NULL OR (count(*), failure_group) < ($3, $4)
+    ORDER BY 2 DESC, 1 DESC LIMIT $2
+  ) AS g, LATERAL (
+    SELECT * FROM pending_records WHERE ${FAILED} AND failure_group = g.id ORDER BY dead_at LIMIT 1
+  ) AS e
+  ORDER BY g.size DESC, g.id DESC`;
+
+interface GroupRow extends Pick<FailureGroup, 'id' | 'deadLetters'> {
+  readonly size: number;
+  readonly first: Date;
+  readonly last: Date;
+  readonly cause: [type: string, code: string, status: string | null, pattern: string];
+  readonly summary: EventSummary;
+  readonly example: Omit<FailureGroup['example'], keyof EventSummary>;
+}
+
+/** Retries and dead letters by their cause. A trigger gives each row its group (ADR 271). */
+export class FailureGroupStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /** A page of a subscription's groups, the largest first. */
+  async list(uid: string, limit: number, after?: GroupPosition): Promise<readonly FailureGroup[]> {
+    const rows = await this.dataSource.query<GroupRow[]>(LIST, [
+      uid,
+      limit,
+      after?.[0],
+      after?.[1],
+    ]);
+    return rows.map(({ cause: [, code, status, pattern], ...row }) => ({
+      id: row.id,
+      type: row.summary.type,
+      code,
+      status: status === null ? null : Number(status),
+      pattern,
+      retrying: row.size - row.deadLetters,
+      deadLetters: row.deadLetters,
+      firstFailedAt: row.first.toISOString(),
+      lastFailedAt: row.last.toISOString(),
+      example: { ...row.summary, ...row.example },
+    }));
+  }
+}

@@ -1,0 +1,86 @@
+import { Injectable } from '@nestjs/common';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
+import { chunksOf } from '#common/collections/chunks-of.js';
+import type {
+  CountedDeletion,
+  DeletionRequest,
+  LetterChoice,
+} from '#kafka/contracts/delivery-requests.js';
+import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import { topicViews } from '#kafka/contracts/subscription-topics.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { newOperationId } from '#shared/subscriptions/domain/operation.js';
+import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
+import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { DeletionStore } from '../persistence/deletion.store.js';
+
+const LOOK_EVERY_MS = 15_000;
+/** Checkpoints wait for each step, and get their turn in this pause. */
+const BETWEEN_STEPS_MS = 50;
+const RETENTION = { keyId: '(retention)', keyUid: 'retention', tenant: null };
+
+/** Deletes many dead letters: on request, and when their retention has ended. */
+@Injectable()
+export class DeleteDeadLetters {
+  private readonly steps: PeriodicTask;
+
+  constructor(
+    private readonly store: DeletionStore,
+    private readonly directory: SubscriptionDirectory,
+    private readonly unitOfWork: UnitOfWork,
+    tasks: TaskRunner,
+  ) {
+    let hasWork = false;
+    this.steps = tasks.add({
+      name: `Deleting dead letters of ${directory.kind}s`,
+      run: async () => (hasWork = await store.step()),
+      pauseMs: () => (hasWork && !this.steps.isFailing ? BETWEEN_STEPS_MS : LOOK_EVERY_MS),
+    });
+    const expiring = directory.indexBy((each) =>
+      each.deadLetterRetentionSeconds ? 'set' : undefined,
+    );
+    tasks.add({
+      name: `Expiring dead letters of ${directory.kind}s`,
+      everyMs: LOOK_EVERY_MS,
+      run: async () => {
+        for (const part of chunksOf(expiring.all('set')))
+          for (const { uid, oldest } of await store.overdue(part)) await this.expire(uid, oldest);
+      },
+    });
+  }
+
+  /** Counts letters for `start`. @throws SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable */
+  async count(uid: string, choice: LetterChoice): Promise<CountedDeletion> {
+    return this.store.count(uid, topicsOf(await this.directory.require(uid)), choice);
+  }
+
+  /** Deletes the counted letters that have stayed dead. @throws SubscriptionNotFound, DatabaseUnavailable */
+  async start(request: DeletionRequest): Promise<OperationState> {
+    const operation = requestedOperation('delete', request, this.unitOfWork);
+    const state = await this.store.start(operation, request.letters);
+    if (state === undefined) throw new SubscriptionNotFound(request.subscriptionUid);
+    if (state.status === 'running') this.steps.wakeSoon();
+    return state;
+  }
+
+  private async expire(uid: string, oldest: string): Promise<void> {
+    // An outdated setting must delete nothing.
+    const subscription = (await this.directory.caughtUp()) ? this.directory.find(uid) : undefined;
+    const seconds = subscription?.deadLetterRetentionSeconds;
+    if (!seconds) return;
+    const letters = await this.store.count(uid, topicsOf(subscription), {}, seconds);
+    if (letters.total === 0) return;
+    // All processes derive the same id, so only one starts the operation.
+    const operationId = newOperationId(subscription.kind, oldest);
+    const subject = subjectOf('subscription', subscription);
+    const details = { operationId, count: letters.total };
+    const audit = auditEntry(RETENTION, 'dead-letters.expired', subject, details);
+    await this.start({ subscriptionUid: uid, operationId, letters, audit });
+  }
+}
+
+const topicsOf = (state: SubscriptionState) => topicViews(state).map(({ topic }) => topic);

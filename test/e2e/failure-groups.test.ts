@@ -1,0 +1,79 @@
+import type { Page } from '#common/collections/paging.js';
+import type { FailureGroup } from '#kafka/contracts/delivery-shapes.js';
+import { untilMatches } from '../support/until-passes.js';
+import { useMillrace } from '../support/use-millrace.js';
+import { dryRun, finished } from './support/operations.js';
+import { labelsOf, QueueWorker } from './support/queue-worker.js';
+import { publishLabels, webhooksOf } from './support/webhooks.js';
+
+const millrace = useMillrace();
+
+describe('failure groups', () => {
+  const subscribe = webhooksOf(millrace);
+  const groupsOf = (path: string, query = '') =>
+    millrace().must<Page<FailureGroup>>('GET', `${path}/failure-groups${query}`);
+
+  it('of a webhook come in pages, and select the events of a retry', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const hook = await subscribe(topic, { retry: { scheduleSeconds: [3_600] } });
+    hook.respond((label) => ({ status: label === 'c1' ? 400 : 422 }));
+    await publishLabels(millrace(), topic, 'a1', 'b1', 'c1');
+    await untilMatches(() => groupsOf(hook.path), {
+      data: [{ type: 'told', status: 422, retrying: 2 }, { status: 400 }],
+    });
+    const { data, nextCursor } = await groupsOf(hook.path, '?limit=1');
+    expect(await groupsOf(hook.path, `?cursor=${nextCursor}`)).toMatchObject({
+      data: [{ example: { eventId: 'c1' } }],
+    });
+    hook.respond(() => ({ status: 200 }));
+    expect(await hook.operate('retry-now', { group: data[0]!.id })).toMatchObject({
+      total: 2,
+      delivered: 2,
+    });
+  });
+
+  it('of a queue select the letters of a deletion and of a redrive', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
+    const path = `/v1/subscriptions/${worker.id}`;
+    await publishLabels(millrace(), topic, 'a 1', 'a 2', 'b 1', 'c 1', 'd 1');
+    for (const message of await worker.lease(5))
+      await worker.settle('reject', [message], { reason: message.event.data });
+    const { data } = await groupsOf(path);
+    const of = (text: string) => ({ group: data.find(({ pattern }) => pattern === text)!.id });
+    const confirm = await dryRun(millrace(), `${path}/dead-letters/delete`, of('a *'));
+    expect(await finished(millrace(), await confirm())).toMatchObject({ type: 'delete', total: 2 });
+    await millrace().must('POST', `${path}/dead-letters/redrive`, { json: of('b *') });
+    await (
+      await dryRun(millrace(), `${path}/dead-letters/redrive`, of('c *'))
+    )();
+    expect(labelsOf(await worker.lease(2))).toEqual(['b 1', 'c 1']);
+    expect(
+      await millrace().must('POST', `${path}/dead-letters/delete`, { json: { all: true } }),
+    ).toMatchObject({ status: 'done', total: 1 });
+  });
+
+  it("reject an unclear choice, and another tenant's key", async () => {
+    const { path } = await subscribe(await millrace().createTopic());
+    const group = '0123456789abcdef';
+    for (const [route, json] of [
+      ['dead-letters/delete', {}],
+      ['dead-letters/delete', { all: false }],
+      ['dead-letters/delete', { all: true, group }],
+      ['dead-letters/delete', { all: true, filter: {} }],
+      ['dead-letters/redrive', { group: null }],
+      ['dead-letters/redrive', { group: '' }],
+      ['dead-letters/redrive', { group, ids: ['1'] }],
+      ['retry-now', { group, messageIds: ['msg_1'] }],
+    ] as const)
+      expect([json, (await millrace().call('POST', `${path}/${route}`, { json })).status]).toEqual([
+        json,
+        400,
+      ]);
+    const blue = millrace().as(await millrace().createKey({ scopes: ['manage'], tenant: 'blue' }));
+    expect((await blue.call('GET', `${path}/failure-groups`)).status).toBe(404);
+    expect(
+      (await blue.call('POST', `${path}/dead-letters/delete`, { json: { group } })).status,
+    ).toBe(404);
+  });
+});

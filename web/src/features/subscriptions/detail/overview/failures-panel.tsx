@@ -1,0 +1,114 @@
+import { useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import { api, type Schemas } from '../../../../api/client';
+import {
+  Button,
+  DialogButton,
+  Failure,
+  Pager,
+  Panel,
+  Table,
+  Time,
+  type Column,
+} from '../../../../components';
+import { useParam } from '../../../../hooks/use-param';
+import { formatCount } from '../../../../lib/format';
+import { placeText, withTopic } from '../../../events/event-name';
+import { useOperation } from '../actions/use-operation';
+import { DeleteLettersDialog } from '../dead-letters/delete-letters-dialog';
+import { RedriveDialog } from '../dead-letters/redrive-dialog';
+import { useSubscription } from '../use-subscription';
+
+type Group = Schemas['FailureGroupView'];
+
+/** Each request counts all failures of the subscription. */
+const REFRESH_MS = 30_000;
+
+function Cause({ type, example }: Group) {
+  const { id } = useSubscription();
+  const { deadLetterId: letter, topic, error } = example;
+  return (
+    <>
+      <Link
+        to={letter ? '/subscriptions/$id/dead-letters' : '/subscriptions/$id/waiting'}
+        params={{ id }}
+        search={letter ? { letter } : { event: withTopic(placeText(example), topic) }}
+      >
+        {type}
+      </Link>
+      <div className="failure-message muted">{error.message}</div>
+    </>
+  );
+}
+
+function Actions({ id: group, retrying, deadLetters }: Group) {
+  const { id, status } = useSubscription();
+  const retry = useOperation(() =>
+    api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { group } }),
+  );
+  const letters = { small: true, disabled: deadLetters === 0 };
+  return (
+    <div className="failure-actions">
+      <Button
+        small
+        disabled={!retrying || status !== 'active'}
+        busy={retry.busy}
+        onClick={() => retry.start()}
+      >
+        Retry now
+      </Button>
+      <DialogButton
+        {...letters}
+        dialog={(close) => <RedriveDialog group={group} onClose={close} />}
+      >
+        Redrive
+      </DialogButton>
+      <DialogButton
+        {...letters}
+        dialog={(close) => <DeleteLettersDialog group={group} onClose={close} />}
+      >
+        Delete
+      </DialogButton>
+      <Failure error={retry.error} title="Could not start the retry." />
+    </div>
+  );
+}
+
+const COLUMNS: Column<Group>[] = [
+  { header: 'Event type and example', wide: true, cell: (group) => <Cause {...group} /> },
+  { header: 'Retrying', numeric: true, cell: ({ retrying }) => formatCount(retrying) },
+  { header: 'Dead letters', numeric: true, cell: ({ deadLetters }) => formatCount(deadLetters) },
+  { header: 'First', cell: (group) => <Time value={group.firstFailedAt} /> },
+  {
+    header: 'Last',
+    secondary: true,
+    cell: (group) => <Time relative value={group.lastFailedAt} />,
+  },
+  { header: 'Actions', hideHeader: true, cell: (group) => <Actions {...group} /> },
+];
+
+/** The retries and dead letters by their cause. It is absent while there are none. */
+export function FailuresPanel() {
+  const { id, uid } = useSubscription();
+  const [cursor] = useParam('cursor');
+  const request = { params: { id }, query: { limit: 10, cursor } };
+  const { data: page, error } = useQuery({
+    queryKey: ['delivery', uid, 'failure-groups', cursor],
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/subscriptions/{id}/failure-groups', { ...request, signal }),
+    refetchInterval: REFRESH_MS,
+  });
+  if (!page?.data.length && !cursor && !error) return null;
+  return (
+    <Panel
+      title="Failures"
+      description="Retries and dead letters by their cause, the largest group first."
+    >
+      <Failure error={error} title="Could not load the failures." />
+      {page && (
+        <Table label="Failures" columns={COLUMNS} rows={page.data} rowKey={(row) => row.id} />
+      )}
+      <Pager nextCursor={page?.nextCursor} />
+    </Panel>
+  );
+}
