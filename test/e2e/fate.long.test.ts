@@ -82,7 +82,11 @@ describe("the states of an event's fate", () => {
     await millrace.must('PATCH', hook.path, { json });
     await reaches(0, hook.id, { state: 'dead-letter-removed' });
     const { data } = await eventually(
-      () => millrace.must<{ data: AuditEntry[] }>('GET', '/v1/audit?action=dead-letters.expired'),
+      () =>
+        millrace.must<{ data: AuditEntry[] }>(
+          'GET',
+          '/v1/activity/audit?action=dead-letters.expired',
+        ),
       (page) => page.data.length > 0,
     );
     expect(data).toMatchObject([{ subject: { id: hook.id }, details: { count: 1 } }]);

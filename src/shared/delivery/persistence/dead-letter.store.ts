@@ -187,11 +187,14 @@ export async function removeDead(
   return removed;
 }
 
-/** The statement that removes the dead letters `e` of the subscription $1 that meet a condition. */
+/**
+ * The statement that removes the dead letters `e` of the subscription $1 that meet a condition on
+ * their ids. IS TRUE hides the other indexes: with stale statistics, Postgres would read all letters.
+ */
 const removing = (condition: string): string => `
   WITH target AS (
     SELECT e.id, ${OFFSET_COLUMNS}, ${PASSED} AS passed FROM ${WITH_POSITIONS}
-    WHERE e.subscription_uid = $1 AND e.state = 'dead' AND ${condition}
+    WHERE (e.subscription_uid = $1 AND e.state = 'dead') IS TRUE AND ${condition}
     ORDER BY e.id FOR UPDATE OF e
   ), dropped AS (
     DELETE FROM pending_records e USING target t WHERE e.id = t.id AND t.passed

@@ -7,7 +7,7 @@ export type GroupPosition = readonly [size: number, id: string];
 
 const FAILED = `subscription_uid = $1 AND state IN ('retry', 'delayed', 'dead')`;
 
-/** The index `pending_records_failed` has all that the count needs, in the order of the groups. */
+/** Do not force the index: before a vacuum, it is far slower than a scan of the table. */
 const LIST = `
   SELECT g.*, failure_cause(e.summary, e.error) AS cause, e.summary,
     json_build_object('topic', e.topic, 'partition', e.partition, 'offset', e."offset",

@@ -15,18 +15,19 @@ export class GroupFailures1798588800040 implements MigrationInterface {
       -- The operators of json reject NUL and half a surrogate pair. One escape replaces another,
       -- so the text stays valid after an escaped backslash too.
       CREATE FUNCTION readable(value json) RETURNS json LANGUAGE sql IMMUTABLE
-      RETURN regexp_replace(value::text, '\\u[0-9a-fA-F]{4}', '\\t', 'g')::json;
+      RETURN CASE WHEN strpos(value::text, '\u') = 0 THEN value
+        ELSE regexp_replace(value::text, '\\u[0-9a-fA-F]{4}', '\\t', 'g')::json END;
 
       -- The event type, the error's code, its HTTP status, and its message without ids and numbers.
       CREATE FUNCTION failure_cause(summary json, error json) RETURNS text[]
-      LANGUAGE plpgsql IMMUTABLE SET search_path FROM CURRENT AS $$
+      LANGUAGE plpgsql IMMUTABLE AS $$
       DECLARE
         fault json := readable(error);
         message text COLLATE "C" := left(fault ->> 'message', 1000);
       BEGIN
         RETURN ARRAY[readable(summary) ->> 'type', fault ->> 'code',
-          coalesce(fault ->> 'status',
-            substring(message FROM '(?i)(?:status.?code|status|response code|http)\W{1,3}([1-5]\d\d)\M')),
+          coalesce(fault ->> 'status', CASE WHEN lower(message) LIKE ANY ('{%status%,%http%}') THEN
+            right(regexp_substr(lower(message), '(?:status|code|http|error)\W+[1-5]\d\d\M'), 3) END),
           left(regexp_replace(message, '${VARIABLE}', '*', 'g'), 200)];
       END $$;
 

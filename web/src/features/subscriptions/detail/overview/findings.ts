@@ -265,13 +265,16 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
       ),
     );
   if (!stats.undelivered.isExact) findings.push(MAY_WAIT);
+  const retention = subscription.deadLetterRetentionSeconds;
   const dead = deadLettersOf(stats);
   if (dead > 0)
     findings.push(
       finding(
         'warn',
         `It has ${plural(dead, 'dead letter')}.`,
-        'Millrace keeps them until you redrive or delete them.',
+        retention
+          ? `Millrace deletes each after ${formatSeconds(retention)}.`
+          : 'Millrace keeps them until you redrive or delete them.',
         'dead-letters',
       ),
     );
