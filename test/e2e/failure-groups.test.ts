@@ -1,5 +1,6 @@
 import type { Page } from '#common/collections/paging.js';
 import type { FailureGroup } from '#kafka/contracts/delivery-shapes.js';
+import { labels } from '../support/labelled-receiver.js';
 import { untilMatches } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { dryRun, finished } from './support/operations.js';
@@ -51,6 +52,20 @@ describe('failure groups', () => {
     expect(
       await millrace().must('POST', `${path}/dead-letters/delete`, { json: { all: true } }),
     ).toMatchObject({ status: 'done', total: 1 });
+  });
+
+  it('are deleted in the background if they are large', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
+    const path = `/v1/subscriptions/${worker.id}`;
+    for (const key of 'abc') {
+      await publishLabels(millrace(), topic, ...labels(key, 700));
+      await worker.settle('reject', await worker.lease(700));
+    }
+    const json = { group: (await groupsOf(path)).data[0]!.id };
+    const started = await millrace().call('POST', `${path}/dead-letters/delete`, { json });
+    expect(started.body).toMatchObject({ status: 'running' });
+    expect(await finished(millrace(), started)).toMatchObject({ delivered: 2_100 });
   });
 
   it("reject an unclear choice, and another tenant's key", async () => {

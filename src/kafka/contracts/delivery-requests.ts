@@ -1,4 +1,3 @@
-import type { Page } from '#common/collections/paging.js';
 import * as s from '#common/json/schema.js';
 import { auditEntrySchema } from './audit.contracts.js';
 import { backlogRequest } from './backlog.contracts.js';
@@ -314,7 +313,10 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       deadLetterDeletion,
       s.object({ deleted: s.confirmed() }),
     ),
-    failureGroups: request<PageRequest, Page<FailureGroup>>(
+    failureGroups: request<
+      PageRequest,
+      { readonly data: readonly FailureGroup[]; readonly nextCursor: string | null }
+    >(
       'failure-groups.list',
       `Retries and dead letters of a ${kind} subscription by their cause.`,
       pageRequest,
