@@ -19,8 +19,8 @@ import type {
 import { limitStatsFields } from './limit-stats.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
-import * as sample from './samples.js';
 import { stallReasons } from './stall.js';
+import * as sample from './samples.js';
 
 const optionalInteger = (range: object, description: string, usual?: number) =>
   s.optional(s.integer({ ...range, description, default: usual }));
@@ -248,6 +248,18 @@ export const settleFields = {
       `For \`nack\` and \`reject\`: the error's stack trace. Attempts and dead letters show its first ${queueLimits.stackLength} characters to the operator.`,
     ),
   ),
+  reasons: s.optional(
+    s.array(s.string({ maxLength: queueLimits.reasonLength }), {
+      maxItems: queueLimits.messages.maximum,
+      description: 'Instead of `reason`: one for each receipt.',
+    }),
+  ),
+  stacks: s.optional(
+    s.array(s.string(), {
+      maxItems: queueLimits.messages.maximum,
+      description: 'Instead of `stack`: one for each receipt, which may be empty.',
+    }),
+  ),
 };
 
 /** What a worker says about its messages; null and undefined: the default. */
@@ -261,6 +273,8 @@ export interface SettleRequest {
   readonly leaseSeconds?: number | null;
   readonly reason?: string | null;
   readonly stack?: string | null;
+  readonly reasons?: readonly string[];
+  readonly stacks?: readonly string[];
 }
 
 /** The result for each receipt, in the order of the request. */

@@ -348,14 +348,25 @@ describe('a queue', () => {
     await owner.counts(queue, { backlog: 1, ready: 1, unread: 0 });
   });
 
+  it('gives each failed receipt its own reason', async () => {
+    const queue = await create();
+    await owner.publish(queue, 'ab');
+    const receipts = ['invented', ...(await owner.receive(queue, 2)).map(({ receipt }) => receipt)];
+    const nack = (reasons: string[]) =>
+      other.ask(queue, 'nack', { receipts, reasons, delaySeconds: 3_600 });
+    expect(await nack(['x'])).toMatchObject({ status: 400 });
+    await nack(['x', 'of a', 'of b']);
+    const { waiting } = await waitingOf(queue, 2);
+    const texts = waiting.map((each) => `${each.eventId} ${each.error?.message}`);
+    expect(texts.sort()).toEqual(['a of a', 'b of b']);
+  });
+
   it('says why it hands out nothing, to workers and to every process', async () => {
     const queue = await create({ ordering: 'key', maxOutstanding: 1 });
     await owner.publish(queue, 'a');
-    await owner.settle(queue, 'nack', await owner.receive(queue, 1), { delaySeconds: 3_600 });
-    await owner.counts(queue, { delayed: 1 });
-    await waitingOf(queue, 1);
+    await owner.receive(queue, 1, { leaseSeconds: 3_600 });
     await owner.publish(queue, 'b', { partitionkey: 'other' });
-    const why = { reason: 'too-many-delayed', message: expect.stringContaining('maxOutstanding') };
+    const why = { reason: 'too-many-leased', message: expect.stringContaining('maxOutstanding') };
     const { body } = await eventually(
       () => other.ask(queue, 'receive', { waitSeconds: 1 }),
       (response) => response.body['status'] === 'stalled',

@@ -35,6 +35,21 @@ export interface Result {
   readonly problem?: { status: number; code: string; detail?: string };
 }
 
+type Failure = Extract<Settlement, { reason: string }>;
+
+/** A failure that Millrace has refused comes again without `stack`, and then goes by itself. */
+const isFailure = (settlement: Settlement): settlement is Failure =>
+  'stack' in settlement && !('delaySeconds' in settlement);
+
+/** One body for the settlements of a kind. Errors mostly differ, because they name their jobs. */
+function joined(
+  all: Settlement[],
+): Settlement | { verb: string; reasons: string[]; stacks: string[] } {
+  if (all.length === 1 || !all.every(isFailure)) return all[0]!;
+  const stacks = all.map(({ stack = '' }) => stack);
+  return { verb: all[0]!.verb, reasons: all.map(({ reason }) => reason), stacks };
+}
+
 function refuse(pending: Pending, error: unknown): void {
   if (!pending.isOpen) return;
   pending.isOpen = false;
@@ -62,11 +77,11 @@ export function conclude(batch: Pending[], results: Result[], sentAt: number): u
   return again;
 }
 
-/** Sends a worker's settlements. Equal settlements share a request, and one of each kind is under way. */
+/** Sends a worker's settlements. Equal ones and failures share a request, and one of each kind is under way. */
 export class Settler {
   readonly #connection: Connection;
   readonly #queue: Pick<Call, 'params' | 'signal'>;
-  readonly #waiting = new Map<string, Set<Pending>>();
+  readonly #waiting = new Map<string, Map<Pending, Settlement>>();
 
   constructor(connection: Connection, queue: Pick<Call, 'params' | 'signal'>) {
     this.#connection = connection;
@@ -76,24 +91,30 @@ export class Settler {
   /** Repeats a settlement while it is open. */
   send(settlement: Settlement, pending: Pending): void {
     // Plain acks go apart, so that a refused result cannot cost them.
-    const kind = JSON.stringify([settlement, !pending.entry]);
+    const kind = JSON.stringify([
+      isFailure(settlement) ? settlement.verb : settlement,
+      !pending.entry,
+    ]);
     const waiting = this.#waiting.get(kind);
-    if (waiting) waiting.add(pending);
-    else void this.#run(kind, settlement, new Set([pending]));
+    if (waiting) waiting.set(pending, settlement);
+    else void this.#run(kind, new Map([[pending, settlement]]));
   }
 
-  async #run(kind: string, settlement: Settlement, waiting: Set<Pending>): Promise<void> {
+  async #run(kind: string, waiting: Map<Pending, Settlement>): Promise<void> {
     this.#waiting.set(kind, waiting);
     for (let failures = 0; ;) {
       // Meanwhile handlers that finish together join.
       await nextTurn();
-      for (const pending of waiting) if (!pending.isOpen) waiting.delete(pending);
+      for (const pending of waiting.keys()) if (!pending.isOpen) waiting.delete(pending);
       let length = 0;
-      const fits = ({ entry = '' }: Pending) => (length += entry.length) <= MAX_RESULTS_LENGTH;
-      const batch = [...waiting].slice(0, MAX_MESSAGES).filter(fits);
+      const fits = (pending: Pending) => {
+        const { reason = '', stack = '' } = waiting.get(pending) as Partial<Failure>;
+        return (length += (pending.entry ?? reason + stack).length) <= MAX_RESULTS_LENGTH;
+      };
+      const batch = [...waiting.keys()].slice(0, MAX_MESSAGES).filter(fits);
       if (batch.length === 0) return void this.#waiting.delete(kind);
       try {
-        await this.#attempt(settlement, batch);
+        await this.#attempt(joined(batch.map((each) => waiting.get(each)!)), batch);
         failures = 0;
       } catch (error) {
         await this.#connection
@@ -104,7 +125,7 @@ export class Settler {
   }
 
   /** Settles the receipts that get a final result, and throws if others remain. */
-  async #attempt({ verb, ...fields }: Settlement, batch: Pending[]): Promise<void> {
+  async #attempt({ verb, ...fields }: ReturnType<typeof joined>, batch: Pending[]): Promise<void> {
     const sentAt = performance.now();
     let body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     if (batch[0]!.entry)

@@ -181,6 +181,13 @@ describe('a worker', () => {
     expect(worker.settlements).toEqual(['nack a']);
   });
 
+  it('sends different errors in one request', async () => {
+    const worker = start(['a', 'b'], ({ receipt }) => Promise.reject(new Error(receipt)));
+    await pass(1);
+    await worker.drain();
+    expect(worker.bodies).toMatchObject([{ receipts: ['a', 'b'], reasons: ['a', 'b'] }]);
+  });
+
   it('lets no handler inherit the asynchronous context of another', async () => {
     const tenant = new AsyncLocalStorage<string>();
     const inherited: unknown[] = [];

@@ -1,5 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { delayProblem, ownDelayOf } from '#common/events/delay.js';
+import { RequestInvalid } from '#common/http/request-errors.js';
 import { shortened } from '#common/text/shortened.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { flowOf } from '#kafka/contracts/flow-settings.js';
@@ -128,4 +129,19 @@ export function settlementOf({
   if (verb === 'reject')
     return { verb, reason: reason ?? 'The worker rejected the message.', stack: keptStack(stack) };
   return { verb };
+}
+
+/**
+ * A settlement for each receipt, if the request has `reasons` or `stacks`.
+ * @throws RequestInvalid
+ */
+export function ownSettlementsOf(request: SettleRequest): readonly Settlement[] | undefined {
+  const { verb, receipts, reason, stack, reasons, stacks } = request;
+  if (!reasons && !stacks) return undefined;
+  const fits = [reasons, stacks].every((list) => !list || list.length === receipts.length);
+  if (!fits || (verb !== 'nack' && verb !== 'reject'))
+    throw new RequestInvalid('`reasons` and `stacks` need an entry for each failed receipt.');
+  return receipts.map((_, at) =>
+    settlementOf({ ...request, reason: reasons?.[at] ?? reason, stack: stacks?.[at] ?? stack }),
+  );
 }

@@ -1,7 +1,6 @@
 import type { ApiResponseOptions } from '@nestjs/swagger';
 
 import { bulkBodyOf, QueryInteger } from '#common/http/fields.js';
-import * as s from '#common/json/schema.js';
 import { envelopeFields } from '#kafka/contracts/event-shapes.js';
 import { flowFields } from '#kafka/contracts/flow-settings.js';
 import { queueSettingsSchema } from '#kafka/contracts/queue-settings.js';
@@ -11,6 +10,7 @@ import {
   settleFields,
   settleReplySchema,
 } from '#kafka/contracts/queues.contracts.js';
+import * as s from '#common/json/schema.js';
 
 /** Leased messages. */
 export const receivedMessages: ApiResponseOptions = {
@@ -38,6 +38,7 @@ export const settleResults: ApiResponseOptions = {
 
 const { receipts, delaySeconds, leaseSeconds, reason, stack, progress, result, results } =
   settleFields;
+const failure = { reason, stack, reasons: settleFields.reasons, stacks: settleFields.stacks };
 
 /** Body of POST /v1/queues/{id}/receive. */
 export class ReceiveBody extends bulkBodyOf(receiveFields) {}
@@ -49,13 +50,13 @@ export class AckBody extends bulkBodyOf({ receipts, result, results }) {}
 export class ReceiptsBody extends bulkBodyOf({ receipts }) {}
 
 /** Body of POST /v1/queues/{id}/nack. */
-export class NackBody extends bulkBodyOf({ receipts, delaySeconds, reason, stack }) {}
+export class NackBody extends bulkBodyOf({ receipts, delaySeconds, ...failure }) {}
 
 /** Body of POST /v1/queues/{id}/extend. */
 export class ExtendBody extends bulkBodyOf({ receipts, leaseSeconds, progress }) {}
 
 /** Body of POST /v1/queues/{id}/reject. */
-export class RejectBody extends bulkBodyOf({ receipts, reason, stack }) {}
+export class RejectBody extends bulkBodyOf({ receipts, ...failure }) {}
 
 /** Query of GET /v1/queues/{id}/peek. */
 export class PeekQuery {

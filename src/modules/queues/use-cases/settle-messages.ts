@@ -19,7 +19,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
-import { pauseProblem, settlementOf } from '../domain/queue-policy.js';
+import { pauseProblem, settlementOf, ownSettlementsOf } from '../domain/queue-policy.js';
 import {
   DelayInvalid,
   LeasedAgain,
@@ -96,9 +96,12 @@ export class SettleMessages {
     });
     const valid = checked.filter((each): each is Receipt => !(each instanceof Error));
     const settlement = settlementOf(request);
+    const own = ownSettlementsOf(request)?.filter((_, at) => !(checked[at] instanceof Error));
     const results = await (kept
       ? this.ackInParts(uid, valid)
-      : this.settle(uid, valid, settlement));
+      : own
+        ? this.settleEach(uid, valid, own)
+        : this.settle(uid, valid, settlement));
     let next = 0;
     const cancelled = new Set<number>();
     const errors = checked.map((each, index) => {
@@ -108,6 +111,16 @@ export class SettleMessages {
       return result === 'done' ? undefined : new errorOfResult[result]();
     });
     return { errors, ackResults, cancelled };
+  }
+
+  /** The settlements run side by side, so they share a checkpoint. */
+  private async settleEach(
+    uid: string,
+    receipts: readonly Receipt[],
+    settlements: readonly Settlement[],
+  ): Promise<readonly SettleResult[]> {
+    const settling = receipts.map((receipt, at) => this.settle(uid, [receipt], settlements[at]!));
+    return (await Promise.all(settling)).flat();
   }
 
   private async ackInParts(

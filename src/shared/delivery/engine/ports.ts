@@ -68,7 +68,7 @@ export interface DueSearch {
 
 /** The `delayed` rows that are due first, without those that wait for their key. */
 export interface DueRows {
-  /** By due time. */
+  /** Mostly by due time. Untried and requested ones take turns with the others. */
   readonly records: readonly PendingRecord[];
   /** The earliest due time after `until`, Unix milliseconds; null: there is none. */
   readonly nextDue: number | null;

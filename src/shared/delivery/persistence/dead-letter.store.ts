@@ -102,7 +102,7 @@ export class DeadLetterStore {
     names: readonly Name[],
   ): Promise<ReadonlyMap<Name, 'dead' | 'ended'>> {
     const rows = await this.dataSource.query<{ ordinal: string; isDead: boolean }[]>(
-      `SELECT n.ordinal, e.state = 'dead' OR e.operation_id IS NOT NULL AS "isDead"
+      `SELECT n.ordinal, e.state = 'dead' OR (e.operation_id IS NOT NULL AND e.attempts = 0) AS "isDead"
        FROM pending_records e
          JOIN unnest($2::text[], $3::int[], $4::bigint[])
              WITH ORDINALITY AS n (topic_id, partition, "offset", ordinal)

@@ -145,10 +145,11 @@ const DUE_ROWS = `
       SELECT ${SINCE} AS since FROM ${SEARCHED} AND e.attempts = s.attempts
         AND ${SINCE} > $3 - s.pause ORDER BY ${SINCE} LIMIT 1) AS first)) AS next) AS later
   LEFT JOIN (
-    SELECT ${DELAYED_COLUMNS} FROM pending_records e WHERE id = ANY (ARRAY(
-      SELECT id FROM (${REASONS.join(' UNION ALL ')}) AS found
-      GROUP BY id ORDER BY min(turn), id DESC LIMIT $4))) AS recalled ON true
-  ORDER BY due, "offset"`;
+    SELECT turn, ${DELAYED_COLUMNS} FROM (
+      SELECT id, min(turn) AS turn FROM (${REASONS.join(' UNION ALL ')}) AS found
+      GROUP BY id ORDER BY 2, id DESC LIMIT $4) AS chosen,
+      LATERAL (SELECT * FROM pending_records WHERE id = chosen.id OFFSET 0) AS e) AS recalled ON true
+  ORDER BY turn, due`;
 
 /** The `delayed` rows, which their owner does not have in memory, and other rows without events. */
 export class DelayedStore implements DelayedRows {

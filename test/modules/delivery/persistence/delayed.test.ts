@@ -103,6 +103,59 @@ describe('delayed rows', () => {
     expect(await delayed.count(uid, DUE - 2, [0])).toEqual({ due: 3, notDue: 2, blocked: 0 });
   });
 
+  describe('of retries', () => {
+    const HOUR = 3_600_000;
+    const failed = {
+      state: 'delayed',
+      attempts: 2,
+      due: DUE + HOUR,
+      pause: { since: DUE, notBefore: null },
+    } as const;
+
+    it.each([
+      [[0, HOUR], 0, DUE + HOUR],
+      [[0, 60_000], 0, DUE + 60_000],
+      [[0, 1_000], 1, DUE + HOUR],
+      [[HOUR], 1, DUE + HOUR],
+    ])('are found under the present schedule %j', async (pausesMs, count, next) => {
+      const { uid, partition, ownerEpoch } = await laneWith(0);
+      await store.write([checkpoint(partition, ownerEpoch, { writes: [retry(uid, 0, failed)] })]);
+      const search = { partitions: [partition], until: DUE + 1_000, limit: 9 };
+      const { records, nextDue } = await delayed.dueUntil(uid, {
+        ...search,
+        schedule: { pausesMs, jitter: 0 },
+      });
+      expect([records.length, nextDue]).toEqual([count, next]);
+    });
+
+    it('are postponed only by the pauses that end after their failure', async () => {
+      const { uid, partition, ownerEpoch } = await laneWith(1);
+      for (const sequence of [1e6, 2e6]) {
+        const shifts = [{ subscriptionUid: uid, byMs: 7, since: sequence }];
+        const writes = [retry(uid, sequence, failed)];
+        await store.write([checkpoint(partition, ownerEpoch, { sequence, shifts, writes })]);
+      }
+      const { records } = await delayed.dueUntil(uid, {
+        partitions: [partition],
+        until: DUE + HOUR,
+        limit: 9,
+      });
+      expect(records.map(({ due }) => due! - DUE)).toEqual([0, HOUR + 7, HOUR]);
+    });
+
+    it('do not keep an untried event waiting, however overdue they are', async () => {
+      const { uid, partition, ownerEpoch } = await laneWith(1);
+      const writes = [1, 2, 3].map((offset) => retry(uid, offset, { ...failed, due: offset }));
+      await store.write([checkpoint(partition, ownerEpoch, { writes })]);
+      const { records } = await delayed.dueUntil(uid, {
+        partitions: [partition],
+        until: DUE,
+        limit: 3,
+      });
+      expect(records.map(({ offset }) => offset)).toEqual([1, 0, 2]);
+    });
+  });
+
   it('of one key are found one at a time, by offset, once the key is freed', async () => {
     const { uid, partition, ownerEpoch } = await laneWith(0, 9);
     // The key is too long for an index.

@@ -28,8 +28,7 @@ export class FailureBrake {
   }
 
   taken({ attempts }: Delivery, now: number): void {
-    if (this.isOn && attempts === 0)
-      this.takenUntil = Math.max(this.takenUntil, now) + 1_000 / BRAKED_PER_SECOND;
+    if (this.isOn && attempts === 0) this.takenUntil = now + 1_000 / BRAKED_PER_SECOND;
   }
 
   /** Call it before the failure is counted in `attempts`. */

@@ -9,6 +9,7 @@ import { DeferredKeys } from './deferred-keys.js';
 
 /** A delivery that is due within this time is near. All others are distant. */
 export const NEAR_MS = 5_000;
+const READ_ON_MS = 60_000;
 
 /** A subscription, as its lanes use it to defer deliveries. Times are Unix milliseconds. */
 export interface DelayKeeper {
@@ -56,7 +57,8 @@ export class LaneDelays implements LaneRule {
   private readonly moving = new Map<Delivery, { burst?: Burst | undefined; isHeld?: true }>();
   /** The newest deferred offset at the last `keepOvertaken`, and how many were deferred since. */
   private overtaking = { from: 0, count: 0 };
-  private deferredWhileDown = 0;
+  /** The new events that were deferred during an outage, and until when they count. */
+  private whileDown = { count: 0, until: 0 };
   /** Ends of pauses that the store does not have yet, and whether the last search missed one. */
   private unsavedShifts = 0;
   private missesShift = false;
@@ -70,9 +72,13 @@ export class LaneDelays implements LaneRule {
     if (options.row?.hasDelayed) options.keeper?.deferred(-Infinity);
   }
 
-  /** An outage must not turn the backlog behind deferred keys into rows. */
+  /**
+   * An outage must not turn the backlog behind deferred keys into rows. But the lane reads on once a
+   * minute, because it may have no event for a probe yet.
+   */
   get overflows(): boolean {
-    return this.deferredWhileDown > this.options.limits.maxWaiting && this.keeper.isDown;
+    const { count, until } = this.whileDown;
+    return count > this.options.limits.maxWaiting && this.keeper.isDown && this.keeper.now < until;
   }
 
   get stopsReading(): boolean {
@@ -99,7 +105,9 @@ export class LaneDelays implements LaneRule {
   /** Defers a new delivery if it may follow deferred ones of its key. @returns whether it did */
   follow(delivery: Delivery): boolean {
     if (!this.keys.takeFollower(delivery)) return false;
-    this.deferredWhileDown = this.keeper.isDown ? this.deferredWhileDown + 1 : 0;
+    const { now, isDown } = this.keeper;
+    if (now >= this.whileDown.until) this.whileDown = { count: 0, until: now + READ_ON_MS };
+    if (isDown) this.whileDown.count += 1;
     this.defer(delivery);
     return true;
   }
