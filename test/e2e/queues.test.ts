@@ -105,6 +105,16 @@ describe('a queue', () => {
     expect((await worker.receive()).messages).toEqual([]);
   });
 
+  it('keeps a cancellation through a seek, until a resend', async () => {
+    const { topic, worker } = await leasedQueue(1);
+    await publishLabels(millrace(), topic, 'k2', 'k3', 'k4');
+    await worker.post('messages/k3/cancel?partition=0&offset=2');
+    await finished(millrace(), await manage(worker, 'seek', { to: { offsets: { 0: 1 } } }));
+    expect(labelsOf(await worker.lease(2))).toEqual(['k2', 'k4']);
+    await manage(worker, 'resend', { events: [{ partition: 0, offset: 2 }] });
+    expect(labelsOf(await worker.lease(1))).toEqual(['k3']);
+  });
+
   it('loses all messages in a purge, except dead letters and later ones', async () => {
     const { topic, consumer, worker, leased } = await leasedQueue(5);
     await worker.settle('reject', leased.slice(0, 2));

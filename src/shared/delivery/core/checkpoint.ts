@@ -377,8 +377,8 @@ export interface CheckpointStore {
   /**
    * Moves a lane and ends its waiting pending records, in one transaction. Dead letters stay, but
    * no longer stand for an event that is read again.
-   * @returns what is still to be sent on request; undefined: a newer seek or owner has come, or
-   *   the lane had too many `delayed` rows for one call
+   * @returns what is still to be sent on request, and the `done` rows of cancelled events;
+   *   undefined: a newer seek or owner has come, or the lane had too many `delayed` rows for one call
    */
   seek(move: LaneMove): Promise<readonly PendingRecord[] | undefined>;
 }

@@ -1,16 +1,26 @@
 /**
  * The table `early_ends` lists the events that were superseded or cancelled. Without it, they would
  * look delivered. A row maps the offsets of one block to their causes, and stays as long as the log
- * has these events. It also has the number of the lane's seek, because a replay decides anew.
+ * has these events. It also has the number of the lane's seek, because a replay debounces anew.
+ * A seek stores the cancellations again under its own number.
  */
 import type { EntityManager } from 'typeorm';
 
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf } from '#common/database/columns-of.js';
-import type { PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
+import type {
+  EarlyCause,
+  PartitionCheckpoint,
+  PartitionName,
+  PendingName,
+  StoredSeek,
+} from '../core/checkpoint.js';
+import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 
 /** Offsets per row. A change needs a migration. */
 const BLOCK = 64;
 const REMOVED_AT_ONCE = 5_000;
+const BLOCKS_AT_ONCE = 1_000;
 const NAME = ['subscriptionUid', 'topicId', 'partition', 'offset'] as const;
 
 /** SQL: the `EarlyCause` of the event `asked`, with its lane `l` and its `history`; null: none. */
@@ -26,6 +36,10 @@ export const EARLY_END = `(
 export const EARLY_ENDS_OF_FLOOR = `early_ends x
   WHERE x.partition = f.partition AND x.topic_id = f.topic_id`;
 
+const blockOf = (offset: number): number => Math.floor(offset / BLOCK);
+
+type StoredEnd = PendingName & PartitionName & { readonly cause: EarlyCause };
+
 /** Applies checkpoints. Call it after their lanes are stored, and before their rows end. */
 export async function storeEarlyEnds(
   manager: EntityManager,
@@ -38,6 +52,10 @@ export async function storeEarlyEnds(
   const ends = checkpoints.flatMap(({ topic, partition, earlyEnds = [] }) =>
     earlyEnds.map((end) => ({ ...end, topic, partition })),
   );
+  await insertEnds(manager, ends);
+}
+
+async function insertEnds(manager: EntityManager, ends: readonly StoredEnd[]): Promise<void> {
   if (ends.length === 0) return;
   await manager.query(
     `INSERT INTO early_ends AS x
@@ -49,6 +67,66 @@ export async function storeEarlyEnds(
      ON CONFLICT ON CONSTRAINT early_ends_pkey DO UPDATE SET causes = x.causes || excluded.causes`,
     [...columnsOf(ends, ...NAME, 'topic'), ends.map(({ cause }) => JSON.stringify(cause))],
   );
+}
+
+/** SQL: the early ends in the lane of a seek that count before its move, as in `EARLY_END`. */
+const ENDS_FROM_TARGET = `early_ends x
+  LEFT JOIN offset_history history USING (subscription_uid, topic_id, partition), jsonb_each(causes)
+  WHERE (subscription_uid, topic_id, partition) = ($1, $2, $3) AND key::bigint >= $5
+    AND (key::bigint < history.sought_offset OR x.seek = coalesce(
+      (SELECT seek FROM lanes WHERE (subscription_uid, partition, topic) = ($1, $3, $4)), 0))`;
+
+/**
+ * The ends that outlast a seek: the cancelled events, also those that are still leased, and the
+ * events that they have superseded, which would run in their place. Call it before the lane moves.
+ */
+export async function lastingEnds(
+  manager: EntityManager,
+  seek: StoredSeek,
+): Promise<readonly StoredEnd[]> {
+  const parameters = [seek.subscriptionUid, seek.topicId, seek.partition, seek.topic, seek.offset];
+  const cancelled = await manager.query<{ offset: number }[]>(
+    `SELECT key::float8 AS "offset" FROM ${ENDS_FROM_TARGET}
+       AND causes @? '$.* ? (@ == "cancelled")' AND value = '"cancelled"'
+     UNION SELECT "offset" FROM pending_records
+     WHERE (subscription_uid, ${columnWithoutSeek('topic_id')}, partition, topic) = ($1, $2, $3, $4)
+       AND ${stateIn('retrying')} AND lease ->> 'cancelled' = 'true'
+     ORDER BY 1 DESC`,
+    parameters,
+  );
+  const causes = new Map<number, EarlyCause>(cancelled.map(({ offset }) => [offset, 'cancelled']));
+  // A successor has a higher offset, so one pass from the newest event follows each chain.
+  for (
+    let last = blockOf(cancelled[0]?.offset ?? -1);
+    last >= blockOf(seek.offset);
+    last -= BLOCKS_AT_ONCE
+  ) {
+    const superseded = await manager.query<{ offset: number; by: number }[]>(
+      `SELECT key::float8 AS "offset", value AS by FROM ${ENDS_FROM_TARGET}
+         AND block <= $6 AND block > $6 - ${BLOCKS_AT_ONCE} AND value <> '"cancelled"' ORDER BY 1 DESC`,
+      [...parameters, last],
+    );
+    for (const { offset, by } of superseded)
+      if (causes.has(by) && !causes.has(offset)) causes.set(offset, by);
+  }
+  return Array.from(causes, ([offset, cause]) => ({ ...seek, offset, cause }));
+}
+
+/** Stores `lastingEnds` for the moved lane, with `done` rows that make it skip their events. */
+export async function restoreEnds(
+  manager: EntityManager,
+  ends: readonly StoredEnd[],
+): Promise<void> {
+  for (const part of chunksOf(ends)) {
+    await insertEnds(manager, part);
+    await manager.query(
+      `INSERT INTO pending_records
+         (subscription_uid, topic_id, partition, "offset", topic, state, attempts)
+       SELECT *, 'done', 0 FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[])
+       ON CONFLICT DO NOTHING`,
+      columnsOf(part, ...NAME, 'topic'),
+    );
+  }
 }
 
 /** The offsets from the cut of a truncated log on name other events now. */

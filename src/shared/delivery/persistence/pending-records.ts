@@ -91,7 +91,7 @@ export async function hasRequests(manager: EntityManager): Promise<boolean> {
   return row?.found === true;
 }
 
-/** The waiting pending records of one lane, except those that wait to be taken. */
+/** The waiting and `done` pending records of one lane, except those that wait to be taken. */
 export async function pendingOf(
   manager: EntityManager,
   subscriptionUid: string,
@@ -100,7 +100,7 @@ export async function pendingOf(
   const rows = await manager.query<PendingRow[]>(
     `SELECT ${COLUMNS} FROM pending_records e
      WHERE subscription_uid = $1 AND topic = $2 AND partition = $3
-       AND ${stateIn('waiting')} AND ${NOT_TO_BE_TAKEN}`,
+       AND ${stateIn('loaded')} AND ${NOT_TO_BE_TAKEN}`,
     [subscriptionUid, topic, partition],
   );
   return rows.map(pendingRecordOf);

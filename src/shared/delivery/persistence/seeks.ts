@@ -17,6 +17,7 @@ import {
 } from '#shared/subscriptions/persistence/operations.js';
 import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js';
 import { setAsideBy, stateIn } from '../core/stored-states.js';
+import { lastingEnds, restoreEnds } from './early-ends.js';
 import { namesOf } from './floors.js';
 import { storeLanes } from './lanes.js';
 import { stepsOf, type EndedRetry } from './requested-retries.js';
@@ -57,10 +58,12 @@ export async function moveLane(manager: EntityManager, move: LaneMove): Promise<
   if (!(await endDelayed(manager, move.seek))) return false;
   const operationIds = await takeSeek(manager, move);
   if (operationIds === undefined) return false;
+  const lasting = await lastingEnds(manager, move.seek);
   await keepSuccesses(manager, move);
   await storeLanes(manager, [{ ...move.seek, lanes: [move.row] }]);
   await setDeadLettersAside(manager, move.seek);
   const ended = await endWaiting(manager, move.seek, await purgedBy(manager, operationIds));
+  await restoreEnds(manager, lasting);
   const moved = operationIds.map((operationId) => ({ operationId, delivered: 1, failed: 0 }));
   await stepOperations(manager, [...ended, ...moved]);
   return true;

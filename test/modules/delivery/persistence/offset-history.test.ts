@@ -68,8 +68,8 @@ async function subscribe() {
         filterRevision: 1,
       });
       const [seek] = await store.seeks([at]);
-      const row = lane(uid, { fromOffset: to, reason: 'seek' });
-      await store.seek({
+      const row = lane(uid, { fromOffset: to, reason: 'seek', seek: seek!.number });
+      return store.seek({
         seek: seek!,
         ownerEpoch,
         row,
@@ -140,9 +140,36 @@ describe('the outcome of a passed event', () => {
     const sweep = new DelayedStore(schema.dataSource);
     expect(await sweep.partitions()).toContainEqual(at);
     await sweep.expire(at, 70);
-    expect(await schema.dataSource.query('SELECT block::int FROM early_ends')).toEqual([
-      { block: 1 },
-    ]);
+    expect(
+      await schema.dataSource.query(
+        'SELECT block::int FROM early_ends WHERE subscription_uid = $1',
+        [uid],
+      ),
+    ).toEqual([{ block: 1 }]);
+  });
+
+  it('stays cancelled through seeks, also during a lease, and so do its predecessors', async () => {
+    const { uid, reach, seek, states } = await subscribe();
+    const causes = { 2: 3, 3: 70_000, 4: 5, 70_000: 'cancelled' } as const;
+    const earlyEnds = Object.entries(causes).map(([offset, cause]) => ({
+      subscriptionUid: uid,
+      topicId: TOPIC_ID,
+      offset: Number(offset),
+      cause,
+    }));
+    const lease = { seek: 0, ownerEpoch: 1, number: 1 };
+    const writes = [
+      retry(uid, 6, { lease: { ...lease, cancelled: true } }),
+      retry(uid, 7, { lease }),
+    ];
+    await reach(1, { earlyEnds, writes });
+    const skippedAfter = async (from: number, to: number) =>
+      (await seek(from, to))!.map(({ state, offset }) => `${state} ${offset}`).sort();
+
+    expect(await skippedAfter(1, 3)).toEqual(['done 3', 'done 6', 'done 70000']);
+    expect(await skippedAfter(3, 80_000)).toEqual([]);
+    expect(await skippedAfter(80_000, 1)).toEqual(['done 2', 'done 3', 'done 6', 'done 70000']);
+    expect(await states(2, 4, 6, 7, 70_000)).toBe('superseded pending cancelled pending cancelled');
   });
 
   it('does not pass to the new events of a truncated log', async () => {
