@@ -115,6 +115,24 @@ describe('a queue', () => {
     expect(labelsOf(await worker.lease(1))).toEqual(['k3']);
   });
 
+  it('applies a change to the first receive after it', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));
+    const fields = [...'abcde'];
+    const data = Object.fromEntries(fields.map((field) => [field, 1]));
+    await millrace().must('POST', `/v1/topics/${topic}/events`, { json: data });
+    let leased = await worker.lease(1);
+    const seen: string[] = [];
+    for (const field of fields) {
+      await worker.settle('release', leased);
+      const json = { transform: { keep: [field] } };
+      await millrace().must('PATCH', `/v1/subscriptions/${worker.id}`, { json });
+      leased = await worker.lease(1);
+      seen.push(Object.keys(leased[0]!.event.data).join());
+    }
+    expect(seen.join(' ')).toBe(fields.join(' '));
+  });
+
   it('loses all messages in a purge, except dead letters and later ones', async () => {
     const { topic, consumer, worker, leased } = await leasedQueue(5);
     await worker.settle('reject', leased.slice(0, 2));

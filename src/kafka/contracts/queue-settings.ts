@@ -103,3 +103,9 @@ export const queueSettingsSchema = s.named('QueueView', {
   ...flowFields,
 });
 export type QueueSettings = s.Infer<typeof queueSettingsSchema>;
+
+/**
+ * An owner leases only by definitions that Kafka has confirmed within this time, and a queue's change
+ * responds this much later. So the next `receive` obeys the change, in any process.
+ */
+export const DEFINITION_MAX_AGE_MS = 100;

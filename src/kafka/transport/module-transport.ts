@@ -18,6 +18,7 @@ import { ReplyAddresses } from './server/reply-addresses.js';
 import { ReplySender } from './server/reply-sender.js';
 import { RequestProcessor } from './server/request-processor.js';
 import { UnansweredRequests } from './server/unanswered-requests.js';
+import type { StateTables } from './state/state-tables.js';
 import type { TransportCore } from './transport-core.js';
 
 /** Deletes obsolete rows of the transport's tables. */
@@ -35,6 +36,7 @@ export interface ModuleTransportParts {
   readonly core: TransportCore;
   readonly dataSource: DataSource;
   readonly tasks: TaskRunner;
+  readonly tables: StateTables;
   readonly sendsRequests: boolean;
   /** Ends all transports of the process in order. Nest calls it through any of the servers. */
   readonly closeAll: () => Promise<void>;
@@ -61,7 +63,7 @@ export class ModuleTransport {
       topics,
       purposeOf: (topic) => names.purposeOf(topic),
     });
-    this.unitOfWork = new UnitOfWork(dataSource, core.messages, this.relay);
+    this.unitOfWork = new UnitOfWork(dataSource, core.messages, this.relay, parts.tables);
     this.deadLetters = new DeadLetterLog(names.deadLetters(module), log, dataSource);
     const writer = new DeadLetterWriter(names.deadLetters(module), module, topics, sender);
     this.events = new EventProcessor({

@@ -5,6 +5,7 @@ import { TaskRunner } from '#common/async/task-runner.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { ModuleTransport } from './module-transport.js';
+import { StateTables } from './state/state-tables.js';
 import { moduleTransportOf, requestClientOf, unitOfWorkOf } from './tokens.js';
 import { TransportCore } from './transport-core.js';
 import { TransportCoreModule } from './transport-core.module.js';
@@ -25,12 +26,14 @@ const transportProvider = ({ module, sendsRequests = false }: TransportOptions):
     dataSource: DataSource,
     health: HealthRegistry,
     tasks: TaskRunner,
+    tables: StateTables,
   ) => {
     const transport = new ModuleTransport({
       module,
       core,
       dataSource,
       tasks,
+      tables,
       sendsRequests,
       closeAll: () => registry.close(),
     });
@@ -44,6 +47,7 @@ const transportProvider = ({ module, sendsRequests = false }: TransportOptions):
     getDataSourceToken(module),
     HealthRegistry,
     TaskRunner,
+    StateTables,
   ],
 });
 

@@ -98,6 +98,15 @@ describe('state tables', () => {
     }
   });
 
+  it('have a change in the process that made it before its response, even if they are slow', async () => {
+    const followed = owner.app.get(StateTables, { strict: false }).of(widgets);
+    followed.after = reader.app.get(StateTables, { strict: false }).of(widgets);
+    for (let version = 1; version <= 10; version += 1) {
+      await save('u', version, widget(`n${version}`));
+      expect(followed.table.get('u')).toEqual(widget(`n${version}`));
+    }
+  });
+
   it('find an entity that was missing right before its creation', async () => {
     const byName = ofReader().indexBy(({ name }) => name);
     expect(await byName.lookup('n')).toBeUndefined();

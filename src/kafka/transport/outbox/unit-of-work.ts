@@ -1,5 +1,7 @@
 import type { DataSource, EntityManager } from 'typeorm';
+import { waitAtMost } from '#common/async/wait.js';
 import type { EventContract, StateContract } from '#kafka/contracts/contract.js';
+import type { StateTables } from '../state/state-tables.js';
 import type { OutboxRelay } from './outbox-relay.js';
 import { appendToOutbox, lockOutboxForRelay, unsentIds } from './outbox-store.js';
 import type { OutgoingMessage, OutgoingMessages } from './outgoing-messages.js';
@@ -14,12 +16,14 @@ export class UnitOfWork {
     private readonly dataSource: DataSource,
     private readonly messages: OutgoingMessages,
     private readonly relay: OutboxRelay,
+    private readonly tables: Pick<StateTables, 'catchUp'>,
   ) {}
 
   /**
    * Runs `work` in one Postgres transaction, and writes its messages to the outbox right before the
-   * commit. Resolves when Kafka has acknowledged them, so a client can use the result of its
-   * request at once. Without messages, it waits for those of others: they may have made the change
+   * commit. Resolves when Kafka has acknowledged them and this process's tables have their states,
+   * so a client can use the result of its request at once.
+   * Without messages, it waits for those of others: they may have made the change
    * that this request asked for. In an outage, or after 12 s, it resolves anyway, and the messages are sent
    * later.
    * @param options.within an open transaction (of an event handler) to join: `work` runs at once,
@@ -30,8 +34,11 @@ export class UnitOfWork {
     options: { readonly within?: UnitOfWorkTransaction } = {},
   ): Promise<T> {
     if (options.within !== undefined) return work(options.within);
-    const { result, ids } = await this.commit(work, unsentIds);
+    const { result, ids, topics } = await this.commit(work, unsentIds);
+    const until = performance.now() + ACKNOWLEDGED_WITHIN_MS;
     await this.relay.acknowledged(ids, ACKNOWLEDGED_WITHIN_MS);
+    const leftMs = until - performance.now();
+    if (leftMs > 0 && this.relay.health().ok) await waitAtMost(leftMs, this.tables.catchUp(topics));
     return result;
   }
 
@@ -85,14 +92,14 @@ export class UnitOfWork {
   private commit<T>(
     work: (transaction: UnitOfWorkTransaction) => Promise<T>,
     withoutMessages: (manager: EntityManager) => Promise<readonly string[]>,
-  ): Promise<{ readonly result: T; readonly ids: readonly string[] }> {
+  ): Promise<{ result: T; ids: readonly string[]; topics: ReadonlySet<string> }> {
     return this.dataSource.transaction(async (manager) => {
       const outgoing: OutgoingMessage[] = [];
       const result = await work(this.transactionOf(manager, outgoing));
       const ids = await (outgoing.length > 0
         ? appendToOutbox(manager, outgoing)
         : withoutMessages(manager));
-      return { result, ids };
+      return { result, ids, topics: new Set(outgoing.map(({ topic }) => topic)) };
     });
   }
 

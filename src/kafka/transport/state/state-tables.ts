@@ -64,6 +64,14 @@ export class StateTables implements OnApplicationBootstrap, OnApplicationShutdow
     return this.start();
   }
 
+  /** Waits until the tables of these topics are up to date, except failing ones. Never rejects. */
+  async catchUp(topics: ReadonlySet<string>): Promise<void> {
+    const changed = [...this.tables.values()].filter(
+      (each) => topics.has(this.core.names.of(each.contract)) && each.health().ok,
+    );
+    await Promise.all(changed.map(({ table }) => table.caughtUp()));
+  }
+
   /** Names the incomplete tables, each with its offset. */
   get progress(): string {
     const incomplete = [...this.tables].filter(([, table]) => !table.health().ok);

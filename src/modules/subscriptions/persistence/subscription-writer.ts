@@ -1,7 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { setTimeout as pause } from 'node:timers/promises';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
+import { DEFINITION_MAX_AGE_MS } from '#kafka/contracts/queue-settings.js';
 import {
   subscriptionsState,
   type SubscriptionLifecycle,
@@ -45,18 +47,24 @@ export class SubscriptionWriter {
    * @param dryRun whether to undo the change
    * @throws SubscriptionForbidden, SubscriptionNotFound
    */
-  change<T>(
+  async change<T>(
     principal: Principal,
     id: string,
     work: (tx: UnitOfWorkTransaction, present: Subscription, at: Date) => Promise<T>,
     dryRun = false,
   ): Promise<T> {
     requireSubscription(principal, id);
+    let changesQueue = false;
     const change = async (tx: UnitOfWorkTransaction): Promise<T> => {
       const present = requireVisible(id, await this.store.lockById(tx.manager, id), principal);
-      return work(tx, present, this.clock.now());
+      const result = await work(tx, present, this.clock.now());
+      changesQueue = present.kind === 'queue' && result !== present;
+      return result;
     };
-    return dryRun ? this.unitOfWork.rehearse(change) : this.unitOfWork.run(change);
+    if (dryRun) return this.unitOfWork.rehearse(change);
+    const result = await this.unitOfWork.run(change);
+    if (changesQueue) await pause(DEFINITION_MAX_AGE_MS);
+    return result;
   }
 
   /** @throws SubscriptionIdTaken */

@@ -35,6 +35,7 @@ import { ResultsNotSaved } from '../../domain/queues.errors.js';
 import type { Receipts } from '../../domain/receipt.js';
 import type { LeasedRun } from '../engine/lane-leases.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
+import type { FreshDefinitions } from './fresh-definitions.js';
 import type { QueueSpans } from './queue-spans.js';
 
 /** An owner that local workers have emptied hides new messages from other processes this long. */
@@ -55,6 +56,7 @@ export class LocalOwner implements Owner {
     private readonly counter: Counter<'verb'>,
     private readonly listener: ShapeListener,
     private readonly spans?: QueueSpans,
+    private readonly definitions?: FreshDefinitions,
   ) {}
 
   get queue(): SubscriptionState {
@@ -99,8 +101,7 @@ export class LocalOwner implements Owner {
 
   /** Leases messages. May return none before the demand's time is over. @throws ResultsNotSaved */
   async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
-    if (!this.subscriber.saves) throw new ResultsNotSaved();
-    const runs = await this.shapedRuns(await this.subscriber.receive(demand, signal));
+    const runs = await this.leaseRuns(demand, signal);
     const messages = leasedMessages(this.subscriber.state, runs, this.receipts, demand.maxBytes);
     // The engine counted record bytes, but their JSON is longer. Release messages that do not fit.
     const { surplus, count } = messages;
@@ -112,8 +113,7 @@ export class LocalOwner implements Owner {
 
   /** Like `receive`, for another module. @throws ResultsNotSaved */
   async lease(demand: Demand): Promise<readonly LeasedMessage[]> {
-    if (!this.subscriber.saves) throw new ResultsNotSaved();
-    const runs = await this.shapedRuns(await this.subscriber.receive(demand));
+    const runs = await this.leaseRuns(demand);
     const messages = runs.flatMap((run) => messagesOfRun(this.queue.uid, run, this.receipts));
     this.counter.inc({ verb: 'receive' }, messages.length);
     this.spans?.received(this.queue, runs, messages.length);
@@ -218,5 +218,12 @@ export class LocalOwner implements Owner {
     const contents = await read();
     if (partitions !== String(this.partitions)) throw new OwnerUnavailable();
     return contents;
+  }
+
+  private async leaseRuns(demand: Demand, signal?: AbortSignal) {
+    const confirming = this.definitions?.wait();
+    if (confirming !== undefined) await confirming;
+    if (!this.subscriber.saves) throw new ResultsNotSaved();
+    return this.shapedRuns(await this.subscriber.receive(demand, signal));
   }
 }

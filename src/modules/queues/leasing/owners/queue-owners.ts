@@ -23,6 +23,7 @@ import { noMessages, type LeasedMessages } from '../../domain/message-list.js';
 import { Receipts } from '../../domain/receipt.js';
 import { PullDelivery } from '../engine/pull-delivery.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
+import { FreshDefinitions } from './fresh-definitions.js';
 import { LocalOwner } from './local-owner.js';
 import { QueueSpans } from './queue-spans.js';
 
@@ -50,6 +51,7 @@ export class QueueOwners implements OnModuleDestroy {
   readonly processId = newUid();
   private readonly logger = new Logger(QueueOwners.name);
   private readonly directory: OwnerDirectory<LocalOwner>;
+  private readonly definitions: FreshDefinitions;
   private readonly locals = new WeakMap<PullSubscriber, LocalOwner>();
   private readonly counter: Counter<'verb'>;
   private readonly spans: QueueSpans | undefined;
@@ -68,6 +70,7 @@ export class QueueOwners implements OnModuleDestroy {
       (uid) => subscriptions.find(uid) !== undefined,
       this,
     );
+    this.definitions = new FreshDefinitions(() => subscriptions.caughtUp());
     this.spans = tracer && new QueueSpans(tracer);
     subscriptions.onChange((uid, state) => state === undefined && this.directory.forget(uid));
     this.counter = new Counter({
@@ -93,8 +96,8 @@ export class QueueOwners implements OnModuleDestroy {
     if (subscriber === undefined) return undefined;
     let owner = this.locals.get(subscriber);
     if (owner === undefined) {
-      const { processId, receipts, counter, reports, spans } = this;
-      owner = new LocalOwner(subscriber, processId, receipts, counter, reports, spans);
+      const { processId, receipts, counter, reports, spans, definitions } = this;
+      owner = new LocalOwner(subscriber, processId, receipts, counter, reports, spans, definitions);
       this.locals.set(subscriber, owner);
     }
     return owner;

@@ -1,0 +1,29 @@
+import { waitAtMost } from '#common/async/wait.js';
+import { DEFINITION_MAX_AGE_MS } from '#kafka/contracts/queue-settings.js';
+
+/** After this time, workers go on with the known definitions, until Kafka responds again. */
+const CONFIRMED_WITHIN_MS = 1_000;
+
+/** Keeps `DEFINITION_MAX_AGE_MS`. It asks Kafka ahead of time, so busy workers do not wait. */
+export class FreshDefinitions {
+  private askedAt = -Infinity;
+  private confirmedAt = -Infinity;
+  private asking: Promise<void> | undefined;
+  private isFailing = false;
+
+  /** @param caughtUp reads the definitions to their end as of the call, and never rejects */
+  constructor(private readonly caughtUp: () => Promise<boolean>) {}
+
+  /** Resolves when the definitions are fresh; undefined: there is no need to wait. */
+  wait(now = performance.now()): Promise<void> | undefined {
+    if (now - this.askedAt > DEFINITION_MAX_AGE_MS / 2) this.asking = this.ask(now);
+    const isFresh = now - this.confirmedAt < DEFINITION_MAX_AGE_MS;
+    return isFresh || this.isFailing ? undefined : this.asking;
+  }
+
+  private async ask(now: number): Promise<void> {
+    this.askedAt = now;
+    this.isFailing = !(await waitAtMost(CONFIRMED_WITHIN_MS, this.caughtUp()));
+    if (!this.isFailing) this.confirmedAt = Math.max(this.confirmedAt, now);
+  }
+}
