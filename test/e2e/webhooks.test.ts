@@ -57,6 +57,33 @@ describe('a webhook', () => {
     expect(new Set(subscription.taken).size).toBe(13);
   });
 
+  it.each(['resume', 'seek'])(
+    'keeps a removed topic from deletion while its events wait there, until a %s',
+    async (verb) => {
+      const kept = await millrace().createTopic({ partitions: 1 });
+      const topic = await millrace().createTopic({ partitions: 1 });
+      const hook = await subscribe(topic);
+      const unconcerned = await subscribe(topic, {}, { filter: { exact: { type: 'other' } } });
+      for (const { path } of [hook, unconcerned]) await millrace().must('POST', `${path}/pause`);
+      await hook.shows(({ partitions }) => Boolean(partitions[0]?.behind));
+      await publishLabels(millrace(), topic, ...labels('a', 5));
+      for (const { path } of [hook, unconcerned])
+        await millrace().must('PATCH', path, { json: { topics: [kept] } });
+      await publishLabels(millrace(), topic, 'b1');
+      const remove = () => millrace().call('DELETE', `/v1/topics/${topic}?data=delete`);
+
+      expect(await remove()).toMatchObject({
+        status: 409,
+        body: { code: 'CATALOG.TOPIC_HAS_UNDELIVERED', subscriptions: [hook.id] },
+      });
+
+      const json = verb === 'seek' ? { topic, to: 'latest' } : undefined;
+      await millrace().must('POST', `${hook.path}/${verb}`, { json });
+      await eventually(remove, ({ status }) => status === 204);
+      expect(hook.taken).toHaveLength(verb === 'seek' ? 0 : 5);
+    },
+  );
+
   it('gets all records of other programs', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const subscription = await subscribe(topic, { payload: 'cloudevents-structured' });

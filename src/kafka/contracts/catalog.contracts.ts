@@ -347,6 +347,7 @@ export const deleteTopic = defineChange({
     ...changeErrors,
     'CATALOG.DATA_DELETE_REQUIRED',
     'CATALOG.TOPIC_HAS_SUBSCRIPTIONS',
+    'CATALOG.TOPIC_HAS_UNDELIVERED',
     'CATALOG.TOPIC_NOT_FOUND',
     'TRANSPORT.REQUEST_TIMED_OUT',
   ],

@@ -191,5 +191,8 @@ export const countSubscriptions = defineRequest({
   access: 'internal',
   description: 'Number of subscriptions of a topic.',
   schema: s.closed({ topicUid: s.string() }),
-  replySchema: s.object({ count: s.integer({ minimum: 0 }) }),
+  replySchema: s.object({
+    count: s.integer({ minimum: 0 }),
+    wasRemoved: s.optional(s.boolean('Whether it has none, but a webhook had the topic before.')),
+  }),
 });

@@ -73,3 +73,15 @@ export const rebuildRequest = defineRequest({
   schema: attemptedEvent,
   replySchema: rebuiltRequestSchema,
 });
+
+/** Ask this before you delete a topic that webhooks have removed. */
+export const findUndelivered = defineRequest({
+  name: 'webhooks.undelivered.find.v1',
+  owner: 'webhooks',
+  access: 'internal',
+  description: 'Some webhooks whose events may still wait in a topic that they have removed.',
+  schema: s.closed({ topicUid: s.string() }),
+  replySchema: s.object({ ids: s.array(s.string()) }),
+  // Every customer may have had the topic.
+  timeoutMs: 30_000,
+});

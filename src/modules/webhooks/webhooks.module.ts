@@ -22,6 +22,7 @@ import { WebhookSenders } from './sending/webhook-senders.js';
 import { WebhookTargets } from './sending/webhook-targets.js';
 import { DebugWebhook } from './use-cases/debug-webhook.js';
 import { EndDeletedTopics } from './use-cases/end-deleted-topics.js';
+import { FindUndelivered } from './use-cases/find-undelivered.js';
 import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
 
 /** Subscriptions of kind `webhook`: each event is signed and sent until the endpoint accepts it. */
@@ -69,6 +70,7 @@ import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
         storeOf(DeletedTopicStore, 'webhooks'),
         storeOf(PlaceStore, 'webhooks'),
         EndDeletedTopics,
+        FindUndelivered,
         PushDelivery,
         DebugWebhook,
         EndpointMonitor,

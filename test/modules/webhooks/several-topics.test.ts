@@ -233,6 +233,19 @@ describe('a webhook with several topics', () => {
     expect(receiver.taken.slice(2)).toEqual(['b2', 'b4', 'b3']);
   });
 
+  it('gets no gap from a deleted topic whose events it has delivered', async () => {
+    await subscribe({});
+    await app.publish(two.topic, ['b1']);
+    await eventually(
+      () => statusIn(two, 0),
+      (status) => status === 'delivered',
+    );
+    await app.log.admin.deleteTopic(two.topic);
+    change({ topics: [one], deletedTopics: [two.topic] });
+    await app.get(EndDeletedTopics).execute();
+    expect((await app.get(GapList).page(page(), true)).gaps).toEqual([]);
+  });
+
   it('goes on when a topic is deleted, with a gap and dead letters for that one', async () => {
     await subscribe({ maxPerSecond: 100 });
     receiver.respond(failing('a1', 'b1'));
@@ -246,7 +259,7 @@ describe('a webhook with several topics', () => {
     await app.get(EndDeletedTopics).execute();
     await hasRows('dead1 retry1');
     const { gaps } = await app.get(GapList).page(page(), true);
-    expect(gaps).toMatchObject([{ topic: two.topic, reason: 'deleted' }]);
+    expect(gaps).toMatchObject([{ topic: two.topic, reason: 'deleted', toOffset: 2 }]);
     expect(await backlog()).toMatchObject({ waiting: 1, deadLetters: 1 });
 
     const redriven = await redrive();

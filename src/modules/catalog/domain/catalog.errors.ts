@@ -86,6 +86,16 @@ export class TopicHasSubscriptions extends errorClass(
   }
 }
 
+/** Webhooks have removed the topic, but have not delivered its earlier events yet. */
+export class TopicHasUndelivered extends errorClass('CATALOG.TOPIC_HAS_UNDELIVERED', 'conflict') {
+  constructor(topic: string, subscriptions: readonly string[]) {
+    super(
+      `Events of "${topic}" may still wait for webhooks that had it before, such as ${subscriptions[0]}. Let them deliver, or seek them to "latest" in this topic. Then try again.`,
+      { topic, subscriptions },
+    );
+  }
+}
+
 /** A tenant's key cannot change topics and schemas. */
 export class CatalogReadOnly extends errorClass('CATALOG.READ_ONLY_FOR_TENANTS', 'forbidden') {
   constructor() {

@@ -4,6 +4,7 @@ import { requireIfMatch } from '#common/entities/etag.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js';
+import { findUndelivered } from '#kafka/contracts/webhooks.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectRequestClient, InjectUnitOfWork } from '#kafka/transport/tokens.js';
@@ -15,6 +16,7 @@ import {
   CatalogReadOnly,
   DataDeleteRequired,
   TopicHasSubscriptions,
+  TopicHasUndelivered,
   TopicNotManaged,
 } from '../domain/catalog.errors.js';
 import type { Topic } from '../domain/topic.js';
@@ -38,8 +40,8 @@ export class DeleteTopic {
   ) {}
 
   /**
-   * @throws TopicNotFound, DataDeleteRequired, TopicNotManaged, TopicHasSubscriptions
-   * @throws RequestTimedOut if the subscriptions module does not respond
+   * @throws TopicNotFound, DataDeleteRequired, TopicNotManaged, TopicHasSubscriptions, TopicHasUndelivered
+   * @throws RequestTimedOut if the subscriptions or webhooks module does not respond
    */
   async execute(principal: Principal, name: string, options: DeleteTopicOptions): Promise<void> {
     requireTopic(principal, name);
@@ -60,8 +62,13 @@ export class DeleteTopic {
     portal,
     portalBoundary,
   }: Topic): Promise<void> {
-    const { count } = await this.requests.request(countSubscriptions, { topicUid: uid });
+    const { count, wasRemoved } = await this.requests.request(countSubscriptions, {
+      topicUid: uid,
+    });
     if (count > 0) throw new TopicHasSubscriptions(name, count, portal || Boolean(portalBoundary));
+    if (!wasRemoved) return;
+    const { ids } = await this.requests.request(findUndelivered, { topicUid: uid });
+    if (ids.length > 0) throw new TopicHasUndelivered(name, ids);
   }
 
   private async deleteWithData(

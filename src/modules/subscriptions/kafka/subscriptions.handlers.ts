@@ -89,7 +89,10 @@ export class SubscriptionsHandlers {
   @HandlesRequest(countSubscriptions)
   async count(
     @Payload() request: { readonly topicUid: string },
-  ): Promise<{ readonly count: number }> {
-    return { count: await this.store.countByTopic(request.topicUid) };
+  ): Promise<ReplyOf<typeof countSubscriptions>> {
+    const count = await this.store.countByTopic(request.topicUid);
+    const wasRemoved =
+      count === 0 && (await this.store.uidsByTopic(request.topicUid, 1)).length > 0;
+    return wasRemoved ? { count, wasRemoved } : { count };
   }
 }

@@ -4,6 +4,7 @@ import type { AboutSubscription } from '#kafka/contracts/delivery-requests.js';
 import type { TestDelivery } from '#kafka/contracts/delivery-shapes.js';
 import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
 import {
+  findUndelivered,
   rebuildRequest,
   testWebhook,
   type AttemptedEvent,
@@ -11,11 +12,20 @@ import {
 } from '#kafka/contracts/webhooks.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { DebugWebhook } from '../use-cases/debug-webhook.js';
+import { FindUndelivered } from '../use-cases/find-undelivered.js';
 
 /** Requests that only the module `webhooks` handles. */
 @Controller()
 export class WebhooksHandlers {
-  constructor(private readonly debugWebhook: DebugWebhook) {}
+  constructor(
+    private readonly debugWebhook: DebugWebhook,
+    private readonly undelivered: FindUndelivered,
+  ) {}
+
+  @HandlesRequest(findUndelivered)
+  async find(@Payload('topicUid') topicUid: string): Promise<{ ids: string[] }> {
+    return { ids: await this.undelivered.execute(topicUid) };
+  }
 
   @HandlesRequest(rebuildRequest)
   rebuild(@Payload() attempted: AttemptedEvent): Promise<RebuiltRequest> {

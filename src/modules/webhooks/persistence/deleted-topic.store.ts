@@ -45,7 +45,8 @@ export class DeletedTopicStore {
   }
 
   /**
-   * Replaces the lanes by gaps. Failed events whose rows have their records become dead letters.
+   * Ends the lanes, with a gap from the first unfinished offset of each to the last known one.
+   * Failed events whose rows have their records become dead letters.
    * Operations count what they waited for as failed. Repeating it is safe.
    */
   end(used: UsedTopic): Promise<void> {
@@ -78,23 +79,33 @@ export class DeletedTopicStore {
   }
 }
 
+const HAS_FAILED = 'record_headers IS NOT NULL AND error IS NOT NULL';
+
 const GIVE_UP = `
   UPDATE pending_records e SET state = 'dead', operation_id = NULL, taken = true, burst = NULL,
     dead_at = date_trunc('milliseconds', clock_timestamp()), updated_at = clock_timestamp()
-  WHERE ${WAITING} AND record_headers IS NOT NULL AND error IS NOT NULL`;
+  WHERE ${WAITING} AND ${HAS_FAILED}`;
 
 async function endLanes(manager: EntityManager, { uid, topic, at }: UsedTopic): Promise<void> {
-  const lanes = await manager.query<{ partition: number; topicId: string; from: number }[]>(
+  const lanes = await manager.query<
+    { partition: number; topicId: string; from: number; to: number }[]
+  >(
     `WITH rows AS (DELETE FROM lanes WHERE ${OWN} AND updated_at <= $3 RETURNING partition),
        proofs AS (DELETE FROM covered_lanes WHERE ${OWN} AND updated_at <= $3 RETURNING *),
        ended AS (TABLE rows UNION SELECT jsonb_object_keys(filter_revisions)::int FROM proofs)
-     SELECT partition, topic_id AS "topicId", lowest::float8 AS "from"
-     FROM ended JOIN ${LANE_POSITIONS} l USING (partition) WHERE ${OWN}`,
+     SELECT partition, topic_id AS "topicId", least(position, first)::float8 AS "from",
+       greatest(floor, last + 1)::float8 AS "to"
+     FROM ended JOIN ${LANE_POSITIONS} l USING (partition)
+       JOIN partition_floors USING (topic, partition, topic_id), LATERAL (
+         SELECT min("offset") AS first, max("offset") AS last FROM pending_records
+         WHERE ${WAITING} AND (topic_id, partition) = (l.topic_id, l.partition)
+           AND state <> 'done' AND NOT (${HAS_FAILED})) AS lost
+     WHERE ${OWN}`,
     [uid, topic, at],
   );
-  const found = lanes.map(({ partition, topicId, from }) => {
-    const gap = { reason: 'deleted' as const, topicId, from, to: from };
-    return { topic, partition, gaps: [{ subscriptionUid: uid, gap }] };
+  const found = lanes.map(({ partition, topicId, from, to }) => {
+    const gap = { reason: 'deleted' as const, topicId, from, to };
+    return { topic, partition, gaps: from < to ? [{ subscriptionUid: uid, gap }] : [] };
   });
   await recordGaps(manager, found);
 }

@@ -9,7 +9,7 @@ type Gap = ResponseOf<'GET', '/v1/subscriptions/{id}/gaps'>['data'][number];
 const REASONS: Record<Gap['reason'], string> = {
   expired: 'The events expired before the subscription read them.',
   truncated: 'Kafka lost the end of the partition.',
-  deleted: 'The topic was deleted and created again.',
+  deleted: 'The topic was deleted.',
   unreadable: 'The stored events are damaged, or have an unknown format.',
 };
 
