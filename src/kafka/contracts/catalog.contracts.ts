@@ -194,7 +194,7 @@ export const topicInputSchema = s.closed({
     0,
   ),
   allowReorder: flag(
-    'Allows more partitions, which breaks the order by key between old and new events.',
+    'Allows more partitions, which breaks the order by key between old and new events, so a debounced key can end with its older event.',
   ),
 });
 export type TopicInput = s.Infer<typeof topicInputSchema>;

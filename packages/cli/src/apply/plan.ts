@@ -463,7 +463,7 @@ export function plan(file: Definitions, state: State, may: Permissions): Plan {
 }
 
 const REORDER_ADVICE =
-  'More partitions break the order by key between older and newer events. Confirm with --allow-reorder.';
+  'More partitions break the order by key between older and newer events, so a debounced key can end with its older event. Confirm with --allow-reorder.';
 
 /** Whether earlier changes remove the reason why a topic or a schema was rejected. */
 function isCuredBy(earlier: readonly Change[], change: Change, rejection: Rejection) {

@@ -243,7 +243,7 @@ export interface components {
                          * @default 0
                          */
                         readonly deduplicationSeconds?: number;
-                        /** @description Allows more partitions, which breaks the order by key between old and new events. */
+                        /** @description Allows more partitions, which breaks the order by key between old and new events, so a debounced key can end with its older event. */
                         readonly allowReorder?: boolean;
                     };
                     /** @description True: fail instead of creating a topic that Kafka lacks. False: fail instead of adopting a topic that Kafka has. Omitted: create or adopt it. */

@@ -138,7 +138,7 @@ const requireGrowth = (name: string, wanted: number, input: TopicInput, now: num
     );
   if (wanted > now && input.allowReorder !== true)
     throw new ReorderNotAllowed(
-      `"${name}" has ${now} partitions. Adding more breaks the order by key between older and newer events. Confirm this with "allowReorder": true.`,
+      `"${name}" has ${now} partitions. Adding more breaks the order by key between older and newer events, so a debounced key can end with its older event. Confirm this with "allowReorder": true.`,
       details,
     );
 };

@@ -125,6 +125,7 @@ describe('a change of a managed topic', () => {
 
   it('adds partitions only if the request allows reordering', () => {
     expect(() => plan({ partitions: 8 })).toThrow(code('CATALOG.REORDER_NOT_ALLOWED'));
+    expect(() => plan({ partitions: 8 })).toThrow('a debounced key can end with its older event');
     expect(plan({ partitions: 8, allowReorder: true })).toEqual({ partitions: 8, configs: {} });
     const fewer = { partitions: 3, allowReorder: true };
     expect(() => plan(fewer)).toThrow(code('CATALOG.PARTITIONS_CANNOT_SHRINK'));

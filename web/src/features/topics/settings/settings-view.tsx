@@ -43,8 +43,8 @@ function Risks({ deletes, reorders }: ReturnType<typeof risksOf>) {
       )}
       {reorders && (
         <p>
-          With more partitions, a key's new events may overtake its old ones. You cannot remove
-          partitions.
+          With more partitions, a key's new events may overtake its old ones, so a debounced key can
+          end with its older event. You cannot remove partitions.
         </p>
       )}
     </>
