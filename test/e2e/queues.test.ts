@@ -133,6 +133,21 @@ describe('a queue', () => {
     expect(seen.join(' ')).toBe(fields.join(' '));
   });
 
+  it('returns all digits of a progress and a result, also in the fate', async () => {
+    const { topic, worker, leased } = await leasedQueue(1, { resultSeconds: 60 });
+    const headers = { 'content-type': 'application/json' };
+    for (const [verb, field] of Object.entries({ extend: 'progress', ack: 'result' })) {
+      const member = `"${field}":{"id":1234567890123456789}`;
+      const body = `{"receipts":["${leased[0]!.receipt}"],${member}}`;
+      await millrace().must('POST', `/v1/queues/${worker.id}/${verb}`, { headers, body });
+      for (const path of [
+        `/v1/queues/${worker.id}/messages/k1?partition=0&offset=0`,
+        `/v1/topics/${topic}/events/0/0/fate`,
+      ])
+        expect(await millrace().text(path)).toContain(member);
+    }
+  });
+
   it('loses all messages in a purge, except dead letters and later ones', async () => {
     const { topic, consumer, worker, leased } = await leasedQueue(5);
     await worker.settle('reject', leased.slice(0, 2));

@@ -79,6 +79,12 @@ export class MillraceClient {
     return { status, headers: answer.headers, body: received as Body, location };
   }
 
+  /** The unparsed response to a GET. */
+  async text(path: string): Promise<string> {
+    const headers = { authorization: `Bearer ${this.key}` };
+    return (await fetch(this.installation.url('GET', path), { headers })).text();
+  }
+
   /** A call that must succeed. */
   async must<Body = Record<string, unknown>>(
     method: string,

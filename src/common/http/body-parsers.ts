@@ -3,6 +3,7 @@ import { RouteConfig } from '@nestjs/platform-fastify';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
 import { parseExactly } from '#common/json/exact-numbers.js';
+import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import { ForbiddenKey, BodyNotUtf8, BodyNotJson } from './request-errors.js';
 
 /** `application/json` and every `+json` type (RFC 6839). */
@@ -32,6 +33,7 @@ function pollutesPrototypes(value: unknown): boolean {
 /** A route's options for parsing bodies. */
 interface BodyConfig {
   readonly exactNumbers?: boolean;
+  readonly keepsDigits?: boolean;
   readonly keepRawBody?: boolean;
   readonly readsOwnBody?: boolean;
 }
@@ -47,6 +49,10 @@ export const readsOwnBody = ({ routeOptions }: FastifyRequest): boolean =>
 export const ExactNumbers = (): MethodDecorator =>
   RouteConfig({ exactNumbers: true } satisfies BodyConfig);
 
+/** For a body with a user's JSON that Millrace returns later: see `parseKeepingDigits`. */
+export const KeepDigits = (): MethodDecorator =>
+  RouteConfig({ keepsDigits: true } satisfies BodyConfig);
+
 /** Also gives a handler the bytes of its JSON body, through Nest's `@RawBody()`. */
 export const KeepRawBody = (): MethodDecorator =>
   RouteConfig({ keepRawBody: true } satisfies BodyConfig);
@@ -56,13 +62,14 @@ export const KeepRawBody = (): MethodDecorator =>
  * body is undefined.
  * @throws BodyNotUtf8, BodyNotJson, ForbiddenKey
  */
-export function parseJsonBody(body: Buffer, { exactNumbers = false }: BodyConfig = {}): unknown {
+export function parseJsonBody(body: Buffer, config: BodyConfig = {}): unknown {
   if (body.length === 0) return undefined;
   if (!isUtf8(body)) throw new BodyNotUtf8('The body is not valid UTF-8.');
   const text = body.toString('utf8');
   let value: unknown;
   try {
-    value = exactNumbers ? parseExactly(text) : JSON.parse(text);
+    if (config.keepsDigits) value = parseKeepingDigits(text);
+    else value = config.exactNumbers ? parseExactly(text) : JSON.parse(text);
   } catch (error) {
     throw new BodyNotJson('The body is not valid JSON.', {}, { cause: error });
   }

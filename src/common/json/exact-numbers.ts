@@ -66,7 +66,7 @@ export function fitsDouble(text: string): boolean {
 }
 
 /** Matches the strings and numbers of valid JSON. */
-const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+export const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /**
  * Like JSON.parse, but converts numbers that do not fit a double to `NumberText`.

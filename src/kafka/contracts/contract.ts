@@ -84,6 +84,8 @@ export interface RequestContract<Request, Reply> extends ContractBase {
   readonly unparsed?: string;
   /** Whether numbers keep all their digits: see `parseExactly`. */
   readonly exactNumbers?: true;
+  /** Whether a command, or a reply, carries a user's JSON: see `parseKeepingDigits`. */
+  readonly keepsDigits?: true;
   /**
    * Whether a record is executed at most once. Kafka returns records again after a crash, and a
    * change that is repeated then could undo a later one.

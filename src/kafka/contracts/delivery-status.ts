@@ -103,6 +103,7 @@ export const deliveryStatusRequest = (owner: ModuleName, kind: string) =>
     description: `The delivery status of one event in several ${kind} subscriptions.`,
     schema: requestSchema,
     replySchema: s.object({ statuses: s.anyObject() }),
+    keepsDigits: true,
     timeoutMs: 2_000,
     concurrency: 1_000,
   });

@@ -299,6 +299,7 @@ export const settleMessages = defineCommand<SettleRequest & { readonly id: strin
   owner: 'queues',
   partitions: 3,
   description: 'Ends or extends leases. Replies when that is saved.',
+  keepsDigits: true,
   schema: s.closed({
     id,
     verb: s.choice(verbs),

@@ -3,6 +3,7 @@ import { chunksOf } from '#common/collections/chunks-of.js';
 import { newUid } from '#common/entities/ids.js';
 import { errorCode } from '#common/errors/error-code.js';
 import type { HealthState } from '#common/health/health-registry.js';
+import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import { LogRecordTooLarge } from '#kafka/client/log.errors.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
@@ -27,6 +28,7 @@ interface Expected {
   readonly reject: (error: Error) => void;
   readonly timer: NodeJS.Timeout;
   readonly parts: Buffer[];
+  readonly keepsDigits?: boolean;
 }
 
 /** Receives replies and passes each to the request that it belongs to. */
@@ -41,10 +43,15 @@ class ReplyInbox {
   }
 
   /** The reply with this correlation id. Rejects with `timedOut()` at the deadline (Unix ms). */
-  expect(correlationId: string, deadline: number, timedOut: () => Error): Promise<unknown> {
+  expect(
+    correlationId: string,
+    deadline: number,
+    timedOut: () => Error,
+    keepsDigits?: boolean,
+  ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => reject(timedOut()), deadline - Date.now()).unref();
-      this.expected.set(correlationId, { resolve, reject, timer, parts: [] });
+      this.expected.set(correlationId, { resolve, reject, timer, parts: [], keepsDigits });
     });
   }
 
@@ -78,7 +85,9 @@ class ReplyInbox {
     if (index === waiting.parts.length) waiting.parts.push(value);
     if (waiting.parts.length < count) return;
     const whole = count === 1 ? value : Buffer.concat(waiting.parts);
-    waiting.resolve(JSON.parse(whole.toString('utf8')));
+    waiting.resolve(
+      (waiting.keepsDigits ? parseKeepingDigits : JSON.parse)(whole.toString('utf8')),
+    );
   }
 }
 
@@ -162,7 +171,7 @@ export class RequestClient {
     );
     const deadline = Date.now() + timeoutMs;
     const timedOut = () => new RequestTimedOut(contract.name, timeoutMs);
-    const reply = this.replies.expect(correlationId, deadline, timedOut);
+    const reply = this.replies.expect(correlationId, deadline, timedOut, contract.keepsDigits);
     const afterFailedSend = (error: unknown): Promise<unknown> => {
       // Kafka may still store a request that it was slow to acknowledge. The caller waits until the
       // deadline then, so that the module cannot begin the request after the caller's error.

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { backOffMs } from '#common/async/back-off.js';
+import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import type { OutgoingRecord } from '#kafka/client/event-log.js';
 import { LogRecordTooLarge, LogRequestInvalid, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { RecordSender } from '../connection/record-sender.js';
@@ -88,6 +89,7 @@ function encode(
   ];
   if ('error' in outcome) return { headers, value: null };
   const { result = null } = outcome;
-  const value = result instanceof JsonReply ? result.json : Buffer.from(JSON.stringify(result));
+  const value =
+    result instanceof JsonReply ? result.json : Buffer.from(stringifyKeepingDigits(result));
   return { headers, value };
 }

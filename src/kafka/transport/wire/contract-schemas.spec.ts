@@ -1,3 +1,5 @@
+import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
+import { settleMessages } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { assertFits, payloadOf } from './contract-schemas.js';
@@ -56,4 +58,9 @@ describe('a command with a member that is not parsed', () => {
   ])('is rejected with %s: %s', (code, text) => {
     expect(() => read(text)).toThrow(expect.objectContaining({ code }));
   });
+});
+
+it("keeps the digits of a worker's result", () => {
+  const text = '{"id":"jobs","verb":"ack","receipts":["r"],"result":1234567890123456789}';
+  expect(stringifyKeepingDigits(payloadOf(settleMessages, Buffer.from(text)))).toBe(text);
 });

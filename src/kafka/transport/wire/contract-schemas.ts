@@ -8,6 +8,7 @@ import {
   RequestInvalid,
   UnknownField,
 } from '#common/http/request-errors.js';
+import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import { validatorOf } from '#common/json/schema-validator.js';
 import { membersOf } from '#common/json/json-members.js';
 import type { JsonSchema, RequestContract } from '#kafka/contracts/contract.js';
@@ -53,7 +54,7 @@ function parseCommand(contract: RequestContract<unknown, unknown>, value: Buffer
       ]),
     );
   try {
-    return JSON.parse(value.toString('utf8'));
+    return (contract.keepsDigits ? parseKeepingDigits : JSON.parse)(value.toString('utf8'));
   } catch (cause) {
     throw new BodyNotJson('The command is not valid JSON.', {}, { cause });
   }

@@ -13,6 +13,7 @@ import {
 import { ApiBody, ApiOkResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
+import { KeepDigits } from '#common/http/body-parsers.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { validationPipe } from '#common/http/validation-pipe.js';
@@ -114,6 +115,7 @@ export class JobWorkersController {
   }
 
   @Post('progress')
+  @KeepDigits()
   @HttpCode(200)
   @RequireScope('consume')
   @Explain({
@@ -139,6 +141,7 @@ export class JobWorkersController {
   }
 
   @Post('complete')
+  @KeepDigits()
   @HttpCode(200)
   @RequireScope('consume')
   @Explain({

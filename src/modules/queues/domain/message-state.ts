@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 
+import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import * as s from '#common/json/schema.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import {
@@ -47,5 +48,5 @@ export function messageState(
     result,
     ...(caller === 'key' && forKeys),
   };
-  return { ...shown, version: hash('sha256', JSON.stringify(shown)).slice(0, 16) };
+  return { ...shown, version: hash('sha256', stringifyKeepingDigits(shown)).slice(0, 16) };
 }

@@ -1,5 +1,6 @@
 /** Turns the results and the progress in a worker's request into text of bounded size. Pure. */
 import { RequestInvalid } from '#common/http/request-errors.js';
+import { LongNumber, stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import { queueLimits } from '#kafka/contracts/queue-settings.js';
 import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
@@ -20,12 +21,13 @@ export const bytesOf = (result: AckResult | null): number =>
 const isDeeperThan = (levels: number, value: unknown): boolean =>
   typeof value === 'object' &&
   value !== null &&
+  !(value instanceof LongNumber) &&
   (levels === 0 || Object.values(value).some((each) => isDeeperThan(levels - 1, each)));
 
 function encode(name: string, value: unknown, maxBytes: number): AckResult {
   if (isDeeperThan(MAX_DEPTH, value))
     return { error: `The ${name} is nested more than ${MAX_DEPTH} levels deep.` };
-  const json = JSON.stringify(value);
+  const json = stringifyKeepingDigits(value);
   const bytes = Buffer.byteLength(json);
   if (bytes <= maxBytes) return { json };
   return { error: `The ${name} has ${bytes} bytes of JSON, and the limit is ${maxBytes}.` };

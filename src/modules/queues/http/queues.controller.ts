@@ -2,6 +2,7 @@ import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestj
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
+import { KeepDigits } from '#common/http/body-parsers.js';
 import { PROBLEM_JSON, problemOf } from '#common/http/problem.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { shownStats } from '#kafka/contracts/delivery-requests.js';
@@ -84,6 +85,7 @@ export class QueuesController {
   }
 
   @Post('ack')
+  @KeepDigits()
   @HttpCode(200)
   @RequireScope('consume')
   @Explain({
@@ -142,6 +144,7 @@ export class QueuesController {
   }
 
   @Post('extend')
+  @KeepDigits()
   @HttpCode(200)
   @RequireScope('consume')
   @Explain({

@@ -1,3 +1,4 @@
+import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
 import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
@@ -97,7 +98,8 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   return { ...status, result: parsed(row.result.json), resultError: row.result.error ?? undefined };
 }
 
-const parsed = (json: string | null | undefined): unknown => (json ? JSON.parse(json) : undefined);
+const parsed = (json: string | null | undefined): unknown =>
+  json ? parseKeepingDigits(json) : undefined;
 
 function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecord): DeliveryStatus {
   // Beside a flood, an event is parked although its key is free.

@@ -57,6 +57,18 @@ export function workingCases(app: () => JobsApp): void {
       expect((await job.read(lease, '&from=')).events).toMatchObject([{ offset: 5 }]);
     });
 
+    it('keep all digits of a saved result', async () => {
+      const { job, lease } = await leased();
+      const path = `/v1/batch-jobs/${job.id}`;
+      const member = '"result":[1234567890123456789]';
+      await app().client.must('POST', `${path}/progress`, {
+        headers: { 'content-type': 'application/json' },
+        body: `{"lease":"${lease}","nextOffset":1,${member}}`,
+      });
+      await job.post('complete', { lease });
+      expect(await app().client.text(`${path}/slices`)).toContain(member);
+    });
+
     it('get any result back as they sent it', async () => {
       const { job, lease } = await leased();
       const result = { constructor: 1, toString: 2, text: '\0' };

@@ -1,4 +1,5 @@
 import { PositionInvalid } from '#common/events/topic.errors.js';
+import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import type { Gap } from '#kafka/client/position.js';
 import {
   JobCancelled,
@@ -137,7 +138,7 @@ export function advanced(
   result = slice.result,
 ): Slice {
   if (requireWithin(slice, nextOffset) < slice.nextOffset) return slice;
-  const bytes = Buffer.byteLength(JSON.stringify(result));
+  const bytes = Buffer.byteLength(stringifyKeepingDigits(result));
   if (bytes > MAX_RESULT_BYTES) throw new ResultTooLarge(bytes, MAX_RESULT_BYTES);
   const attempts = nextOffset > slice.nextOffset ? 0 : slice.attempts;
   return { ...slice, nextOffset, result, attempts };

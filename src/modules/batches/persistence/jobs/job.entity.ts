@@ -1,6 +1,7 @@
 import { Column, Entity, PrimaryColumn, VirtualColumn } from 'typeorm';
 
 import { asNumber } from '#common/database/entities.js';
+import { parseKeepingDigits } from '#common/json/long-numbers.js';
 import type {
   Job,
   JobDefinition,
@@ -59,6 +60,12 @@ export class JobProgressEntity extends JobEntity implements JobProgress {
   @VirtualColumn('float8', { query: () => WORKED }) workedSeconds!: number | null;
 }
 
+/** `SliceStore` selects the result as text. */
+const fromText = {
+  to: (value: unknown) => value,
+  from: (text: string | null) => text && parseKeepingDigits(text),
+};
+
 /** A row of `job_slices`. */
 @Entity({ name: 'job_slices' })
 export class SliceEntity implements Slice {
@@ -73,7 +80,7 @@ export class SliceEntity implements Slice {
   @Column('int') epoch!: number;
   @Column('int') attempts!: number;
   @Column('timestamptz', { nullable: true }) leaseExpiresAt!: Date | null;
-  @Column('json', { nullable: true }) result!: unknown;
+  @Column('json', { nullable: true, transformer: fromText }) result!: unknown;
   @Column('json', { nullable: true }) error!: string | null;
   @Column('jsonb') gaps!: Slice['gaps'];
   @Column('jsonb', { nullable: true }) sealed!: ExportFile | null;

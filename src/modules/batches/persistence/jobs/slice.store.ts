@@ -4,6 +4,7 @@ import { DataSource, IsNull, type EntityManager } from 'typeorm';
 
 import { hasEnded } from '#common/database/deadlines.js';
 import { entityOf, queryEntities } from '#common/database/entities.js';
+import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import { JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobStatus } from '../../domain/jobs/job.js';
 import {
@@ -15,6 +16,9 @@ import {
 } from '../../domain/jobs/slice.js';
 import { lockJob, settleJob } from './job-rows.js';
 import { JobEntity, SliceEntity } from './job.entity.js';
+
+/** The text replaces the parsed result, whose numbers `pg` has rounded. */
+const COLUMNS = '*, result::text AS result';
 
 /** The job's status after a claim, and the leased slice if one was free. */
 export interface Claim {
@@ -81,7 +85,7 @@ export class SliceStore {
   /** A job's slices by number. A slice whose lease ran out is listed as pending. */
   async list(job: Job, after: number, limit: number, status?: SliceStatus): Promise<Slice[]> {
     const rows = await this.dataSource.query<{ shown: SliceStatus }[]>(
-      `SELECT * FROM job_slices,
+      `SELECT ${COLUMNS} FROM job_slices,
          LATERAL (SELECT CASE WHEN lease_expires_at <= now() THEN 'pending' ELSE status END) s (shown)
        WHERE job_uid = $1 AND number > $2::bigint AND ($4::text IS NULL OR shown = $4)
        ORDER BY number LIMIT $3`,
@@ -104,8 +108,8 @@ export class SliceStore {
 
 async function sliceOf(manager: EntityManager, job: Job, lease: Lease): Promise<Slice | undefined> {
   if (lease.jobUid !== job.uid) return undefined;
-  const where = { jobUid: job.uid, number: lease.number };
-  return (await manager.findOneBy(SliceEntity, where)) ?? undefined;
+  const sql = `SELECT ${COLUMNS} FROM job_slices WHERE job_uid = $1 AND number = $2`;
+  return (await queryEntities(manager, SliceEntity, sql, [job.uid, lease.number]))[0];
 }
 
 async function firstFree(
@@ -115,7 +119,7 @@ async function firstFree(
   const [slice] = await queryEntities(
     manager,
     SliceEntity,
-    `SELECT * FROM job_slices
+    `SELECT ${COLUMNS} FROM job_slices
      WHERE job_uid = $1 AND status IN ('pending', 'leased')
        AND (status = 'pending' OR ${hasEnded('lease_expires_at', '$2::float8')})
      ORDER BY number LIMIT 1`,
@@ -131,14 +135,14 @@ async function startClock(manager: EntityManager, { uid }: Job): Promise<void> {
 async function save(manager: EntityManager, job: Job, slice: Slice): Promise<Slice> {
   const { number, status, epoch, attempts, nextOffset, result, error, gaps, sealed } = slice;
   const seconds = status === 'leased' ? job.definition.leaseSeconds : null;
-  const texts = [result, error, gaps, sealed].map((value) => JSON.stringify(value));
+  const texts = [result, error, gaps, sealed].map((value) => stringifyKeepingDigits(value));
   const [saved] = await queryEntities(
     manager,
     SliceEntity,
     `UPDATE job_slices SET status = $3, epoch = $4, attempts = $5, next_offset = $6,
        lease_expires_at = clock_timestamp() + make_interval(secs => $7),
        result = $8, error = $9, gaps = $10, sealed = $11
-     WHERE job_uid = $1 AND number = $2 RETURNING *`,
+     WHERE job_uid = $1 AND number = $2 RETURNING ${COLUMNS}`,
     [job.uid, number, status, epoch, attempts, nextOffset, seconds, ...texts],
   );
   return saved!;

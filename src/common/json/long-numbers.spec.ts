@@ -1,0 +1,23 @@
+import { parseKeepingDigits, stringifyKeepingDigits } from './long-numbers.js';
+
+describe('JSON with long numbers', () => {
+  it.each([
+    '1234567890123456789',
+    '[-9007199254740993,0.12345678901234567890123]',
+    '[1e400,1E-400,1e9999999999999999]',
+    '{"text":"\\" 1234567890123456789","number":{"__proto__":1234567890123456789}}',
+  ])('keeps %s', (text) => {
+    expect(stringifyKeepingDigits(parseKeepingDigits(text))).toBe(text);
+  });
+
+  it('has plain numbers where a double keeps the value', () => {
+    const text = '[0.30000000000000004,30.000000000000000000,9007199254740991,1e21]';
+    expect(parseKeepingDigits(text)).toEqual(JSON.parse(text));
+  });
+
+  it('shows no mark to a plain JSON.stringify, also after a failure', () => {
+    const value = parseKeepingDigits('1234567890123456789');
+    expect(() => stringifyKeepingDigits([value, 1n])).toThrow('BigInt');
+    expect(JSON.stringify(value)).toBe('1234567890123456800');
+  });
+});
