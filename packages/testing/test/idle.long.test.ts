@@ -112,6 +112,42 @@ describe('idle, makeDue and receiver', () => {
     expect([mail.failed.length, mail.messages.length]).toEqual([1, 60]);
   });
 
+  it.each([
+    ['debounce', { debounce: { seconds: 3600 } }],
+    ['rate', { maxPerSecond: 0.01 }],
+    ["tenant's rate", { perTenant: { maxPerSecond: 0.01 } }],
+    ["key's rate", { perKey: { maxPerSecond: 0.01 } }],
+  ])('end the wait for a %s, and leave the setting', async (name, settings) => {
+    const { subscriptions } = millrace.client;
+    await millrace.reset();
+    await subscriptions.update('mail', { webhook: settings });
+    await subscriptions.update('jobs', { queue: settings });
+    let jobs = 0;
+    work(() => void (jobs += 1));
+    for (const key of name === 'debounce' ? 'abc' : 'aaa')
+      for (const type of ['mail', 'job']) await publish(type, { tenant: 'ada', key });
+
+    await millrace.makeDue();
+
+    expect([mail.messages.length, jobs]).toEqual([3, 3]);
+    expect(await subscriptions.get('mail')).toMatchObject({ webhook: settings });
+    expect(await subscriptions.get('jobs')).toMatchObject({ queue: settings });
+    await millrace.reset();
+  });
+
+  it('reset while a tenant is being deleted', async () => {
+    const { client } = millrace;
+    const own = { tenant: 'eve', type: 'own', data: {} };
+    for (let round = 0; round < 3; round += 1) {
+      for (const id of ['eve-1', 'eve-2', 'eve-3'])
+        await client.subscriptions.create({ id, topic: 'orders', kind: 'queue', tenant: 'eve' });
+      await client.schedule('orders', own, { delaySeconds: 3600 });
+      await client.request('DELETE', '/v1/tenants/{id}', { params: { id: 'eve' } });
+      await millrace.reset();
+    }
+    expect(await client.request('GET', '/v1/tenants')).toMatchObject({ data: [] });
+  });
+
   it('end a schedule, a delay and a backoff in turn, and follow a dead letter', async () => {
     const seen: unknown[] = [];
     read('dead', () => seen.push('dead'));

@@ -38,6 +38,11 @@ export class Content {
   /** See `TestMillrace.reset`. */
   reset(): Promise<void> {
     return this.proxy.hold(async (isRead) => {
+      // A tenant's deletion would remove entities between their listing and their deletion here.
+      const deleting = (await this.list<Tenant>('tenants')).filter(
+        ({ status }) => status !== 'active',
+      );
+      await Promise.all(deleting.map((each) => this.removeTenant(each)));
       const [subscriptions, topics, tenants] = await Promise.all([
         this.list<Subscription>('subscriptions'),
         this.list<Topic>('topics'),

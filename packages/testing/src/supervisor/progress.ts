@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { entriesOf, type Session } from '../../../cli/src/session.js';
 import type { WaitOptions } from '../options.js';
 import { unpublishedIn } from './databases.js';
+import { withHighestRates } from './rates.js';
 import type { ResetProxy } from './reset-proxy.js';
 import { unfinishedOf, type Unfinished } from './unfinished.js';
 
@@ -45,6 +46,21 @@ export class Progress {
 
   /** See `TestMillrace.makeDue`. */
   async makeDue(): Promise<void> {
+    // A starting worker may still create its queue, with a rate limit.
+    for (let found = this.starting(); found.length > 0; found = this.starting())
+      await this.pause(found);
+    const { subscriptions } = await this.snapshot();
+    await withHighestRates(this.session, subscriptions, () => this.endWaits());
+  }
+
+  private starting(): Unfinished[] {
+    return this.proxy
+      .comingQueues()
+      .filter((id) => this.options.subscriptions?.includes(id) ?? true)
+      .map((id) => ({ text: `queue "${id}": its worker is starting.` }));
+  }
+
+  private async endWaits(): Promise<void> {
     let { found } = await this.survey();
     // Right after a publish, the attempt that the test wants repeated has not failed yet.
     for (; found.some(({ needs }) => !needs); { found } = await this.survey())
@@ -85,13 +101,9 @@ export class Progress {
 
   /** The order matters: a handler can hand work to an outbox or the scheduler, and they to a topic. */
   private async survey(): Promise<{ found: Unfinished[]; ends: string }> {
-    const coming = this.proxy
-      .comingQueues()
-      .find((id) => this.options.subscriptions?.includes(id) ?? true);
-    if (coming)
-      return { found: [{ text: `queue "${coming}": its worker is starting.` }], ends: '' };
+    const found = this.starting();
+    if (found.length > 0) return { found, ends: '' };
     const { subscriptions, ends } = await this.snapshot();
-    const found: Unfinished[] = [];
     for (const each of subscriptions) found.push(...(await unfinishedOf(this.session, each)));
     for (const url of this.databases.concat(this.options.outbox ?? []))
       found.push(...(await unpublishedIn(url)));

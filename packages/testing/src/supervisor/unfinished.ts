@@ -1,6 +1,7 @@
 import type { CloudEvent, components, ResponseOf } from '@millrace/client';
 
 import { entriesOf, type Session } from '../../../cli/src/session.js';
+import { ratesOf } from './rates.js';
 import { NO_RECEIVER } from './webhooks.js';
 
 type Subscription = components['schemas']['SubscriptionView'];
@@ -36,7 +37,9 @@ async function deliveries(session: Session, of: Subscription) {
   const { id, kind, queue } = of;
   const params = { id };
   const found: Unfinished[] = [];
-  const question = kind === 'queue' ? 'Does a worker run, and return?' : 'Does its URL respond?';
+  const question =
+    (kind === 'queue' ? 'Does a worker run, and return?' : 'Does its URL respond?') +
+    (ratesOf(of) ? ' If it waits for maxPerSecond, call makeDue().' : '');
   // The counts come first, so that the list has every failure that they include.
   const counts =
     (queue?.perTenant ?? queue?.perKey) &&

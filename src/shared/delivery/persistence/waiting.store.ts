@@ -2,7 +2,7 @@ import type { DataSource } from 'typeorm';
 
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
-import type { PendingName } from '../core/checkpoint.js';
+import type { Burst, PendingName } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
 import { stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
@@ -17,6 +17,7 @@ export interface StoredWaiting extends RecordPosition, PendingName {
   /** Set for `retry` and `delayed`: time of the next attempt, by the schedule at the time of the failure. */
   readonly due: number | null;
   readonly pause: RetryPause | null;
+  readonly burst: Burst | null;
   /** See `RetryPlan`. */
   readonly heldUntil: number | null;
   readonly summary: EventSummary;
@@ -120,7 +121,7 @@ const LIST = `
   SELECT p.id AS "rowId", p.subscription_uid AS "subscriptionUid", p.topic, p.topic_id AS "topicId",
     p.partition, p."offset", p.state, p.attempts, p.waits_since, p.not_before, p.summary, p.error,
     CASE WHEN p.lease IS NULL AND NOT (p.blocked AND p.due <= now()) THEN p.due END AS due,
-    h.summary AS "waitsFor", ${heldUntilOf('$1')} AS "heldUntil"
+    p.burst, h.summary AS "waitsFor", ${heldUntilOf('$1')} AS "heldUntil"
   FROM page p LEFT JOIN heads h
     ON (p.state = 'parked' OR p.blocked)
       AND h.topic = p.topic AND h.partition = p.partition AND h.order_key = p.order_key

@@ -1,4 +1,4 @@
-import { nextRequestOf } from './next-attempt.js';
+import { nextAttemptOf, nextRequestOf } from './next-attempt.js';
 
 it.each([
   [false, null, 300_000],
@@ -9,5 +9,19 @@ it.each([
   const pause = { since: 0, notBefore };
   const records = [{ state: 'retry', attempts: 1, due: 300_000, pause }] as const;
   const next = nextRequestOf(policy, { heldUntil: 60_000, records, retriesEarly }, false, 0);
+  expect(next).toBe(new Date(at).toISOString());
+});
+
+it.each([
+  [100_000, 105_000],
+  [42_000, 102_000],
+  [0, 100_000],
+])("plans a webhook's debounced event, whose burst began at %i, at %i", (firstAt, at) => {
+  const policy = {
+    schedule: { pausesMs: [], jitter: 0 },
+    debounce: { seconds: 5, maxSeconds: 60 },
+  };
+  const burst = { firstAt, lastAt: 100_000, notBefore: 0 };
+  const next = nextAttemptOf(policy, { state: 'retry', attempts: 0, due: 1, pause: null, burst });
   expect(next).toBe(new Date(at).toISOString());
 });

@@ -1,4 +1,6 @@
-import type { PendingRecord } from '../core/checkpoint.js';
+import type { FlowSettings } from '#kafka/contracts/flow-settings.js';
+import type { Burst, PendingRecord } from '../core/checkpoint.js';
+import { quietAt } from '../core/debounce/bursts.js';
 import { dueUnder, type RetrySchedule } from '../core/retry-schedule.js';
 
 /** The columns of a pending record that determine its next attempt. */
@@ -8,26 +10,31 @@ export interface ScheduledRecord extends Pick<
 > {
   /** Its endpoint gets no request before this time, Unix milliseconds. */
   readonly heldUntil?: number | null;
+  readonly burst?: Burst | null;
 }
 
 /** The part of a subscription's policy that determines it. */
-export interface SchedulingPolicy {
+export interface SchedulingPolicy extends Pick<FlowSettings, 'debounce'> {
   readonly schedule: RetrySchedule;
   readonly keepsDueTimes?: boolean;
 }
 
 /**
  * The time of a pending record's next attempt, RFC 3339; null: none is scheduled. An event that never
- * failed is being sent. Its due time is for another owner.
+ * failed is being sent, unless it is debounced. Its due time is for another owner.
  */
 export function nextAttemptOf(
   policy: SchedulingPolicy,
-  { state, attempts, due, pause, heldUntil }: ScheduledRecord,
+  { state, attempts, due, pause, heldUntil, burst }: ScheduledRecord,
 ): string | null {
   if ((state !== 'retry' && state !== 'delayed') || due === null) return null;
   if (policy.keepsDueTimes) return new Date(due).toISOString();
   // The failure of a batch starts a pause, but uses up no attempt.
-  if (attempts === 0 && pause === null) return null;
+  if (attempts === 0 && pause === null) {
+    if (!burst) return null;
+    // A requested retry moves the burst's start to 0, so the event's own time is the lower bound.
+    return new Date(Math.max(quietAt(burst, policy.debounce), burst.lastAt)).toISOString();
+  }
   const at =
     pause === null || attempts === 0 ? due : dueUnder(policy.schedule, attempts, { ...pause, due });
   return new Date(Math.max(at, heldUntil ?? 0)).toISOString();

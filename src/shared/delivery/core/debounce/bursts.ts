@@ -101,3 +101,9 @@ export class Bursts {
       if (state !== 'in-flight') this.unsavedBytes += bytes;
   }
 }
+
+/** When the key of a burst is quiet, in Unix milliseconds. */
+export function quietAt({ firstAt, lastAt, notBefore }: Burst, settings?: Debounce | null): number {
+  const { seconds = 0, maxSeconds = 0 } = settings ?? {};
+  return Math.max(notBefore, Math.min(lastAt + seconds * 1_000, firstAt + maxSeconds * 1_000));
+}

@@ -4,7 +4,7 @@ import type { LaneChanges } from '../lane/lane-journal.js';
 import type { Offer } from '../lane/lane-options.js';
 import type { LaneParts } from '../lane/lane-parts.js';
 import type { LaneRule } from '../lane/lane-rules.js';
-import { Bursts, type DebounceOptions } from './bursts.js';
+import { Bursts, quietAt, type DebounceOptions } from './bursts.js';
 
 /** How often a due key checks the readers' progress. Events that do not match wake no lane. */
 const CHECK_AGAIN_MS = 50;
@@ -50,10 +50,7 @@ export class LaneDebounce implements LaneRule {
   /** When the key of a debounced delivery is quiet, under the present settings. */
   dueOf(delivery: Delivery): number | undefined {
     const burst = this.bursts.of(delivery);
-    if (burst === undefined) return undefined;
-    const { firstAt, lastAt, notBefore } = burst;
-    const { seconds = 0, maxSeconds = 0 } = this.options.debounce?.settings() ?? {};
-    return Math.max(notBefore, Math.min(lastAt + seconds * 1_000, firstAt + maxSeconds * 1_000));
+    return burst && quietAt(burst, this.options.debounce?.settings());
   }
 
   get readsAhead(): 'records' | undefined {
