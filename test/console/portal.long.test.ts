@@ -358,6 +358,25 @@ describe('the portal, on its own', () => {
     return portal;
   }
 
+  it('shows all columns of deliveries with long texts', async () => {
+    const { millrace } = harness;
+    const tenant = uniqueName('customer');
+    const { url } = await receiverThatAnswers(200);
+    for (const path of ['production', 'staging']) {
+      const webhook = { url: `${url}/integrations/shipping/${path}` };
+      const id = await millrace.createWebhook(TOPIC, webhook, { tenant });
+      await millrace.must('POST', `/v1/subscriptions/${id}/pause`);
+    }
+    const type = 'parcel.customs_declaration.review_requested';
+    await publishAll(millrace, TOPIC, [{ type, tenant, key: uniqueName('parcel'), data: {} }]);
+    const { page, portal } = await openSaas();
+    await showLink(page, await linkFor(tenant));
+    await expectText(portal, 'staging');
+    await follow(portal, 'Deliveries');
+    await expectRows(portal, 'When the endpoint is active', 2);
+    await inspect(portal, 'long-texts');
+  });
+
   it('shows no old count while the progress cannot be read', async () => {
     const portal = await openWithDeadLetter();
     await portal.page().route('**/progress', (route) => route.fulfill({ status: 503, json: {} }));

@@ -296,6 +296,23 @@ describe('subscription page: actions', () => {
     await publishAll(harness.millrace, topic, events);
   });
 
+  it('titles a webhook without a name or a chosen id with its host', async () => {
+    const { millrace } = harness;
+    const host = '127.0.0.1:1';
+    const own = await millrace.createTopic({ partitions: 1 });
+    const json = { topic: own, kind: 'webhook', webhook: { url: `http://${host}/hooks` } };
+    const { id } = await millrace.must<{ id: string }>('POST', '/v1/subscriptions', { json });
+    await millrace.publish(own, 'one');
+    for (const path of [
+      `/topics/${own}/events/0/0`,
+      `/subscriptions/${id}/edit`,
+      `/subscriptions/${id}`,
+    ]) {
+      const page = await harness.open(path);
+      await expectText(page.getByRole('heading'), host);
+    }
+  });
+
   it('enables, pauses, resumes and tests a webhook, and rotates its secret', async () => {
     const hook = await subscribe(topic);
     hook.respond(() => ({ status: 410, body: HOSTILE }));

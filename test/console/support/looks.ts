@@ -11,6 +11,9 @@ const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 const TWO_FRAMES =
   'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))';
 const OVERFLOW = 'document.documentElement.scrollWidth - innerWidth';
+const CUT_TABLES = `[...document.querySelectorAll('.table')]
+  .filter((box) => box.scrollWidth > box.clientWidth + 1)
+  .map((box) => \`"\${box.firstChild.ariaLabel}" is \${box.scrollWidth - box.clientWidth} px too wide\`)`;
 
 /** Each view with the rules of axe that it can break after the first view has passed. */
 const VIEWS = [
@@ -63,6 +66,7 @@ export async function expectGoodLooks(
     faults.push(...(await violations(frame, rules)).map((fault) => `${view}: ${fault}`));
     const overflow = await frame.evaluate<number>(OVERFLOW);
     if (overflow > 0) faults.push(`${view}: the page is ${overflow} px too wide`);
+    if (view === 'light') faults.push(...(await frame.evaluate<string[]>(CUT_TABLES)));
   }
   await page.setViewportSize(DESKTOP);
   if (faults.length > 0) throw new Error(`${name}:\n${faults.join('\n')}`);

@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { hasStatus } from '../../api/client';
 import { Chip, Id, Loaded, Name, Section, SidePanel } from '../../components';
 import { useSession } from '../session/session';
+import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
 import { EventDetails, StoredPayload, titleOf, useStoredEvent } from './event-content';
 import { EventName, PanelLink, placeText, readPlace, usePanel, type Place } from './event-name';
@@ -24,7 +25,7 @@ function Outcome({ row }: { row: SubscriptionFate }) {
       <div className="row">
         <Chip tone={tone}>{label}</Chip>
         <Link to="/subscriptions/$id" params={{ id }}>
-          <Name title={id} detail={tenant} />
+          <Name title={<SubscriptionTitle id={id} />} detail={tenant} />
         </Link>
       </div>
       {!isMatch(row) && <MatchReason row={row} />}

@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { Chip, EventLink } from '../../components';
+import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
 import { meaningOf, STATES } from './fate-words';
 import { MatchReason } from './match-reason';
@@ -103,7 +104,7 @@ export function FateRow({
         <div className="row">
           <h3>
             <Link to="/subscriptions/$id" params={{ id }}>
-              {id}
+              <SubscriptionTitle id={id} />
             </Link>
           </h3>
           <Chip tone={tone}>{label}</Chip>

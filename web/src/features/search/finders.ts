@@ -2,6 +2,7 @@ import { linkOptions, type NavigateOptions } from '@tanstack/react-router';
 import { api } from '../../api/client';
 import type { Command } from '../../components';
 import type { useSession } from '../session/session';
+import { titleOf } from '../subscriptions/title';
 
 /** A thing that was found, and its page. */
 export interface Found extends Omit<Command, 'run'> {
@@ -30,10 +31,10 @@ async function topics(q: string, signal: AbortSignal): Promise<Found[]> {
 
 async function subscriptions(q: string, signal: AbortSignal): Promise<Found[]> {
   const { data } = await api('GET', '/v1/subscriptions', { query: { q, limit }, signal });
-  return data.map(({ id, name, kind, topic }) => ({
+  return data.map(({ id, kind, topic, ...rest }) => ({
     id,
-    title: name ?? id,
-    detail: `${name ? `${id} · ` : ''}${kind} of ${topic}`,
+    title: titleOf({ id, ...rest }),
+    detail: `${titleOf({ id, ...rest }) === id ? '' : `${id} · `}${kind} of ${topic}`,
     icon: 'branches',
     link: linkOptions({ to: '/subscriptions/$id', params: { id } }),
   }));

@@ -3,6 +3,7 @@ import { Chip, Name, Time, type Column } from '../../components';
 import { formatCount, formatRelative } from '../../lib/format';
 import { useSession } from '../session/session';
 import { HEALTH, lossText } from '../subscriptions/health';
+import { SubscriptionTitle } from '../subscriptions/title';
 import { formatUndelivered } from '../subscriptions/undelivered';
 import { FailingPublishers } from './failing-publishers';
 import type { Concern, Overview } from './queries';
@@ -19,7 +20,7 @@ const subscription = (
     <Name
       title={
         <Link to={to} params={{ id }}>
-          {name ?? id}
+          <SubscriptionTitle id={id} name={name} />
         </Link>
       }
       detail={

@@ -20,7 +20,7 @@ import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { DeliveryTable, OpenedDelivery } from '../subscriptions/deliveries/delivery-table';
 import { SubscriptionList } from '../subscriptions/list/subscription-list';
-import { titleOf } from '../subscriptions/list/subscription-table';
+import { titleOf } from '../subscriptions/title';
 import { DeleteDialog, DeletionPanel, ReleaseDialog } from './deletion';
 import { PortalLinkDialog } from './portal-link-dialog';
 import {

@@ -60,7 +60,11 @@ function columnsOf(names?: Record<string, string>): Column<ListedDelivery>[] {
     { header: 'Next attempt', cell: (delivery) => <NextStep {...delivery} /> },
     names && {
       header: 'Endpoint',
-      cell: ({ endpoint }) => <span className="endpoint-cell">{names[endpoint] ?? endpoint}</span>,
+      cell: ({ endpoint }) => (
+        <span className="endpoint-cell" title={names[endpoint]}>
+          {names[endpoint] ?? endpoint}
+        </span>
+      ),
     },
     { header: 'Time', numeric: true, cell: ({ at }) => <Time value={at} /> },
   ];

@@ -7,6 +7,7 @@ import { OpenedDelivery } from '../deliveries/delivery-table';
 import { DeadLetters, HealthChip } from '../health';
 import { KINDS } from '../kinds';
 import { subscriptionQuery } from '../queries';
+import { titleOf } from '../title';
 import { Actions } from './actions/actions';
 import { OperationPanel } from './actions/operation-panel';
 import { SubscriptionTabs } from './subscription-tabs';
@@ -27,7 +28,7 @@ function Header() {
   const url = webhook?.url ?? batch?.files.url;
   return (
     <PageHeader
-      title={name ?? id}
+      title={titleOf({ id, name, webhook, batch })}
       crumbs={crumbs}
       badges={
         <>

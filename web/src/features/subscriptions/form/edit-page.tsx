@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { hasStatus } from '../../../api/client';
 import { Empty, Loaded, PageHeader } from '../../../components';
 import { NeedsScope } from '../../session/needs-scope';
+import { useTitle } from '../title';
 import { useRights } from '../use-rights';
 import { Conflict } from './conflict';
 import { newDraft } from './model/draft';
@@ -54,19 +55,20 @@ function LoadedForm({ id }: { id: string }) {
 /** Changes a subscription's filter and settings. */
 export function EditPage() {
   const { id } = route.useParams();
+  const title = useTitle({ id });
   const crumbs = (
     <>
       <Link to="/subscriptions" activeOptions={{ exact: true }}>
         Subscriptions
       </Link>
       <Link to="/subscriptions/$id" params={{ id }} activeOptions={{ exact: true }}>
-        {id}
+        {title}
       </Link>
     </>
   );
   return (
     <>
-      <PageHeader title={`Edit ${id}`} crumbs={crumbs} />
+      <PageHeader title={`Edit ${title}`} crumbs={crumbs} />
       <NeedsScope scope="manage">
         <LoadedForm id={id} />
       </NeedsScope>

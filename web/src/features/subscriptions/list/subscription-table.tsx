@@ -7,6 +7,7 @@ import { formatCompact, formatCount, formatShare } from '../../../lib/format';
 import { DeadLetters, HealthChip, RecentLoss } from '../health';
 import { KINDS } from '../kinds';
 import { toneOfErrors } from '../shares';
+import { titleOf } from '../title';
 import { formatUndelivered, isNone } from '../undelivered';
 
 type Row = Schemas['SubscriptionFiguresView'];
@@ -21,10 +22,6 @@ export interface Scope {
 export const WORST_FIRST = '-health';
 
 const NOTHING = <span className="list-nothing muted">–</span>;
-
-/** The host of a subscription that has no name, and only a generated id. Else its name or id. */
-export const titleOf = ({ uid, id, name, target }: Row): string =>
-  name ?? (id === `sub-${uid}` ? target : null) ?? id;
 
 function Title({ row }: { row: Row }) {
   const { id, target } = row;
