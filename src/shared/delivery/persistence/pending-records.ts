@@ -3,6 +3,7 @@ import type { EntityManager } from 'typeorm';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
 import { forEachRow } from '#common/database/for-each-row.js';
+import { prepared } from '#common/database/session.js';
 import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
   recordedAt,
@@ -204,7 +205,7 @@ export async function storePending(
 
 async function store(manager: EntityManager, writes: readonly PartitionWrite[]): Promise<void> {
   const hasDeadLetters = writes.some(({ state }) => state === 'dead');
-  await manager.query(hasDeadLetters ? notingDeadLetters(STORE) : STORE, [
+  await manager.query(hasDeadLetters ? notingDeadLetters(STORE) : prepared('pending', STORE), [
     ...columnsOf(
       writes,
       'topic',

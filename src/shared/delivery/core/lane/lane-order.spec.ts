@@ -126,17 +126,14 @@ describe('the queue of a lane', () => {
     );
   });
 
-  it('alternates between due retries and new deliveries', () => {
+  it.each([
+    ['a delayed message every second', 0, [0, 2, 1, 3, 4, 5]],
+    ['a retry every fourth', 1, [0, 2, 3, 4, 1, 5]],
+  ])('gives %s turn', (_, attempts, expected) => {
     const queue = orderOf();
-    for (let offset = 0; offset < 6; offset += 1) queue.enter(deliveryOf(offset, null));
-    const failed = [1, 2, 3].map(() => queue.next(0));
-    for (const each of failed) if (each !== undefined) queue.wait(each, 10);
-    for (let offset = 6; offset < 9; offset += 1) queue.enter(deliveryOf(offset, null));
-    const sent = [1, 2, 3, 4, 5, 6].map(() => queue.next(10)?.offset ?? NaN);
-    const isRetry = sent.map((offset) => offset < 3);
-    expect(isRetry.slice(0, 2).sort()).toEqual([false, true]);
-    expect(isRetry.slice(2, 4).sort()).toEqual([false, true]);
-    expect(isRetry.slice(4, 6).sort()).toEqual([false, true]);
+    for (let offset = 0; offset < 6; offset += 1)
+      queue.enter(Object.assign(deliveryOf(offset, null), offset < 2 && { attempts, due: offset }));
+    expect(expected.map(() => queue.next(10)?.offset)).toEqual(expected);
   });
 
   it('counts the bytes of a delivery once if it waited for its key', () => {

@@ -10,6 +10,8 @@ import { TenantTurns } from './tenant-turns.js';
 
 /** Unix milliseconds: earlier than every scheduled time. */
 const AT_ONCE = 0;
+/** A retry is less likely to succeed than a new event, so it lets this many go first. */
+const NEW_PER_RETRY = 3;
 
 const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
 
@@ -35,7 +37,8 @@ export class LaneOrder {
   private readonly dues = new DueHeap<Delivery>();
   /** Running deliveries that are not first in the line of their key. See `resume` and `lineUp`. */
   private readonly outOfTurn = new Set<Delivery>();
-  private retryTurn = false;
+  /** The turns since a scheduled delivery had the first choice. */
+  private passedTurns = Infinity;
   private blockedBytes = 0;
 
   constructor(
@@ -151,10 +154,12 @@ export class LaneOrder {
   }
 
   /**
-   * Takes the next delivery to send. Due retries and ready deliveries alternate.
+   * Takes the next delivery to send. Due retries and ready deliveries take turns.
    * @param probe if set, any delivery will do; this number from 0 to 1 chooses it
    */
   next(now: number, probe?: number): Delivery | undefined {
+    // Probes are rare, so every second one may be a retry.
+    if (probe !== undefined && this.passedTurns > 0) this.passedTurns = Infinity;
     return this.takeTurn(now, () => {
       if (probe !== undefined) return this.takeAny(probe);
       return this.budget.exhausted ? this.ready.takeFirst(hasRow) : this.ready.take();
@@ -294,9 +299,10 @@ export class LaneOrder {
 
   /** Takes a due retry or a ready delivery, in turns. @param waiting takes the ready one */
   takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
-    this.retryTurn = !this.retryTurn;
+    const isDueFirst = this.passedTurns >= (this.dues.first?.attempts ? NEW_PER_RETRY : 1);
+    this.passedTurns = isDueFirst ? 0 : this.passedTurns + 1;
     for (;;) {
-      const delivery = this.retryTurn
+      const delivery = isDueFirst
         ? (this.dues.take(now) ?? waiting())
         : (waiting() ?? this.dues.take(now));
       if (delivery === undefined) return undefined;
