@@ -13,6 +13,8 @@ export interface StorageSettings {
   readonly reserveBytes?: number;
   /** Bytes of queues' results in Postgres, for each tenant. Undefined: the default. */
   readonly resultBytes?: number;
+  /** Bytes of stored failures in Postgres, for queues and again for webhooks. Undefined: the default. */
+  readonly failureBytes?: number;
   /** The data is that of a test: the embedded broker does not wait for the disk. */
   readonly isDisposable?: boolean;
 }
@@ -26,6 +28,7 @@ export const storageConfig = registerAs(
       dataDir: resolve(variables.text('MILLRACE_DATA_DIR', './.millrace')),
       reserveBytes: variables.integer('MILLRACE_DISK_RESERVE_BYTES', 0),
       resultBytes: variables.integer('MILLRACE_RESULTS_BYTES', 1_000_000),
+      failureBytes: variables.integer('MILLRACE_FAILURES_BYTES', 1_000_000),
       isDisposable: variables.flag('MILLRACE_DISPOSABLE'),
       ...overrides,
     };

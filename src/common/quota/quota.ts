@@ -23,9 +23,10 @@ export const ownedBy = (tenant: string | null, ...names: Holder): Holder =>
  * holder to get as much again. So the free part shrinks only in proportion to the number of holders.
  * @param others the amount that the other holders have
  * @param holders their number, including this one
+ * @param part below 1, it returns an earlier mark on the way to the share
  */
-const shareOf = (limit: number, others: number, holders: number): number =>
-  Math.max(limit * OPEN_PART - others, (limit - others) / (holders + 1));
+export const shareOf = (limit: number, others: number, holders: number, part = 1): number =>
+  Math.max(part * limit * OPEN_PART - others, (part * (limit - others)) / (holders + 1));
 
 /**
  * Divides one resource of the process among its holders: see ADR 127. A holder's share depends on

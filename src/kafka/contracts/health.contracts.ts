@@ -39,6 +39,9 @@ const healthFields = {
   certificateExpiresAt: s.optional(
     s.time("Only if a webhook's client certificate expires soon, or has expired."),
   ),
+  storageWarning: s.optional(
+    s.string('Only if its stored failures take half of their share, or more: that fact in words.'),
+  ),
 };
 
 /** The health of a subscription, as every interface shows it. */
@@ -60,6 +63,7 @@ export const healthAlerts = [
   'expiring',
   'gap',
   'certificate-expiring',
+  'storage-low',
 ] as const;
 export type HealthAlert = (typeof healthAlerts)[number];
 

@@ -15,6 +15,7 @@ export const stallReasons = [
   'too-many-leased',
   'too-many-waiting',
   'key-blocked',
+  'storage-full',
 ] as const;
 export type StallReason = (typeof stallReasons)[number];
 

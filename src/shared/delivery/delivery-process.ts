@@ -31,9 +31,11 @@ import { DeliveryEngine, type DeliveryLimits } from './engine/delivery-engine.js
 import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
 import { DelayedStore } from './persistence/delayed.store.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
+import { PendingTotals } from './persistence/pending-totals.js';
 import { RateBucketStore } from './persistence/rate-buckets.js';
 
 const REPORT_LIMITS_EVERY_MS = 1_000;
+const READ_SHARES_EVERY_MS = 2_000;
 
 /** Runs the delivery engine of a module for the lifetime of the process. */
 @Injectable()
@@ -59,6 +61,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     decoder: RecordDecoder,
     decodingListener: DecodingReports,
     private readonly limitReports: LimitReportStore,
+    totals: PendingTotals,
     tasks: TaskRunner,
   ) {
     const { module } = options;
@@ -84,6 +87,12 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     });
     mode.watch(this.engine);
     partitions.watch(module, this.engine);
+    tasks.add({
+      name: `Reading which ${module} have no room for failures`,
+      everyMs: READ_SHARES_EVERY_MS,
+      runsAtStart: true,
+      run: async () => this.engine.useFailureShares(await totals.fullShares()),
+    });
     tasks.add({
       name: `Reporting the limits of ${module}`,
       everyMs: REPORT_LIMITS_EVERY_MS,

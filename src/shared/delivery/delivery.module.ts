@@ -23,6 +23,7 @@ import { FailureGroupStore } from './persistence/failure-group.store.js';
 import { laneTables } from './persistence/lane-tables.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { NewDeadLetters } from './persistence/new-dead-letters.js';
+import { PendingTotals } from './persistence/pending-totals.js';
 import { ProgressQueries } from './persistence/progress-queries.js';
 import { RateBucketStore } from './persistence/rate-buckets.js';
 import { RedriveStore } from './persistence/redrive.store.js';
@@ -33,6 +34,7 @@ import { WaitingStore } from './persistence/waiting.store.js';
 import { AnnounceDeadLetters } from './use-cases/announce-dead-letters.js';
 import { DeleteDeadLetters } from './use-cases/delete-dead-letters.js';
 import { DeliverAgain } from './use-cases/deliver-again.js';
+import { DivideFailureStorage } from './use-cases/divide-failure-storage.js';
 import { ListFailureGroups } from './use-cases/list-failure-groups.js';
 import { ListWaitingEvents } from './use-cases/list-waiting-events.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
@@ -47,6 +49,7 @@ const stores = [
   FailureGroupStore,
   LimitReportStore,
   NewDeadLetters,
+  PendingTotals,
   ProgressQueries,
   RateBucketStore,
   RedriveStore,
@@ -92,6 +95,7 @@ export class DeliveryModule {
         DeliverAgain,
         SweepExpired,
         SweepRows,
+        DivideFailureStorage,
       ],
     });
   }

@@ -15,13 +15,16 @@ const MIGRATION = `CREATE SCHEMA shop; SET search_path = shop;
   CREATE TABLE lines (id bigint REFERENCES orders ON DELETE CASCADE);
   CREATE TABLE log (period int) PARTITION BY LIST (period);
   CREATE TABLE log_1 PARTITION OF log FOR VALUES IN (1);
+  CREATE FUNCTION add_line() RETURNS trigger LANGUAGE plpgsql
+    AS 'BEGIN INSERT INTO shop.lines VALUES (NULL); RETURN NULL; END';
+  CREATE TRIGGER add_line AFTER INSERT ON orders EXECUTE FUNCTION add_line();
   INSERT INTO log VALUES (1)`;
 
 /** The rows exceed the sockets' buffers. The newest id is gone, so only the sequence knows it. */
 const LIFE = String.raw`
   INSERT INTO orders ("order", body, at, price) SELECT E'\\.\n\t"é😀',
     decode(repeat('00ff', 50000), 'hex'), now(), 1 / 3::float8 FROM generate_series(1, 100);
-  DELETE FROM orders WHERE id = 100; INSERT INTO lines VALUES (1), (NULL);
+  DELETE FROM orders WHERE id = 100; INSERT INTO lines VALUES (1);
   DROP TABLE log_1; CREATE TABLE log_7 PARTITION OF log FOR VALUES IN (7); INSERT INTO log VALUES (7);
   ALTER TABLE orders ALTER epoch SET DEFAULT 40; COMMENT ON SCHEMA shop IS 'key'`;
 

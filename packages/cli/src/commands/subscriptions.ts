@@ -100,9 +100,25 @@ async function show(session: Session, id: string) {
   const tenant = found.allTenants ? '(all)' : found.tenant;
   const { raw, transform } = found;
   const form = { ...(raw && { raw }), ...(transform && { transform }) };
-  const { state, message, since, losesAt, lastGap: gap, certificateExpiresAt } = found.health;
+  const {
+    state,
+    message,
+    since,
+    losesAt,
+    lastGap: gap,
+    certificateExpiresAt,
+    storageWarning,
+  } = found.health;
   const lastGap = gap && { ...gap, events: gap.events || 'unknown' };
-  const health = { health: state, reason: message, since, losesAt, lastGap, certificateExpiresAt };
+  const health = {
+    health: state,
+    reason: message,
+    since,
+    losesAt,
+    lastGap,
+    certificateExpiresAt,
+    storageWarning,
+  };
   const {
     partitions,
     limitedGroups = [],

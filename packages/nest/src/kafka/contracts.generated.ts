@@ -429,7 +429,7 @@ export interface components {
                      * @description Why there are none although messages wait.
                      * @enum {string}
                      */
-                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit" | "limited";
+                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "rate-limit" | "limited";
                     /** @description The reason in words, and how to end it. */
                     readonly message?: string;
                     /** @description The result for each receipt in `ack`, in the same order. Each is final. */
@@ -762,7 +762,7 @@ export interface components {
                             readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
+                            /** @description Messages that all workers together may have leased. */
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
@@ -1006,7 +1006,7 @@ export interface components {
                         readonly backoffSeconds: readonly number[];
                         /** @enum {string} */
                         readonly ordering: "none" | "key";
-                        /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
+                        /** @description Messages that all workers together may have leased. */
                         readonly maxOutstanding: number;
                         /** @description Messages that workers receive per second. Null: no limit. */
                         readonly maxPerSecond: number | null;
@@ -1221,7 +1221,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1247,6 +1247,8 @@ export interface components {
                          * @description Only if a webhook's client certificate expires soon, or has expired.
                          */
                         readonly certificateExpiresAt?: string;
+                        /** @description Only if its stored failures take half of their share, or more: that fact in words. */
+                        readonly storageWarning?: string;
                     };
                 };
             };
@@ -1371,7 +1373,7 @@ export interface components {
                             readonly backoffSeconds: readonly number[];
                             /** @enum {string} */
                             readonly ordering: "none" | "key";
-                            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
+                            /** @description Messages that all workers together may have leased. */
                             readonly maxOutstanding: number;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond: number | null;
@@ -1586,7 +1588,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1612,6 +1614,8 @@ export interface components {
                              * @description Only if a webhook's client certificate expires soon, or has expired.
                              */
                             readonly certificateExpiresAt?: string;
+                            /** @description Only if its stored failures take half of their share, or more: that fact in words. */
+                            readonly storageWarning?: string;
                         };
                     }[];
                     readonly nextCursor: string | null;
@@ -1702,7 +1706,7 @@ export interface components {
                             readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
+                            /** @description Messages that all workers together may have leased. */
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
@@ -1978,7 +1982,7 @@ export interface components {
                             readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
+                            /** @description Messages that all workers together may have leased. */
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
@@ -2285,7 +2289,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2311,8 +2315,10 @@ export interface components {
                      * @description Only if a webhook's client certificate expires soon, or has expired.
                      */
                     readonly certificateExpiresAt?: string;
+                    /** @description Only if its stored failures take half of their share, or more: that fact in words. */
+                    readonly storageWarning?: string;
                 };
-                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring" | "storage-low")[];
                 /** UndeliveredView */
                 readonly undelivered?: {
                     /** @description Its own events that are neither delivered nor dead letters. */
@@ -2357,7 +2363,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2383,8 +2389,10 @@ export interface components {
                      * @description Only if a webhook's client certificate expires soon, or has expired.
                      */
                     readonly certificateExpiresAt?: string;
+                    /** @description Only if its stored failures take half of their share, or more: that fact in words. */
+                    readonly storageWarning?: string;
                 };
-                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring" | "storage-low")[];
                 /** UndeliveredView */
                 readonly undelivered?: {
                     /** @description Its own events that are neither delivered nor dead letters. */
@@ -2413,7 +2421,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2439,8 +2447,10 @@ export interface components {
                      * @description Only if a webhook's client certificate expires soon, or has expired.
                      */
                     readonly certificateExpiresAt?: string;
+                    /** @description Only if its stored failures take half of their share, or more: that fact in words. */
+                    readonly storageWarning?: string;
                 };
-                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring" | "storage-low")[];
                 /** UndeliveredView */
                 readonly undelivered?: {
                     /** @description Its own events that are neither delivered nor dead letters. */
@@ -2592,7 +2602,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2618,8 +2628,10 @@ export interface components {
                      * @description Only if a webhook's client certificate expires soon, or has expired.
                      */
                     readonly certificateExpiresAt?: string;
+                    /** @description Only if its stored failures take half of their share, or more: that fact in words. */
+                    readonly storageWarning?: string;
                 };
-                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring" | "storage-low")[];
                 /** UndeliveredView */
                 readonly undelivered?: {
                     /** @description Its own events that are neither delivered nor dead letters. */

@@ -14,12 +14,19 @@ const TABLES = `SELECT c.oid::regclass::text AS name,
 const FOREIGN_KEYS = `pg_constraint
   WHERE connamespace = $1::regnamespace AND contype = 'f' AND conparentid = 0`;
 
+const TRIGGERS = `pg_trigger JOIN ${RELATIONS} ON c.oid = tgrelid WHERE NOT tgisinternal`;
+
 /** Each of these queries returns statements. */
 const STATEMENTS = {
   dropForeignKeys: `SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname)
     FROM ${FOREIGN_KEYS}`,
   addForeignKeys: `SELECT format('ALTER TABLE %s ADD CONSTRAINT %I %s', conrelid::regclass, conname,
     pg_get_constraintdef(oid)) FROM ${FOREIGN_KEYS}`,
+  // Triggers would add the copied rows to the copied totals.
+  disableTriggers: `SELECT format('ALTER TABLE %s DISABLE TRIGGER %I', tgrelid::regclass, tgname)
+    FROM ${TRIGGERS}`,
+  enableTriggers: `SELECT format('ALTER TABLE %s ENABLE TRIGGER %I', tgrelid::regclass, tgname)
+    FROM ${TRIGGERS}`,
   empty: `SELECT format(CASE WHEN relispartition THEN 'DROP TABLE %s' ELSE 'TRUNCATE %s' END,
     oid::regclass) FROM ${RELATIONS} WHERE relkind = 'r'`,
   partitions: `SELECT format('CREATE TABLE %s PARTITION OF %s %s', oid::regclass, inhparent::regclass,
@@ -71,7 +78,7 @@ export async function copySchema(
   await target.query('BEGIN ISOLATION LEVEL READ COMMITTED');
   // Without them, the tables can come in any order. Only a superuser could switch them off.
   const addForeignKeys = await sqlOf(target, 'addForeignKeys');
-  for (const name of ['dropForeignKeys', 'empty'] as const)
+  for (const name of ['dropForeignKeys', 'disableTriggers', 'empty'] as const)
     await target.query(await sqlOf(target, name));
   for (const name of ['partitions', 'defaults', 'sequences', 'comment'] as const)
     await target.query(await sqlOf(source, name));
@@ -90,6 +97,7 @@ export async function copySchema(
     if (copy.rows > 0) await target.query(`ANALYZE ${table.name}`);
     rows += copy.rows;
   }
+  await target.query(await sqlOf(target, 'enableTriggers'));
   await target.query(`${addForeignKeys}; COMMIT`);
   return rows;
 }

@@ -5,6 +5,7 @@ import type { DebounceOptions } from './debounce/bursts.js';
 import { LaneDebounce } from './debounce/lane-debounce.js';
 import { LaneDelays, type DelayOptions } from './delays/lane-delays.js';
 import type { Delivery } from './delivery.js';
+import { FailureBound } from './failure-bound.js';
 import { LaneFloods } from './floods/lane-floods.js';
 import { LaneCheckpoints } from './lane/lane-checkpoints.js';
 import { LaneContents } from './lane/lane-contents.js';
@@ -41,6 +42,7 @@ export class Lane {
   readonly floods: LaneFloods;
   readonly delays: LaneDelays;
   protected readonly debounce: LaneDebounce;
+  protected readonly bound: FailureBound;
   protected readonly rules = new LaneRules();
   protected readonly journal: LaneJournal;
   protected readonly order: LaneOrder;
@@ -84,9 +86,11 @@ export class Lane {
     const { bursts } = this.debounce;
     this.delays = new LaneDelays(options, this.parts, {
       take: (delivery) => this.debounce.takeBurst(delivery),
+      isFull: () => this.debounce.stopsReading || this.floods.stopsReading,
       put: (delivery, burst) => bursts.add(delivery, burst),
     });
-    rules.all.push(this.floods, this.debounce, this.delays);
+    this.bound = new FailureBound(options, position);
+    rules.all.push(this.floods, this.debounce, this.delays, this.bound);
     budget.exempt = () => order.held.withRow.size + bursts.rows + this.delays.recalled.size;
     if (row === undefined) journal.rowMoved();
   }
@@ -126,6 +130,7 @@ export class Lane {
     if (present?.state === 'deferring') this.delays.reenter(present);
     this.contents.restore(stored, readAt);
     this.floods.restored(stored);
+    this.bound.note(stored);
     const delivery = deliveries.find(stored);
     if (delivery !== undefined && stored.lease === undefined) this.delays.admit(delivery);
   }

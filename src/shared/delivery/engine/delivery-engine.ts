@@ -22,6 +22,7 @@ import {
   type PartitionName,
   type StoredSeek,
 } from '../core/checkpoint.js';
+import type { FailureShares } from '../core/failure-shares.js';
 import { defaultLaneLimits, type LaneLimits } from '../core/lane/lane-options.js';
 import type { WindowLimits } from '../core/read-window.js';
 import { Acquisitions, type AcquireLimits } from './acquisitions.js';
@@ -117,6 +118,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     new PeriodicTask({ everyMs: SUBSCRIBERS_SLEEP_EVERY_MS, run: async () => this.known.sleep() }),
   ];
   private stopListening = (): void => undefined;
+  private failureShares: FailureShares = new Map();
   private stopped = false;
   private polling = false;
   /** Counts against `wakesPerSecond`. */
@@ -160,6 +162,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       ownedOf: (topic) => this.ownedOf(topic),
       acquiredAt: (topic) => this.acquiredAt.get(topic),
       maxPending: this.limits.maxPending,
+      failureShareOf: (uid) => this.failureShares.get(uid),
       saves: () => this.checkpointer.healthy && this.storeResponds,
       save: () => this.checkpointer.save(),
     };
@@ -230,6 +233,15 @@ export class DeliveryEngine implements PartitionGroupListener {
     await this.group?.leave();
     this.checkpointer.stop();
     for (const subscriber of this.known.subscribers) subscriber.end();
+  }
+
+  /** Keeps the new events of these subscriptions or tenants in the log, and lets all others go on. */
+  useFailureShares(shares: FailureShares): void {
+    const before = this.failureShares;
+    this.failureShares = shares;
+    for (const uid of new Set([...before.keys(), ...shares.keys()]))
+      for (const topic of this.known.get(uid)?.topics ?? [])
+        for (const { lanes } of this.ownersOf(topic)) lanes.ifAwake(uid)?.progressed();
   }
 
   /** Polls for requested redrives, retries and seeks now, instead of at the next interval. */

@@ -65,6 +65,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       ordered: () => subscriber.ordered,
       takesTurns: () => subscriber.takesTurns,
       mayLookAhead: () => this.mayLookAhead,
+      failureShare: () => subscriber.failureShare,
       debounce: {
         settings: () => subscriber.debounce,
         log: () => (subscriber.readsOn ? owner : undefined),

@@ -5,6 +5,7 @@ import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { PartitionName } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
+import type { FailureShare } from '../core/failure-shares.js';
 import { Lane, type LaneSetup } from '../core/lane.js';
 import { PendingBudget } from '../core/lane/pending-budget.js';
 import { GroupLimits } from '../core/limits/group-limits.js';
@@ -45,6 +46,7 @@ export interface SubscriberServices extends DecodingServices, Omit<RecallService
   readonly ownedOf: (topic: string) => ReadonlyMap<number, OwnedPartition>;
   /** When this process last acquired a partition of a topic, monotonic; undefined: never. */
   readonly acquiredAt?: (topic: string) => number | undefined;
+  readonly failureShareOf?: (uid: string) => FailureShare | undefined;
   /** The delivery kind adds its counters for metrics. */
   readonly countsOf?: (topic: string) => { superseded: number };
 }
@@ -188,6 +190,11 @@ export abstract class Subscriber {
   /** Whether the subscription's limits work only if one process owns all its partitions. */
   get needsOneOwner(): boolean {
     return oneOwnerSetting(this.policy, this.topics.size) !== undefined;
+  }
+
+  /** Set while its stored failures, or those of some of its tenants, fill their share. */
+  get failureShare(): FailureShare | undefined {
+    return this.services.failureShareOf?.(this.current.uid);
   }
 
   /** Whether the tenants of its events take turns. */

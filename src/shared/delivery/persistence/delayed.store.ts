@@ -92,6 +92,20 @@ export async function unblockFirstRows(
   );
 }
 
+const MOST_COUNTED = 20_000;
+
+const countUpTo = (condition: string): string => `(
+  SELECT count(*)::int FROM (SELECT FROM pending_records
+    WHERE subscription_uid = $1 AND state = 'delayed' AND blocked = t.blocked AND ${condition}
+      AND partition = ANY ($3::int[]) ORDER BY due LIMIT ${MOST_COUNTED}) AS first)`;
+
+/** It counts the smaller side of the time $2. If both sides are large, `due` is a lower bound. */
+const COUNTS = `
+  SELECT blocked, total, coalesce(nullif(${countUpTo('due <= $2')}, ${MOST_COUNTED}),
+    total - nullif(${countUpTo('due > $2')}, ${MOST_COUNTED}), ${MOST_COUNTED}) AS due
+  FROM (SELECT blocked, sum(amount)::int AS total FROM pending_counts
+    WHERE subscription_uid = $1 AND class <> 'dead' AND partition = ANY ($3::int[]) GROUP BY 1) AS t`;
+
 /** A partition that has rows without their events. */
 export interface DelayedPartition extends PartitionName {
   /** Kafka's id of the topic, as its owner knows it. */
@@ -212,14 +226,15 @@ export class DelayedStore implements DelayedRows {
     now: number,
     partitions: readonly number[],
   ): Promise<DelayedCounts> {
-    const [counts] = await this.dataSource.query<[DelayedCounts]>(
-      `SELECT count(*) FILTER (WHERE due <= $2 AND NOT blocked)::int AS due,
-         count(*) FILTER (WHERE due <= $2 AND blocked)::int AS blocked,
-         count(*) FILTER (WHERE due > $2)::int AS "notDue"
-       FROM pending_records
-       WHERE subscription_uid = $1 AND state = 'delayed' AND partition = ANY ($3::int[])`,
+    const rows = await this.dataSource.query<{ blocked: boolean; total: number; due: number }[]>(
+      COUNTS,
       [subscriptionUid, new Date(now), partitions],
     );
+    const counts = { due: 0, blocked: 0, notDue: 0 };
+    for (const { blocked, total, due } of rows) {
+      counts[blocked ? 'blocked' : 'due'] = due;
+      counts.notDue += total - due;
+    }
     return counts;
   }
 

@@ -8,6 +8,7 @@ import { IndexLanesBehind1798588800024 } from './migrations/1798588800024-index-
 import { CreateCoveredLanes1798588800025 } from './migrations/1798588800025-create-covered-lanes.js';
 import { CreateRequestPlaces1798588800027 } from './migrations/1798588800027-create-request-places.js';
 import { DeferRetries1798588800037 } from './migrations/1798588800037-defer-retries.js';
+import { CreatePendingTotals1798588800038 } from './migrations/1798588800038-create-pending-totals.js';
 import { GroupFailures1798588800040 } from './migrations/1798588800040-group-failures.js';
 
 /** The migrations of the engine's tables. */
@@ -20,5 +21,6 @@ export const deliveryMigrations = [
   CreateCoveredLanes1798588800025,
   CreateRequestPlaces1798588800027,
   DeferRetries1798588800037,
+  CreatePendingTotals1798588800038,
   GroupFailures1798588800040,
 ];

@@ -10,6 +10,7 @@ import { FLOOR_POSITIONS, LANE_POSITIONS, OFF_THE_FLOOR } from './lane-positions
 import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
 import { containsOffset } from './packed-offsets.js';
 import { pendingFacts } from './pending-facts.js';
+import { CLASS, countOf, type PendingClass } from './pending-totals.js';
 import { removeResults } from './results.js';
 import { heldUntilOf } from './waiting.store.js';
 
@@ -83,11 +84,12 @@ const RESULT = `(
   WHERE r.subscription_uid = asked.uid AND r.topic_id = asked.topic_id
     AND r.partition = asked.partition AND r."offset" = asked."offset" AND r.expires_at > now()) AS result`;
 
-/** An index leads to the first of any number of `delayed` rows. */
+/** An index leads to the first of any number of `delayed` rows. A retry is no first delay. */
 const FIRST_DELAYED = `
   SELECT uid, due AS delayed_due FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
     SELECT due FROM pending_records WHERE subscription_uid = uid AND state = 'delayed'
-      AND NOT blocked ORDER BY due LIMIT 1) AS first`;
+      AND NOT blocked AND attempts = 0 AND error IS NULL
+    ORDER BY coalesce(waits_since, due) LIMIT 1) AS first`;
 
 /** A stall that its owner does not renew has ended. */
 export const STALL_GOES_ON = isRecent('stalls.seen_at', 120);
@@ -101,23 +103,34 @@ const PRESENT_STALLS = `
 
 const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
 
-/** The oldest event of each partition that a delay has held back. The unique index leads to it. */
+const IN_LANE = `e.subscription_uid = uid AND e.topic_id = l.topic_id AND e.partition = l.partition`;
+
+/** The lowest row of a class that lacks its record. With BETWEEN, only one index has this order. */
+const lowestOf = (name: PendingClass): string => `(
+  SELECT "offset", due FROM pending_records e
+  WHERE ${IN_LANE} AND state = 'delayed' AND record_headers IS NULL
+    AND ${CLASS} BETWEEN '${name}' AND '${name}' ORDER BY ${CLASS}, "offset" LIMIT 1)`;
+
+/** The OFFSET keeps Postgres from walking the unique index, past any number of dead letters. */
+const loadedWhere = (condition: string): string => `(
+  SELECT "offset", due FROM (
+    SELECT * FROM pending_records WHERE subscription_uid = uid AND ${condition} OFFSET 0) AS e
+  WHERE ${IN_LANE})`;
+
+/** The oldest event of each partition that a delay has held back. */
 const LOWEST_DELAYED = `(
   SELECT json_object_agg(l.partition, json_build_array(l.topic_id, "offset", ${milliseconds('due')}))
   FROM ${LANE_POSITIONS} l, LATERAL (
-    SELECT "offset", due FROM pending_records e
-    WHERE e.subscription_uid = uid AND e.topic_id = l.topic_id AND e.partition = l.partition
-      AND (state = 'delayed' OR ${UNTRIED})
-    ORDER BY "offset" LIMIT 1) AS first
+    ${lowestOf('delayed')} UNION ALL ${loadedWhere(UNTRIED)} ORDER BY "offset" LIMIT 1) AS first
   WHERE l.subscription_uid = uid)`;
 
-/** The oldest parked event of each partition. The window of a flood is older than its range. */
+/** See `BacklogFacts.parked`. The window of a flood is older than its range. */
 const LOWEST_PARKED = `(
-  SELECT json_object_agg(partition, json_build_array(topic_id, "offset")) FROM (
-    SELECT partition, topic_id, min("offset") AS "offset"
-    FROM pending_records JOIN partition_floors USING (topic, partition, topic_id)
-    WHERE subscription_uid = uid AND topic = counted.topic AND state = 'parked'
-    GROUP BY 1, 2) AS lowest)`;
+  SELECT json_object_agg(l.partition, json_build_array(l.topic_id, "offset"))
+  FROM partition_floors l, LATERAL (
+    ${lowestOf('retry')} UNION ALL ${lowestOf('parked')} UNION ALL ${loadedWhere(`state = 'parked'`)}
+    ORDER BY "offset" LIMIT 1) AS first
+  WHERE l.topic = counted.topic)`;
 
 const POSITIONS = `
   SELECT subscription_uid AS uid, topic,
@@ -125,14 +138,20 @@ const POSITIONS = `
     json_object_agg(partition, behind) FILTER (WHERE behind IS NOT NULL) AS behind
   FROM ${LANE_POSITIONS} l WHERE subscription_uid = ANY ($1::uuid[]) GROUP BY 1, 2`;
 
+/** It counts only the rows that owners have in memory. The totals stand for the others. */
 const ROW_COUNTS = `
-  SELECT subscription_uid AS uid, topic,
-    count(*) FILTER (WHERE ${stateIn('waiting')})::int AS waiting,
-    count(*) FILTER (WHERE ${stateIn('retrying')} AND error IS NOT NULL)::int AS failed,
-    count(burst)::int AS debounced,
-    count(*) FILTER (WHERE state = 'dead')::int AS "deadLetters",
-    min(due) FILTER (WHERE ${UNTRIED}) AS untried_due
-  FROM pending_records WHERE subscription_uid = ANY ($1) AND state <> 'delayed' GROUP BY 1, 2`;
+  SELECT uid, topic, coalesce(loaded, 0) + coalesce(deferred, 0) AS waiting, deferred,
+    coalesce(failed, 0) + coalesce(retries, 0) AS failed, coalesce(debounced, 0) AS debounced,
+    coalesce(dead, 0) AS "deadLetters", untried_due
+  FROM (SELECT subscription_uid AS uid, topic, count(*)::int AS loaded,
+      count(*) FILTER (WHERE ${stateIn('retrying')} AND error IS NOT NULL)::int AS failed,
+      count(burst)::int AS debounced, min(due) FILTER (WHERE ${UNTRIED}) AS untried_due
+    FROM pending_records WHERE subscription_uid = ANY ($1) AND ${stateIn('waiting')}
+    GROUP BY 1, 2) AS in_memory
+  FULL JOIN (SELECT subscription_uid AS uid, topic, ${countOf('retry', 'parked')} AS deferred,
+      ${countOf('retry')} AS retries, ${countOf('dead')} AS dead
+    FROM pending_counts WHERE subscription_uid = ANY ($1) AND class <> 'delayed'
+    GROUP BY 1, 2 HAVING sum(amount) > 0) AS totals USING (uid, topic)`;
 
 const FAILING_ENDPOINTS = `
   SELECT subscription_uid AS uid, failing_since AS "failingSince", error AS failure
@@ -143,9 +162,11 @@ const FAILING_ENDPOINTS = `
  * that another has, so the joins are full. The last three parts hold for all of its topics.
  */
 const BACKLOGS = `
-  SELECT uid, topic, positions, behind, waiting, failed, debounced, "deadLetters",
+  SELECT uid, topic, positions, behind, waiting, failed, debounced, deferred, "deadLetters",
+    (SELECT level FROM failure_shares WHERE subscription_uid = uid) AS storage,
     "limitedAt", "onlyLimitedAt", "failingSince", failure, stall,
-    CASE WHEN waiting > 0 AND limited.uid IS NOT NULL THEN ${LOWEST_PARKED} END AS parked,
+    CASE WHEN deferred > 0 OR (waiting > 0 AND limited.uid IS NOT NULL)
+      THEN ${LOWEST_PARKED} END AS parked,
     least(untried_due, delayed_due) AS "firstDue",
     CASE WHEN least(untried_due, delayed_due) IS NOT NULL THEN ${LOWEST_DELAYED} END AS delayed
   FROM (${POSITIONS}) AS positioned

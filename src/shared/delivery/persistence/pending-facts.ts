@@ -5,24 +5,22 @@ import { stateIn } from '../core/stored-states.js';
 import { LANE_POSITIONS } from './lane-positions.js';
 import { unpackFloods } from './lanes.js';
 import { unpackOffsets } from './packed-offsets.js';
+import { countOf } from './pending-totals.js';
 
-/** A queue may have millions of `delayed` rows, so their count stops here. */
-const MOST_DELAYED = 10_000;
-
-const OWN_ROWS = `pending_records e WHERE e.subscription_uid = asked.uid AND e.topic = asked.topic`;
+const IS_OWN = `subscription_uid = asked.uid AND topic = asked.topic`;
 
 /** It is one statement, so that no event counts both in the log and as a row. */
 const PENDING_FACTS = `
-  SELECT (SELECT count(*)::int FROM ${OWN_ROWS} AND ${stateIn('waiting')}) AS waiting,
-    (SELECT count(*)::int FROM (SELECT FROM ${OWN_ROWS} AND state = 'delayed'
-      ORDER BY blocked, due LIMIT ${MOST_DELAYED}) AS first) AS delayed,
+  SELECT (SELECT count(*)::int FROM pending_records WHERE ${IS_OWN} AND ${stateIn('waiting')}) AS waiting,
+    (SELECT ${countOf('retry', 'parked', 'delayed')} FROM pending_counts WHERE ${IS_OWN}) AS delayed,
     (SELECT coalesce(json_agg(json_build_object('partition', l.partition, 'topicId', l.topic_id,
         'offset', coalesce(sought, passed), 'isSought', sought IS NOT NULL, 'floods', l.floods,
         'settled', CASE WHEN l.settled_until IS NOT NULL
           THEN json_build_object('until', l.settled_until, 'except', l.unsettled) END,
         'rows', ARRAY(SELECT e."offset" FROM pending_records e
           WHERE e.subscription_uid = asked.uid AND e.topic_id = l.topic_id
-            AND e.partition = l.partition AND e."offset" >= coalesce(sought, passed)))), '[]')
+            AND e.partition = l.partition AND e."offset" >= coalesce(sought, passed)
+          ORDER BY e."offset"))), '[]')
       FROM ${LANE_POSITIONS} l WHERE l.subscription_uid = asked.uid AND l.topic = asked.topic) AS lanes
   FROM unnest($1::uuid[], $2::text[]) WITH ORDINALITY AS asked (uid, topic, place) ORDER BY place`;
 
@@ -50,7 +48,7 @@ export const pendingFacts: NonNullable<KindTables['pending']> = async (manager, 
   return found.map(({ waiting, delayed, lanes }) => ({
     rows: {
       events: waiting + delayed,
-      isExact: delayed < MOST_DELAYED && !lanes.some(({ isSought }) => isSought),
+      isExact: !lanes.some(({ isSought }) => isSought),
     },
     lanes: Object.fromEntries(lanes.map((lane) => [lane.partition, unpacked(lane)])),
   }));

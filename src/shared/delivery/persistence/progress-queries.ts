@@ -2,6 +2,7 @@ import type { DataSource } from 'typeorm';
 
 import type { PendingCounts } from '#kafka/contracts/delivery-shapes.js';
 import { stateIn } from '../core/stored-states.js';
+import { countOf } from './pending-totals.js';
 
 /** Counts the pending records of subscriptions. */
 export class ProgressQueries {
@@ -11,7 +12,7 @@ export class ProgressQueries {
   async leases(subscriptionUid: string, now: Date): Promise<readonly number[]> {
     const rows = await this.dataSource.query<{ count: number }[]>(
       `SELECT count(*)::int FROM pending_records
-       WHERE subscription_uid = $1 AND state <> 'delayed' AND lease IS NOT NULL AND due > $2
+       WHERE subscription_uid = $1 AND ${stateIn('waiting')} AND lease IS NOT NULL AND due > $2
        GROUP BY partition ORDER BY 1 DESC`,
       [subscriptionUid, now],
     );
@@ -21,10 +22,14 @@ export class ProgressQueries {
   /** The number of the subscription's rows by state. Redriven ones count as retrying. */
   async pending(subscriptionUid: string): Promise<PendingCounts> {
     const [counts] = await this.dataSource.query<[PendingCounts]>(
-      `SELECT count(*) FILTER (WHERE ${stateIn('retrying')})::int AS retrying,
-         count(*) FILTER (WHERE state = 'parked')::int AS parked,
-         count(*) FILTER (WHERE state = 'dead')::int AS "deadLetters"
-       FROM pending_records WHERE subscription_uid = $1 AND state <> 'delayed'`,
+      `SELECT loaded.retrying + stored.retrying AS retrying, loaded.parked + stored.parked AS parked,
+         "deadLetters"
+       FROM (SELECT count(*) FILTER (WHERE ${stateIn('retrying')})::int AS retrying,
+           count(*) FILTER (WHERE state = 'parked')::int AS parked
+         FROM pending_records WHERE subscription_uid = $1 AND ${stateIn('waiting')}) AS loaded,
+         (SELECT ${countOf('retry')} AS retrying, ${countOf('parked', 'delayed')} AS parked,
+           ${countOf('dead')} AS "deadLetters"
+         FROM pending_counts WHERE subscription_uid = $1) AS stored`,
       [subscriptionUid],
     );
     return counts;

@@ -42,6 +42,8 @@ export function alertText(
       return `may lose events from ${health.losesAt}, when their retention ends.`;
     case 'certificate-expiring':
       return `needs a new client certificate by ${health.certificateExpiresAt}.`;
+    case 'storage-low':
+      return `is running out of space. ${health.storageWarning}`;
     case 'gap': {
       const { events, reasons } = health.lastGap!;
       const count = events === 0 ? 'events' : `up to ${events} event${events === 1 ? '' : 's'}`;

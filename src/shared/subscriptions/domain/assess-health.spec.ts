@@ -245,7 +245,9 @@ describe("a subscription's health", () => {
     ['stalled no-reader', { kind: 'stream' }, {}],
     ['behind slow', { kind: 'stream' }, { hasReader: true }],
     ['healthy', { kind: 'batch', settings: { maxSeconds: 3_600 } }, {}],
-    ['stalled too-many-pending', { kind: 'webhook' }, { waiting: 1, deadLetters: 9 }],
+    ['stalled too-many-pending', { kind: 'webhook' }, { waiting: 10 }],
+    ['behind slow', { kind: 'webhook' }, { waiting: 10, deferred: 1, deadLetters: 10 }],
+    ['stalled storage-full', { kind: 'webhook' }, { storage: 'full' }],
     ['behind retrying', { start: { 0: 10 } }, { failed: 1 }],
     ['failing destination', { kind: 'batch' }, { failingSince: new Date(START) }],
     ['stalled too-many-waiting', {}, { stall: { reason: 'too-many-waiting', message: 'Full.' } }],
@@ -256,6 +258,15 @@ describe("a subscription's health", () => {
     const checked = new Checked(state);
     checked.facts = facts;
     expect(checked.at(0, 2, 60)).toBe(health);
+  });
+
+  it('warns once before its failures fill their share', () => {
+    const queue = new Checked({ start: { 0: 10 } });
+    for (const [second, storage] of (['low', 'low', 'full', 'low', null] as const).entries()) {
+      queue.facts = { storage };
+      queue.at(second);
+    }
+    expect(queue.alerts).toEqual(['storage-low', 'stalled', 'recovered']);
   });
 
   it('is stalled while a partition stays offline', () => {
@@ -289,7 +300,7 @@ describe("a subscription's health", () => {
   it.each([
     ['no-progress', {}, {}, 300],
     ['no-reader', { kind: 'stream' }, {}, 60],
-    ['too-many-pending', { kind: 'webhook' }, { deadLetters: 10 }, 10],
+    ['too-many-pending', { kind: 'webhook' }, { waiting: 10 }, 10],
   ])('stays %s for a process that has watched for less time', (reason, state, facts, second) => {
     const [first, later] = [new Checked(state), new Checked(state)];
     first.facts = later.facts = facts;

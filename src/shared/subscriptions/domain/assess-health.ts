@@ -11,6 +11,7 @@ import type {
 import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from './backlog.js';
+import { storageMessages } from './failure-storage.js';
 import { healthySince } from './health.js';
 
 /** A new certificate can need the receiver's authority, which takes longer than a new API key. */
@@ -196,6 +197,8 @@ function standstill(
   const { kind, status, since } = subscription;
   if (wait.offlineSince !== null && now - wait.offlineSince >= limits.failsAfterMs)
     return verdict('stalled', 'partition-offline', 'Kafka does not serve all of its topic.');
+  if (facts.storage && facts.storage !== 'low')
+    return verdict('stalled', 'storage-full', storageMessages[facts.storage]);
   if (status !== 'active' || wait.unmovedSince === null) return undefined;
   const unmovedSince = Math.max(wait.unmovedSince, Date.parse(since));
   // Only progress ends a standstill. Another process may have watched it for longer than this one.
@@ -204,7 +207,7 @@ function standstill(
     (last.health.reason === reason && unmovedSince <= Date.parse(last.health.since));
   if (kind === 'stream' && !facts.hasReader && lasts('no-reader', limits.behindAfterMs))
     return verdict('stalled', 'no-reader', 'No reader is connected.');
-  const pending = (facts.waiting ?? 0) - (facts.debounced ?? 0) + (facts.deadLetters ?? 0);
+  const pending = (facts.waiting ?? 0) - (facts.debounced ?? 0) - (facts.deferred ?? 0);
   if (pending >= (seen.maxPending ?? Infinity) && lasts('too-many-pending', limits.failsAfterMs))
     return verdict('stalled', 'too-many-pending', NO_ROOM);
   if (!lasts('no-progress', limits.stallsAfterMs + collectingMs(subscription))) return undefined;
@@ -309,6 +312,7 @@ export function assessHealth(
     losesAt: losesAtOf(seen, state, last.health.losesAt),
     lastGap: hasGap ? { at: iso(now), ...news } : lastGap,
     ...(certificateExpiresAt === undefined ? {} : { certificateExpiresAt }),
+    ...(seen.facts.storage && { storageWarning: storageMessages[seen.facts.storage] }),
   };
   // A stopped subscription neither fails nor recovers, but it does lose events.
   const trouble = state === 'failing' || state === 'stalled' ? state : null;
@@ -322,6 +326,7 @@ export function assessHealth(
   if (hasGap) alerts.push('gap');
   if (certificateExpiresAt && certificateExpiresAt !== last.health.certificateExpiresAt)
     alerts.push('certificate-expiring');
+  if (health.storageWarning && !last.health.storageWarning) alerts.push('storage-low');
   const failedAt = alerts.includes('failing') ? now : last.failedAt;
   const assessment = { health, alarm, failedAt, isWarned };
   return isDeepStrictEqual(assessment, last) ? undefined : { assessment, alerts };

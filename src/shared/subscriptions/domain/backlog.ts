@@ -2,6 +2,7 @@ import type { TopicOffsets } from '#kafka/client/event-log.js';
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { Stall } from '#kafka/contracts/stall.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StorageLevel } from './failure-storage.js';
 
 /** What a delivery kind has stored about a subscription. Each kind sets the fields that it has. */
 export interface BacklogFacts {
@@ -17,16 +18,19 @@ export interface BacklogFacts {
   readonly waiting?: number | null;
   /** Those of `waiting` that wait for their key to be quiet. They count against no limit of rows. */
   readonly debounced?: number | null;
+  /** Those of `waiting` that no owner has in memory. They count against no limit of rows. */
+  readonly deferred?: number | null;
   /** Those of `waiting` whose last attempt has failed. */
   readonly failed?: number | null;
   readonly deadLetters?: number | null;
+  readonly storage?: StorageLevel | null;
   /** The earliest due time of messages that no worker has had. The positions have passed them. */
   readonly firstDue?: Date | null;
   /** The lowest of these messages by partition, and its due time in Unix milliseconds. */
   readonly delayed?: Readonly<
     Record<string, readonly [topicId: string, offset: number, due: number]>
   > | null;
-  /** With limits: the lowest parked event by partition. Only the log has its record. */
+  /** By partition: the lowest event that waits for a retry, a key or a limit without its record. */
   readonly parked?: Readonly<Record<string, readonly [topicId: string, offset: number]>> | null;
   /**
    * By partition: when events last waited for a limit while the consumer worked or had nothing to
@@ -71,16 +75,18 @@ export const factsIn = (topic: string, all: readonly BacklogFacts[]): Partial<Ba
 
 /** Adds up the facts of a webhook's topics. The result has no positions. Pure. */
 export function sumOfFacts(all: readonly BacklogFacts[]): Omit<BacklogFacts, 'uid'> {
-  const sum = (field: 'waiting' | 'debounced' | 'failed' | 'deadLetters'): number =>
+  const sum = (field: 'waiting' | 'debounced' | 'deferred' | 'failed' | 'deadLetters'): number =>
     all.reduce((total, facts) => total + (facts[field] ?? 0), 0);
   return {
     waiting: sum('waiting'),
     debounced: sum('debounced'),
+    deferred: sum('deferred'),
     failed: sum('failed'),
     deadLetters: sum('deadLetters'),
     onlyLimitedAt: Math.max(0, ...all.map(({ onlyLimitedAt }) => onlyLimitedAt ?? 0)) || null,
     failingSince: all[0]?.failingSince,
     failure: all[0]?.failure,
+    storage: all[0]?.storage,
     stall: all[0]?.stall,
   };
 }

@@ -15,6 +15,7 @@ const sumTexts: Record<HealthAlert, string> = {
   recovered: 'recovered',
   expiring: 'came close to losing events',
   'certificate-expiring': 'began to need a new client certificate',
+  'storage-low': 'came close to the limit for stored failures',
   gap: 'lost events',
 };
 

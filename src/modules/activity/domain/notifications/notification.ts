@@ -115,6 +115,7 @@ function describe(
     case 'failing':
     case 'gap':
     case 'recovered':
+    case 'storage-low':
     case 'stalled': {
       // Only an active subscription fails, stalls or recovers, whatever its status is by now.
       const needsActive = ['failing', 'stalled', 'recovered'].includes(incident.type);

@@ -384,7 +384,7 @@ export class LeasingLane extends Lane {
   }
 
   protected override reviewWaiting(readBefore: number, liveOffset: number): void {
-    if (readBefore < this.reviewedBefore + REVIEW_EVERY_MS) return;
+    if (readBefore < this.reviewedBefore + REVIEW_EVERY_MS && !this.bound.overflows) return;
     this.reviewedBefore = readBefore;
     this.delays.reviewKeys(readBefore);
     super.reviewWaiting(readBefore, liveOffset);

@@ -1,4 +1,8 @@
 import type { Hold } from '#kafka/contracts/lease-shapes.js';
+import {
+  storageMessages,
+  type StorageLevel,
+} from '#shared/subscriptions/domain/failure-storage.js';
 import { BRAKED_PER_SECOND } from './failure-brake.js';
 
 /** The state of a queue that hands out nothing at the moment. */
@@ -21,6 +25,8 @@ export interface QueueFacts {
   readonly hasLimited: boolean;
   readonly isRateLimited: boolean;
   readonly waitsForRegistry: boolean;
+  /** Set while the queue, or one of its tenants, has no room for further failures. */
+  readonly storage: StorageLevel | undefined;
   /** Whether the queue has as many rows in memory as it may have. */
   readonly hasFullRows: boolean;
 }
@@ -72,6 +78,7 @@ export function holdOf(facts: QueueFacts): QueueHold | undefined {
   }
   if (hasWaiting && facts.isRateLimited)
     return { reason: 'rate-limit', message: 'The queue keeps to its maxPerSecond.', stalls: false };
+  if (facts.storage) return stall('storage-full', storageMessages[facts.storage]);
   if (facts.cannotDebounce) {
     return stall(
       'too-many-waiting',

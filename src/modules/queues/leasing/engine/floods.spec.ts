@@ -21,6 +21,32 @@ async function receive(): Promise<number[]> {
   return (await run.receive(100)).map(({ offset }) => offset);
 }
 
+describe('a queue without room for failures', () => {
+  it.each([
+    ['all', {}, []],
+    ['a', {}, [31]],
+    ['a', { perKey: ONE }, [31]],
+    ['a', { debounce: { seconds: 0, maxSeconds: 6 } }, [31]],
+  ])(
+    'of %s, with %j, keeps their new messages back, and says so',
+    async (name, options, others) => {
+      await start(options, eventsOf(1, 'a', 'k'));
+      await receive();
+      await run.settle(0, { verb: 'nack', delayMs: 2_000 });
+      await run.fillShare(name);
+      await run.wait(0, null);
+      await run.publish([...eventsOf(30, 'a', 'l'), ...eventsOf(1, 'b')]);
+      expect(await receive()).toEqual(others);
+      expect(run.simulation.owner.subscriber.hold()?.reason).toBe('storage-full');
+      await run.wait(2_000, null);
+      expect(await receive()).toEqual([0]);
+      await run.fillShare(undefined);
+      expect(await receive()).not.toEqual([]);
+      await run.drain();
+    },
+  );
+});
+
 describe('a flood in a queue with limits', () => {
   it.each([
     ['tenant', { perTenant: ONE }, eventsOf(50, 'a'), eventsOf(1, 'b')],

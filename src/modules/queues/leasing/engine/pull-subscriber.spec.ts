@@ -70,6 +70,7 @@ const commands = [
   ...command(3, 'sleep', fc.tuple(fc.constantFrom(0, 1_100, 11_000))),
   ...command(3, 'finishAndSleep', fc.tuple(fc.constantFrom(0, 11_000))),
   ...command(2, 'sleepAtAnyMoment', fc.tuple()),
+  ...command(3, 'fillShare', fc.tuple(fc.constantFrom('x', 'all', undefined, undefined))),
   ...command(1, 'wake', fc.tuple()),
 ];
 

@@ -325,6 +325,7 @@ export class PullSubscriber extends Subscriber {
         brakedAfter: this.brake.isOn ? this.brake.limit : undefined,
         isAtPart: this.isAtPart(now),
         isRateLimited: mono < this.nextOfRate(mono),
+        storage: this.failureShare?.level,
       });
     this.heldSince = hold?.stalls ? (this.heldSince ?? now) : undefined;
     if (hold === undefined) return null;

@@ -42,15 +42,23 @@ export async function countsOf(
     const ofLane = countMessages([...leases.lane.messageStates(now)], room);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
       counts[state] += ofLane[state];
-    const flooded = leases.lane.floods.count;
+    const { floods } = leases.lane;
+    const flooded = floods.count;
     const limitedFloods = limited - limits.size;
     // A flood that waits for no limit waits for earlier messages, or remains from a former limit.
     counts.ready += limitedFloods;
-    counts[limits.isOn ? 'blocked' : 'ready'] += flooded - limitedFloods;
-    if (!limits.isOn && !isFull) counts.available += flooded;
+    const free = limits.isOn ? 0 : flooded - floods.stopped;
+    counts.ready += free;
+    counts.blocked += flooded - limitedFloods - free;
+    if (!isFull) counts.available += free;
     const moves = ofLane.available + ofLane.leased > 0 || position.followsLive;
     // Unread messages behind limited ones mostly wait for the same limits.
-    if (isFull || budget.exhausted || limited + flooded > 0 || !(moves || leases.catchesUp))
+    if (
+      isFull ||
+      budget.exhausted ||
+      limited + flooded > floods.stopped ||
+      !(moves || leases.catchesUp)
+    )
       stopped.push(name.partition);
     for (const delivery of ofLane.oldest) {
       const loading = eventOf(leases, delivery, records);
@@ -112,7 +120,7 @@ async function eventOf(
 
 type LaneFacts = Omit<
   QueueFacts,
-  'maxOutstanding' | 'leased' | 'brakedAfter' | 'isAtPart' | 'isRateLimited'
+  'maxOutstanding' | 'leased' | 'brakedAfter' | 'isAtPart' | 'isRateLimited' | 'storage'
 >;
 
 /** Facts about a queue's lanes that help to explain why it hands out nothing. */

@@ -16,6 +16,8 @@ function stallOf(hold: Hold | null): Stall | null {
     return null;
   // `DecodingReports` reports waits for the registry, in the same way for all delivery kinds.
   if (hold.reason === 'registry-unavailable') return null;
+  // Health reads the shares itself, also while no worker asks.
+  if (hold.reason === 'storage-full') return null;
   return { reason: hold.reason, message: hold.message, since: hold.stalledSince };
 }
 

@@ -186,7 +186,7 @@ export class BatchingLane extends Lane {
     const { batchLimits, breakerClosed } = this.subscription;
     if (batchLimits === undefined && breakerClosed) return this.reading.hasRoomToCatchUp;
     const crowded = batchLimits === undefined ? this.overflows : this.isCrowded(batchLimits);
-    return !this.position.followsLive && !this.rows.full && !crowded;
+    return !this.position.followsLive && !this.rows.full && !crowded && !this.bound.stopsReading;
   }
 
   /** Whether a batch or a retry is due. */
@@ -263,7 +263,7 @@ export class BatchingLane extends Lane {
   override canRejoin(liveOffset: number, readBefore: number): boolean {
     const { position, reading, contents } = this;
     const { batchLimits, breakerClosed } = this.subscription;
-    if (!breakerClosed) return false;
+    if (!breakerClosed || this.bound.overflows) return false;
     if (batchLimits === undefined) return reading.canRejoin(liveOffset, readBefore);
     if (!reading.hasCaughtUp(liveOffset)) return false;
     const { reason } = position;
@@ -275,6 +275,7 @@ export class BatchingLane extends Lane {
     const { position, reading, contents, rows, journal } = this;
     const limits = this.subscription.batchLimits;
     if (limits === undefined) return reading.review(readBefore, liveOffset);
+    if (position.followsLive && this.bound.overflows) return reading.goBehind('full', liveOffset);
     const [oldest] = contents.withoutRow;
     if (oldest === undefined) return;
     const { followsLive, reason } = position;

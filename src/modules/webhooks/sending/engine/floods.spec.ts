@@ -45,6 +45,7 @@ function stepsOf(simulation: BatchSimulation) {
     store(kind: number) {
       simulation.store.outcome = (['stored', 'failed', 'lost'] as const)[kind % 3]!;
     },
+    share: (kind: number) => simulation.fillShare([undefined, 'a', 'all'][kind % 4]),
     pause: (kind: number) => change(kind % 3 === 1 ? 'paused' : 'active'),
     limit(kind: number) {
       const limits = { perTenant: kind % 2 ? ONE : null, perKey: kind % 3 ? ONE : null };
@@ -104,7 +105,7 @@ describe('a flood in a webhook with limits', () => {
   it('loses and reorders nothing, and repeats only after a crash or a new filter', async () => {
     const name = fc.oneof(
       fc.constantFrom('publish', 'publish', 'wait'),
-      fc.constantFrom('fail', 'store', 'pause', 'limit', 'filter', 'filter', 'crash'),
+      fc.constantFrom('fail', 'store', 'pause', 'limit', 'filter', 'filter', 'crash', 'share'),
     );
     const scripts = fc.array(fc.tuple(name, fc.nat(11)), { maxLength: 40, size: 'max' });
     const property = fc.asyncProperty(scripts, async (script) => {
@@ -113,7 +114,7 @@ describe('a flood in a webhook with limits', () => {
       try {
         steps.fail(1);
         for (const [step, kind] of script) await steps[step](kind);
-        for (const step of ['fail', 'store', 'pause'] as const) await steps[step](0);
+        for (const step of ['fail', 'store', 'pause', 'share'] as const) await steps[step](0);
         for (let round = 0; round < 50 && missing.size > 0; round += 1)
           await simulation.pass(60_000);
         const { accepted } = simulation;

@@ -35,6 +35,8 @@ export interface DelayOptions extends LaneOptions {
 /** Moves a delivery's burst from the lane's debouncing to its row, and back. */
 interface BurstStore {
   take(delivery: Delivery): Burst | undefined;
+  /** Whether the lane has no room for further debounced keys. */
+  isFull(): boolean;
   put(delivery: Delivery, burst: Burst): void;
 }
 
@@ -169,10 +171,10 @@ export class LaneDelays implements LaneRule {
 
   /** Whether a row is up to date, and the lane knows every event that it may have to wait for. */
   mayRecall(stored: PendingRecord, liveOffset: number): boolean {
-    const { position, rules } = this.parts;
+    const { position } = this.parts;
     if (stored.pause !== null && this.missesShift) return false;
     if (stored.keySlot === undefined) return true;
-    if (position.isSearching || (stored.burst && rules.stopsReading)) return false;
+    if (position.isSearching || (stored.burst && (this.stopsReading || this.bursts.isFull()))) return false;
     const isRead =
       stored.offset <= position.unreadFrom(liveOffset) || stored.topicId !== this.options.topicId;
     return isRead && this.keys.hasSeenAllBefore(stored);

@@ -7,7 +7,7 @@ import type { LaneParts } from '../lane/lane-parts.js';
 import { MOST_WINDOWS } from '../lane/lane-reading.js';
 import type { LaneRule } from '../lane/lane-rules.js';
 import type { Scope } from '../limits/limit-group.js';
-import type { GroupedEvent } from '../order-key.js';
+import { tenantOf, type GroupedEvent } from '../order-key.js';
 import { floodsBefore, groupOf, rangeOf, spans, type Flood, type StoredFloods } from './flood.js';
 import { GroupSizes } from './group-sizes.js';
 
@@ -80,7 +80,11 @@ export class LaneFloods implements LaneRule {
 
   /** Whether the lane has floods, or may get some. */
   get isOn(): boolean {
-    return !this.isEmpty || this.limits !== undefined;
+    return (
+      !this.isEmpty ||
+      this.limits !== undefined ||
+      this.options.failureShare?.()?.level === 'tenants-full'
+    );
   }
 
   get all(): readonly Readonly<Flood>[] {
@@ -90,6 +94,12 @@ export class LaneFloods implements LaneRule {
   /** How many events wait in floods. */
   get count(): number {
     return this.all.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  /** How many of them wait for room for failures. */
+  get stopped(): number {
+    const floods = this.all.filter(({ scope, name }) => this.isStopped(scope, name));
+    return floods.reduce((sum, { count }) => sum + count, 0);
   }
 
   get readsAhead(): 'offsets' | undefined {
@@ -261,7 +271,10 @@ export class LaneFloods implements LaneRule {
     if (!this.has(event)) {
       let flood = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
       if (offset >= this.startsFrom)
-        flood ??= this.startIfFull('perKey', event) ?? this.startIfFull('perTenant', event);
+        flood ??=
+          this.startIfStopped(event) ??
+          this.startIfFull('perKey', event) ??
+          this.startIfFull('perTenant', event);
       if (flood === undefined) return false;
       this.extend(flood, offset);
     }
@@ -307,6 +320,7 @@ export class LaneFloods implements LaneRule {
 
   /** How full a group's window is; 1: full. Windows shrink as the lane fills, so that many fit. */
   private filled(scope: Scope, name: string): number {
+    if (this.isStopped(scope, name)) return Infinity;
     const { floodWindow } = this.options.limits;
     const { deliveries } = this.parts.contents;
     const { limits } = this;
@@ -326,7 +340,26 @@ export class LaneFloods implements LaneRule {
     const name = isLimited ? groupOf(scope, event) : undefined;
     if (name === undefined || this.floods.size >= MOST_FLOODS || this.filled(scope, name) < 1)
       return undefined;
-    const flood = { scope, name, from: event.offset, until: event.offset, count: 0 };
+    return this.start(scope, name, event.offset);
+  }
+
+  /** Whether there is no room for further failures of a group. */
+  private isStopped(scope: Scope, name: string): boolean {
+    const share = this.options.failureShare?.();
+    if (share === undefined) return false;
+    return (
+      share.level === 'full' ||
+      share.tenants.has(scope === 'perKey' ? (tenantOf(name) ?? '') : name)
+    );
+  }
+
+  private startIfStopped({ tenant = '', offset }: GroupedEvent): Flood | undefined {
+    const isStopped = this.options.failureShare?.()?.tenants.has(tenant);
+    return isStopped ? this.start('perTenant', tenant, offset) : undefined;
+  }
+
+  private start(scope: Scope, name: string, offset: number): Flood {
+    const flood = { scope, name, from: offset, until: offset, count: 0 };
     this.add(flood);
     if (this.floods.size === 1) this.trackAll();
     return flood;

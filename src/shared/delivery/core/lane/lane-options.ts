@@ -1,6 +1,7 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { KeptRecord, LaneRow } from '../checkpoint.js';
 import { Delivery, type DeliveryOrigin } from '../delivery.js';
+import type { FailureShare } from '../failure-shares.js';
 import type { GroupLimits } from '../limits/group-limits.js';
 import type { RetrySchedule } from '../retry-schedule.js';
 import type { Summarise } from './lane-journal.js';
@@ -57,6 +58,8 @@ export interface LaneOptions {
   readonly takesTurns?: () => boolean;
   /** Whether `lookAheadBytes` may grow; default: yes. */
   readonly mayLookAhead?: () => boolean;
+  /** Whose new events must wait, because there is no room for their failures; default: nobody's. */
+  readonly failureShare?: () => FailureShare | undefined;
   readonly schedule: () => RetrySchedule;
   readonly budget: PendingShare;
   /** The subscription's limits for each tenant and key; default: none. */

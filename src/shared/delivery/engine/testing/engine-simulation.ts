@@ -14,6 +14,7 @@ import {
   UndeliveredCount,
   type SpansByPartition,
 } from '#shared/subscriptions/domain/undelivered.js';
+import type { FailureShares } from '../../core/failure-shares.js';
 import { PARTITION } from '../../core/testing/store-model.js';
 import { DeliveryEngine, type DeliveryLimits } from '../delivery-engine.js';
 import type { Subscriber, SubscriberServices } from '../subscriber.js';
@@ -75,6 +76,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   private readonly appends = new EventEmitter();
   private starting: Promise<void> | undefined;
   private seeks = 0;
+  private shares: FailureShares = new Map();
   private spans: SpansByPartition = {};
   /** How many slices were read from the log. */
   reads = 0;
@@ -114,6 +116,14 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     await this.starting;
     this.owner.engine.onAssigned([PARTITION]);
     while (this.owner.engine.unserved.length > 0) await turn();
+  }
+
+  /** Leaves no room for the failures of one tenant, or of `all`. Without a name, all have room. */
+  fillShare(tenant?: string): void {
+    const level = tenant === 'all' ? 'full' : 'tenants-full';
+    const tenants = new Set(tenant && tenant !== 'all' ? [tenant] : []);
+    this.shares = new Map(tenant ? [[UID, { level, tenants }]] : []);
+    this.owner.engine.useFailureShares(this.shares);
   }
 
   /** Ends a process without saving anything. */
@@ -186,6 +196,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       limits: { ...this.limits, lane: { ...this.limits.lane, askRegistryAgainMs: 1 } },
       lookAhead: this.lookAhead,
     });
+    engine.useFailureShares(this.shares);
     this.starting = engine.start();
     return {
       engine,

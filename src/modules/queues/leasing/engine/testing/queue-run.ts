@@ -244,6 +244,11 @@ export class QueueRun {
     this.knowsFilter = true;
   }
 
+  /** See `EngineSimulation.fillShare`. */
+  async fillShare(tenant: string | undefined): Promise<void> {
+    this.simulation.fillShare(tenant);
+  }
+
   /** The registry goes away or comes back. */
   async setRegistry(state: 'up' | 'down'): Promise<void> {
     this.simulation.registry.state = state;
@@ -251,6 +256,7 @@ export class QueueRun {
 
   /** Workers finish everything. No message may be missing, and none may come back after a crash. */
   async drain(): Promise<void> {
+    this.simulation.fillShare();
     await this.setRegistry('up');
     await this.learnFilter();
     await this.crash();

@@ -67,7 +67,7 @@ describe('findings', () => {
     [/^It is catching up on 9 events/, webhook(9, 'breaker')],
     [/faster than.*5 requests per second/, webhook(9, 'full')],
     [/normal for a webhook that sends batches/, webhook(9, 'batch')],
-    [/^It has 100 dead letters/, webhook(9, 'full', { pending: { ...none, deadLetters: 100 } })],
+    [/^It has 100 dead letters/, webhook(0, undefined, { pending: { ...none, deadLetters: 100 } })],
     [
       /^3 events wait.*2 events of the same key/,
       webhook(3, undefined, { pending: { ...none, retrying: 1, parked: 2 } }),

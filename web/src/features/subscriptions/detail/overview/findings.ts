@@ -151,9 +151,9 @@ function webhookPace(
 function* ofWebhook(
   stats: StatsWith<'pending'>,
   webhook: NonNullable<Subscription['webhook']>,
+  full: boolean,
 ): Generator<Finding> {
-  const { retrying, parked, deadLetters } = stats.pending;
-  const full = retrying + parked + deadLetters >= stats.maxPending;
+  const { retrying, parked } = stats.pending;
   if (stats.failingSince) {
     const advice = stats.partitions?.some(({ behind }) => behind?.reason === 'breaker')
       ? 'Its breaker has opened: Millrace sends single probes until one succeeds. Other events wait, and use up no attempts.'
@@ -224,7 +224,7 @@ function* ofLimits(stats: StatsWith<'backlog'> | StatsWith<'pending'>): Generato
 }
 
 function ofKind(
-  { queue, webhook, batch }: Subscription,
+  { health, queue, webhook, batch }: Subscription,
   stats: SubscriptionStats,
 ): Iterable<Finding> {
   if ('backlog' in stats) return [...ofQueue(stats, queue!), ...ofLimits(stats)];
@@ -239,14 +239,14 @@ function ofKind(
   if ('readers' in stats) return ofStream(stats);
   return 'written' in stats
     ? ofBatch(stats, batch!)
-    : [...ofWebhook(stats, webhook!), ...ofLimits(stats)];
+    : [...ofWebhook(stats, webhook!, health.reason === 'too-many-pending'), ...ofLimits(stats)];
 }
 
 /** Explains a subscription's progress. If it is not active, its health explains its lag. */
 export function findingsOf(subscription: Subscription, stats: SubscriptionStats): Finding[] {
   const active = subscription.status === 'active';
   // Its health has the cause. Advice about workers or the receiver would mislead.
-  const isHeld = subscription.health.reason === 'registry-unavailable';
+  const isHeld = ['registry-unavailable', 'storage-full'].includes(subscription.health.reason ?? '');
   const findings = active && !isHeld ? [...ofKind(subscription, stats)] : [];
   if ('partitions' in stats && stats.offlinePartitions)
     findings.unshift(

@@ -39,7 +39,7 @@ function Line({ tone, title, advice, tab }: Omit<Finding, 'advice'> & { advice: 
 
 /** What Millrace itself has assessed. It is known even if the module that delivers is away. */
 function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
-  const { state, reason, message, since, losesAt, lastGap, certificateExpiresAt } =
+  const { state, reason, message, since, losesAt, lastGap, certificateExpiresAt, storageWarning } =
     useSubscription().health;
   // The findings say the same, with more advice.
   const isTold =
@@ -63,6 +63,14 @@ function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
           tone="warn"
           title={`Its client certificate is valid only until ${formatTime(certificateExpiresAt)}.`}
           advice="After that time, every attempt fails. Give it a new certificate."
+        />
+      )}
+      {storageWarning && storageWarning !== message && (
+        <Line
+          tone="warn"
+          title="It is running out of space."
+          advice={storageWarning}
+          tab="dead-letters"
         />
       )}
       {lastGap && (
