@@ -1,7 +1,11 @@
 import type { Health } from '#kafka/contracts/health.contracts.js';
 import { MillraceClient } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
-import { startInstallation, type Installation } from '../support/installation.js';
+import {
+  notificationsTopicOf,
+  startInstallation,
+  type Installation,
+} from '../support/installation.js';
 import { labelsOf, QueueWorker } from './support/queue-worker.js';
 
 const NAMES_SETTING = expect.stringContaining('MILLRACE_FAILURES_BYTES');
@@ -19,7 +23,7 @@ describe('the bound of stored failures', () => {
     const millrace = new MillraceClient(installation);
     const notifications = await millrace.createTopic(
       { partitions: 1, openToTenants: false },
-      'millrace-notifications',
+      notificationsTopicOf(installation.prefix),
     );
     const filter = { exact: { type: 'millrace.subscription.storage-low' } };
     const warnings = new QueueWorker(

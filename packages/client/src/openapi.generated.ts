@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 6906bbaf6ada5ff408420821cf3727a557b289c15ed92f188071a9152302d531
+ * Source: 95904f6ec1c589077faeffa726047c94d156493102f09927bf482b38b0099a91
  */
 export interface paths {
     "/livez": {
@@ -2940,7 +2940,7 @@ export interface components {
              */
             ordering?: "none" | "key" | null;
             /**
-             * @description Messages that are leased or returned. Beyond it, workers get only those that become due.
+             * @description Messages that all workers together may have leased.
              * @default 20000
              */
             maxOutstanding?: number | null;
@@ -4379,7 +4379,7 @@ export interface components {
             backoffSeconds: number[];
             /** @enum {string} */
             ordering: "none" | "key";
-            /** @description Messages that are leased or returned. Beyond it, workers get only those that become due. */
+            /** @description Messages that all workers together may have leased. */
             maxOutstanding: number;
             /** @description Messages that workers receive per second. Null: no limit. */
             maxPerSecond: number | null;
@@ -4522,7 +4522,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -4548,6 +4548,8 @@ export interface components {
              * @description Only if a webhook's client certificate expires soon, or has expired.
              */
             certificateExpiresAt?: string;
+            /** @description Only if its stored failures take half of their share, or more: that fact in words. */
+            storageWarning?: string;
         };
         SubscriptionView: {
             uid: string;
@@ -15521,7 +15523,7 @@ export interface operations {
                          * @description Why there are none although messages wait.
                          * @enum {string}
                          */
-                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit" | "limited";
+                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "rate-limit" | "limited";
                         /** @description The reason in words, and how to end it. */
                         message?: string;
                         /** @description The result for each receipt in `ack`, in the same order. Each is final. */

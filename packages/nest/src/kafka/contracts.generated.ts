@@ -429,7 +429,7 @@ export interface components {
                      * @description Why there are none although messages wait.
                      * @enum {string}
                      */
-                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "rate-limit" | "limited";
+                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "rate-limit" | "limited";
                     /** @description The reason in words, and how to end it. */
                     readonly message?: string;
                     /** @description The result for each receipt in `ack`, in the same order. Each is final. */
@@ -1221,7 +1221,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1588,7 +1588,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -2289,7 +2289,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2363,7 +2363,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2421,7 +2421,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2602,7 +2602,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "too-many-failures" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**

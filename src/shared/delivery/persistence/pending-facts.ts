@@ -7,12 +7,12 @@ import { unpackFloods } from './lanes.js';
 import { unpackOffsets } from './packed-offsets.js';
 import { countOf } from './pending-totals.js';
 
-const IS_OWN = `subscription_uid = asked.uid AND topic = asked.topic`;
-
 /** It is one statement, so that no event counts both in the log and as a row. */
 const PENDING_FACTS = `
-  SELECT (SELECT count(*)::int FROM pending_records WHERE ${IS_OWN} AND ${stateIn('waiting')}) AS waiting,
-    (SELECT ${countOf('retry', 'parked', 'delayed')} FROM pending_counts WHERE ${IS_OWN}) AS delayed,
+  SELECT (SELECT count(*) FILTER (WHERE topic = asked.topic)::int FROM pending_records
+      WHERE subscription_uid = asked.uid AND ${stateIn('waiting')}) AS waiting,
+    (SELECT ${countOf('retry', 'parked', 'delayed')} FROM pending_counts
+      WHERE subscription_uid = asked.uid AND topic = asked.topic) AS delayed,
     (SELECT coalesce(json_agg(json_build_object('partition', l.partition, 'topicId', l.topic_id,
         'offset', coalesce(sought, passed), 'isSought', sought IS NOT NULL, 'floods', l.floods,
         'settled', CASE WHEN l.settled_until IS NOT NULL

@@ -6,7 +6,7 @@ import type { Burst, PendingName } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
 import { stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
-import { pauseOf, type PauseColumns } from './pending-records.js';
+import { pauseOf, POSTPONED_MS, type PauseColumns } from './pending-records.js';
 
 /** A stored event that waits for delivery. */
 export interface StoredWaiting extends RecordPosition, PendingName {
@@ -76,9 +76,9 @@ export class WaitingStore {
     const rows = await this.dataSource.query<
       (Pick<WaitingRow, 'state' | 'attempts' | 'due'> & PauseColumns)[]
     >(
-      `SELECT DISTINCT ON (state, attempts) state, attempts, due, waits_since, not_before
+      `(SELECT DISTINCT ON (state, attempts) state, attempts, due, waits_since, not_before
        FROM pending_records WHERE subscription_uid = $1 AND ${stateIn('retrying')}
-       ORDER BY state, attempts, due`,
+       ORDER BY state, attempts, due) UNION ALL (${FIRST_DEFERRED})`,
       [subscriptionUid],
     );
     const records = rows.map((row) => ({
@@ -103,6 +103,19 @@ export class WaitingStore {
     return rows.map(({ id }) => Number(id));
   }
 }
+
+/** An index leads to the oldest `delayed` retry of each number of attempts, and to the first due one. */
+const FIRST_DEFERRED = `
+  WITH RECURSIVE deferred AS NOT MATERIALIZED (
+    SELECT * FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked
+  ), oldest (id, attempts) AS (
+    SELECT (SELECT id FROM deferred ORDER BY due LIMIT 1), 0
+    UNION ALL SELECT next.* FROM oldest, LATERAL (
+      SELECT id, attempts FROM deferred WHERE attempts > oldest.attempts
+      ORDER BY attempts, coalesce(waits_since, due) LIMIT 1) AS next)
+  SELECT state, attempts, due + shift, waits_since + shift, not_before + shift
+  FROM pending_records e, LATERAL (SELECT ${POSTPONED_MS} * interval '1 millisecond' AS shift) AS s
+  WHERE id = ANY (ARRAY(SELECT id FROM oldest))`;
 
 /** In each key, the first event that is not parked blocks the others. */
 const LIST = `

@@ -8,6 +8,7 @@ import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { CreatePendingTotals1798588800038 } from '#shared/delivery/persistence/migrations/1798588800038-create-pending-totals.js';
 import { PendingTotals } from '#shared/delivery/persistence/pending-totals.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
+import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
 import {
   acquireOne,
   checkpoint,
@@ -57,6 +58,14 @@ async function fold(shares: FailureShares = new Map()): Promise<readonly Failure
   });
   return found.toSorted((one, other) => one.bytes - other.bytes);
 }
+
+describe("a webhook's next attempt", () => {
+  it('can be that of a retry which has left memory', async () => {
+    await write({ writes: [deferred(0), deferred(1, { attempts: 3, due: TOMORROW })] });
+    const { records } = await new WaitingStore(schema.dataSource).retryPlan(uid);
+    expect(new Set(records.map(({ attempts }) => attempts))).toEqual(new Set([1, 3]));
+  });
+});
 
 describe('the totals of pending records', () => {
   it('follow each change, and leave nothing behind', async () => {

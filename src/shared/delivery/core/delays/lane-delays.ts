@@ -174,7 +174,8 @@ export class LaneDelays implements LaneRule {
     const { position } = this.parts;
     if (stored.pause !== null && this.missesShift) return false;
     if (stored.keySlot === undefined) return true;
-    if (position.isSearching || (stored.burst && (this.stopsReading || this.bursts.isFull()))) return false;
+    if (position.isSearching || (stored.burst && (this.stopsReading || this.bursts.isFull())))
+      return false;
     const isRead =
       stored.offset <= position.unreadFrom(liveOffset) || stored.topicId !== this.options.topicId;
     return isRead && this.keys.hasSeenAllBefore(stored);

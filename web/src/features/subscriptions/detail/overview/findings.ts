@@ -246,7 +246,9 @@ function ofKind(
 export function findingsOf(subscription: Subscription, stats: SubscriptionStats): Finding[] {
   const active = subscription.status === 'active';
   // Its health has the cause. Advice about workers or the receiver would mislead.
-  const isHeld = ['registry-unavailable', 'storage-full'].includes(subscription.health.reason ?? '');
+  const isHeld = ['registry-unavailable', 'storage-full'].includes(
+    subscription.health.reason ?? '',
+  );
   const findings = active && !isHeld ? [...ofKind(subscription, stats)] : [];
   if ('partitions' in stats && stats.offlinePartitions)
     findings.unshift(
