@@ -1,19 +1,16 @@
 import type { Health } from '#kafka/contracts/health.contracts.js';
-import { MillraceClient } from '../support/client.js';
+import { MillraceClient, uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
-import {
-  notificationsTopicOf,
-  startInstallation,
-  type Installation,
-} from '../support/installation.js';
+import { startInstallation, type Installation } from '../support/installation.js';
 import { labelsOf, QueueWorker } from './support/queue-worker.js';
 
+const NOTIFICATIONS = uniqueName('topic');
 const NAMES_SETTING = expect.stringContaining('MILLRACE_FAILURES_BYTES');
 
 let installation: Installation;
 beforeAll(async () => {
   installation = await startInstallation('together', {
-    env: { MILLRACE_FAILURES_BYTES: '1000000' },
+    env: { MILLRACE_FAILURES_BYTES: '1000000', MILLRACE_NOTIFICATIONS_TOPIC: NOTIFICATIONS },
   });
 });
 afterAll(() => installation.stop());
@@ -23,7 +20,7 @@ describe('the bound of stored failures', () => {
     const millrace = new MillraceClient(installation);
     const notifications = await millrace.createTopic(
       { partitions: 1, openToTenants: false },
-      notificationsTopicOf(installation.prefix),
+      NOTIFICATIONS,
     );
     const filter = { exact: { type: 'millrace.subscription.storage-low' } };
     const warnings = new QueueWorker(
