@@ -64,7 +64,7 @@ describe('the bound of stored failures', () => {
       backlog: 1,
       deadLetters: 2,
     });
-    expect((await millrace.call('GET', '/metrics')).body).toMatch(
+    expect((await millrace.call('GET', '/metrics')).body['text']).toMatch(
       /^millrace_failures_bytes{kind="queue"} 60\d{4}$/m,
     );
 
