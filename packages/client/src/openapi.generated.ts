@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 95904f6ec1c589077faeffa726047c94d156493102f09927bf482b38b0099a91
+ * Source: fccf35bcba188ce6ae48d24e79771c18f2ebbdd40ace9071b96cfa06fdc87891
  */
 export interface paths {
     "/livez": {
@@ -2721,7 +2721,7 @@ export interface components {
              * @default 0
              */
             deduplicationSeconds?: number;
-            /** @description Allows more partitions, which breaks the order by key between old and new events. */
+            /** @description Allows more partitions, which breaks the order by key between old and new events, so a debounced key can end with its older event. */
             allowReorder?: boolean;
         };
         SchemaBody: {
@@ -3601,6 +3601,10 @@ export interface components {
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
+            /** @description Instead of `reason`: one for each receipt. */
+            reasons?: string[];
+            /** @description Instead of `stack`: one for each receipt, which may be empty. */
+            stacks?: string[];
         };
         ReceiptsBody: {
             receipts: string[];
@@ -3618,6 +3622,10 @@ export interface components {
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
+            /** @description Instead of `reason`: one for each receipt. */
+            reasons?: string[];
+            /** @description Instead of `stack`: one for each receipt, which may be empty. */
+            stacks?: string[];
         };
         CreateJobBody: {
             topic: string;

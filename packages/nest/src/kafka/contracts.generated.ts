@@ -477,6 +477,10 @@ export interface components {
                     readonly reason?: string;
                     /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
                     readonly stack?: string;
+                    /** @description Instead of `reason`: one for each receipt. */
+                    readonly reasons?: readonly string[];
+                    /** @description Instead of `stack`: one for each receipt, which may be empty. */
+                    readonly stacks?: readonly string[];
                 };
                 readonly reply: {
                     readonly results: readonly {
