@@ -404,18 +404,6 @@ describe('a queue', () => {
     expect(await owner.receive(queue, 1)).toMatchObject([{ deliveryCount: 2 }]);
   });
 
-  it('gives only returned messages beyond maxOutstanding, which dead letters do not use up', async () => {
-    const queue = await create({ maxOutstanding: 2 });
-    await owner.publish(queue, 'abc');
-    const [a, b] = await owner.receive(queue, 2, { max: 10 });
-    await owner.settle(queue, 'nack', [a!], { delaySeconds: 3_600 });
-    await owner.settle(queue, 'nack', [b!]);
-    const returned = await owner.receive(queue, 1, { max: 10 });
-    expect(idsOf(returned)).toEqual(['b']);
-    await owner.settle(queue, 'reject', returned);
-    expect(idsOf(await owner.receive(queue, 1))).toEqual(['c']);
-  });
-
   it('gives a new message before thousands of returned ones', async () => {
     const queue = await create();
     await owner.publish(

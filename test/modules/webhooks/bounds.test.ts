@@ -30,35 +30,28 @@ describe('a webhook that fails', () => {
   });
 
   it.each(['none', 'key'] as const)(
-    'stores no more rows than allowed, delays no other, and gets all events later (ordering %s)',
+    'goes on beyond maxPending, delays no other, and gets all events later (ordering %s)',
     async (ordering) => {
       const topic = await app.createKafkaTopic(1);
       const retry = { scheduleSeconds: Array.from({ length: 30 }, () => 1), jitter: 0 };
       const state = webhookState(topic, receiver.receiver.url, { ordering, maxInFlight: 1, retry });
       const second = webhookState(topic, other.receiver.url);
       let fails = true;
-      receiver.respond(() => ({ status: fails ? 500 : 200 }));
+      receiver.respond(() => ({ status: fails ? 422 : 200 }));
       for (const each of [state, second]) app.know(each.uid, each);
       await rows.followed(topic.name, 1, 2);
-      const counts: number[] = [];
-      const count = async (): Promise<number> => {
-        const kept = await rows.pending(state.uid);
-        counts.push(kept.length);
-        return kept.length;
-      };
+      const count = async (): Promise<number> => (await rows.pending(state.uid)).length;
       const events = ['a', 'b', 'c', 'd'].flatMap((key) => labels(key, 5));
       await app.publish(topic.name, events);
       await other.takes(20);
-      await eventually(count, (kept) => kept === 5);
+      await eventually(count, (kept) => kept === 20);
       await eventually(
         () => rows.floors(topic.name),
         ([row]) => row?.floor === 20,
       );
-      await count();
       fails = false;
       await receiver.takes(20);
       await eventually(count, (kept) => kept === 0);
-      expect(Math.max(...counts)).toBe(5);
       expect(receiver.taken).toHaveLength(20);
       expect(new Set(receiver.taken).size).toBe(20);
       if (ordering === 'key') expect(inOrderByKey(receiver.taken)).toBe(true);

@@ -123,6 +123,8 @@ describe('a webhook with several topics', () => {
     change({});
     app.know(other.uid, null);
     expect(await receiver.takes(1)).toEqual(['b1']);
+    // That success gives both keys their early retry.
+    await Promise.all(['a1', 'a11'].map((label) => receiver.tried(label, 2)));
 
     receiver.respond(failing());
     const retryNow = async (messageIds: string[] | null) =>

@@ -168,7 +168,8 @@ class BadDay {
       return hook.pass(0);
     },
     filter: (n: number) => {
-      setFilter((this.wantsAll = n % 2 === 0) ? null : 't');
+      this.wantsAll = n % 2 === 0;
+      setFilter(this.wantsAll ? null : 't');
       this.knowsFilter = false;
       this.mayRepeat = true;
     },
