@@ -137,7 +137,7 @@ function failedWebhook(list: 'waiting' | 'dead-letters', unsent: readonly string
       withReceiver(async (receiver) => {
         const { messageId } = among(orders)[0]!;
         receiver.respond(({ headers }) => ({
-          status: headers['webhook-id'] === messageId ? 500 : 200,
+          status: headers['webhook-id'] === messageId ? 422 : 200,
         }));
         const retry = { scheduleSeconds: waits ? [WEEK_SECONDS] : [] };
         const webhook = { url: receiver.url, ordering: 'key', retry };

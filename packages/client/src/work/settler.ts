@@ -45,7 +45,8 @@ const isFailure = (settlement: Settlement): settlement is Failure =>
 function joined(
   all: Settlement[],
 ): Settlement | { verb: string; reasons: string[]; stacks: string[] } {
-  if (all.length === 1 || !all.every(isFailure)) return all[0]!;
+  if (!all.every(isFailure) || new Set(all.map(({ reason, stack }) => reason + stack)).size === 1)
+    return all[0]!;
   const stacks = all.map(({ stack = '' }) => stack);
   return { verb: all[0]!.verb, reasons: all.map(({ reason }) => reason), stacks };
 }

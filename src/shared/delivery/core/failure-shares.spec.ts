@@ -24,6 +24,7 @@ describe('the shares of stored failures', () => {
     [{ jobs: 290 }, ['jobs low']],
     [{ jobs: 570, mail: 20 }, ['jobs full']],
     [{ 'jobs/a': 570, 'jobs/b': 20 }, ['jobs tenants-full a']],
+    [{ 'jobs/a': 900, 'jobs/b': 5, jobs: 5 }, ['jobs tenants-full a']],
     [{ 'a.1': 300, 'a.2': 300, 'b.1': 20 }, ['a.1 full', 'a.2 full']],
     [{ 'a.1': 300, 'a.1/a': 300 }, ['a.1 full']],
     [{ 'jobs/a': 5_000, 'jobs/b': 0.04, mail: 0.04 }, ['jobs tenants-full a']],

@@ -53,8 +53,12 @@ export function divideFailures(
     const inner = ownerOf(all[0]!.uid) === null ? all : bySubscription(all);
     const beyond = (part: number): readonly FailureUse[] => {
       const limit = Math.max(few * part, shareOf(capacity, total - held, holders.size, part));
+      // A limit can shrink below what one tenant holds. The others must still have their shares.
+      const counted = (bytes: number): number => Math.min(bytes, shareOf(limit, 0, inner.length));
+      const taken = inner.reduce((sum, { bytes }) => sum + counted(bytes), 0);
       const large = inner.filter(
-        ({ bytes }) => bytes >= Math.max(few * part, shareOf(limit, held - bytes, inner.length)),
+        ({ bytes }) =>
+          bytes >= Math.max(few * part, shareOf(limit, taken - counted(bytes), inner.length)),
       );
       // Many small ones can fill the share too.
       return held - sumOf(large) < limit ? large : bySubscription(all);

@@ -15,6 +15,7 @@ import type {
   EventPosition,
   SkippedGroups,
 } from './ports.js';
+import type { FailureShare } from '../core/failure-shares.js';
 
 /** The earliest row is recalled this long before it is due, together with all that are near. */
 const RECALL_AHEAD_MS = 3_000;
@@ -53,6 +54,7 @@ interface RecallingSubscriber extends Pick<DelayKeeper, 'isDown' | 'keeps'> {
   readonly groups: GroupLimits;
   readonly partitions: readonly PartitionName[];
   readonly scheduleOfWaiting: RetrySchedule | undefined;
+  readonly failureShare: FailureShare | undefined;
   laneIn(name: PartitionName): RecallingLane | undefined;
   /** It also plans the next call of `recall`. */
   pump(): void;
@@ -279,7 +281,7 @@ export class DelayedEvents implements DelayKeeper {
 
   private async takeRows(limit: number): Promise<void> {
     const { shares, subscriber } = this;
-    const { state, partitions, scheduleOfWaiting: schedule } = subscriber;
+    const { state, partitions, failureShare, scheduleOfWaiting: schedule } = subscriber;
     const { crowded } = shares;
     const until = this.now + NEAR_MS;
     this.skipped = namesOf(crowded).length > 0 ? crowded : undefined;
@@ -291,12 +293,14 @@ export class DelayedEvents implements DelayKeeper {
       lane.delays.beginSearch();
       if (lane.delays.unknownFrom !== undefined) this.lookAgain();
     }
-    const search = { partitions, until, limit, schedule, skipped: this.skipped };
+    const search = { partitions, until, limit, schedule, failureShare, skipped: this.skipped };
     const { records, nextDue } = await this.services.delayedRows.dueUntil(state.uid, search);
     const followers = await this.followersOf(records);
     if (this.isOutdated) return this.lookAgain();
     this.searchedAt = this.now;
     const atOnce = this.now + RECALL_AHEAD_MS;
+    // Room for failures comes unannounced.
+    if (failureShare !== undefined) this.deferred(this.now + SEARCH_EVERY_MS);
     let isAnyLeft = false;
     for (const record of records) {
       const recordKey = record.orderKey?.toString('latin1') ?? null;

@@ -8,6 +8,7 @@ import type { ConcurrencySettings } from '#shared/subscriptions/domain/one-owner
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { PartitionName, PendingRecord } from '../core/checkpoint.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
+import type { FailureShare } from '../core/failure-shares.js';
 
 /** When a subscription's events are delivered. */
 export interface DeliveryPolicy extends ConcurrencySettings {
@@ -62,6 +63,8 @@ export interface DueSearch {
   readonly until: number;
   readonly limit: number;
   readonly skipped?: SkippedGroups | undefined;
+  /** Leaves out the delayed messages whose failures would find no room. Retries and their keys go on. */
+  readonly failureShare?: FailureShare | undefined;
   /** With it, the search also finds retries that are due only because the schedule has changed. */
   readonly schedule?: RetrySchedule | undefined;
 }

@@ -127,7 +127,8 @@ function delayedRowOf({ postponedMs, ...columns }: DelayedColumns): DelayedRow {
 /** The rows that a search may return. No index fits the test of partitions, so none misleads a plan. */
 const IS_SEARCHED = `e.subscription_uid = $1 AND e.state = 'delayed' AND NOT e.blocked
     AND e.topic || '/' || e.partition = ANY ($2::text[])
-    AND (e.tenant = ANY ($5::bytea[])) IS NOT TRUE AND (e.order_key = ANY ($6::bytea[])) IS NOT TRUE`;
+    AND (e.tenant = ANY ($5::bytea[])) IS NOT TRUE AND (e.order_key = ANY ($6::bytea[])) IS NOT TRUE
+    AND (e.attempts = 0 AND e.key_slot IS NULL AND ($8 OR e.tenant = ANY ($9::bytea[]))) IS NOT TRUE`;
 const SEARCHED = `pending_records e WHERE ${IS_SEARCHED}`;
 const SINCE = 'coalesce(e.waits_since, e.due)';
 /** The longest pause of the schedule `$7` after each number of attempts. */
@@ -182,7 +183,7 @@ export class DelayedStore implements DelayedRows {
   }
 
   async dueUntil(subscriptionUid: string, search: DueSearch): Promise<DueRows> {
-    const { partitions, until, limit, skipped, schedule } = search;
+    const { partitions, until, limit, skipped, schedule, failureShare } = search;
     const rows = await this.dataSource.query<(DelayedColumns & { next: Date | null })[]>(DUE_ROWS, [
       subscriptionUid,
       partitions.map(nameOf),
@@ -191,6 +192,8 @@ export class DelayedStore implements DelayedRows {
       skipped?.tenants.map((tenant) => Buffer.from(tenant)) ?? [],
       skipped?.keys.map(storedOrderKey) ?? [],
       schedule?.pausesMs.map((ms) => ms * (1 + schedule.jitter)) ?? null,
+      failureShare?.level === 'full',
+      Array.from(failureShare?.tenants ?? [], (tenant) => Buffer.from(tenant)),
     ]);
     const records = rows.filter(({ state }) => state === 'delayed').map(delayedRowOf);
     return { records, nextDue: rows[0]!.next?.getTime() ?? null };

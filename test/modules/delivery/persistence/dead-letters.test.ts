@@ -209,6 +209,7 @@ describe('the pending records of a subscription', () => {
     });
     const [first, second, third] = await waiting.list(uid, 3);
     expect(first).toEqual({
+      burst: null,
       rowId: expect.any(Number),
       subscriptionUid: uid,
       ...partition,

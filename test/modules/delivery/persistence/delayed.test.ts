@@ -143,6 +143,14 @@ describe('delayed rows', () => {
       expect(records.map(({ due }) => due! - DUE)).toEqual([0, HOUR + 7, HOUR]);
     });
 
+    it('go on without room for failures, unlike delayed messages', async () => {
+      const { uid, partition, ownerEpoch } = await laneWith(1);
+      await store.write([checkpoint(partition, ownerEpoch, { writes: [retry(uid, 1, failed)] })]);
+      const failureShare = { level: 'full', tenants: new Set<string>() } as const;
+      const search = { partitions: [partition], until: DUE + HOUR, limit: 9, failureShare };
+      expect((await delayed.dueUntil(uid, search)).records).toMatchObject([{ offset: 1 }]);
+    });
+
     it('do not keep an untried event waiting, however overdue they are', async () => {
       const { uid, partition, ownerEpoch } = await laneWith(1);
       const writes = [1, 2, 3].map((offset) => retry(uid, offset, { ...failed, due: offset }));

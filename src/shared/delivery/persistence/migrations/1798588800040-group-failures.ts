@@ -27,7 +27,7 @@ export class GroupFailures1798588800040 implements MigrationInterface {
       BEGIN
         RETURN ARRAY[readable(summary) ->> 'type', fault ->> 'code',
           coalesce(fault ->> 'status', CASE WHEN lower(message) LIKE ANY ('{%status%,%http%}') THEN
-            right(regexp_substr(lower(message), '(?:status|code|http|error)\W+[1-5]\d\d\M'), 3) END),
+            substring(lower(message) FROM '(?:status|code|http|error)\W+([1-5]\d\d)\M') END),
           left(regexp_replace(message, '${VARIABLE}', '*', 'g'), 200)];
       END $$;
 
