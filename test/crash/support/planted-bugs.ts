@@ -44,8 +44,8 @@ export const webhookBugs: readonly Bug[] = [
     name: 'parked events that are forgotten at a restart',
     plant: {
       file: 'shared/delivery/persistence/pending-records.js',
-      text: `OR (e.state = 'dead' AND e."offset" >= coalesce`,
-      becomes: `AND e.state <> 'parked' OR (e.state = 'dead' AND e."offset" >= coalesce`,
+      text: 'PENDING_IN_RANGE}) AS e',
+      becomes: `PENDING_IN_RANGE}) AS e WHERE e.state <> 'parked'`,
     },
     fault: /^stuck-.*: lost/m,
   },

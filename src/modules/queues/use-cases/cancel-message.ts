@@ -14,6 +14,7 @@ import { MessageFinished, ResultsNotSaved } from '../domain/queues.errors.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { FindMessage, type MessageName } from './find-message.js';
 import { FollowMessage } from './follow-message.js';
+import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 
 const ASK_AGAIN_MS = 200;
 
@@ -24,6 +25,7 @@ export class CancelMessage {
     private readonly find: FindMessage,
     private readonly follow: FollowMessage,
     private readonly owners: QueueOwners,
+    private readonly redrives: RedriveStore,
     @InjectUnitOfWork('queues') private readonly unitOfWork: UnitOfWork,
   ) {}
 
@@ -64,6 +66,7 @@ export class CancelMessage {
       if (result !== 'absent') return result;
       if (await isCancelled()) return 'cancelled';
       // The owner has yet to learn of a redrive, a seek or a new filter, so it is asked again.
+      await this.redrives.hurry(queue.uid, position);
       await sleep(ASK_AGAIN_MS, gone);
       throw new OwnerUnavailable();
     });

@@ -7,6 +7,7 @@ import { failedStep } from '#shared/delivery/persistence/seeks.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
+import { FOLLOW_INDEXES } from '#shared/delivery/persistence/pending-records.js';
 
 /** A topic in which a webhook had a lane or waiting events at a time of the database. */
 export interface UsedTopic {
@@ -15,15 +16,18 @@ export interface UsedTopic {
   readonly at: string;
 }
 
+const ENDED_AT_ONCE = 1_000;
+/** An index can skip dead letters only if the other states are named. */
+const NOT_DEAD = `state IN ('retry', 'redrive', 'parked', 'delayed', 'done')`;
 const OWN = `subscription_uid = $1 AND topic = $2`;
 /** Newer rows may belong to a new topic of the same name. */
-const WAITING = `${OWN} AND state <> 'dead' AND updated_at <= $3`;
+const WAITING = `${OWN} AND ${NOT_DEAD} AND updated_at <= $3`;
 
 const USED = `(
   SELECT subscription_uid, topic FROM lanes
   UNION ALL SELECT subscription_uid, topic FROM covered_lanes
   UNION ALL SELECT subscription_uid, topic FROM seeks
-  UNION ALL SELECT subscription_uid, topic FROM pending_records WHERE state <> 'dead') AS used`;
+  UNION ALL SELECT subscription_uid, topic FROM pending_records WHERE ${NOT_DEAD}) AS used`;
 
 /** Ends the work of webhooks in topics that were deleted. */
 export class DeletedTopicStore {
@@ -49,7 +53,12 @@ export class DeletedTopicStore {
    * Failed events whose rows have their records become dead letters.
    * Operations count what they waited for as failed. Repeating it is safe.
    */
-  end(used: UsedTopic): Promise<void> {
+  async end(used: UsedTopic): Promise<void> {
+    while (await this.endPart(used));
+  }
+
+  /** @returns whether more rows may remain */
+  private endPart(used: UsedTopic): Promise<boolean> {
     const { uid, topic, at } = used;
     return this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
@@ -58,14 +67,21 @@ export class DeletedTopicStore {
         [topic],
       );
       await endLanes(manager, used);
+      await manager.query(FOLLOW_INDEXES);
+      const [{ ids }] = await manager.query<[{ ids: string[] }]>(
+        `SELECT ARRAY(SELECT id FROM pending_records WHERE ${WAITING} LIMIT ${ENDED_AT_ONCE}) AS ids`,
+        [uid, topic, at],
+      );
       const failed = await manager.query<{ id: string }[]>(
         `WITH sought AS (DELETE FROM seeks WHERE ${OWN} AND requested_at <= $3 RETURNING *)
          SELECT unnest(operation_ids) AS id FROM sought UNION ALL
-         SELECT operation_id FROM pending_records WHERE ${WAITING} AND operation_id IS NOT NULL`,
-        [uid, topic, at],
+         SELECT operation_id FROM pending_records WHERE id = ANY ($4) AND operation_id IS NOT NULL`,
+        [uid, topic, at, ids],
       );
-      await manager.query(notingDeadLetters(GIVE_UP), [uid, topic, at]);
-      await manager.query(`DELETE FROM pending_records WHERE ${WAITING}`, [uid, topic, at]);
+      await manager.query(notingDeadLetters(GIVE_UP), [ids]);
+      await manager.query(`DELETE FROM pending_records WHERE id = ANY ($1) AND state <> 'dead'`, [
+        ids,
+      ]);
       const [retries] = await manager.query<[EndedRetry[], number]>(
         `DELETE FROM requested_retries WHERE ${OWN}
          RETURNING operation_id AS "operationId", "offset", false AS delivered`,
@@ -75,6 +91,7 @@ export class DeletedTopicStore {
         ...failed.map(({ id }) => failedStep(id)),
         ...stepsOf(retries),
       ]);
+      return ids.length === ENDED_AT_ONCE;
     });
   }
 }
@@ -83,8 +100,9 @@ const HAS_FAILED = 'record_headers IS NOT NULL AND error IS NOT NULL';
 
 const GIVE_UP = `
   UPDATE pending_records e SET state = 'dead', operation_id = NULL, taken = true, burst = NULL,
+    key_slot = NULL, blocked = false,
     dead_at = date_trunc('milliseconds', clock_timestamp()), updated_at = clock_timestamp()
-  WHERE ${WAITING} AND ${HAS_FAILED}`;
+  WHERE id = ANY ($1) AND ${HAS_FAILED}`;
 
 async function endLanes(manager: EntityManager, { uid, topic, at }: UsedTopic): Promise<void> {
   const lanes = await manager.query<

@@ -14,6 +14,7 @@ import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import type { StoredFloods } from './floods/flood.js';
 import type { RetryPause } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
+import type { SlotCounts } from './delays/slot-counts.js';
 
 /** Names a partition. The name stays the same if the topic is deleted and created again. */
 export interface PartitionName {
@@ -208,8 +209,8 @@ export interface LaneRow {
   readonly leases?: readonly PackedLeases[] | undefined;
   /** Whether the subscription has `delayed` rows. Set only during an acquisition. */
   readonly hasDelayed?: true | undefined;
-  /** The number of the lane's `delayed` rows in each key slot. Set only during an acquisition. */
-  readonly keySlots?: readonly (readonly [slot: number, rows: number])[] | undefined;
+  /** The number of the lane's `delayed` rows in each key slot, from an acquisition. The lane takes it over. */
+  readonly keySlots?: SlotCounts | undefined;
 }
 
 /**
@@ -323,7 +324,7 @@ export interface LanePage {
   readonly lanes: readonly LaneRow[];
   /** None of them is among `lanes`. */
   readonly covered: readonly CoveredLanes[];
-  /** Leaves out the `dead` and `delayed` rows whose offsets the new owner will not read again. */
+  /** Leaves out `dead`, `delayed` and untaken redriven rows, unless their offsets are read again. */
   readonly pending: readonly PendingRecord[];
   /** Where the next page begins; undefined: this is the last one. */
   readonly nextCursor?: string | undefined;
@@ -338,6 +339,9 @@ export interface AcquiredPartition extends PartitionName, LanePage {
     | { readonly topicId: string; readonly floor: number; readonly leaderEpoch: number }
     | undefined;
 }
+
+/** How many redriven rows a subscription takes now, for each of the partitions that have some. */
+export type RedriveRoom = (uid: string, partitions: readonly PartitionName[]) => readonly number[];
 
 /** Stores checkpoints. src/shared/delivery/persistence implements it in Postgres. */
 export interface CheckpointStore {
@@ -363,8 +367,11 @@ export interface CheckpointStore {
   ): Promise<readonly (KeptRecord | undefined)[]>;
   /** Whether users may have requested a redrive, retries or a seek, in any partition. Cheap. */
   hasRequests(): Promise<boolean>;
-  /** These partitions' rows that became `redrive` since the last call or the acquisition. */
-  takeRedriven(partitions: readonly PartitionName[]): Promise<readonly PendingRecord[]>;
+  /** Takes these partitions' resent rows, and as many redriven ones as have room, by offset. */
+  takeRedriven(
+    partitions: readonly PartitionName[],
+    roomOf: RedriveRoom,
+  ): Promise<readonly PendingRecord[]>;
   /** Operations with unfinished requested retries in these partitions. */
   retryOperations(partitions: readonly PartitionName[]): Promise<readonly string[]>;
   /** The requested retries of these operations in these partitions, in the order of offsets. */
@@ -378,7 +385,7 @@ export interface CheckpointStore {
    * Moves a lane and ends its waiting pending records, in one transaction. Dead letters stay, but
    * no longer stand for an event that is read again.
    * @returns what is still to be sent on request, and the `done` rows of cancelled events;
-   *   undefined: a newer seek or owner has come, or the lane had too many `delayed` rows for one call
+   *   undefined: a newer seek or owner has come, or the lane had too many rows for one call
    */
   seek(move: LaneMove): Promise<readonly PendingRecord[] | undefined>;
 }

@@ -238,7 +238,9 @@ export class Delivery extends ListLinks<Delivery> {
     this.rowState = 'stored';
     this.rowHasRecord = rowHasRecord;
     this.attempts = stored.attempts;
-    this.due = stored.state === 'retry' || stored.state === 'delayed' ? stored.due : null;
+    // A `redrive` row with attempts is a retry that a seek has kept.
+    const hasTime = stored.state === 'redrive' ? stored.attempts > 0 : stored.state !== 'parked';
+    this.due = hasTime ? stored.due : null;
     this.pause = stored.pause;
     this.operationId = stored.operationId;
   }

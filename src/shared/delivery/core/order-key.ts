@@ -32,22 +32,27 @@ export const keyOf = (orderKey: string): string =>
 const SLOTS = 65_536;
 const SLOTS_OF_A_TENANT = 2_048;
 
-/** FNV-1a with 32 bits, folded to 16. */
+/** FNV-1a with 32 bits. */
 function hashOf(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1)
     hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
-  return (hash ^ (hash >>> 16)) & (SLOTS - 1);
+  return hash;
 }
 
 /**
- * Maps an order key to one of 65,536 slots. The keys of one tenant reach at most 2,048 of them.
- * Rows store their slot, so a change of this function needs a migration.
+ * Maps an order key to one of two billion slots, which are all negative. Rows store their slot, so a
+ * change of this function must still find the old ones.
  */
-export function slotOf(orderKey: string): number {
-  const hash = hashOf(orderKey);
+export const slotOf = (orderKey: string): number => hashOf(orderKey) | (1 << 31);
+
+const folded = (hash: number): number => (hash ^ (hash >>> 16)) & (SLOTS - 1);
+
+/** The slot in a row that 0.1.0 has written: one of 65,536, which a million keys would fill. */
+export function formerSlotOf(orderKey: string): number {
+  const hash = folded(hashOf(orderKey));
   if (!orderKey.startsWith(MARK)) return hash;
-  return hashOf(`${hash % SLOTS_OF_A_TENANT}${orderKey.slice(0, orderKey.indexOf(END))}`);
+  return folded(hashOf(`${hash % SLOTS_OF_A_TENANT}${orderKey.slice(0, orderKey.indexOf(END))}`));
 }
 
 /** An event with the tenant and the key that limits apply to. */

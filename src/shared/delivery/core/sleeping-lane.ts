@@ -36,7 +36,7 @@ export const obeys = (row: LaneRow, { halted, filterRevision }: Definition): boo
  */
 export function maySleep(row: LaneRow, floor: number, rests = false): boolean {
   const { fromOffset, haltedAt, settled } = row;
-  if (row.floods !== undefined || row.batches?.length || row.keySlots?.length) return false;
+  if (row.floods !== undefined || row.batches?.length || row.keySlots) return false;
   // Nobody asks a webhook for its events, so its subscriber must wait for the rows that become due.
   if (row.hasDelayed && !rests) return false;
   if (haltedAt !== null) return fromOffset !== null;

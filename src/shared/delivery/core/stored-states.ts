@@ -11,8 +11,6 @@ const STATE_SETS = {
   waiting,
   undelivered: [...waiting, 'delayed'],
   finished: ['dead', 'done'],
-  /** Later events of the same key wait for these. */
-  blocking: [...retrying, 'delayed'],
   /** A new owner loads all of these, and a seek ends them. */
   loaded: [...waiting, 'done'],
   /** These rows may lack the record, which only the log has then. */
@@ -32,6 +30,15 @@ export const isIn = (name: StateSet, state: PendingState): boolean =>
 /** SQL: `isIn`. The states are literals, so that Postgres can use the partial indexes. */
 export const stateIn = (name: StateSet, column = 'state'): string =>
   `${column} IN ('${STATE_SETS[name].join("', '")}')`;
+
+/**
+ * SQL: the rows that their owner has in memory, or takes at its next poll. They are few, and have an
+ * index. The other `redrive` rows have a due time, and wait for room.
+ */
+export const IS_LOADED = `${stateIn('loaded')} AND (taken OR due IS NULL)`;
+
+/** SQL: the undelivered rows among `IS_LOADED`. */
+export const WAITS_IN_MEMORY = `${IS_LOADED} AND state <> 'done'`;
 
 const SEEK = '#seek';
 

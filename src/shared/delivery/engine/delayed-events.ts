@@ -81,6 +81,8 @@ export class DelayedEvents implements DelayKeeper {
   /** Whether a seek or another owner may have deleted rows that the running search has read. */
   private isOutdated = false;
   private failedAt = -Infinity;
+  /** When a poll last found redriven rows that wait for room. */
+  private redrivenAt = -Infinity;
   private searchedAt = -Infinity;
   /** Resolves when the running search or `withRows` call has ended. */
   private running: Promise<void> | undefined;
@@ -179,9 +181,29 @@ export class DelayedEvents implements DelayKeeper {
     });
   }
 
+  /** @returns how many more redriven rows may enter memory. They get a quarter of `maxPending`. */
+  makeRoomForRedrives(): number {
+    const { budget, groups, isDown } = this.subscriber;
+    this.redrivenAt = this.now;
+    // Otherwise, a few failing keys could stop the redrive until their retries have ended.
+    const countsFailed = isDown || budget.isCrowded;
+    const most = Math.ceil(this.services.maxPending / 4);
+    let held = 0;
+    for (const { lane } of this.lanes)
+      held += lane.delays.redriven.filter(
+        (each) => countsFailed || !lane.delays.holdsUp(each),
+      ).length;
+    for (const owned of groups.isOn && held > most / 2 ? this.lanes : []) {
+      held -= owned.lane.delays.deferLimitedRedrives();
+      owned.progressed();
+    }
+    return Math.max(0, most - Math.max(0, held));
+  }
+
   /** Counts the rows of the partitions in this process. @throws an error of the store */
   async count(): Promise<DelayedCounts> {
-    if (!this.hasRows) return { due: 0, notDue: 0, blocked: 0 };
+    const isRedriving = this.now < this.redrivenAt + SEARCH_EVERY_MS;
+    if (!this.hasRows && !isRedriving) return { due: 0, notDue: 0, blocked: 0 };
     const numbers = this.subscriber.partitions.map(({ partition }) => partition);
     return this.services.delayedRows.count(this.subscriber.state.uid, this.now, numbers);
   }

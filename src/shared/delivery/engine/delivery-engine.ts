@@ -85,8 +85,8 @@ export interface DeliveryEngineOptions {
 
 const COMMIT_EVERY_MS = 5_000;
 const POLL_EVERY_MS = 1_000;
-/** How often a seek checks whether the lane's attempts have ended. */
-const SEEK_AGAIN_MS = 100;
+/** How often a seek checks whether the lane's attempts have ended, and a redrive for room. */
+const POLL_AGAIN_MS = 100;
 const LANES_SLEEP_EVERY_MS = 1_000;
 /** A subscriber outlasts its lanes, so that a short pause does not cost its concurrency limit. */
 const SUBSCRIBERS_SLEEP_EVERY_MS = 15_000;
@@ -121,6 +121,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private failureShares: FailureShares = new Map();
   private stopped = false;
   private polling = false;
+  private nextPoll: NodeJS.Timeout | undefined;
   /** Counts against `wakesPerSecond`. */
   private woken = 0;
   /** `wanted` visits all topics, so changes that arrive together share one call. */
@@ -473,8 +474,24 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   private async takeRedriven(): Promise<void> {
-    const redriven = await this.options.store.takeRedriven(this.ownedNames());
+    const redriven = await this.options.store.takeRedriven(this.ownedNames(), (uid, names) =>
+      this.redriveRoom(uid, names),
+    );
     for (const [name, found] of groupBy(redriven, nameOf)) this.owners.get(name)?.redrive(found);
+    if (redriven.length === 0) return;
+    this.retried = new Set();
+    this.pollSoon();
+  }
+
+  private redriveRoom(uid: string, names: readonly PartitionName[]): readonly number[] {
+    const lanes = names.map((name) => this.owners.get(nameOf(name))?.lanes.wake(uid));
+    const room = lanes.find(Boolean)?.subscriber.delayed.makeRoomForRedrives() ?? 0;
+    return lanes.map((lane) => (lane ? Math.ceil(room / lanes.length) : 0));
+  }
+
+  private pollSoon(): void {
+    clearTimeout(this.nextPoll);
+    this.nextPoll = setTimeout(() => this.wake(), POLL_AGAIN_MS).unref();
   }
 
   /** Moves lanes one by one, so that checkpoints need not wait for all of them. */
@@ -489,7 +506,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     if (!again) return;
     // A seek waits until the lane's changes are stored. Frequent polls could delay that checkpoint.
     await this.checkpointer.flush();
-    setTimeout(() => this.wake(), SEEK_AGAIN_MS).unref();
+    this.pollSoon();
   }
 
   /** @returns whether to try again soon */

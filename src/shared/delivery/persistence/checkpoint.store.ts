@@ -17,6 +17,7 @@ import {
   type PartitionCheckpoint,
   type PartitionName,
   type PendingRecord,
+  type RedriveRoom,
   type StoredRetry,
   type StoredSeek,
 } from '../core/checkpoint.js';
@@ -29,8 +30,10 @@ import { limitRanges, type PageRange } from './lane-pages.js';
 import { lanesOf, storeFloorsAndLanes, storeLanes } from './lanes.js';
 import {
   endPending,
+  FOLLOW_INDEXES,
   hasRequests,
   pendingOf,
+  portionsOf,
   retireLost,
   shiftRetries,
   storePending,
@@ -105,15 +108,19 @@ export class PostgresCheckpointStore implements CheckpointStore {
    * Returns nothing for partitions that another store has acquired since. After a failed call, rows
    * that were taken but are still `redrive` are returned again.
    */
-  async takeRedriven(partitions: readonly PartitionName[]): Promise<readonly PendingRecord[]> {
+  async takeRedriven(
+    partitions: readonly PartitionName[],
+    roomOf: RedriveRoom = (_, lanes) => lanes.map(() => ROWS_PER_STATEMENT),
+  ): Promise<readonly PendingRecord[]> {
     const owned = partitions.flatMap((partition) => {
       const ownerEpoch = this.epochs.get(nameOf(partition));
       return ownerEpoch === undefined ? [] : [{ ...partition, ownerEpoch }];
     });
     if (owned.length === 0) return [];
-    const again = this.answerLost;
+    const again = this.answerLost ? owned : [];
+    const portions = await portionsOf(this.dataSource, owned, roomOf);
     this.answerLost = true;
-    const taken = await takeRedriven(this.dataSource.manager, owned, again);
+    const taken = await takeRedriven(this.dataSource.manager, portions, again);
     this.answerLost = false;
     return taken;
   }
@@ -202,8 +209,7 @@ async function readPages(
   from: readonly PageRange[],
   rows: number,
 ): Promise<ReadonlyMap<string, LanePage>> {
-  // With outdated statistics, Postgres would read a whole table for each lane.
-  await manager.query(`SET LOCAL enable_seqscan = off; SET LOCAL jit = off`);
+  await manager.query(FOLLOW_INDEXES);
   const ranges = await limitRanges(manager, from, rows);
   const lanes = groupBy(await lanesOf(manager, ranges), nameOf);
   const pending = groupBy(await takePending(manager, ranges), nameOf);

@@ -28,8 +28,15 @@ import type {
 } from '../engine/ports.js';
 import { EARLY_ENDS_OF_FLOOR, expireEarlyEnds, removeEarlyEnds } from './early-ends.js';
 import { lockFloor } from './floors.js';
-import { COLUMNS, pendingRecordOf, type PendingRow, POSTPONED_MS } from './pending-records.js';
+import {
+  COLUMNS,
+  pendingRecordOf,
+  type PendingRow,
+  POSTPONED_MS,
+  ROWS_OF_KEY,
+} from './pending-records.js';
 import { failRequestedRetries, SAME_EVENT } from './requested-retries.js';
+import { countOf } from './pending-totals.js';
 
 const REMOVED_AT_ONCE = 5_000;
 /** More lost rows of a subscription become one gap: `recordGaps` compares each with all stored ones. */
@@ -39,23 +46,19 @@ const SINGLE_GAPS = 100;
 const RELIES_ON_LOG = `${stateIn('fromLog', 'e.state')} AND e.record_headers IS NULL`;
 const NAME = `subscription_uid AS "subscriptionUid", topic_id AS "topicId", "offset"::float8`;
 
-/** Deletes a part of a subscription's `delayed` rows. @returns whether more may remain */
-export async function removeDelayed(
-  manager: EntityManager,
-  subscriptionUid: string,
-): Promise<boolean> {
-  const [, removed] = await manager.query<[unknown[], number]>(
-    `DELETE FROM pending_records WHERE id IN (
-       SELECT id FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed'
-       LIMIT $2 FOR UPDATE SKIP LOCKED)`,
-    [subscriptionUid, REMOVED_AT_ONCE],
-  );
-  return removed === REMOVED_AT_ONCE;
-}
+/** Rows may have large events, so a statement deletes few. */
+const DELETED_AT_ONCE = 1_000;
 
-const ROWS_OF_KEY = `SELECT * FROM pending_records e
-  WHERE e.subscription_uid = k.uid AND e.partition = k.partition AND e.key_slot IS NOT NULL
-    AND sha256(e.order_key) = sha256(k.order_key) AND e.topic = k.topic`;
+/** Deletes a part of a subscription's pending records. @returns whether more may remain */
+export async function removePending(manager: EntityManager, uid: string): Promise<boolean> {
+  const [, removed] = await manager.query<[unknown[], number]>(
+    `DELETE FROM pending_records WHERE id = ANY (ARRAY(
+       SELECT id FROM pending_records WHERE subscription_uid = $1
+       ORDER BY state DESC, partition DESC, "offset" DESC LIMIT $2 FOR UPDATE SKIP LOCKED))`,
+    [uid, DELETED_AT_ONCE],
+  );
+  return removed === DELETED_AT_ONCE;
+}
 
 /**
  * Applies `FreedKey` to keys that are freed or have new rows. It reads two rows of each key, however
@@ -101,9 +104,10 @@ const countUpTo = (condition: string): string => `(
 
 /** It counts the smaller side of the time $2. If both sides are large, `due` is a lower bound. */
 const COUNTS = `
-  SELECT blocked, total, coalesce(nullif(${countUpTo('due <= $2')}, ${MOST_COUNTED}),
+  SELECT blocked, total, coalesce(redriven + nullif(${countUpTo('due <= $2')}, ${MOST_COUNTED}),
     total - nullif(${countUpTo('due > $2')}, ${MOST_COUNTED}), ${MOST_COUNTED}) AS due
-  FROM (SELECT blocked, sum(amount)::int AS total FROM pending_counts
+  FROM (SELECT blocked, sum(amount)::int AS total, ${countOf('redriven')} AS redriven
+    FROM pending_counts
     WHERE subscription_uid = $1 AND class <> 'dead' AND partition = ANY ($3::int[]) GROUP BY 1) AS t`;
 
 /** A partition that has rows without their events. */
@@ -247,7 +251,7 @@ export class DelayedStore implements DelayedRows {
       `SELECT f.topic, f.partition, f.topic_id AS "topicId" FROM partition_floors f, LATERAL (
          (SELECT FROM pending_records e
           WHERE e.topic = f.topic AND e.partition = f.partition AND e.state = 'delayed'
-          ORDER BY e."offset" LIMIT 1)
+            AND e.record_headers IS NULL ORDER BY e."offset" LIMIT 1)
          UNION ALL SELECT FROM pending_records e
          WHERE e.topic = f.topic AND e.partition = f.partition AND ${RELIES_ON_LOG}
          UNION ALL SELECT FROM ${EARLY_ENDS_OF_FLOOR}
@@ -284,12 +288,11 @@ export class DelayedStore implements DelayedRows {
     if (!(await mayHaveRows(this.dataSource, 'deleted_subscriptions'))) return;
     const deleted = await this.dataSource.query<{ uid: string }[]>(
       `SELECT uid FROM deleted_subscriptions d, LATERAL (
-         (SELECT FROM pending_records WHERE subscription_uid = d.uid AND state = 'delayed'
-         ORDER BY blocked, due LIMIT 1)
+         (SELECT FROM pending_records WHERE subscription_uid = d.uid ORDER BY state LIMIT 1)
          UNION ALL SELECT FROM early_ends WHERE subscription_uid = d.uid LIMIT 1) AS first`,
     );
     for (const { uid } of deleted) {
-      while (await removeDelayed(this.dataSource.manager, uid));
+      while (await removePending(this.dataSource.manager, uid));
       while (await removeEarlyEnds(this.dataSource.manager, uid));
     }
   }

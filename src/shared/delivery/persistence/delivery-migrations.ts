@@ -10,6 +10,7 @@ import { CreateRequestPlaces1798588800027 } from './migrations/1798588800027-cre
 import { DeferRetries1798588800037 } from './migrations/1798588800037-defer-retries.js';
 import { CreatePendingTotals1798588800038 } from './migrations/1798588800038-create-pending-totals.js';
 import { GroupFailures1798588800040 } from './migrations/1798588800040-group-failures.js';
+import { WorkInParts1798588800039 } from './migrations/1798588800039-work-in-parts.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -22,5 +23,6 @@ export const deliveryMigrations = [
   CreateRequestPlaces1798588800027,
   DeferRetries1798588800037,
   CreatePendingTotals1798588800038,
+  WorkInParts1798588800039,
   GroupFailures1798588800040,
 ];

@@ -4,6 +4,7 @@ import type { EntityManager } from 'typeorm';
 import { LOWEST_UID } from '#common/database/all-rows.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import type { PartitionName } from '../core/checkpoint.js';
+import { IS_LOADED } from '../core/stored-states.js';
 
 const HIGHEST_UID = 'ffffffff-ffff-ffff-ffff-ffffffffffff';
 /** Loading this many proofs costs about as much as one row. */
@@ -36,10 +37,10 @@ export const LANES_IN_RANGE = inRange('lanes', 'partition = p.partition');
 /** SQL for the rows of proofs in the range `p`. They may lack its partition. */
 export const COVERED_IN_RANGE = inRange('covered_lanes', 'true');
 
-/** SQL for the pending records in the range `p`, without the `delayed` ones. */
+/** SQL for the pending records in the range `p` that belong in memory. */
 export const PENDING_IN_RANGE = inRange(
   'pending_records',
-  `partition = p.partition AND state <> 'delayed'`,
+  `partition = p.partition AND ${IS_LOADED}`,
 );
 
 /** Ends each range with the subscription at which it reaches `rows` lanes or pending records. */

@@ -1,10 +1,8 @@
-import type { EntityManager } from 'typeorm';
-
 import { isRecent } from '#common/database/deadlines.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
-import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
-import { removeDelayed } from './delayed.store.js';
+import { columnWithoutSeek, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
+import { removePending } from './delayed.store.js';
 import { EARLY_END, removeEarlyEnds } from './early-ends.js';
 import { FLOOR_POSITIONS, LANE_POSITIONS, OFF_THE_FLOOR } from './lane-positions.js';
 import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
@@ -12,13 +10,15 @@ import { containsOffset } from './packed-offsets.js';
 import { pendingFacts } from './pending-facts.js';
 import { CLASS, countOf, type PendingClass } from './pending-totals.js';
 import { removeResults } from './results.js';
-import { heldUntilOf } from './waiting.store.js';
+import { heldUntilOf, retryingBeside } from './waiting.store.js';
+import { firstOfKey, postponed } from './pending-records.js';
 
-const REMOVED_AT_ONCE = 1_000;
+const REMOVED_PARTS = 5;
 const SMALL_TABLES = [
   'lanes',
   'covered_lanes',
   'requested_retries',
+  'operation_parts',
   'endpoints',
   'seeks',
   'dead_letter_announcements',
@@ -65,14 +65,13 @@ const PENDING = `(
     'id', e.id::text, 'state', ${SHOWN_STATE}, 'attempts', e.attempts, 'error', e.error,
     'burst', e.burst,
     'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
-    'lease', e.lease, 'due', ${milliseconds('e.due')}, 'heldUntil', ${heldUntilOf('asked.uid')},
+    'lease', e.lease, 'due', ${milliseconds(postponed('due'))}, 'heldUntil', ${heldUntilOf('asked.uid')},
     'pause', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(
-      'since', ${milliseconds('e.waits_since')}, 'notBefore', ${milliseconds('e.not_before')}) END,
-    'waitsForOffset', CASE WHEN ${SHOWN_STATE} = 'parked' THEN (
-      SELECT min(h."offset") FROM pending_records h
-      WHERE h.subscription_uid = e.subscription_uid AND h.topic_id = e.topic_id
-        AND h.partition = e.partition AND h.order_key = e.order_key
-        AND ${stateIn('blocking', 'h.state')}) END) ORDER BY e.id DESC), '[]')
+      'since', ${milliseconds(postponed('waits_since'))}, 'notBefore', ${milliseconds(postponed('not_before'))}) END,
+    'waitsForOffset', CASE WHEN ${SHOWN_STATE} = 'parked' THEN coalesce(
+      (SELECT "offset" FROM (${firstOfKey('e')}) AS h),
+      (SELECT min(h."offset") FROM (${retryingBeside('e')}) AS h
+       WHERE h.topic_id = e.topic_id AND h.order_key = e.order_key)) END) ORDER BY e.id DESC), '[]')
   FROM pending_records e
   WHERE e.topic = asked.topic AND e.partition = asked.partition AND e."offset" = asked."offset"
     AND ${stateIn('all', 'e.state')}
@@ -146,10 +145,10 @@ const ROW_COUNTS = `
   FROM (SELECT subscription_uid AS uid, topic, count(*)::int AS loaded,
       count(*) FILTER (WHERE ${stateIn('retrying')} AND error IS NOT NULL)::int AS failed,
       count(burst)::int AS debounced, min(due) FILTER (WHERE ${UNTRIED}) AS untried_due
-    FROM pending_records WHERE subscription_uid = ANY ($1) AND ${stateIn('waiting')}
+    FROM pending_records WHERE subscription_uid = ANY ($1) AND ${WAITS_IN_MEMORY}
     GROUP BY 1, 2) AS in_memory
-  FULL JOIN (SELECT subscription_uid AS uid, topic, ${countOf('retry', 'parked')} AS deferred,
-      ${countOf('retry')} AS retries, ${countOf('dead')} AS dead
+  FULL JOIN (SELECT subscription_uid AS uid, topic, ${countOf('retry', 'redriven', 'parked')} AS deferred,
+      ${countOf('retry', 'redriven')} AS retries, ${countOf('dead')} AS dead
     FROM pending_counts WHERE subscription_uid = ANY ($1) AND class <> 'delayed'
     GROUP BY 1, 2 HAVING sum(amount) > 0) AS totals USING (uid, topic)`;
 
@@ -206,22 +205,10 @@ export const laneTables: KindTables = {
   pending: pendingFacts,
 
   async deleteRows(manager, uid) {
-    let removed = REMOVED_AT_ONCE;
-    while (removed === REMOVED_AT_ONCE) removed = await removePending(manager, uid);
     // All checkpoints wait for this transaction, so a sweep deletes any further ones.
-    await removeDelayed(manager, uid);
+    for (let part = 0; part < REMOVED_PARTS && (await removePending(manager, uid));) part += 1;
     await removeEarlyEnds(manager, uid);
     await removeResults(manager, 'subscription_uid = $1', [uid]);
     await deleteFrom(manager, SMALL_TABLES, uid);
   },
 };
-
-/** Deletes in parts, so no statement reaches its time limit, even with large events. */
-async function removePending(manager: EntityManager, subscriptionUid: string): Promise<number> {
-  const [, removed] = await manager.query<[unknown[], number]>(
-    `DELETE FROM pending_records WHERE id IN (
-       SELECT id FROM pending_records WHERE subscription_uid = $1 AND state <> 'delayed' LIMIT $2)`,
-    [subscriptionUid, REMOVED_AT_ONCE],
-  );
-  return removed;
-}

@@ -2,7 +2,6 @@ import type { EntityManager } from 'typeorm';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
-import { forEachRow } from '#common/database/for-each-row.js';
 import {
   KEEP_SUBSCRIPTIONS,
   OF_KNOWN_SUBSCRIPTION,
@@ -17,6 +16,8 @@ import { rangeOf, type StoredFloods } from '../core/floods/flood.js';
 import { rowsOfArrays, storeFloors, type Statement, type StoredBefore } from './floors.js';
 import { LANES_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';
 import { packOffsets, unpackOffsets } from './packed-offsets.js';
+import { SlotCounts } from '../core/delays/slot-counts.js';
+import { countOf } from './pending-totals.js';
 
 type PartitionLanes = Pick<PartitionCheckpoint, 'topic' | 'partition' | 'lanes'>;
 
@@ -139,14 +140,13 @@ export async function lanesOf(
       batches: StoredBatch[] | null;
       putEpoch: number | null;
       floods: string | null;
-      hasKeySlots: boolean;
+      hasKeySlots: true | null;
       hasDelayed: true | null;
     })[]
   >(
     `SELECT p.topic, p.partition, batches, floods, put_epoch AS "putEpoch",
-       EXISTS (${KEY_SLOTS}) AS "hasKeySlots",
-       (SELECT true FROM pending_records e WHERE e.subscription_uid = lanes.subscription_uid
-         AND state = 'delayed' ORDER BY blocked, due LIMIT 1) AS "hasDelayed",
+       (${HAS_KEY_SLOTS}) AS "hasKeySlots",
+       nullif(0 < (${DELAYED_ROWS}), false) AS "hasDelayed",
        json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
@@ -175,23 +175,39 @@ export async function lanesOf(
   return stored;
 }
 
-/** The OFFSET keeps it a lookup for each lane. */
-const KEY_SLOTS = `SELECT key_slot AS slot FROM pending_records e
-  WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
-    AND e.topic = lanes.topic AND key_slot IS NOT NULL OFFSET 0`;
+const DELAYED_ROWS = `SELECT ${countOf('retry', 'parked', 'delayed')} FROM pending_counts c
+  WHERE c.subscription_uid = lanes.subscription_uid`;
 
-/** No limit bounds these rows, so a GROUP BY could time out at each try. */
+/**
+ * The ORDER BY selects the index that has only such rows. After a purge it may have a million
+ * deleted ones until the next vacuum, so the totals are asked first.
+ */
+const HAS_KEY_SLOTS = `SELECT true FROM pending_records e
+  WHERE e.subscription_uid = lanes.subscription_uid AND e.partition = lanes.partition
+    AND e.topic = lanes.topic AND key_slot IS NOT NULL
+    AND 0 < (${DELAYED_ROWS} AND c.partition = lanes.partition)
+  ORDER BY sha256(order_key) LIMIT 1`;
+
+/** A lane's key slots are read in pages of this many rows. */
+export const SLOTS_AT_ONCE = 20_000;
+
+/** IS TRUE hides the indexes that would need the rows themselves. */
 async function countKeySlots(
   manager: EntityManager,
   { topic, partition, lane }: StoredLane,
 ): Promise<LaneRow['keySlots']> {
-  const counts = new Map<number, number>();
-  await forEachRow<{ slot: number }>(
-    manager,
-    `SELECT slot FROM (VALUES ($1::uuid, $2::int, $3)) AS lanes (subscription_uid, partition, topic),
-       LATERAL (${KEY_SLOTS}) AS slots`,
-    [lane.subscriptionUid, partition, topic],
-    ({ slot }) => counts.set(slot, (counts.get(slot) ?? 0) + 1),
-  );
-  return [...counts];
+  const counts = new SlotCounts();
+  for (let after = -1; ;) {
+    const [{ slots, last }] = await manager.query<[{ slots: number[]; last: number }]>(
+      `SELECT coalesce(array_to_json(array_agg(key_slot)), '[]') AS slots, max("offset")::float8 AS last FROM (
+         SELECT key_slot, "offset" FROM pending_records
+         WHERE subscription_uid = $1 AND state = 'delayed' AND partition = $2 AND "offset" > $4
+           AND (topic = $3 AND key_slot IS NOT NULL) IS TRUE
+         ORDER BY "offset" FETCH FIRST ${SLOTS_AT_ONCE} ROWS WITH TIES) AS page`,
+      [lane.subscriptionUid, partition, topic, after],
+    );
+    for (const slot of slots) counts.add(slot, 1);
+    if (slots.length < SLOTS_AT_ONCE) return counts;
+    after = last;
+  }
 }

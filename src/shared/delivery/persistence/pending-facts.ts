@@ -1,7 +1,7 @@
 import { columnsOf } from '#common/database/columns-of.js';
 import type { LaneFacts } from '#shared/subscriptions/domain/undelivered.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
-import { stateIn } from '../core/stored-states.js';
+import { WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { LANE_POSITIONS } from './lane-positions.js';
 import { unpackFloods } from './lanes.js';
 import { unpackOffsets } from './packed-offsets.js';
@@ -10,8 +10,8 @@ import { countOf } from './pending-totals.js';
 /** It is one statement, so that no event counts both in the log and as a row. */
 const PENDING_FACTS = `
   SELECT (SELECT count(*) FILTER (WHERE topic = asked.topic)::int FROM pending_records
-      WHERE subscription_uid = asked.uid AND ${stateIn('waiting')}) AS waiting,
-    (SELECT ${countOf('retry', 'parked', 'delayed')} FROM pending_counts
+      WHERE subscription_uid = asked.uid AND ${WAITS_IN_MEMORY}) AS waiting,
+    (SELECT ${countOf('retry', 'redriven', 'parked', 'delayed')} FROM pending_counts
       WHERE subscription_uid = asked.uid AND topic = asked.topic) AS delayed,
     (SELECT coalesce(json_agg(json_build_object('partition', l.partition, 'topicId', l.topic_id,
         'offset', coalesce(sought, passed), 'isSought', sought IS NOT NULL, 'floods', l.floods,

@@ -1,9 +1,9 @@
-import type { EntityManager } from 'typeorm';
+import type { DataSource, EntityManager } from 'typeorm';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
-import { forEachRow } from '#common/database/for-each-row.js';
 import { prepared } from '#common/database/session.js';
+import { pagesOf } from '#common/database/pages-of.js';
 import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
   recordedAt,
@@ -16,10 +16,10 @@ import type {
   PendingEnd,
   PendingRecord,
   PendingWrite,
+  RedriveRoom,
 } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
-import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
-import { namesOf } from './floors.js';
+import { columnWithoutSeek, IS_LOADED } from '../core/stored-states.js';
 import { recordParameters, statementParts } from './kept-records.js';
 import {
   LANES_IN_RANGE,
@@ -29,12 +29,21 @@ import {
   type PageRange,
 } from './lane-pages.js';
 import { notingDeadLetters } from './new-dead-letters.js';
+import { groupBy } from '#common/collections/group-by.js';
+import { LOWEST_UID } from '#common/database/all-rows.js';
 
 /**
  * Condition of every change that an owner makes to rows `e`. The owner does not know a `redrive`
  * row that it has not taken, so its change is about the row's former state.
  */
 const NOT_TO_BE_TAKEN = `(e.state <> 'redrive' OR e.taken)`;
+
+/**
+ * SQL for a transaction that needs a few of many rows, in the order of an index. With outdated
+ * statistics, Postgres would read and sort all of them.
+ */
+export const FOLLOW_INDEXES = `SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off;
+  SET LOCAL enable_sort = off; SET LOCAL jit = off`;
 
 /** The columns of rows `e` that `pendingRecordOf` needs. */
 export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topic_id AS "topicId",
@@ -43,45 +52,56 @@ export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topi
   e.expired_leases AS "expiredLeases", e.first_delivered_at, e.ended_lease AS "endedLease",
   e.key_slot AS "keySlot", e.tenant, e.burst`;
 
+const fromFloor = (state: string): string => `(
+  SELECT * FROM pending_records WHERE topic = p.topic AND partition = p.partition
+    AND state = '${state}' AND "offset" >= coalesce(p.floor, 0) ORDER BY "offset" OFFSET 0)`;
+
 /**
- * Returns the pending records that a new owner needs: all except `dead` and `delayed` ones that are
- * not read again. These lie below the floor and their lane's offset, or in a former incarnation of the
- * topic. Rows that wait to be taken count as taken. The caller's lock on the floors keeps
- * redrives out meanwhile.
+ * Returns the pending records that a new owner needs: those that belong in memory, and those whose
+ * events it will read again, from the floor or from their lane's offset on. A redriven row that
+ * waits for room still shows as `dead`, or it would overtake lower offsets. The others count as taken.
+ * The caller's lock on the floors keeps redrives out meanwhile.
  */
 export async function takePending(
   manager: EntityManager,
   ranges: readonly PageRange[],
 ): Promise<readonly PendingRecord[]> {
   const found: PendingRecord[] = [];
-  await forEachRow<PendingRow>(
+  const pages = pagesOf<PendingRow & { id: string; taken: boolean }>(
     manager,
     `WITH p AS MATERIALIZED (
        SELECT p.*, topic_id, floor FROM partition_floors JOIN ${RANGES} USING (topic, partition))
-       SELECT ${COLUMNS} FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
-       WHERE ${stateIn('loaded', 'e.state')}
-         OR (e.state = 'dead' AND e."offset" >= coalesce(p.floor, 0)
-           AND e.topic_id = coalesce(p.topic_id, e.topic_id))
+     SELECT id, taken, ${COLUMNS} FROM (
+       SELECT e.* FROM p, LATERAL (${PENDING_IN_RANGE}) AS e
        UNION ALL
-       SELECT ${COLUMNS} FROM p, LATERAL (${LANES_IN_RANGE}) AS l, LATERAL (
+       SELECT e.* FROM p, LATERAL (${fromFloor('dead')} UNION ALL ${fromFloor('redrive')}) AS e
+       WHERE NOT (${IS_LOADED}) AND e.topic_id = coalesce(p.topic_id, e.topic_id)
+         AND (subscription_uid <= p.after OR subscription_uid > p.until) IS NOT TRUE
+       UNION ALL
+       SELECT e.* FROM p, LATERAL (${LANES_IN_RANGE}) AS l, LATERAL (
          SELECT * FROM pending_records
          WHERE subscription_uid = l.subscription_uid AND topic_id = p.topic_id
            AND partition = p.partition AND "offset" >= least(l.from_offset, p.floor)
-         ORDER BY "offset") AS e
-       WHERE e.state = 'delayed' OR (e.state = 'dead' AND e."offset" < p.floor)`,
+         ORDER BY "offset" OFFSET 0) AS e
+       WHERE e.state = 'delayed' OR (NOT (${IS_LOADED}) AND e."offset" < p.floor)) AS e`,
     rangeParameters(ranges),
-    (row) => found.push(pendingRecordOf(row)),
   );
-  if (found.some(({ state }) => state === 'redrive')) {
-    await manager.query(
-      `UPDATE pending_records SET taken = true WHERE id = ANY (ARRAY(
-         SELECT e.id FROM ${RANGES}, LATERAL (${PENDING_IN_RANGE}) AS e
-         WHERE e.state = 'redrive' AND NOT e.taken FOR UPDATE OF e SKIP LOCKED))`,
-      rangeParameters(ranges),
-    );
+  for await (const rows of pages) {
+    const untaken: string[] = [];
+    for (const { id, taken, ...row } of rows) {
+      const waitsForRoom = !taken && row.due !== null;
+      found.push(pendingRecordOf(waitsForRoom ? { ...row, state: 'dead' } : row));
+      if (!taken && !waitsForRoom) untaken.push(id);
+    }
+    if (untaken.length > 0) await manager.query(taking('$1'), [untaken]);
   }
   return found.sort((one, other) => one.offset - other.offset);
 }
+
+/** SQL: marks rows `e` as taken. It skips those that a deletion has locked. @param ids an array */
+export const taking = (ids: string): string => `
+  UPDATE pending_records e SET taken = true WHERE id = ANY (ARRAY(
+    SELECT id FROM pending_records WHERE id = ANY (${ids}) FOR UPDATE SKIP LOCKED))`;
 
 /** Whether any redriven pending record waits to be taken, or any retry or seek is requested. */
 export async function hasRequests(manager: EntityManager): Promise<boolean> {
@@ -101,7 +121,7 @@ export async function pendingOf(
   const rows = await manager.query<PendingRow[]>(
     `SELECT ${COLUMNS} FROM pending_records e
      WHERE subscription_uid = $1 AND topic = $2 AND partition = $3
-       AND ${stateIn('loaded')} AND ${NOT_TO_BE_TAKEN}`,
+       AND ${IS_LOADED} AND taken`,
     [subscriptionUid, topic, partition],
   );
   return rows.map(pendingRecordOf);
@@ -112,33 +132,69 @@ export interface OwnedPartition extends PartitionName {
   readonly ownerEpoch: number;
 }
 
+const UNTAKEN = `pending_records WHERE topic = p.topic AND partition = p.partition
+  AND state = 'redrive' AND NOT taken`;
+
+/** How many `redrive` rows a lane takes now, besides those without a due time. */
+interface Portion extends OwnedPartition {
+  readonly subscriptionUid: string;
+  readonly rows: number;
+}
+
 /**
- * Takes rows that became `redrive`, in the order of offsets. A former owner gets none: if there are
- * any, the epoch row is locked against acquisitions.
- * @param again whether to return rows that were already taken, too
+ * Divides each subscription's room among its lanes that have rows to take. The index leads from one
+ * lane to the next. A lane that is about to seek gets no portion, because the seek changes those rows.
+ */
+export async function portionsOf(
+  dataSource: DataSource,
+  partitions: readonly OwnedPartition[],
+  roomOf: RedriveRoom,
+): Promise<readonly Portion[]> {
+  const lanes = await dataSource.query<Omit<Portion, 'rows'>[]>(
+    `WITH RECURSIVE p (topic, partition, epoch, uid) AS (
+       SELECT *, $4::uuid FROM unnest($1::text[], $2::int[], $3::float8[])
+       UNION ALL SELECT topic, partition, epoch, (
+         SELECT subscription_uid FROM ${UNTAKEN} AND subscription_uid > uid ORDER BY 1 LIMIT 1)
+       FROM p WHERE uid IS NOT NULL)
+     SELECT topic, partition, epoch AS "ownerEpoch", uid AS "subscriptionUid" FROM p
+     WHERE uid > $4 AND (uid, topic, partition) NOT IN (
+       SELECT subscription_uid, topic, partition FROM seeks
+         JOIN partition_floors USING (topic, partition, topic_id))`,
+    [...columnsOf(partitions, 'topic', 'partition', 'ownerEpoch'), LOWEST_UID],
+  );
+  return [...groupBy(lanes, (lane) => lane.subscriptionUid)].flatMap(([uid, own]) =>
+    roomOf(uid, own).map((rows, at) => Object.assign(own[at]!, { rows })),
+  );
+}
+
+const OF_PORTION = `SELECT id FROM ${UNTAKEN} AND subscription_uid = p.uid`;
+
+/**
+ * Takes rows that became `redrive`, in the order of offsets. A former owner gets none: the epoch row
+ * is locked against acquisitions.
+ * @param again the partitions whose rows are returned although they were taken before
  */
 export async function takeRedriven(
   manager: EntityManager,
-  partitions: readonly OwnedPartition[],
-  again: boolean,
+  portions: readonly Portion[],
+  again: readonly OwnedPartition[],
 ): Promise<readonly PendingRecord[]> {
+  const wanted: readonly Partial<Portion>[] = [...portions, ...again];
+  if (wanted.length === 0) return [];
+  const ids = `ARRAY(SELECT id FROM owned p, LATERAL (
+    ${OF_PORTION} AND due IS NULL
+    UNION ALL (${OF_PORTION} ORDER BY due IS NULL, "offset" LIMIT p.rows)
+    UNION ALL SELECT id FROM pending_records WHERE p.uid IS NULL
+      AND topic = p.topic AND partition = p.partition AND state = 'redrive' AND taken) AS e)`;
   const rows = await manager.query<PendingRow[]>(
-    `WITH waiting AS MATERIALIZED (
-       SELECT DISTINCT topic, partition, p.owner_epoch FROM pending_records e
-         JOIN unnest($1::text[], $2::int[], $3::bigint[]) AS p (topic, partition, owner_epoch)
-           USING (topic, partition)
-       WHERE e.state = 'redrive' AND (NOT e.taken OR $4)
-     ), owned AS MATERIALIZED (
-       SELECT topic, partition FROM partition_floors f JOIN waiting w USING (topic, partition)
-       WHERE f.owner_epoch = w.owner_epoch ORDER BY topic, partition FOR SHARE OF f
-     ), taken AS (
-       UPDATE pending_records e SET taken = true WHERE e.id IN (
-         SELECT e.id FROM owned JOIN pending_records e USING (topic, partition)
-         WHERE e.state = 'redrive' AND (NOT e.taken OR $4) FOR UPDATE OF e SKIP LOCKED)
-       RETURNING ${COLUMNS}
-     )
+    `WITH owned AS MATERIALIZED (
+       SELECT p.* FROM partition_floors f
+         JOIN unnest($1::text[], $2::int[], $3::bigint[], $4::uuid[], $5::int[])
+           AS p (topic, partition, owner_epoch, uid, rows) USING (topic, partition, owner_epoch)
+       ORDER BY f.topic, f.partition FOR SHARE OF f
+     ), taken AS (${taking(ids)} RETURNING ${COLUMNS})
      SELECT * FROM taken ORDER BY topic, partition, "offset"`,
-    [...namesOf(partitions), partitions.map(({ ownerEpoch }) => ownerEpoch), again],
+    columnsOf(wanted, 'topic', 'partition', 'ownerEpoch', 'subscriptionUid', 'rows'),
   );
   return rows.map(pendingRecordOf);
 }
@@ -260,6 +316,21 @@ const pausedMsOfLane = (row: string): string => `(
 /** SQL: the milliseconds by which pauses have postponed the `delayed` row `e` since it was written. */
 export const POSTPONED_MS = `CASE WHEN e.state = 'delayed' AND e.paused_ms IS NOT NULL
   THEN greatest(${pausedMsOfLane('e')} - e.paused_ms, 0) ELSE 0 END`;
+
+/** SQL: a time of the row `e`, after `POSTPONED_MS`. */
+export const postponed = (column: 'due' | 'waits_since' | 'not_before'): string =>
+  `(e.${column} + ${POSTPONED_MS} * interval '1 millisecond')`;
+
+/** SQL: the `delayed` rows that keep the order of the key `k (uid, topic, partition, order_key)`. */
+export const ROWS_OF_KEY = `SELECT * FROM pending_records e
+  WHERE e.subscription_uid = k.uid AND e.partition = k.partition AND e.key_slot IS NOT NULL
+    AND sha256(e.order_key) = sha256(k.order_key) AND e.topic = k.topic`;
+
+/** SQL: the `delayed` row that a blocked row waits for. There is none if an event in memory is first. */
+export const firstOfKey = (row: string): string => `
+  SELECT first.* FROM (
+    SELECT ${row}.subscription_uid AS uid, ${row}.topic, ${row}.partition, ${row}.order_key
+    WHERE ${row}.blocked) AS k, LATERAL (${ROWS_OF_KEY} AND NOT blocked LIMIT 1) AS first`;
 
 const STORE = `
   INSERT INTO pending_records AS e

@@ -7,10 +7,11 @@ import { mayHaveRows } from '#common/database/row-probe.js';
 import type { FailureShare, FailureShares, FailureUse } from '../core/failure-shares.js';
 
 /**
- * The classes of rows that no owner has in memory. All but `dead` have the state `delayed`: a
- * `retry` has failed, a `parked` row waits for its key, and a `delayed` one for its first due time.
+ * The classes of rows that no owner has in memory. A `redriven` one waits for room. Three have the
+ * state `delayed`: a `retry` has failed, a `parked` row waits for its key, and a `delayed` one for
+ * its first due time.
  */
-export type PendingClass = 'dead' | 'retry' | 'parked' | 'delayed';
+export type PendingClass = 'dead' | 'redriven' | 'retry' | 'parked' | 'delayed';
 
 /** SQL: the class of a pending record, as the index `pending_records_only_in_log` has it. */
 export const CLASS = `pending_class(state, attempts > 0 OR error IS NOT NULL, blocked, due - updated_at)`;

@@ -1,7 +1,7 @@
 import type { DataSource } from 'typeorm';
 
 import type { PendingCounts } from '#kafka/contracts/delivery-shapes.js';
-import { stateIn } from '../core/stored-states.js';
+import { stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { countOf } from './pending-totals.js';
 
 /** Counts the pending records of subscriptions. */
@@ -12,7 +12,7 @@ export class ProgressQueries {
   async leases(subscriptionUid: string, now: Date): Promise<readonly number[]> {
     const rows = await this.dataSource.query<{ count: number }[]>(
       `SELECT count(*)::int FROM pending_records
-       WHERE subscription_uid = $1 AND ${stateIn('waiting')} AND lease IS NOT NULL AND due > $2
+       WHERE subscription_uid = $1 AND ${WAITS_IN_MEMORY} AND lease IS NOT NULL AND due > $2
        GROUP BY partition ORDER BY 1 DESC`,
       [subscriptionUid, now],
     );
@@ -26,8 +26,8 @@ export class ProgressQueries {
          "deadLetters"
        FROM (SELECT count(*) FILTER (WHERE ${stateIn('retrying')})::int AS retrying,
            count(*) FILTER (WHERE state = 'parked')::int AS parked
-         FROM pending_records WHERE subscription_uid = $1 AND ${stateIn('waiting')}) AS loaded,
-         (SELECT ${countOf('retry')} AS retrying, ${countOf('parked', 'delayed')} AS parked,
+         FROM pending_records WHERE subscription_uid = $1 AND ${WAITS_IN_MEMORY}) AS loaded,
+         (SELECT ${countOf('retry', 'redriven')} AS retrying, ${countOf('parked', 'delayed')} AS parked,
            ${countOf('dead')} AS "deadLetters"
          FROM pending_counts WHERE subscription_uid = $1) AS stored`,
       [subscriptionUid],

@@ -20,60 +20,18 @@ import {
   type RecordColumns,
 } from './kept-records.js';
 import { tenantsOf } from './pending-records.js';
+import {
+  applyNextPart,
+  LISTED,
+  listedRows,
+  listParts,
+  startParts,
+  type ApplyPart,
+  type PartOutcome,
+} from './operation-parts.js';
 
 /** A subscription keeps the dead letters of this many dry runs. */
 export const KEPT_COUNTS = 16;
-
-/**
- * Dead letters as a dry run saw them. An event keeps its id when it is dead-lettered again, so only
- * the id and `dead_at` together name one dead letter.
- */
-interface CountedLetters {
-  readonly ids: readonly string[];
-  /** In the order of `ids`, as Postgres writes times. */
-  readonly deadAts: readonly string[];
-}
-
-/**
- * Stores which letters are dead now, for a later operation. A repeat keeps the first result.
- * @returns their number
- */
-async function storeCount(
-  dataSource: DataSource,
-  { id, subscriptionUid }: NewOperation,
-  { ids, group }: Revived,
-): Promise<number> {
-  const [{ total }] = await dataSource.query<[{ total: number }]>(
-    `WITH displaced AS (
-       DELETE FROM redrive_counts WHERE subscription_uid = $1 AND operation_id IN (
-         SELECT operation_id FROM redrive_counts WHERE subscription_uid = $1 AND operation_id <> $2
-         ORDER BY counted_at DESC OFFSET ${KEPT_COUNTS - 1})
-     )
-     INSERT INTO redrive_counts AS c (subscription_uid, operation_id, ids, dead_ats)
-     SELECT $1::uuid, $2::text,
-       coalesce(array_agg(id ORDER BY id), '{}'), coalesce(array_agg(dead_at ORDER BY id), '{}')
-     FROM pending_records
-     WHERE subscription_uid = $1 AND state = 'dead' AND ($3::bigint[] IS NULL OR id = ANY ($3))
-       AND ($4::text IS NULL OR failure_group = $4)
-     ON CONFLICT (subscription_uid, operation_id) DO UPDATE SET counted_at = c.counted_at
-     RETURNING cardinality(ids) AS total`,
-    [subscriptionUid, id, ids, group],
-  );
-  return total;
-}
-
-/** The letters that were counted for an operation; undefined: they are no longer stored. */
-async function findCount(
-  dataSource: DataSource,
-  { id, subscriptionUid }: NewOperation,
-): Promise<CountedLetters | undefined> {
-  const [counted] = await dataSource.query<CountedLetters[]>(
-    `SELECT ids::text[], dead_ats::text[] AS "deadAts" FROM redrive_counts
-     WHERE subscription_uid = $1 AND operation_id = $2`,
-    [subscriptionUid, id],
-  );
-  return counted;
-}
 
 /** Dead letters per query if a filter selects them; each may be as large as an event can be. */
 const MATCHED_AT_ONCE = 50;
@@ -119,16 +77,21 @@ export class RedriveStore {
   ): Promise<OperationState | undefined> {
     const known = await findOperation(this.dataSource.manager, operation.id);
     if (known !== undefined) return known;
-    const letters = await this.lettersOf(operation.subscriptionUid, selection);
-    return runOnce(this.dataSource, operation, (manager) =>
-      reviveDead(manager, operation, { ...letters, deadSince }),
-    );
+    await this.list(operation, 'listed', selection, deadSince);
+    return this.redriveCounted(operation);
   }
 
   /** Counts dead letters, and remembers them for `redriveCounted` with the same operation. */
   async count(operation: NewOperation, selection: DeadLetterSelection): Promise<number> {
-    const letters = await this.lettersOf(operation.subscriptionUid, selection);
-    return storeCount(this.dataSource, operation, letters);
+    await this.list(operation, 'counted', selection);
+    const counts = `operation_parts WHERE subscription_uid = $1 AND state = 'counted'`;
+    await this.dataSource.query(
+      `DELETE FROM ${counts} AND operation_id IN (
+         SELECT operation_id FROM ${counts} AND number = 0 AND operation_id <> $2
+         ORDER BY counted_at DESC OFFSET ${KEPT_COUNTS - 1})`,
+      [operation.subscriptionUid, operation.id],
+    );
+    return (await listedRows(this.dataSource.manager, operation)) ?? 0;
   }
 
   /**
@@ -136,10 +99,26 @@ export class RedriveStore {
    * @returns undefined also if the count is no longer stored
    */
   async redriveCounted(operation: NewOperation): Promise<OperationState | undefined> {
-    const counted = await findCount(this.dataSource, operation);
-    if (counted === undefined) return findOperation(this.dataSource.manager, operation.id);
-    return runOnce(this.dataSource, operation, (manager) =>
-      reviveDead(manager, operation, counted),
+    const { manager } = this.dataSource;
+    if ((await listedRows(manager, operation)) === null)
+      return findOperation(manager, operation.id);
+    return runOnce(this.dataSource, operation, (each) => startParts(each, operation, reviveDead));
+  }
+
+  /** Continues a large redrive. */
+  step(): Promise<PartOutcome> {
+    return applyNextPart(this.dataSource, 'redrive', reviveDead);
+  }
+
+  /** Lets the owner take an event's redriven rows at its next poll, even without room. */
+  async hurry(
+    uid: string,
+    { partition, offset }: Pick<RecordPosition, 'partition' | 'offset'>,
+  ): Promise<void> {
+    await this.dataSource.query(
+      `UPDATE pending_records SET due = NULL WHERE subscription_uid = $1 AND state = 'redrive'
+         AND partition = $2 AND "offset" = $3 AND NOT taken`,
+      [uid, partition, offset],
     );
   }
 
@@ -162,6 +141,21 @@ export class RedriveStore {
         total += await insertRedriven(manager, operation, part);
       return total;
     });
+  }
+
+  /** An event keeps its id when it is dead-lettered again, so `dead_at` is a letter's version. */
+  private async list(
+    operation: NewOperation,
+    state: 'counted' | 'listed',
+    selection: DeadLetterSelection,
+    deadSince?: string,
+  ): Promise<void> {
+    const { ids, group } = await this.lettersOf(operation.subscriptionUid, selection);
+    const sql = `SELECT id, partition, "offset", dead_at AS version FROM pending_records
+      WHERE subscription_uid = $1 AND state = 'dead' AND ($2::bigint[] IS NULL OR id = ANY ($2))
+        AND ($3::text IS NULL OR failure_group = $3) AND ($4::timestamptz IS NULL OR dead_at >= $4)`;
+    const parameters = [operation.subscriptionUid, ids, group, deadSince];
+    await listParts(this.dataSource, operation, state, sql, parameters);
   }
 
   private async lettersOf(
@@ -225,41 +219,27 @@ interface Revived {
   /** Null: all. */
   readonly ids: readonly string[] | null;
   readonly group?: string;
-  /** When each of `ids` must have been dead-lettered. */
-  readonly deadAts?: readonly string[];
-  readonly deadSince?: string | undefined;
 }
 
-/**
- * Skips rows that others are changing now: they are no longer dead.
- * @returns how many were dead
- */
-async function reviveDead(
-  manager: EntityManager,
-  { id, subscriptionUid }: NewOperation,
-  { ids, group, deadAts, deadSince }: Revived,
-): Promise<number> {
+/** Skips rows that others are changing now: they are no longer dead. A later purge ends a redrive. */
+const reviveDead: ApplyPart = async (manager, part) => {
   // A seek changes dead letters that stay dead, and holds these floors meanwhile.
-  await shareFloorsOfLanes(manager, subscriptionUid);
-  // A lookup, because a join may compare all pairs while the table's statistics are stale.
-  const deadAtById =
-    ids && deadAts && Object.fromEntries(ids.map((each, at) => [each, deadAts[at]]));
+  await shareFloorsOfLanes(manager, part[0]);
   const [, revived] = await manager.query<[unknown[], number]>(
-    `UPDATE pending_records SET state = 'redrive', taken = false, attempts = 0, due = $3,
-       operation_id = $4, dead_at = NULL, updated_at = clock_timestamp()
-     WHERE id IN (
-       SELECT id FROM pending_records
-       WHERE subscription_uid = $1 AND state = 'dead' AND ($2::bigint[] IS NULL OR id = ANY($2))
-         AND ($5::jsonb IS NULL OR dead_at = ($5::jsonb ->> id::text)::timestamptz)
-         AND ($6::timestamptz IS NULL OR dead_at >= $6)
-         AND ($7::text IS NULL OR failure_group = $7)
-       FOR UPDATE SKIP LOCKED)`,
-    [subscriptionUid, ids, new Date(), id, deadAtById ?? null, deadSince ?? null, group],
+    `UPDATE pending_records SET state = 'redrive', taken = false, attempts = 0, due = $5,
+       operation_id = $2, dead_at = NULL, updated_at = clock_timestamp()
+     WHERE id = ANY (ARRAY(SELECT id FROM ${LISTED} WHERE dead_at = version FOR UPDATE OF e SKIP LOCKED))
+       AND NOT EXISTS (SELECT FROM operations WHERE subscription_uid = $1 AND type = 'purge'
+         AND created_at > (SELECT created_at FROM operations WHERE id = $2))`,
+    [...part, new Date()],
   );
   return revived;
-}
+};
 
-/** @returns how many events were not already going to be sent */
+/**
+ * The rows get no due time, so that their owner takes them before it reads their events.
+ * @returns how many events were not already going to be sent
+ */
 async function insertRedriven(
   manager: EntityManager,
   { id, subscriptionUid }: NewOperation,
@@ -272,9 +252,9 @@ async function insertRedriven(
         taken)
      SELECT topic, partition, topic_id, "offset", order_key, summary, record_key, record_headers,
        record_timestamp, substring($12::bytea FROM value_start FOR value_size), tenant,
-       $13::uuid, $14, $15::timestamptz, 'redrive', 0, false
+       $13::uuid, $14, NULL, 'redrive', 0, false
      FROM unnest($1::text[], $2::int[], $3::text[], $4::bigint[], $5::bytea[], $6::json[],
-         $7::bytea[], $8::json[], $9::bigint[], $10::int[], $11::int[], $16::bytea[])
+         $7::bytea[], $8::json[], $9::bigint[], $10::int[], $11::int[], $15::bytea[])
        AS w (topic, partition, topic_id, "offset", order_key, summary, record_key, record_headers,
          record_timestamp, value_start, value_size, tenant)
      ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
@@ -292,7 +272,6 @@ async function insertRedriven(
       ...recordParameters(records.map(({ record }) => record)),
       subscriptionUid,
       id,
-      new Date(),
       tenantsOf(records),
     ],
   );

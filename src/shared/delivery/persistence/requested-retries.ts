@@ -6,6 +6,7 @@ import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import {
   findOperation,
   runOnce,
+  stepOperations,
   type NewOperation,
 } from '#shared/subscriptions/persistence/operations.js';
 import {
@@ -16,8 +17,19 @@ import {
   type StoredRetry,
 } from '../core/checkpoint.js';
 import { stateIn } from '../core/stored-states.js';
-import { namesOf, shareFloorsOf } from './floors.js';
+import { namesOf, shareFloorsOf, shareFloorsOfLanes } from './floors.js';
 import { ALL_LANES } from './lane-positions.js';
+import {
+  applyNextPart,
+  LISTED,
+  listParts,
+  startParts,
+  type ApplyPart,
+  type PartOutcome,
+} from './operation-parts.js';
+import { firstOfKey } from './pending-records.js';
+import { mayHaveRows } from '#common/database/row-probe.js';
+import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 
 /** SQL: whether the requested retry `r` names the pending record `e`. */
 export const SAME_EVENT = `r.subscription_uid = e.subscription_uid AND r.topic_id = e.topic_id
@@ -172,13 +184,59 @@ export class RequestedRetryStore {
     onlyFailed = false,
     group?: string,
   ): Promise<OperationState | undefined> {
+    const named = rowIds ?? (await this.listDelayed(operation, onlyFailed, group));
     const state = await runOnce(this.dataSource, operation, async (manager) => {
       // Wait for a checkpoint that is ending events. Those that end later find this request.
       await shareFloorsOf(manager, topics);
       await askForLanes(manager, operation);
-      return askForEvents(manager, operation, rowIds, onlyFailed, group);
+      const { subscriptionUid, id } = operation;
+      const parameters = [subscriptionUid, id, rowIds, onlyFailed, new Date(), group, named];
+      const asked = await manager.query<unknown[]>(ASK_FOR_EVENTS, parameters);
+      return asked.length + (await startParts(manager, operation, askForPart));
     });
     return state?.total === 0 ? ((await this.running(operation)) ?? state) : state;
+  }
+
+  /** Continues a request for many retries. */
+  step(): Promise<PartOutcome> {
+    return applyNextPart(this.dataSource, 'retry', askForPart);
+  }
+
+  /**
+   * Fails the requests of rows that wait for their key outside memory. A webhook has them if a line
+   * was deferred before its owner knew of the request. They would last until the line's retries end.
+   */
+  async failBlocked(): Promise<void> {
+    if (!(await mayHaveRows(this.dataSource, 'requested_retries'))) return;
+    await this.dataSource.transaction(async (manager) => {
+      await keepSubscriptions(manager);
+      const [ended] = await manager.query<[EndedRetry[]]>(
+        `DELETE FROM requested_retries WHERE ctid = ANY (ARRAY(
+           SELECT ctid FROM requested_retries r
+           WHERE (SELECT blocked FROM pending_records e WHERE ${SAME_EVENT}) FOR UPDATE SKIP LOCKED))
+         RETURNING operation_id AS "operationId", "offset", false AS delivered`,
+      );
+      await stepOperations(manager, stepsOf(ended));
+    });
+  }
+
+  /** @returns the retries in memory, because they may become `delayed` too late for the list */
+  private async listDelayed(
+    operation: NewOperation,
+    onlyFailed: boolean,
+    group: string | undefined,
+  ): Promise<readonly string[]> {
+    const parameters = [operation.subscriptionUid, onlyFailed, group];
+    const rows = `SELECT id, partition, "offset", updated_at AS version FROM pending_records
+      WHERE subscription_uid = $1 AND (NOT $2 OR attempts > 0)
+        AND ($3::text IS NULL OR failure_group = $3)`;
+    const loaded = await this.dataSource.query<{ id: string }[]>(
+      `${rows} AND state = 'retry'`,
+      parameters,
+    );
+    const delayed = `${rows} AND state = 'delayed' AND NOT blocked`;
+    await listParts(this.dataSource, operation, 'listed', delayed, parameters);
+    return loaded.map(({ id }) => id);
   }
 
   private async running({
@@ -195,44 +253,44 @@ export class RequestedRetryStore {
   }
 }
 
-async function askForEvents(
-  manager: EntityManager,
-  { id, subscriptionUid }: NewOperation,
-  rowIds: readonly number[] | null,
-  onlyFailed: boolean,
-  group: string | undefined,
-): Promise<number> {
-  const rows = await manager.query<unknown[]>(
-    `WITH released AS (
-       UPDATE pending_records SET due = least(due, $5)
-       WHERE subscription_uid = $1 AND state = 'delayed' AND id = ANY ($3::bigint[])
-         AND attempts = 0 RETURNING *
-     ), waiting AS (
-       SELECT * FROM pending_records
-       WHERE subscription_uid = $1 AND ${stateIn('waiting')} AND lease IS NULL
-         AND (NOT $4 OR attempts > 0 OR id = ANY ($3::bigint[]))
-         AND ($6::text IS NULL OR (failure_group = $6 AND state = 'retry'))
-       UNION ALL SELECT * FROM released
-       UNION ALL SELECT * FROM pending_records
-       WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked AND attempts > 0
-         AND ($6::text IS NULL OR failure_group = $6)
-     ), chosen AS (
-       SELECT * FROM waiting WHERE id = ANY ($3::bigint[])
-     )
-     INSERT INTO requested_retries
-       (subscription_uid, topic, topic_id, partition, "offset", operation_id)
-     SELECT subscription_uid, topic, topic_id, partition, "offset", $2 FROM waiting w
-     WHERE $3::bigint[] IS NULL OR EXISTS (
-       SELECT 1 FROM chosen c WHERE c.id = w.id OR (
-         (c.state = 'parked' OR c.blocked OR c.operation_id IS NOT NULL)
-         AND c.order_key = w.order_key AND c.topic = w.topic AND c.partition = w.partition
-         AND (c."offset" > w."offset" OR c.topic_id <> w.topic_id)))
-     ORDER BY topic_id, partition, "offset"
-     ON CONFLICT DO NOTHING RETURNING 1`,
-    [subscriptionUid, id, rowIds, onlyFailed, new Date(), group],
-  );
-  return rows.length;
-}
+const requesting = (rows: string): string => `
+  INSERT INTO requested_retries (subscription_uid, topic, topic_id, partition, "offset", operation_id)
+  SELECT $1::uuid, topic, topic_id, partition, "offset", $2 FROM ${rows}
+  ORDER BY topic_id, partition, "offset" ON CONFLICT DO NOTHING RETURNING 1`;
+
+/** A row that has changed since the request has returned to memory for an attempt anyway. */
+const askForPart: ApplyPart = async (manager, part) => {
+  await shareFloorsOfLanes(manager, part[0]);
+  const sql = requesting(`${LISTED} WHERE updated_at = version AND NOT blocked`);
+  return (await manager.query<unknown[]>(sql, part)).length;
+};
+
+/**
+ * Requests the rows in memory, and the `delayed` ones among $7. A blocked row passes the request to
+ * the first row of its key. Only a queue's chosen message keeps it too, because that ends its delay.
+ */
+const ASK_FOR_EVENTS = `
+  WITH named AS (
+    SELECT * FROM (SELECT * FROM pending_records WHERE id = ANY ($7::bigint[]) OFFSET 0) AS e
+    WHERE subscription_uid = $1 AND state = 'delayed'
+  ), released AS (
+    UPDATE pending_records SET due = least(due, $5)
+    WHERE id = ANY (ARRAY(SELECT id FROM named WHERE $4 AND attempts = 0))
+  ), waiting AS (
+    SELECT * FROM (
+      SELECT * FROM pending_records
+      WHERE subscription_uid = $1 AND ${stateIn('waiting')} AND taken AND lease IS NULL
+        AND ($6::text IS NULL OR (failure_group = $6 AND state = 'retry'))
+      UNION ALL TABLE named
+      UNION ALL SELECT first.* FROM named, LATERAL (${firstOfKey('named')}) AS first) AS e
+    WHERE NOT $4 OR attempts > 0 OR id = ANY ($3::bigint[])
+  ), chosen AS MATERIALIZED (
+    SELECT * FROM waiting WHERE id = ANY ($3::bigint[])
+  ) ${requesting(`waiting w WHERE ($4 OR NOT blocked) AND ($3::bigint[] IS NULL OR EXISTS (
+    SELECT 1 FROM chosen c WHERE c.id = w.id OR (
+      (c.state = 'parked' OR c.blocked OR c.operation_id IS NOT NULL)
+      AND c.order_key = w.order_key AND c.topic = w.topic AND c.partition = w.partition
+      AND (c."offset" > w."offset" OR c.topic_id <> w.topic_id))))`)}`;
 
 /** Lanes that are behind have no rows for the events that they have not read. */
 async function askForLanes(

@@ -7,7 +7,7 @@ import {
   keepSubscriptions,
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
-import { removeDelayed } from './delayed.store.js';
+import { removePending } from './delayed.store.js';
 import { removeEarlyEnds } from './early-ends.js';
 import { ALL_LANES, PASSED, WITH_POSITIONS } from './lane-positions.js';
 import { laneTables } from './lane-tables.js';
@@ -69,10 +69,10 @@ export class RowSweep {
     });
   }
 
-  /** Deletes counts long after their confirmations expired, also those of deleted subscriptions. */
+  /** Deletes the parts of operations that never started, long after their confirmations expired. */
   async sweepCounts(): Promise<void> {
     await this.dataSource.query(
-      `DELETE FROM redrive_counts WHERE counted_at < now() - interval '1 hour'`,
+      `DELETE FROM operation_parts WHERE state <> 'started' AND counted_at < now() - interval '1 hour'`,
     );
   }
 
@@ -126,7 +126,7 @@ export class RowSweep {
 
   /** Deletes all rows of a missing subscription. */
   async removeRows(uid: string): Promise<void> {
-    while (await removeDelayed(this.dataSource.manager, uid));
+    while (await removePending(this.dataSource.manager, uid));
     while (await removeEarlyEnds(this.dataSource.manager, uid));
     await this.dataSource.transaction((manager) => deleteRows(manager, laneTables, uid));
   }

@@ -16,15 +16,20 @@ import {
   type NewOperation,
 } from '#shared/subscriptions/persistence/operations.js';
 import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js';
-import { setAsideBy, stateIn } from '../core/stored-states.js';
-import { lastingEnds, restoreEnds } from './early-ends.js';
+import { IS_LOADED, setAsideBy } from '../core/stored-states.js';
 import { namesOf } from './floors.js';
 import { storeLanes } from './lanes.js';
-import { stepsOf, type EndedRetry } from './requested-retries.js';
+import { SAME_EVENT, stepsOf, type EndedRetry } from './requested-retries.js';
+import { FOLLOW_INDEXES, postponed, taking } from './pending-records.js';
+import { lastingEnds, restoreEnds } from './early-ends.js';
 
 const ENDED_AT_ONCE = 1_000;
-/** A transaction ends this many parts of `delayed` rows, because all checkpoints wait for it. */
-const DELAYED_PARTS = 10;
+/** A transaction changes this many parts outside memory, because all checkpoints wait for it. */
+const PARTS = 5;
+/** The new lane begins with this many more redriven rows. */
+const FIRST_REDRIVEN = 250;
+/** A seek reads this many of a lane's last rows. The fates of the events before them become unknown. */
+const LISTED_ROWS = 25_000;
 
 /** An operation's progress by one failure. */
 export const failedStep = (operationId: string): OperationStep => ({
@@ -50,19 +55,21 @@ export async function requestedSeeks(
 
 /**
  * Carries out a seek.
- * @returns false if a newer seek or a newer owner has replaced it, or if `delayed` rows remain
+ * @returns false if a newer seek or a newer owner has replaced it, or if rows remain for a further call
  */
 export async function moveLane(manager: EntityManager, move: LaneMove): Promise<boolean> {
   await keepSubscriptions(manager);
   if (!(await isOwner(manager, move))) return false;
-  if (!(await endDelayed(manager, move.seek))) return false;
-  const operationIds = await takeSeek(manager, move);
+  const operationIds = await lockSeek(manager, move.seek);
   if (operationIds === undefined) return false;
+  const purged = await purgedBy(manager, operationIds);
+  if (!(await clearOutsideMemory(manager, move.seek, purged))) return false;
+  await manager.query(`DELETE FROM seeks WHERE ${THE_SEEK}`, keyOf(move.seek));
   const lasting = await lastingEnds(manager, move.seek);
   await keepSuccesses(manager, move);
   await storeLanes(manager, [{ ...move.seek, lanes: [move.row] }]);
-  await setDeadLettersAside(manager, move.seek);
-  const ended = await endWaiting(manager, move.seek, await purgedBy(manager, operationIds));
+  const ended = await endWaiting(manager, move.seek, purged);
+  await manager.query(TAKE_FIRST, laneOf(move.seek));
   await restoreEnds(manager, lasting);
   const moved = operationIds.map((operationId) => ({ operationId, delivered: 1, failed: 0 }));
   await stepOperations(manager, [...ended, ...moved]);
@@ -71,13 +78,18 @@ export async function moveLane(manager: EntityManager, move: LaneMove): Promise<
 
 /** A settled event has succeeded, unless it still has a row that waits or is dead. */
 async function keepSuccesses(manager: EntityManager, { seek, passed }: LaneMove): Promise<void> {
-  const [{ unfinished, done }] = await manager.query<[Record<'unfinished' | 'done', number[]>]>(
-    `SELECT coalesce(json_agg("offset") FILTER (WHERE state <> 'done'), '[]') AS unfinished,
-       coalesce(json_agg("offset") FILTER (WHERE state = 'done'), '[]') AS done
-     FROM pending_records WHERE subscription_uid = $1 AND topic_id = $2 AND partition = $3`,
+  const rows = await manager.query<{ offset: number; state: string }[]>(
+    `SELECT "offset"::float8, state FROM pending_records e
+     WHERE subscription_uid = $1 AND topic_id = $2 AND partition = $3
+     ORDER BY e."offset" DESC LIMIT ${LISTED_ROWS}`,
     [seek.subscriptionUid, seek.topicId, seek.partition],
   );
-  await recordSeek(manager, seek, { ...passed, except: [...passed.except, ...unfinished] }, done);
+  const except = [...passed.except];
+  const done: number[] = [];
+  for (const { offset, state } of rows) (state === 'done' ? done : except).push(offset);
+  const cut = rows[LISTED_ROWS - 1]?.offset;
+  const mixed = cut ? { from: 0, until: Math.max(cut, passed.mixed?.until ?? 0) } : passed.mixed;
+  await recordSeek(manager, seek, { ...passed, except, mixed }, done);
 }
 
 /** Locks the floor, like a checkpoint does. */
@@ -93,17 +105,16 @@ async function isOwner(
   return rows.length > 0;
 }
 
+const THE_SEEK = `subscription_uid = $1 AND partition = $2 AND number = $3`;
+const keyOf = (seek: StoredSeek) => [seek.subscriptionUid, seek.partition, seek.number];
+
 /** @returns the operations that wait for the seek; undefined: a newer one has replaced it */
-async function takeSeek(
-  manager: EntityManager,
-  { seek }: LaneMove,
-): Promise<readonly string[] | undefined> {
-  const [[taken]] = await manager.query<[{ ids: string[] }[], number]>(
-    `DELETE FROM seeks WHERE subscription_uid = $1 AND partition = $2 AND number = $3
-     RETURNING operation_ids AS ids`,
-    [seek.subscriptionUid, seek.partition, seek.number],
+async function lockSeek(manager: EntityManager, seek: StoredSeek): Promise<string[] | undefined> {
+  const [found] = await manager.query<{ ids: string[] }[]>(
+    `SELECT operation_ids AS ids FROM seeks WHERE ${THE_SEEK} FOR UPDATE`,
+    keyOf(seek),
   );
-  return taken?.ids;
+  return found?.ids;
 }
 
 /** The operations that started before a purge among the given ones, and still run. */
@@ -121,19 +132,6 @@ async function purgedBy(
 }
 
 /**
- * Dead letters stay, but their events are delivered again and may become dead letters again. So the
- * present ones get another topic id, like those of a former incarnation.
- */
-async function setDeadLettersAside(manager: EntityManager, seek: StoredSeek): Promise<void> {
-  await manager.query(
-    `UPDATE pending_records SET topic_id = $5
-     WHERE subscription_uid = $1 AND topic_id = $2 AND partition = $3 AND "offset" >= $4
-       AND state = 'dead'`,
-    [seek.subscriptionUid, seek.topicId, seek.partition, seek.offset, setAsideBy(seek)],
-  );
-}
-
-/**
  * Ends waiting events and their requested retries. It deletes in parts, so no statement reaches its
  * time limit, even with large events.
  * @param purged redriven and resent events stay, except those of these operations
@@ -147,62 +145,106 @@ async function endWaiting(
   const steps: OperationStep[] = [];
   for (;;) {
     const parameters = [subscriptionUid, topic, partition, purged];
-    const [{ operationIds, retries }] = await manager.query<[EndedPart]>(END_WAITING, parameters);
-    steps.push(...operationIds.filter((id) => id !== null).map(failedStep), ...stepsOf(retries));
-    if (operationIds.length < ENDED_AT_ONCE) return steps;
+    const [part] = await manager.query<[ChangedPart]>(END_WAITING, parameters);
+    steps.push(...stepsOfPart(part));
+    if (part.offsets.length < ENDED_AT_ONCE) return steps;
   }
 }
 
 /**
- * Ends `delayed` rows. Their end may be stored before the move: every seek ends them, and the
- * requested one stays until it, or a newer one, is carried out.
+ * Ends or sets aside the rows of which a lane may have millions. That may be stored before the move,
+ * because the requested seek stays until it, or a newer one, is carried out.
  * @returns whether none remain
  */
-async function endDelayed(
+async function clearOutsideMemory(
   manager: EntityManager,
-  { subscriptionUid, topic, partition }: StoredSeek,
+  seek: StoredSeek,
+  purged: readonly string[],
 ): Promise<boolean> {
-  for (let part = 0; part < DELAYED_PARTS; part += 1) {
-    const parameters = [subscriptionUid, topic, partition];
-    const [{ operationIds, retries, offsets }] = await manager.query<[EndedPart]>(
-      END_DELAYED,
-      parameters,
-    );
-    await recordOffsets(manager, 'skipped', offsets);
-    await stepOperations(manager, stepsOf(retries));
-    if (operationIds.length < ENDED_AT_ONCE) return true;
+  await manager.query(FOLLOW_INDEXES);
+  const inLane = [...laneOf(seek), purged];
+  const changes: [string, unknown[]][] = [[END_DELAYED, inLane]];
+  if (purged.length > 0) changes.push([END_REDRIVEN, inLane]);
+  changes.push([SET_ASIDE, [...laneOf(seek), seek.topicId, seek.offset, setAsideBy(seek)]]);
+  const parts: ChangedPart[] = [];
+  for (let full = 0; full < PARTS && changes.length > 0;) {
+    const [part] = await manager.query<[ChangedPart]>(...changes[0]!);
+    parts.push(part);
+    if (part.offsets.length < ENDED_AT_ONCE) changes.shift();
+    else full += 1;
   }
-  return false;
+  await recordOffsets(
+    manager,
+    'skipped',
+    parts.flatMap(({ offsets }) => offsets),
+  );
+  await stepOperations(manager, parts.flatMap(stepsOfPart));
+  return changes.length === 0;
 }
 
-interface EndedPart {
-  /** One for each ended event. */
-  readonly operationIds: readonly (string | null)[];
+interface ChangedPart {
+  /** One for each event that was sent on request, and has ended. */
+  readonly operationIds: readonly string[];
   readonly retries: readonly EndedRetry[];
   readonly offsets: readonly SubscriptionOffset[];
 }
 
-const endPart = (condition: string): string => `
-  WITH ended AS (
-    DELETE FROM pending_records WHERE id IN (
-      SELECT id FROM pending_records
-      WHERE subscription_uid = $1 AND topic = $2 AND partition = $3
-        AND ${condition} LIMIT ${ENDED_AT_ONCE})
-    RETURNING subscription_uid, topic_id, partition, "offset", operation_id
+const stepsOfPart = ({ operationIds, retries }: ChangedPart): readonly OperationStep[] => [
+  ...operationIds.map(failedStep),
+  ...stepsOf(retries),
+];
+
+/** SQL: a `ChangedPart`. It deletes the rows for which `ends` holds, and changes the others. */
+const changePart = (ids: string, ends = 'true', change = 'taken = true'): string => `
+  WITH part AS (
+    SELECT id, subscription_uid, topic_id, partition, "offset", operation_id, ${ends} AS ends
+    FROM pending_records WHERE id = ANY (ARRAY(${ids} LIMIT ${ENDED_AT_ONCE}))
+  ), ended AS (
+    DELETE FROM pending_records WHERE id = ANY (ARRAY(SELECT id FROM part WHERE ends))
+  ), kept AS (
+    UPDATE pending_records e SET ${change} WHERE id = ANY (ARRAY(SELECT id FROM part WHERE NOT ends))
   ), retries AS (
-    DELETE FROM requested_retries r USING ended e
-    WHERE r.subscription_uid = e.subscription_uid AND r.topic_id = e.topic_id
-      AND r.partition = e.partition AND r."offset" = e."offset"
+    DELETE FROM requested_retries r USING part e WHERE ${SAME_EVENT}
     RETURNING r.operation_id AS "operationId", r."offset", false AS delivered
   )
-  SELECT ARRAY(SELECT operation_id FROM ended) AS "operationIds",
-    (SELECT coalesce(json_agg(o), '[]') FROM (SELECT ${OFFSET_COLUMNS} FROM ended e) o) AS offsets,
+  SELECT array_remove(ARRAY(SELECT operation_id FROM part WHERE ends), NULL) AS "operationIds",
+    (SELECT coalesce(json_agg(o), '[]') FROM (SELECT ${OFFSET_COLUMNS} FROM part e) o) AS offsets,
     (SELECT coalesce(json_agg(retries), '[]') FROM retries) AS retries`;
 
-const END_WAITING = endPart(`${stateIn('loaded')}
-  AND (operation_id IS NULL OR operation_id = ANY ($4))`);
-const END_DELAYED = endPart(`state = 'delayed'
-  AND EXISTS (SELECT FROM seeks s WHERE (s.subscription_uid, s.topic, s.partition) = ($1, $2, $3))`);
+const IN_LANE = `SELECT id FROM pending_records
+  WHERE subscription_uid = $1 AND topic = $2 AND partition = $3`;
+const ENDS = `(operation_id IS NULL OR operation_id = ANY ($4))`;
+const END_WAITING = changePart(`${IN_LANE} AND ${IS_LOADED} AND ${ENDS}`);
+const END_REDRIVEN = changePart(`${IN_LANE} AND state = 'redrive' AND NOT taken AND ${ENDS}`);
+
+/** The new lane knows no deferred keys, so it must take the rows that stay like a redrive. */
+const END_DELAYED = changePart(
+  `${IN_LANE} AND state = 'delayed' ORDER BY "offset"`,
+  ENDS,
+  `state = 'redrive', taken = false, key_slot = NULL, blocked = false, due = ${postponed('due')},
+   waits_since = ${postponed('waits_since')}, not_before = ${postponed('not_before')},
+   updated_at = clock_timestamp()`,
+);
+
+const laneOf = (seek: StoredSeek) => [seek.subscriptionUid, seek.topic, seek.partition];
+
+const FIRST_UNTAKEN = `${IN_LANE} AND state = 'redrive' AND NOT taken
+  ORDER BY "offset" FETCH FIRST ${FIRST_REDRIVEN} ROWS WITH TIES`;
+const TAKE_FIRST = taking(`ARRAY(${FIRST_UNTAKEN})`);
+
+/**
+ * Dead letters stay, but their events are delivered again and may become dead letters again. So the
+ * present ones get another topic id, like those of a former incarnation. So do the redriven ones that
+ * the new lane does not load. The OFFSET selects the only index that lacks those set aside before.
+ */
+const SET_ASIDE = changePart(
+  `SELECT id FROM (
+     SELECT id, state, taken FROM pending_records WHERE subscription_uid = $1 AND topic_id = $4
+       AND partition = $3 AND "offset" >= $5 ORDER BY "offset" OFFSET 0) AS e
+   WHERE state = 'dead' OR (NOT taken AND id <> ALL (ARRAY(${FIRST_UNTAKEN})))`,
+  'false',
+  'topic_id = $6',
+);
 
 /** Where a user wants a subscription to continue. */
 interface WantedSeek {

@@ -6,7 +6,13 @@ import type { Burst, PendingName } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
 import { stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
-import { pauseOf, POSTPONED_MS, type PauseColumns } from './pending-records.js';
+import {
+  firstOfKey,
+  FOLLOW_INDEXES,
+  pauseOf,
+  postponed,
+  type PauseColumns,
+} from './pending-records.js';
 
 /** A stored event that waits for delivery. */
 export interface StoredWaiting extends RecordPosition, PendingName {
@@ -42,6 +48,17 @@ export const heldUntilOf = (uid: string): string => `(
   SELECT round(extract(epoch FROM held_until) * 1000)::float8 FROM endpoints
   WHERE subscription_uid = ${uid} AND failing_since IS NOT NULL)`;
 
+/** SQL: the rows in memory that later events of their keys wait for, in the lane of a row. */
+export const retryingBeside = (row: string): string => `
+  SELECT * FROM pending_records WHERE topic = ${row}.topic AND partition = ${row}.partition
+    AND subscription_uid = ${row}.subscription_uid AND ${stateIn('retrying')} AND taken OFFSET 0`;
+
+const PAUSE = `${postponed('waits_since')} AS waits_since, ${postponed('not_before')} AS not_before`;
+const UNBLOCKED = `pending_records WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked`;
+
+/** It has an index. The operators of `json` would reject a summary that contains a NUL character. */
+const MESSAGE_ID = `split_part(split_part(summary::text, '"messageId":"', 2), '"', 1) COLLATE "C"`;
+
 /** The events of subscriptions that wait for delivery. */
 export class WaitingStore {
   constructor(private readonly dataSource: DataSource) {}
@@ -53,11 +70,10 @@ export class WaitingStore {
     { partition, offset, rowId }: WaitingPosition = FIRST_WAITING,
   ): Promise<readonly StoredWaiting[]> {
     const after = [partition, offset, rowId];
-    const rows = await this.dataSource.query<WaitingRow[]>(LIST, [
-      subscriptionUid,
-      limit,
-      ...after,
-    ]);
+    const rows = await this.dataSource.transaction(async (manager) => {
+      await manager.query(FOLLOW_INDEXES);
+      return manager.query<WaitingRow[]>(LIST, [subscriptionUid, limit, ...after]);
+    });
     return rows.map(({ waits_since, not_before, ...row }) => ({
       ...row,
       rowId: Number(row.rowId),
@@ -76,9 +92,15 @@ export class WaitingStore {
     const rows = await this.dataSource.query<
       (Pick<WaitingRow, 'state' | 'attempts' | 'due'> & PauseColumns)[]
     >(
-      `(SELECT DISTINCT ON (state, attempts) state, attempts, due, waits_since, not_before
-       FROM pending_records WHERE subscription_uid = $1 AND ${stateIn('retrying')}
-       ORDER BY state, attempts, due) UNION ALL (${FIRST_DEFERRED})`,
+      `SELECT state, attempts, ${postponed('due')} AS due, ${PAUSE} FROM (
+         (SELECT DISTINCT ON (state, attempts) * FROM pending_records
+          WHERE subscription_uid = $1 AND ${stateIn('retrying')} AND taken
+          ORDER BY state, attempts, due)
+         UNION ALL (SELECT * FROM ${UNBLOCKED} ORDER BY due LIMIT 1)
+         UNION ALL SELECT first.*
+         FROM generate_series(1, (SELECT max(attempts) FROM ${UNBLOCKED})) AS used, LATERAL (
+           SELECT * FROM ${UNBLOCKED} AND attempts = used
+           ORDER BY coalesce(waits_since, due) LIMIT 1) AS first) AS e`,
       [subscriptionUid],
     );
     const records = rows.map((row) => ({
@@ -94,51 +116,41 @@ export class WaitingStore {
     subscriptionUid: string,
     messageIds: ReadonlySet<string>,
   ): Promise<readonly number[]> {
-    // The operators of `json` reject a summary that contains a NUL character.
+    const having = (condition: string): string => `SELECT id FROM pending_records
+      WHERE subscription_uid = $1 AND ${condition} AND ${MESSAGE_ID} = ANY ($2)`;
     const rows = await this.dataSource.query<{ id: string }[]>(
-      `SELECT id FROM pending_records WHERE subscription_uid = $1 AND ${stateIn('undelivered')}
-         AND substring(summary::text FROM '"messageId":"([^"]*)"') = ANY ($2) ORDER BY id`,
+      `${having(`${stateIn('waiting')} AND taken`)} UNION ALL ${having(`state = 'delayed'`)} ORDER BY id`,
       [subscriptionUid, [...messageIds].filter((id) => !id.includes('\0'))],
     );
     return rows.map(({ id }) => Number(id));
   }
 }
 
-/** An index leads to the oldest `delayed` retry of each number of attempts, and to the first due one. */
-const FIRST_DEFERRED = `
-  WITH RECURSIVE deferred AS NOT MATERIALIZED (
-    SELECT * FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed' AND NOT blocked
-  ), oldest (id, attempts) AS (
-    SELECT (SELECT id FROM deferred ORDER BY due LIMIT 1), 0
-    UNION ALL SELECT next.* FROM oldest, LATERAL (
-      SELECT id, attempts FROM deferred WHERE attempts > oldest.attempts
-      ORDER BY attempts, coalesce(waits_since, due) LIMIT 1) AS next)
-  SELECT state, attempts, due + shift, waits_since + shift, not_before + shift
-  FROM pending_records e, LATERAL (SELECT ${POSTPONED_MS} * interval '1 millisecond' AS shift) AS s
-  WHERE id = ANY (ARRAY(SELECT id FROM oldest))`;
-
 /** In each key, the first event that is not parked blocks the others. */
 const LIST = `
   WITH page AS (
-    SELECT * FROM pending_records
-    WHERE subscription_uid = $1 AND ${stateIn('undelivered')} AND summary IS NOT NULL
-      AND (partition, "offset", id) > ($3::bigint, $4::bigint, $5::bigint)
+    SELECT e.* FROM unnest('{retry,redrive,parked,delayed}'::text[]) AS listed, LATERAL (
+      SELECT * FROM pending_records
+      WHERE subscription_uid = $1 AND state = listed AND summary IS NOT NULL
+        AND (partition, "offset", id) > ($3::bigint, $4::bigint, $5::bigint)
+      ORDER BY partition, "offset" FETCH FIRST $2 ROWS WITH TIES) AS e
     ORDER BY partition, "offset", id LIMIT $2
-  ), heads AS (
-    SELECT DISTINCT ON (topic, partition, order_key) topic, partition, order_key, summary
-    FROM pending_records
-    WHERE subscription_uid = $1 AND ${stateIn('retrying')}
-      AND order_key IN (SELECT order_key FROM page WHERE state = 'parked' OR blocked)
-    ORDER BY topic, partition, order_key, "offset"
+  ), heads AS MATERIALIZED (
+    SELECT DISTINCT ON (1, 2, 3) h.topic, h.partition, order_key, summary
+    FROM (SELECT DISTINCT subscription_uid, topic, partition FROM page) AS l,
+      LATERAL (${retryingBeside('l')}) AS h
+    WHERE order_key IN (SELECT order_key FROM page WHERE state = 'parked' OR blocked)
+    ORDER BY 1, 2, 3, "offset"
   )
-  SELECT p.id AS "rowId", p.subscription_uid AS "subscriptionUid", p.topic, p.topic_id AS "topicId",
-    p.partition, p."offset", p.state, p.attempts, p.waits_since, p.not_before, p.summary, p.error,
-    CASE WHEN p.lease IS NULL AND NOT (p.blocked AND p.due <= now()) THEN p.due END AS due,
-    p.burst, h.summary AS "waitsFor", ${heldUntilOf('$1')} AS "heldUntil"
-  FROM page p LEFT JOIN heads h
-    ON (p.state = 'parked' OR p.blocked)
-      AND h.topic = p.topic AND h.partition = p.partition AND h.order_key = p.order_key
-  ORDER BY p.partition, p."offset", p.id`;
+  SELECT e.id AS "rowId", e.subscription_uid AS "subscriptionUid", e.topic, e.topic_id AS "topicId",
+    e.partition, e."offset", e.state, e.attempts, ${PAUSE}, e.summary, e.error, e.burst,
+    CASE WHEN e.lease IS NULL AND NOT (e.blocked AND e.due <= now()) THEN ${postponed('due')} END AS due,
+    coalesce(h.summary, (SELECT summary FROM (${firstOfKey('e')}) AS first)) AS "waitsFor",
+    ${heldUntilOf('$1')} AS "heldUntil"
+  FROM page e LEFT JOIN heads h
+    ON (e.state = 'parked' OR e.blocked)
+      AND h.topic = e.topic AND h.partition = e.partition AND h.order_key = e.order_key
+  ORDER BY e.partition, e."offset", e.id`;
 
 type WaitingRow = Omit<StoredWaiting, 'rowId' | 'offset' | 'due' | 'pause'> &
   PauseColumns & { readonly rowId: string; readonly offset: string; readonly due: Date | null };

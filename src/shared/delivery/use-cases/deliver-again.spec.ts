@@ -6,6 +6,7 @@ import type { DeliveryProcess } from '../delivery-process.js';
 import { SimulatedRegistry } from '../engine/testing/simulated-registry.js';
 import type { RedriveStore } from '../persistence/redrive.store.js';
 import { DeliverAgain } from './deliver-again.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 
 const BYTES = 1024 * 1024;
 
@@ -53,6 +54,7 @@ function setUp() {
     {} as never,
     {} as never,
     {} as never,
+    new TaskRunner(),
   );
   const execute = (offsets: readonly number[]) =>
     resend.resend({

@@ -43,17 +43,24 @@ import {
 } from '../persistence/redrive.store.js';
 import { RequestedRetryStore } from '../persistence/requested-retries.js';
 import { WaitingStore } from '../persistence/waiting.store.js';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 
 const READ_WITHIN_MS = 2_000;
 const READ_AT_ONCE = 16;
 /** All events are in memory before the first is stored, so either all are sent or none. */
 const MAX_BYTES = 32 * 1024 * 1024;
 
+/** Checkpoints wait for each part of a large operation, and get their turn in the shortest pause. */
+const PAUSES_MS = { applied: 50, waiting: 500, none: 15_000 };
+
 type TopicLog = TopicDescription & { readonly ends: ReadonlyMap<number, number> };
 
 /** Starts redrives, resends and retries. Repeating an operation id starts nothing. */
 @Injectable()
 export class DeliverAgain {
+  private readonly steps: PeriodicTask;
+
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly directory: SubscriptionDirectory,
@@ -64,7 +71,18 @@ export class DeliverAgain {
     @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
     private readonly waiting: WaitingStore,
     private readonly retries: RequestedRetryStore,
-  ) {}
+    tasks: TaskRunner,
+  ) {
+    let pauseMs = PAUSES_MS.none;
+    this.steps = tasks.add({
+      name: `Continuing redrives and retries of ${options.kind}s`,
+      run: async () => {
+        pauseMs = Math.min(PAUSES_MS[await redrives.step()], PAUSES_MS[await retries.step()]);
+        if (pauseMs > PAUSES_MS.applied && !options.hasDelays) await retries.failBlocked();
+      },
+      pauseMs: () => (this.steps.isFailing ? PAUSES_MS.none : pauseMs),
+    });
+  }
 
   /**
    * Gives dead letters all their attempts again.
@@ -75,6 +93,7 @@ export class DeliverAgain {
     const selection = this.selectionOf(request);
     const operation = await this.operationOf(request);
     const state = await this.redrives.redrive(operation, selection, request.deadSince);
+    this.steps.wakeSoon();
     return this.delivery.carryOut(request.subscriptionUid, state);
   }
 
@@ -87,6 +106,7 @@ export class DeliverAgain {
   /** Redrives the letters that were counted for the operation. @throws the errors of `redrive` */
   async confirm(request: OperationRequest): Promise<ConfirmedRedrive> {
     const state = await this.redrives.redriveCounted(await this.operationOf(request));
+    this.steps.wakeSoon();
     return { operation: state ? this.delivery.carryOut(request.subscriptionUid, state) : null };
   }
 
@@ -116,6 +136,7 @@ export class DeliverAgain {
     const rowIds = messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds)));
     const operation = requestedOperation('retry', request, this.unitOfWork);
     const state = await this.retries.ask(operation, topics, rowIds, this.options.hasDelays, group);
+    this.steps.wakeSoon();
     return this.delivery.carryOut(subscriptionUid, state);
   }
 

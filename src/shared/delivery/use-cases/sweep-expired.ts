@@ -10,8 +10,8 @@ const EVERY_MS = 15_000;
 
 /**
  * Records the gaps of waiting rows whose events the log no longer has: now, not when their turn
- * comes. It removes the `delayed` ones among them, and those of deleted queues. It removes early ends
- * in the same way.
+ * comes. It removes the `delayed` ones among them, and all rows of deleted subscriptions. It removes
+ * early ends in the same way.
  */
 @Injectable()
 export class SweepExpired {

@@ -194,7 +194,7 @@ describe('delayed rows', () => {
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     await delayed.expire({ ...partition, topicId: TOPIC_ID }, 3);
     expect(await foundAfter({})).toEqual([3]);
-    expect((await acquireOne(store, partition)).lanes).toMatchObject([{ keySlots: [[7, 2]] }]);
+    expect((await acquireOne(store, partition)).lanes[0]!.keySlots!.get(7)).toBe(2);
   });
 
   it('become a gap when the log no longer has their events', async () => {
@@ -231,7 +231,8 @@ describe('delayed rows', () => {
     expect(await left()).toBe(10_001);
     await new SeekStore(schema.dataSource).ask(operation, { ...wanted, offsets: { 0: 20_000 } });
     const move = { seek: (await store.seeks([partition]))[0]!, ownerEpoch, row, passed };
-    expect([await store.seek(move), await left()]).toEqual([undefined, 1]);
+    expect([await store.seek(move), await left()]).toEqual([undefined, 5_001]);
+    await store.seek(move);
     expect([await store.seek(move), await left()]).toEqual([[], 0]);
   });
 

@@ -20,6 +20,7 @@ import {
   waitingSessions,
   type DeliverySchema,
 } from './delivery-schema.js';
+import { SLOTS_AT_ONCE } from '#shared/delivery/persistence/lanes.js';
 
 describe('an acquisition', () => {
   let schema: DeliverySchema;
@@ -77,7 +78,10 @@ describe('an acquisition', () => {
 
   it('gets each letter once that is redriven between its pages, and a former owner none', async () => {
     const uids = [randomUUID(), randomUUID()].sort();
-    const { partition } = await written({ floor: 9, writes: uids.map((uid, at) => dead(uid, at)) });
+    const { partition } = await written({
+      lanes: uids.map((uid) => lane(uid)),
+      writes: uids.map((uid, at) => dead(uid, at)),
+    });
     const [former] = await store.acquire([partition], 1);
     const [present] = await store.acquire([partition], 1);
     const redrives = new RedriveStore(schema.dataSource);
@@ -87,7 +91,7 @@ describe('an acquisition', () => {
     const page = await store.nextPage(present!, 1);
     expect(offsetsOf(page!.pending)).toEqual([1]);
     expect(await store.nextPage(present!, 1)).toEqual(page);
-    expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([0]);
+    expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([0, 1]);
   });
 
   it('finds all of a checkpoint that took several statements, and nothing of a fenced one', async () => {
@@ -110,12 +114,12 @@ describe('an acquisition', () => {
   it('reads and counts more delayed rows of one lane than one statement returns', async () => {
     const uid = randomUUID();
     const delayed = { state: 'delayed', record: null, orderKey: Buffer.from('k') } as const;
-    const writes = Array.from({ length: 5_002 }, (_, at) =>
+    const writes = Array.from({ length: SLOTS_AT_ONCE + 2 }, (_, at) =>
       retry(uid, at, { ...delayed, keySlot: at % 2 }),
     );
     const { partition } = await written({ floor: 1, lanes: [lane(uid)], writes });
     const { lanes, pending } = await acquireOne(store, partition);
-    expect(Object.fromEntries(lanes[0]!.keySlots!)).toEqual({ 0: 2_501, 1: 2_501 });
+    expect([0, 1].map((slot) => lanes[0]!.keySlots!.get(slot))).toEqual([10_001, 10_001]);
     expect(offsetsOf(pending)).toEqual(offsetsOf(writes.slice(1)));
   });
 
@@ -294,15 +298,20 @@ describe('an acquisition', () => {
       expect(await store.takeRedriven([partition])).toEqual([]);
     });
 
-    it('with the acquisition itself, if they were redriven before', async () => {
+    it('after the acquisition, which skips their events', async () => {
       const uid = randomUUID();
-      const { partition } = await written({ floor: 10, writes: [dead(uid, 5)] });
+      const lanes = [lane(uid, { fromOffset: 5, reason: 'full' })];
+      const { partition } = await written({
+        floor: 10,
+        lanes,
+        writes: [dead(uid, 4), dead(uid, 5)],
+      });
       await redrive(uid);
       expect((await acquireOne(store, partition)).pending).toMatchObject([
-        { offset: 5, state: 'redrive' },
+        { offset: 5, state: 'dead' },
       ]);
-      expect(await store.takeRedriven([partition])).toEqual([]);
-      expect((await acquireOne(store, partition)).pending).toHaveLength(1);
+      expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([4, 5]);
+      expect((await acquireOne(store, partition)).pending).toHaveLength(2);
     });
 
     it('never for a former owner', async () => {
@@ -333,7 +342,8 @@ describe('an acquisition', () => {
       await runner.commitTransaction();
       await runner.release();
       expect(await asked).toEqual([]);
-      expect((await acquireOne(store, partition)).pending).toMatchObject([{ state: 'redrive' }]);
+      await acquireOne(store, partition);
+      expect(offsetsOf(await store.takeRedriven([partition]))).toEqual([5]);
     });
 
     it('again after a lost response, except rows that have changed since', async () => {

@@ -112,7 +112,7 @@ describe('a redrive of counted dead letters', () => {
     const { operation: old, another } = await deadLettered(1);
     await redrives.count(old, null);
     await schema.dataSource.query(
-      `UPDATE redrive_counts SET counted_at = now() - interval '61 min'`,
+      `UPDATE operation_parts SET counted_at = now() - interval '61 min'`,
     );
     const young = another();
     await redrives.count(young, null);

@@ -96,7 +96,7 @@ describe('requested seeks', () => {
   });
 
   it('end what was redriven before a purge, even if a seek has replaced the purge', async () => {
-    const { uid, partition, ownerEpoch, ask, row } = await sought(4);
+    const { uid, ownerEpoch, ask, row } = await sought(4);
     const redrive = async (wanted: number): Promise<string> => {
       const operation = { id: randomUUID(), subscriptionUid: uid, type: 'redrive' } as const;
       await new RedriveStore(schema.dataSource).redrive(
@@ -108,10 +108,10 @@ describe('requested seeks', () => {
     const before = await redrive(3);
     await ask(9, 'purge');
     const after = await redrive(4);
-    await store.seek({ seek: await ask(8), ownerEpoch, row, passed });
+    const kept = await store.seek({ seek: await ask(8), ownerEpoch, row, passed });
     expect(await find(before)).toMatchObject({ status: 'done', total: 1, failed: 1 });
     expect(await find(after)).toMatchObject({ status: 'running', total: 1, failed: 0 });
-    expect(await store.takeRedriven([partition])).toMatchObject([{ offset: 4 }]);
+    expect(kept!.map(({ offset }) => offset).sort()).toEqual([2, 4]);
   });
 
   it('fail if their topic was created again', async () => {

@@ -57,7 +57,8 @@ export class QueueDelivery extends Delivery {
 
   override restore(stored: PendingRecord, rowHasRecord: boolean): void {
     super.restore(stored, rowHasRecord);
-    if (stored.state !== 'redrive') this.expiredLeases = stored.expiredLeases ?? 0;
+    if (stored.state !== 'redrive' || stored.attempts > 0)
+      this.expiredLeases = stored.expiredLeases ?? 0;
     this.firstDeliveredAt = stored.firstDeliveredAt ?? null;
     this.endedLease = stored.endedLease ?? null;
     if (stored.state === 'delayed') this.lastLease = this.endedLease?.id ?? null;

@@ -220,7 +220,7 @@ describe('waiting messages in a queue with an order', () => {
   /** Leases the first message. After a crash, it waits in a delayed row. */
   async function leaseBeforeCrash() {
     await start(true);
-    publish(2, () => ({ tenant: 'x', key: 'k2756' }));
+    publish(2, () => ({ tenant: 'x', key: 'k38477brdo' }));
     await counts();
     const demand = { maxEvents: 1, maxBytes: 1e6, waitMs: 0, leaseMs: null };
     const given = eventsOf(await queue.owner.subscriber.receive(demand));
@@ -308,7 +308,7 @@ describe('failures', () => {
     perKey: fc.constantFrom(null, TWO),
   });
   const job = fc.record({
-    key: fc.oneof(fc.constantFrom(undefined, 'k', 'k2756'), fc.nat(30).map(String)),
+    key: fc.oneof(fc.constantFrom(undefined, 'k', 'k38477brdo'), fc.nat(30).map(String)),
     tenant: fc.constantFrom('x', 'x', 'y', undefined),
     end: fc.constantFrom('ack', 'reject', 'nack', 'nack'),
     crashes: fc.nat(30).map((n) => n === 1),

@@ -173,6 +173,7 @@ describe('a queue with limits for each tenant', () => {
     model.redrive(model.row(TOPIC_ID, 0)!, 'operation', run.simulation.now);
     await run.simulation.kill();
     await run.simulation.takeOver();
+    run.simulation.owner.engine.wake();
     expect(await received()).toEqual([]);
     expect(run.simulation.owner.subscriber.groups['groups'].perTenant.get('a')?.waiting).toBe(1);
   });

@@ -74,10 +74,10 @@ const commands = [
   ...command(1, 'wake', fc.tuple()),
 ];
 
-/** Events of few keys, which often wait. The keys `k` and `k2756` share a slot. */
+/** Events of few keys, which often wait. The keys `k` and `k38477brdo` share a slot. */
 const crowd = fc.array(
   fc.record({
-    key: fc.constantFrom('k', 'k', 'k2756', 'l'),
+    key: fc.constantFrom('k', 'k', 'k38477brdo', 'l'),
     tenant: fc.constant('x'),
     type: fc.constantFrom('a', 'b'),
     delayMs: fc.constantFrom(0, 0, 7_000, 12_000),
@@ -324,7 +324,7 @@ describe('a queue', () => {
     const own = { ...PLAIN, tenant: 'x' };
     const played = play(options, async (run) => {
       await run.changeFilter('a');
-      await run.publish([own, { ...own, key: 'k2756' }]);
+      await run.publish([own, { ...own, key: 'k38477brdo' }]);
       await run.publish([
         { ...own, key: undefined },
         { ...PLAIN, type: 'b' },

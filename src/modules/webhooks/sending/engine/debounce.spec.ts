@@ -160,6 +160,7 @@ describe('a debounced webhook', () => {
     await hook.pass(1_100);
     hook.store.model.redrive(hook.store.model.row('i', 0)!, 'redrive', hook.now);
     await hook.crash();
+    hook.owner.engine.wake();
     await hook.pass(5_000);
     expect(hook.accepted).toEqual([0, 2]);
   });

@@ -217,11 +217,11 @@ class BadDay {
     return key ? this.open.filter((at) => at < offset && this.missing.get(at) === key) : [];
   }
 
-  /** The keys `k` and `k2756` share a slot. */
+  /** The keys `k` and `k38477brdo` share a slot. */
   private publish(n: number, hasBad: boolean): Promise<void> {
     for (const at of range(0, n + 2)) {
       const offset = hook.records.length;
-      const key = ['k', 'k2756', undefined, `own${offset}`, 'k'][(offset + n) % 5];
+      const key = ['k', 'k38477brdo', undefined, `own${offset}`, 'k'][(offset + n) % 5];
       const [tenant, type] = [offset % 7 ? 'x' : 'y', at % 4 === 1 ? 'other' : 't'];
       const isWanted = this.wantsAll || type === 't';
       if (isWanted) this.missing.set(offset, key && tenant + key);

@@ -3,7 +3,8 @@ import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from '../lane/lane-journal.js';
 import type { LaneOptions } from '../lane/lane-options.js';
 import type { LaneParts } from '../lane/lane-parts.js';
-import { slotOf, storedOrderKey } from '../order-key.js';
+import { formerSlotOf, slotOf, storedOrderKey } from '../order-key.js';
+import { SlotCounts } from './slot-counts.js';
 
 /**
  * Keeps the order of keys whose later events are deferred, and so exist only as `delayed` rows.
@@ -13,7 +14,7 @@ import { slotOf, storedOrderKey } from '../order-key.js';
  */
 export class DeferredKeys {
   /** The number of `delayed` rows by `slotOf`. Too high a count only defers events needlessly. */
-  private readonly slots: Map<number, number>;
+  private readonly slots: SlotCounts;
   private readonly deferring = new Set<Delivery>();
   private readonly recalling = new Map<string | null, Set<Delivery>>();
   /** The keys that the next checkpoint frees. See `FreedKey`. */
@@ -25,11 +26,11 @@ export class DeferredKeys {
     private readonly parts: LaneParts,
     private readonly options: LaneOptions & { readonly keeper?: { readonly isRecalling: boolean } },
   ) {
-    this.slots = new Map(options.row?.keySlots);
+    this.slots = options.row?.keySlots ?? new SlotCounts();
   }
 
   get isEmpty(): boolean {
-    return this.slots.size === 0;
+    return this.slots.isEmpty;
   }
 
   get isRecalling(): boolean {
@@ -38,7 +39,8 @@ export class DeferredKeys {
 
   /** Whether the key, or another one of its slot, has deferred events. */
   mayHave(key: string | null): boolean {
-    return !this.isEmpty && key !== null && this.slots.has(slotOf(key));
+    if (this.isEmpty || key === null) return false;
+    return this.slots.get(slotOf(key)) > 0 || this.slots.get(formerSlotOf(key)) > 0;
   }
 
   /**
@@ -97,7 +99,10 @@ export class DeferredKeys {
     return offset <= (this.unseenFrom.get(orderKey!.toString('latin1')) ?? Infinity);
   }
 
-  recall(delivery: Delivery): void {
+  recall(delivery: Delivery, storedSlot: number): void {
+    // The row may have a former slot, and `returned` knows only the present one.
+    this.count(delivery, 1);
+    this.slots.add(storedSlot, -1);
     const line = this.recalling.get(delivery.recordKey) ?? new Set();
     this.recalling.set(delivery.recordKey, line.add(delivery));
   }
@@ -151,10 +156,7 @@ export class DeferredKeys {
   }
 
   private count({ recordKey }: Delivery, change: 1 | -1): void {
-    const slot = slotOf(recordKey!);
-    const rows = (this.slots.get(slot) ?? 0) + change;
-    if (rows > 0) this.slots.set(slot, rows);
-    else this.slots.delete(slot);
+    this.slots.add(slotOf(recordKey!), change);
   }
 
   private noteUnseen({ recordKey, offset }: Delivery): void {

@@ -163,6 +163,26 @@ export class LaneDelays implements LaneRule {
       this.deferLine(first!);
   }
 
+  /** The redriven and resent deliveries in memory, without the recalled ones. */
+  get redriven(): readonly Delivery[] {
+    const { rows } = this.options.budget;
+    return [...rows].filter((each) => each.operationId !== null && !this.recalled.has(each));
+  }
+
+  /**
+   * Defers redriven deliveries that wait for their tenant or key, so that those of others can follow.
+   * @returns how many deliveries leave
+   */
+  deferLimitedRedrives(): number {
+    const { size } = this.moving;
+    const waiting = this.redriven.filter(
+      (each) => each.state === 'blocked' || this.parts.order.limits.waitsFor(each),
+    );
+    for (const [first] of groupBy(waiting, (each) => each.orderKey ?? each).values())
+      this.deferLine(first!);
+    return this.moving.size - size;
+  }
+
   /** Call it before each read of the lane's `delayed` rows. */
   beginSearch(): void {
     this.keys.beginSearch();
@@ -193,7 +213,7 @@ export class LaneDelays implements LaneRule {
     delivery.recall();
     this.moving.set(delivery, { burst: stored.burst });
     this.recalled.add(delivery);
-    if (stored.keySlot !== undefined) this.keys.recall(delivery);
+    if (stored.keySlot !== undefined) this.keys.recall(delivery, stored.keySlot);
     journal.write(delivery);
     return delivery;
   }

@@ -14,6 +14,7 @@ import type {
 } from '../checkpoint.js';
 import { postpone } from '../retry-schedule.js';
 import { coveredRow } from '../sleeping-lane.js';
+import { SlotCounts } from '../delays/slot-counts.js';
 
 /** A stored pending record with all its fields. */
 export type ModelRow = Omit<PendingWrite, 'state'> & {
@@ -122,14 +123,13 @@ export class StoreModel {
   acquire(): AcquiredPartition {
     this.ownerEpoch += 1;
     this.sequence = 0;
-    this.takeRedriven();
     const readsFrom = Math.min(this.readsFrom, this.partition?.floor ?? 0);
     const isReadAgain = ({ topicId, offset }: ModelRow): boolean =>
       topicId === (this.partition?.topicId ?? topicId) && offset >= readsFrom;
+    this.take((row) => row.due === null);
     const rows = [...this.rows.values()];
-    const slots = new Map<number, number>();
-    for (const { keySlot } of rows)
-      if (keySlot !== undefined) slots.set(keySlot, (slots.get(keySlot) ?? 0) + 1);
+    const slots = new SlotCounts();
+    for (const { keySlot } of rows) if (keySlot !== undefined) slots.add(keySlot, 1);
     return {
       ...PARTITION,
       ownerEpoch: this.ownerEpoch,
@@ -141,13 +141,15 @@ export class StoreModel {
           : [
               {
                 ...this.lane,
-                keySlots: [...slots],
+                keySlots: slots.isEmpty ? undefined : slots,
                 hasDelayed: this.allDelayed.length > 0 || undefined,
               },
             ],
       pending: rows
-        .filter((row) => !['dead', 'delayed'].includes(row.state) || isReadAgain(row))
-        .map(stored),
+        .filter(
+          (row) => (row.taken && !['dead', 'delayed'].includes(row.state)) || isReadAgain(row),
+        )
+        .map((row) => stored(row.taken ? row : { ...row, state: 'dead' })),
     };
   }
 
@@ -161,7 +163,7 @@ export class StoreModel {
   resend(event: Omit<ModelRow, 'state' | 'taken'>): boolean {
     const present = this.row(event.topicId, event.offset);
     if (present !== undefined && !['dead', 'done'].includes(present.state)) return false;
-    this.rows.set(nameOf(event), { ...event, state: 'redrive', taken: false });
+    this.rows.set(nameOf(event), { ...event, due: null, state: 'redrive', taken: false });
     return true;
   }
 
@@ -174,6 +176,11 @@ export class StoreModel {
     for (const row of this.rows.values()) {
       const isRead = row.topicId === topicId && row.offset >= offset;
       if (row.state === 'dead' && isRead) this.rename(row, `${topicId}#seek${number}`);
+      if ((row.state === 'delayed' && row.operationId !== null) || !row.taken) {
+        const unordered = { ...row, keySlot: undefined, blocked: false };
+        this.rows.set(nameOf(row), { ...unordered, state: 'redrive', taken: true });
+        this.endAsked(row);
+      }
       if (!['retry', 'parked', 'done', 'delayed'].includes(row.state) || row.operationId !== null)
         continue;
       this.delete(row);
@@ -187,10 +194,15 @@ export class StoreModel {
     this.rows.delete(nameOf(row));
   }
 
-  takeRedriven(): readonly PendingRecord[] {
-    const found = [...this.rows.values()].filter(({ taken }) => !taken);
+  takeRedriven(room = Infinity): readonly PendingRecord[] {
+    return this.take(({ due }) => due === null || (room -= 1) >= 0);
+  }
+
+  private take(isWanted: (row: ModelRow) => boolean): readonly PendingRecord[] {
+    const untaken = [...this.rows.values()].filter(({ taken }) => !taken);
+    const found = untaken.sort((one, other) => one.offset - other.offset).filter(isWanted);
     for (const row of found) this.rows.set(nameOf(row), { ...row, taken: true });
-    return found.map(stored).toSorted((one, other) => one.offset - other.offset);
+    return found.map(stored);
   }
 
   delayedAt(topicId: string, offset: number): PendingRecord | undefined {

@@ -81,7 +81,10 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     this.model.wanted !== undefined ||
     this.model.asked.size > 0 ||
     [...this.model.rows.values()].some(({ taken }) => !taken);
-  takeRedriven = async () => this.model.takeRedriven();
+  takeRedriven: CheckpointStore['takeRedriven'] = async (partitions, roomOf) =>
+    this.model.wanted || [...this.model.rows.values()].every(({ taken }) => taken)
+      ? []
+      : this.model.takeRedriven(roomOf(UID, partitions)[0]);
   retryOperations = async () => [...new Set(this.model.asked.values())];
   requestedRetries = async () =>
     [...this.model.asked].flatMap(([name, operationId]) => {

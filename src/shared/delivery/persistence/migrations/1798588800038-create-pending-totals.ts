@@ -12,10 +12,11 @@ const CLASS = `pending_class(state, attempts > 0 OR error IS NOT NULL, blocked, 
 
 /** A foreign producer's tenant may be too long for an index. */
 const changes = (rows: string, sign: 1 | -1): string => `
-  SELECT subscription_uid, topic, partition, ${CLASS} AS class, blocked,
+  SELECT subscription_uid, topic, partition, blocked,
+    CASE WHEN taken OR due IS NULL THEN ${CLASS} ELSE 'redriven' END AS class,
     CASE WHEN length(tenant) <= 2000 THEN tenant ELSE '' END AS tenant,
     ${sign} AS count, ${sign} * (${BYTES}) AS bytes
-  FROM ${rows} WHERE state IN ('dead', 'delayed') OR error IS NOT NULL`;
+  FROM ${rows} WHERE state IN ('dead', 'delayed') OR error IS NOT NULL OR NOT (taken OR due IS NULL)`;
 
 const append = (...parts: string[]): string => `
   WITH changed AS (${parts.join(' UNION ALL ')}), counted AS (
@@ -85,7 +86,7 @@ export class CreatePendingTotals1798588800038 implements MigrationInterface {
       ${append(changes('pending_records', 1))};
 
       CREATE INDEX pending_records_in_memory ON pending_records (subscription_uid)
-        WHERE state IN ('retry', 'redrive', 'parked', 'done');
+        WHERE state IN ('retry', 'redrive', 'parked', 'done') AND (taken OR due IS NULL);
       CREATE INDEX pending_records_to_expire ON pending_records (topic, partition, "offset")
         WHERE state = 'delayed' AND record_headers IS NULL;
       CREATE INDEX pending_records_only_in_log

@@ -1,0 +1,207 @@
+import { randomUUID } from 'node:crypto';
+
+import { DeletedTopicStore } from '#modules/webhooks/persistence/deleted-topic.store.js';
+import type { PartitionCheckpoint, PendingWrite } from '#shared/delivery/core/checkpoint.js';
+import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
+import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
+import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
+import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
+import { SeekStore } from '#shared/delivery/persistence/seeks.js';
+import { WaitingStore } from '#shared/delivery/persistence/waiting.store.js';
+import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
+import { findOperation, type NewOperation } from '#shared/subscriptions/persistence/operations.js';
+import {
+  acquireOne,
+  checkpoint,
+  chosen,
+  end,
+  freshPartitions,
+  lane,
+  NEW,
+  openDeliverySchema,
+  passed,
+  retry,
+  summaryAt,
+  TOPIC_ID,
+  type DeliverySchema,
+} from './delivery-schema.js';
+import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
+
+let schema: DeliverySchema;
+let store: PostgresCheckpointStore;
+let redrives: RedriveStore;
+let retries: RequestedRetryStore;
+let waiting: WaitingStore;
+
+beforeAll(async () => {
+  schema = await openDeliverySchema();
+  store = new PostgresCheckpointStore(schema.dataSource);
+  redrives = new RedriveStore(schema.dataSource);
+  retries = new RequestedRetryStore(schema.dataSource);
+  waiting = new WaitingStore(schema.dataSource);
+});
+afterAll(() => schema.close());
+
+const DEAD = { state: 'dead' } as const;
+const IN_LINE = { state: 'delayed', orderKey: Buffer.from('k'), keySlot: 7 } as const;
+const DUE = retry('', 0).due!;
+
+const find = (id: string) => findOperation(schema.dataSource.manager, id);
+async function finish(operations: RedriveStore | RequestedRetryStore): Promise<void> {
+  while ((await operations.step()) === 'applied');
+}
+
+/** A lane with equal rows from offset 0 on, which the floor has passed. */
+async function laneWith(count: number, fields: Partial<PendingWrite>) {
+  const uid = randomUUID();
+  const at = { ...freshPartitions(1)[0]!, topicId: TOPIC_ID };
+  const { ownerEpoch } = await acquireOne(store, at);
+  const write = (more: Partial<PartitionCheckpoint>) =>
+    store.write([checkpoint(at, ownerEpoch, { floor: count, lanes: [lane(uid)], ...more })]);
+  const operation = (type: NewOperation['type']) => ({
+    id: randomUUID(),
+    subscriptionUid: uid,
+    type,
+  });
+  const writes = Array.from({ length: count }, (_, offset) =>
+    retry(uid, offset, { summary: summaryAt(offset), ...fields }),
+  );
+  await write({ writes: writes.toReversed(), freedKeys: [{ subscriptionUid: uid, ...IN_LINE }] });
+  return {
+    uid,
+    at,
+    write,
+    operation,
+    take: async (room: number) =>
+      (await store.takeRedriven([at], () => [room])).map(({ offset }) => offset),
+    rows: async (condition: string) =>
+      (
+        await schema.dataSource.query(
+          `SELECT FROM pending_records WHERE subscription_uid = $1 AND ${condition}`,
+          [uid],
+        )
+      ).length,
+    async seek(offset: number, type: 'seek' | 'purge' = 'seek') {
+      await new SeekStore(schema.dataSource).ask(operation(type), {
+        ...at,
+        offsets: { 0: offset },
+        filterRevision: 1,
+      });
+      const [seek] = await store.seeks([at]);
+      for (let calls = 1; ; calls += 1) {
+        const kept = await store.seek({ seek: seek!, ownerEpoch, row: lane(uid), passed });
+        if (kept !== undefined) return { kept, calls };
+      }
+    },
+  };
+}
+
+describe('a large redrive', () => {
+  it('goes in parts by offset, and leaves out what another one has taken', async () => {
+    const { operation, rows } = await laneWith(2_500, DEAD);
+    const [first, second] = [operation('redrive'), operation('redrive')];
+    expect(await redrives.redrive(first, null)).toMatchObject({ total: 2_500 });
+    expect(await rows(`state = 'dead' AND "offset" >= 1000`)).toBe(1_500);
+    await redrives.redrive(second, null);
+    await Promise.all([finish(redrives), finish(redrives)]);
+    expect(await rows(`state = 'redrive'`)).toBe(2_500);
+    expect((await find(first.id))!.total + (await find(second.id))!.total).toBe(2_500);
+  });
+
+  it('is taken in portions, which a resend and a cancellation need not wait for', async () => {
+    const { uid, at, operation, take } = await laneWith(9, DEAD);
+    await redrives.redrive(operation('redrive'), null);
+    expect([await take(2), await take(0), await take(1)]).toEqual([[0, 1], [], [2]]);
+    await redrives.resend(operation('resend'), [chosen(at, 20)]);
+    await redrives.hurry(uid, { ...at, offset: 7 });
+    expect(await take(0)).toEqual([7, 20]);
+    expect(await laneTables.backlogs(schema.dataSource.manager, [uid])).toMatchObject([
+      { waiting: 10, deferred: 5 },
+    ]);
+    expect(await new DelayedStore(schema.dataSource).count(uid, 0, [0])).toMatchObject({
+      due: 5,
+      notDue: 0,
+    });
+  });
+
+  it('ends with a purge, wherever its events wait', async () => {
+    const { uid, operation, take, write, seek, rows } = await laneWith(1_200, DEAD);
+    const { id } = (await redrives.redrive(operation('redrive'), null))!;
+    await take(2);
+    await write({ writes: [retry(uid, 0, { ...IN_LINE, operationId: id })] });
+    await seek(1_200, 'purge');
+    await finish(redrives);
+    expect(await find(id)).toMatchObject({ status: 'done', total: 1_000, failed: 1_000 });
+    expect([await rows('true'), await rows(`state = 'dead'`)]).toEqual([200, 200]);
+  });
+
+  it('outlasts a seek with its deferred retries, of which the new lane loads few', async () => {
+    const { seek, rows, take } = await laneWith(4_000, { ...IN_LINE, operationId: 'redrive' });
+    const { kept, calls } = await seek(2);
+    expect([kept.length, calls]).toEqual([250, 2]);
+    expect(kept[0]).toMatchObject({ attempts: 1, due: DUE, topicId: TOPIC_ID });
+    expect(await rows(`state = 'redrive' AND key_slot IS NULL AND NOT blocked`)).toBe(4_000);
+    expect(await take(3)).toEqual([250, 251, 252]);
+    expect(await rows(`topic_id = '${TOPIC_ID}'`)).toBe(250);
+  });
+});
+
+describe('deferred retries', () => {
+  it('are requested only as fast as their requests end', async () => {
+    const { uid, at, operation, write } = await laneWith(5_001, { state: 'delayed' });
+    const { id, total } = (await retries.ask(operation('retry'), [at.topic], null))!;
+    for (const open of [5_000, 1]) {
+      await finish(retries);
+      const asked = await schema.dataSource.query<{ offset: number }[]>(
+        `SELECT "offset"::int FROM requested_retries WHERE operation_id = $1 AND "offset" >= 0`,
+        [id],
+      );
+      expect(asked.length).toBe(open);
+      await write({ ends: asked.map(({ offset }) => end(uid, offset, true)) });
+    }
+    expect(await find(id)).toMatchObject({ status: 'done', total, delivered: 5_001 });
+  });
+
+  it('get the request of an event behind them, and keep their schedule', async () => {
+    const { uid, at, operation, write, rows } = await laneWith(3, { ...IN_LINE, due: 9e12 });
+    const ids = await waiting.rowIds(uid, new Set(['msg_2']));
+    const { id } = (await retries.ask(operation('retry'), [at.topic], ids))!;
+    await write({ failedRetries: [{ ...retry(uid, 0), operationId: id }] });
+    expect(await find(id)).toMatchObject({ status: 'done', total: 1, failed: 1 });
+    expect(await rows('due > now()')).toBe(3);
+  });
+
+  it('leave no request open behind their key', async () => {
+    const { uid, at, operation, write } = await laneWith(2, { state: 'parked' });
+    const { id } = (await retries.ask(operation('retry'), [at.topic], null))!;
+    await write({ writes: [retry(uid, 1, IN_LINE)] });
+    await retries.failBlocked();
+    expect(await find(id)).toMatchObject({ total: 2, failed: 1 });
+  });
+
+  it('show their time after a pause, and hold up their key', async () => {
+    const { uid, at, write } = await laneWith(2, IN_LINE);
+    await write({ shifts: [{ subscriptionUid: uid, byMs: 500, ...NEW }] });
+    const first = { due: DUE + 500, pause: { since: retry(uid, 0).pause!.since + 500 } };
+    expect(await waiting.list(uid, 9)).toMatchObject([
+      first,
+      { due: null, waitsFor: summaryAt(0) },
+    ]);
+    expect((await waiting.retryPlan(uid)).records[0]).toMatchObject(first);
+    const fateAt = (offset: number) =>
+      new KindStore(schema.dataSource, laneTables).statusRows({
+        ...at,
+        offset,
+        subscriptionUids: [uid],
+      });
+    expect(await fateAt(0)).toMatchObject([{ pending: [first] }]);
+    expect(await fateAt(1)).toMatchObject([{ pending: [{ state: 'parked', waitsForOffset: 0 }] }]);
+  });
+
+  it('become dead letters that block no key when their topic is deleted', async () => {
+    const { uid, rows } = await laneWith(1_001, IN_LINE);
+    const topics = new DeletedTopicStore(schema.dataSource);
+    await topics.end((await topics.usedBy([uid]))[0]!);
+    expect(await rows(`state = 'dead' AND key_slot IS NULL AND NOT blocked`)).toBe(1_001);
+  });
+});
