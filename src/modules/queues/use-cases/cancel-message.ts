@@ -6,6 +6,7 @@ import type { CancelResult } from '#kafka/contracts/lease-shapes.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
@@ -14,7 +15,6 @@ import { MessageFinished, ResultsNotSaved } from '../domain/queues.errors.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { FindMessage, type MessageName } from './find-message.js';
 import { FollowMessage } from './follow-message.js';
-import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 
 const ASK_AGAIN_MS = 200;
 
@@ -58,15 +58,16 @@ export class CancelMessage {
       const { queue, position } =
         tries++ === 0 ? found : await this.find.execute(principal, id, placed, gone);
       const message = { ...position, filterRevision: newestRevision(queue) };
+      const isRedriving = await this.redrives.hurry(queue.uid, position);
       const result = await ('send' in owner
         ? owner.send<CancelResult>({ name: 'cancel', message })
         : owner.cancel(message));
       if (result === 'not-saved') throw new ResultsNotSaved();
       if (result === 'elsewhere') throw new OwnerUnavailable();
-      if (result !== 'absent') return result;
-      if (await isCancelled()) return 'cancelled';
+      // After a seek, a redriven copy may wait beside the message itself.
+      if (!isRedriving && result !== 'absent') return result;
+      if (!isRedriving && (await isCancelled())) return 'cancelled';
       // The owner has yet to learn of a redrive, a seek or a new filter, so it is asked again.
-      await this.redrives.hurry(queue.uid, position);
       await sleep(ASK_AGAIN_MS, gone);
       throw new OwnerUnavailable();
     });

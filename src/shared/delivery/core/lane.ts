@@ -137,7 +137,8 @@ export class Lane {
 
   /** Takes a row that a user has redriven or resent. It may have to follow deferred ones of its key. */
   redrive(stored: PendingRecord, readAt: number): void {
-    const isNew = this.contents.deliveries.find(stored) === undefined;
+    const present = this.contents.deliveries.find(stored);
+    const isNew = present === undefined || present.state === 'deferring';
     this.restore(stored, readAt);
     const delivery = this.contents.deliveries.find(stored);
     if (isNew && delivery?.isWaiting) this.delays.follow(delivery);

@@ -2,6 +2,7 @@ import type { PartitionName, PendingRecord } from '../core/checkpoint.js';
 import { NEAR_MS, type DelayKeeper } from '../core/delays/lane-delays.js';
 import { RecallShares } from '../core/delays/recall-shares.js';
 import type { Delivery } from '../core/delivery.js';
+import type { FailureShare } from '../core/failure-shares.js';
 import type { Lane } from '../core/lane.js';
 import type { PendingBudget } from '../core/lane/pending-budget.js';
 import type { GroupLimits } from '../core/limits/group-limits.js';
@@ -15,7 +16,6 @@ import type {
   EventPosition,
   SkippedGroups,
 } from './ports.js';
-import type { FailureShare } from '../core/failure-shares.js';
 
 /** The earliest row is recalled this long before it is due, together with all that are near. */
 const RECALL_AHEAD_MS = 3_000;
@@ -24,7 +24,8 @@ const TRY_AGAIN_MS = 1_000;
 const SEARCH_AGAIN_MS = 250;
 /**
  * The longest pause between searches if a row can become due unannounced: any process may remove a
- * key's expired first row, and under a shortened schedule a Retry-After may end.
+ * key's expired first row or request further retries, and
+ * under a shortened schedule a Retry-After may end.
  */
 const SEARCH_EVERY_MS = 15_000;
 /** With limits, a search reads few rows, because most may exceed their group's share. */
@@ -83,6 +84,8 @@ export class DelayedEvents implements DelayKeeper {
   private failedAt = -Infinity;
   /** When a poll last found redriven rows that wait for room. */
   private redrivenAt = -Infinity;
+  /** When a requested retry was last recalled. Further parts of its operation may follow soon. */
+  private requestedAt = -Infinity;
   private searchedAt = -Infinity;
   /** Resolves when the running search or `withRows` call has ended. */
   private running: Promise<void> | undefined;
@@ -122,8 +125,9 @@ export class DelayedEvents implements DelayKeeper {
 
   private get searchAt(): number {
     if (this.earliest === Infinity && this.searchedAt === -Infinity) return Infinity;
-    const hasRetries = this.earliest < Infinity && this.subscriber.scheduleOfWaiting !== undefined;
-    const latest = hasRetries || this.hasKeys ? this.searchedAt + SEARCH_EVERY_MS : Infinity;
+    const isRequested = this.searchedAt < this.requestedAt + SEARCH_EVERY_MS;
+    const everyMs = isRequested ? SEARCH_AGAIN_MS : SEARCH_EVERY_MS;
+    const latest = this.earliest < Infinity || this.hasKeys ? this.searchedAt + everyMs : Infinity;
     return Math.max(
       Math.min(this.earliest - RECALL_AHEAD_MS, latest),
       this.failedAt + TRY_AGAIN_MS,
@@ -358,6 +362,7 @@ export class DelayedEvents implements DelayKeeper {
     const owned = this.subscriber.laneIn(record);
     if (!owned?.lane.delays.mayRecall(record, owned.owner.liveOffset)) return false;
     this.isUnsaved = true;
+    if (record.requestedBy) this.requestedAt = this.now;
     return owned.lane.recall(record, this.services.clock.monotonicMs());
   }
 

@@ -227,7 +227,8 @@ export class PartitionLanes {
     const inOrder = pending.toSorted(
       (one, other) => rank(one) - rank(other) || one.offset - other.offset,
     );
-    for (const one of inOrder) owned.lane.restore(one, now);
+    for (const one of inOrder)
+      owned.lane[one.state === 'redrive' ? 'redrive' : 'restore'](one, now);
     // The proof must not follow a newer row of the lane, so the lane stores its position itself.
     if (this.unsaved.delete(uid)) owned.lane.checkpoints.saveRow();
     this.sleeping.delete(uid);

@@ -19,7 +19,6 @@ import {
   statementParts,
   type RecordColumns,
 } from './kept-records.js';
-import { tenantsOf } from './pending-records.js';
 import {
   applyNextPart,
   LISTED,
@@ -29,6 +28,7 @@ import {
   type ApplyPart,
   type PartOutcome,
 } from './operation-parts.js';
+import { tenantsOf } from './pending-records.js';
 
 /** A subscription keeps the dead letters of this many dry runs. */
 export const KEPT_COUNTS = 16;
@@ -110,16 +110,17 @@ export class RedriveStore {
     return applyNextPart(this.dataSource, 'redrive', reviveDead);
   }
 
-  /** Lets the owner take an event's redriven rows at its next poll, even without room. */
+  /** Lets the owner take an event's redriven rows at its next poll, even without room. @returns whether any wait */
   async hurry(
     uid: string,
     { partition, offset }: Pick<RecordPosition, 'partition' | 'offset'>,
-  ): Promise<void> {
-    await this.dataSource.query(
+  ): Promise<boolean> {
+    const [, waiting] = await this.dataSource.query<[unknown[], number]>(
       `UPDATE pending_records SET due = NULL WHERE subscription_uid = $1 AND state = 'redrive'
          AND partition = $2 AND "offset" = $3 AND NOT taken`,
       [uid, partition, offset],
     );
+    return waiting > 0;
   }
 
   /**

@@ -267,8 +267,8 @@ describe('a queue', () => {
       }
       await run.publish(Array.from({ length: 20 }, () => PLAIN));
       await run.simulation.owner.subscriber.counts();
-      for (const _ of [1, 2, 3, 4]) {
-        const responses = [await run.receive(2), await run.receive(2)];
+      for (const _ of [1, 2, 3]) {
+        const responses = [await run.receive(4), await run.receive(4)];
         expect(responses.map(([first]) => first?.alone)).toContain(true);
         const at = run.model.receipts.toReversed().findIndex(({ alone }) => alone);
         await run.settle(at, { verb: 'release' });

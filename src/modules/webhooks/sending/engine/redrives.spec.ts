@@ -58,6 +58,20 @@ describe('a redrive', () => {
     },
   );
 
+  it('keeps its order if the owner dies after taking a portion', async () => {
+    await start({ ordered: true }, 'k');
+    const { model } = hook.store;
+    const late = model.rows.get('i/16')!;
+    model.delete(late);
+    hook.reply = ([offset]) => (offset === 0 ? 422 : 200);
+    await redrive();
+    await hook.kill();
+    model.rows.set('i/16', { ...late, state: 'redrive', attempts: 0, operationId: 'op' });
+    await hook.takeOver();
+    await poll();
+    expect(hook.accepted).toEqual([17]);
+  });
+
   it.each(['a seek', 'an upgrade'])(
     'passes a failing key, whose order and time outlast %s',
     async (event) => {

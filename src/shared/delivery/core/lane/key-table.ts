@@ -1,3 +1,5 @@
+import { withoutSeek } from '../stored-states.js';
+
 /** The properties of a delivery that the key table uses. */
 export interface Keyed {
   readonly offset: number;
@@ -5,10 +7,20 @@ export interface Keyed {
   readonly orderKey: string | null;
   /** Items of a former topic id go before those of the present one, whatever their offsets. */
   readonly ofFormerTopic: boolean;
+  /** The items of one redrive go by offset, also if a seek has set some of them aside. */
+  readonly operationId?: string | null;
+  readonly topicId?: string;
 }
 
+const areOfOneRedrive = (one: Keyed, other: Keyed): boolean =>
+  one.operationId != null &&
+  one.operationId === other.operationId &&
+  withoutSeek(one.topicId!) === withoutSeek(other.topicId!);
+
 const isLater = (one: Keyed, other: Keyed): boolean =>
-  one.ofFormerTopic === other.ofFormerTopic ? one.offset > other.offset : other.ofFormerTopic;
+  one.ofFormerTopic === other.ofFormerTopic || areOfOneRedrive(one, other)
+    ? one.offset > other.offset
+    : other.ofFormerTopic;
 
 interface KeyState<Item> {
   /** The item whose turn it is. Cleared with the key, or V8's old Map tables could retain it. */

@@ -84,7 +84,7 @@ export class LaneContents {
       if (current) this.skip.add(offset);
       return;
     }
-    const present = current ? this.deliveries.at(offset) : undefined;
+    const present = this.deliveries.find(stored);
     if (present !== undefined) return this.joinRow(present, stored);
     // Cancel any planned end of this row, or a checkpoint would delete it although it is needed.
     this.journal.revived(stored);

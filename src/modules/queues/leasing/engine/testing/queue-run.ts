@@ -351,9 +351,8 @@ export class QueueRun {
       if (!hasResults || verdicts[index] === 'not-saved') continue;
       const { fate, tenant = null, isWanted, isCancelling } = this.model.messages[offset]!;
       const result = stored.results.get(offset);
-      // A new owner takes an event that its filter excludes for settled, but not once it is behind.
-      // So a repeated ack may store the first result.
-      if (isDone && !isWanted && !before.has(offset)) continue;
+      // A lane does not track events that its filter excludes, so a repeated ack may count again.
+      if (isDone && !isWanted) continue;
       // A cancelled message keeps no result, even if its worker finishes.
       if (!isDone || fate === 'finished' || isCancelling)
         promise(result === before.get(offset), `a stale ack changed the result of ${offset}`);
