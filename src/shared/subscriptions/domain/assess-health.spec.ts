@@ -247,7 +247,7 @@ describe("a subscription's health", () => {
     ['healthy', { kind: 'batch', settings: { maxSeconds: 3_600 } }, {}],
     ['stalled too-many-pending', { kind: 'webhook' }, { waiting: 10 }],
     ['behind slow', { kind: 'webhook' }, { waiting: 10, deferred: 1, deadLetters: 10 }],
-    ['stalled storage-full', { kind: 'webhook' }, { storage: 'full' }],
+    ['stalled storage-full', { kind: 'webhook' }, { storage: 'full', failingSince: new Date(0) }],
     ['behind retrying', { start: { 0: 10 } }, { failed: 1 }],
     ['failing destination', { kind: 'batch' }, { failingSince: new Date(START) }],
     ['stalled too-many-waiting', {}, { stall: { reason: 'too-many-waiting', message: 'Full.' } }],

@@ -179,7 +179,8 @@ const printable = (message = ''): string =>
 
 function failure(seen: Observation, last: Assessment, limits: HealthLimits): Verdict | undefined {
   const { failingSince, failure: fault } = seen.facts;
-  if (!failingSince) return undefined;
+  // Without room, it sends no new event, and so no success could end the failure.
+  if (!failingSince || seen.facts.storage === 'full') return undefined;
   const isDown =
     seen.now - failingSince.getTime() >= limits.failsAfterMs &&
     seen.now - last.failedAt >= limits.alertEveryMs;

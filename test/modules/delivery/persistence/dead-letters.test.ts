@@ -211,7 +211,6 @@ describe('the pending records of a subscription', () => {
     expect(first).toEqual({
       burst: null,
       rowId: expect.any(Number),
-      burst: null,
       subscriptionUid: uid,
       ...partition,
       topicId: TOPIC_ID,

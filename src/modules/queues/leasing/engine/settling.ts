@@ -153,7 +153,7 @@ export class Settling {
     const { lane, owned, moment } = leases;
     if (row !== undefined) {
       if (row.blocked || !isEndOf(receipt, row.endedLease)) return 'ended';
-      if (!lane.delays.mayRecall(row, owned.owner.liveOffset)) return 'not-saved';
+      if (!lane.delays.mayRecall(row, owned.owner.liveOffset)) return 'ended';
       if (lane.recall(row, moment.mono)) lane.delays.reenter(lane.find(row)!);
     }
     const verdict = apply(leases, receipt, settlement, moment);

@@ -9,7 +9,11 @@ import { useSubscription } from '../use-subscription';
 type Body = Schemas['DeleteLettersBody'];
 
 /** Counts the dead letters that were chosen when it opened, and deletes the counted ones. */
-export function DeleteLettersDialog({ onClose, ...choice }: Closable & Body) {
+export function DeleteLettersDialog({
+  onClose,
+  cause,
+  ...choice
+}: Closable & Body & { cause?: string }) {
   const { id } = useSubscription();
   const post = (body: Body) =>
     api('POST', '/v1/subscriptions/{id}/dead-letters/delete', { params: { id }, body });
@@ -36,6 +40,7 @@ export function DeleteLettersDialog({ onClose, ...choice }: Closable & Body) {
       onClose={onClose}
     >
       {count.isFetching && <Loading what="the count" />}
+      {cause && <p className="failure-message">{cause}</p>}
       <p>You cannot redrive a deleted dead letter. The topic does not change.</p>
     </Confirm>
   );

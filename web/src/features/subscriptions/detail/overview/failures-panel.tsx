@@ -41,7 +41,7 @@ function Cause({ type, example }: Group) {
   );
 }
 
-function Actions({ id: group, retrying, deadLetters }: Group) {
+function Actions({ id: group, type, example, retrying, deadLetters }: Group) {
   const { id, status } = useSubscription();
   const retry = useOperation(() =>
     api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { group } }),
@@ -65,7 +65,13 @@ function Actions({ id: group, retrying, deadLetters }: Group) {
       </DialogButton>
       <DialogButton
         {...letters}
-        dialog={(close) => <DeleteLettersDialog group={group} onClose={close} />}
+        dialog={(close) => (
+          <DeleteLettersDialog
+            group={group}
+            cause={`${type}: ${example.error.message}`}
+            onClose={close}
+          />
+        )}
       >
         Delete
       </DialogButton>

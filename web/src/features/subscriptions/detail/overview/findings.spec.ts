@@ -73,7 +73,7 @@ describe('findings', () => {
       webhook(3, undefined, { pending: { ...none, retrying: 1, parked: 2 } }),
     ],
     [/no worker has a lease/, queue({ ready: 3 })],
-    [/limit of 10 outstanding/, queue({ ready: 3, delayed: 10 })],
+    [/limit of 10 outstanding/, queue({ ready: 3, leased: 10 })],
     [/leased 2 messages/, queue({ ready: 3, leased: 2 })],
     [/^It has 1 dead letter/, queue({ deadLetters: 1 })],
     [/No reader is connected/, stream(0, false)],

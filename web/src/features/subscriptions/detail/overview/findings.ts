@@ -80,11 +80,11 @@ function* ofQueue(
 ): Generator<Finding> {
   const { ready, unread, leased, delayed, blocked, limited = 0 } = stats;
   const limit = queue.maxPerSecond ? ` The queue allows ${queue.maxPerSecond} per second.` : '';
-  if (leased + (queue.ordering === 'key' ? delayed : 0) >= queue.maxOutstanding)
+  if (leased >= queue.maxOutstanding)
     yield finding(
       'warn',
       `It has reached its limit of ${plural(queue.maxOutstanding, 'outstanding message')}.`,
-      'Workers get new messages when they finish leased or delayed ones.',
+      'Workers get new messages when they finish leased ones.',
     );
   else if (ready > limited && leased === 0)
     yield finding(
@@ -246,7 +246,7 @@ function ofKind(
 export function findingsOf(subscription: Subscription, stats: SubscriptionStats): Finding[] {
   const active = subscription.status === 'active';
   // Its health has the cause. Advice about workers or the receiver would mislead.
-  const isHeld = ['registry-unavailable', 'storage-full'].includes(
+  const isHeld = ['registry-unavailable', 'storage-full', 'too-many-failures'].includes(
     subscription.health.reason ?? '',
   );
   const findings = active && !isHeld ? [...ofKind(subscription, stats)] : [];
