@@ -253,7 +253,7 @@ const LATER = { scheduleSeconds: [3_600], jitter: 0 };
 
 /** Rejects the events of key `a`, like a receiver that has lost its secret. */
 const refusesA: LabelScript = (label) =>
-  label.startsWith('a') ? { status: 400, body: 'bad signature' } : { status: 200 };
+  label.startsWith('a') ? { status: 422, body: 'bad signature' } : { status: 200 };
 
 // "Why did my webhook not arrive?"
 describe('the undelivered events of a webhook', () => {
@@ -282,7 +282,7 @@ describe('the undelivered events of a webhook', () => {
         error: {
           code: 'WEBHOOKS.STATUS',
           message: expect.any(String),
-          status: 400,
+          status: 422,
           answer: 'bad signature',
         },
       },
@@ -299,7 +299,7 @@ describe('the undelivered events of a webhook', () => {
     ]);
     expect(Date.parse(data[0]!.nextAttemptAt!)).toBeGreaterThanOrEqual(before + 3_600_000);
     expect([nextCursor, partitions]).toEqual([null, []]);
-    await subscription.shows(({ lastFailure }) => lastFailure?.error.status === 400);
+    await subscription.shows(({ lastFailure }) => lastFailure?.error.status === 422);
     const first = await subscription.waiting('?limit=1');
     const second = await subscription.waiting(`?limit=1&cursor=${first.nextCursor}`);
     expect([...first.data, ...second.data]).toEqual(data);

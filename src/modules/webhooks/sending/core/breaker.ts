@@ -15,6 +15,12 @@ const defaultBreakerOptions: BreakerOptions = {
   longestPauseMs: 60_000,
 };
 
+/**
+ * With these statuses, a receiver that is up refuses one event. Others can mean an outage: a proxy
+ * without a route answers 404, and a receiver with the wrong secret often 400.
+ */
+export const refusalStatuses: ReadonlySet<unknown> = new Set([409, 413, 422]);
+
 /** `closed`: sends everything. `open`: sends nothing. `probing`: waits for a probe's result. */
 export type BreakerState = 'closed' | 'open' | 'probing';
 
@@ -29,10 +35,13 @@ export class Breaker {
   private current: BreakerState = 'closed';
   private probeAt = 0;
   private hasSucceeded = false;
-  /** See `tolerate`. */
-  private tolerated = { refusals: 0, left: 0 };
+  private refusals = 0;
 
-  constructor(private readonly options: BreakerOptions = defaultBreakerOptions) {
+  /** @param mostRefusals so many refusals in a row do not count as failures */
+  constructor(
+    private readonly options: BreakerOptions = defaultBreakerOptions,
+    private readonly mostRefusals = 0,
+  ) {
     this.pauseMs = options.firstPauseMs;
   }
 
@@ -75,16 +84,16 @@ export class Breaker {
   }
 
   /**
-   * Closes for so many refused events in a row, because good ones may wait behind them. The pause
+   * Closes for further refused events in a row, because good ones may wait behind them. The pause
    * keeps growing, so a receiver that refuses everything is still slowed down.
    */
-  tolerate(refusals: number): void {
-    this.tolerated = { refusals, left: refusals };
+  tolerate(): void {
+    this.refusals = 0;
     this.current = 'closed';
   }
 
   succeeded(): void {
-    if (this.tolerated.left > 0) this.tolerated.left = this.tolerated.refusals;
+    this.refusals = 0;
     this.hasSucceeded = true;
     this.failures = 0;
     this.pauseMs = this.options.firstPauseMs;
@@ -93,7 +102,8 @@ export class Breaker {
 
   /** Records a failed attempt. @returns whether the breaker is open now */
   failed(now: number, isRefusal = false): boolean {
-    if (isRefusal && this.current === 'closed' && (this.tolerated.left -= 1) >= 0) return false;
+    if (isRefusal && this.current === 'closed' && (this.refusals += 1) <= this.mostRefusals)
+      return false;
     this.failures += 1;
     if (this.current === 'closed' && this.failures < this.options.failures) return false;
     if (this.current === 'probing') {

@@ -92,6 +92,7 @@ describe('the keys of an ordered webhook', () => {
   it.each([
     [503, [0, 1, 2, 3]],
     [500, [0, 1, 2, 3]],
+    [404, [0, 1, 2, 3]],
     [422, [3]],
   ])('that got %i are at %j after the next success', async (status, accepted) => {
     await start({ ordered: true });
@@ -113,13 +114,15 @@ describe('the keys of an ordered webhook', () => {
 describe('many failures in a row', () => {
   it.each([
     [422, [100]],
+    [400, []],
+    [404, []],
     [503, []],
   ])('with the status %i let %j pass', async (status, accepted) => {
     await start();
     hook.reply = ([offset]) => (offset! < 100 ? status : 200);
     await hook.add(101);
     await hook.pass(60_000, 12);
-    expect([hook.accepted, hook.rows.length < 30]).toEqual([accepted, status === 503]);
+    expect([hook.accepted, hook.rows.length < 40]).toEqual([accepted, status !== 422]);
   });
 
   it('of one tenant open the breaker only until another has had a success', async () => {

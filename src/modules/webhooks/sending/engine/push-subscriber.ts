@@ -6,7 +6,7 @@ import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js
 import { hasStaleRecord, RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
-import { Breaker, ProbeSearch } from '../core/breaker.js';
+import { Breaker, ProbeSearch, refusalStatuses } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
 import { OutageSuspects } from '../core/outage-suspects.js';
 import { idleConnectionMs } from '../send-limits.js';
@@ -33,7 +33,7 @@ const REPORT_AGAIN_MS = 1_000;
 
 /** A subscription whose events this process sends to its receiver. */
 export class PushSubscriber extends Subscriber {
-  protected readonly breaker = new Breaker();
+  protected readonly breaker = new Breaker(undefined, this.budget.maximum / 2);
   private readonly probeSearch = new ProbeSearch();
   /** Undefined until an ordered event fails, and again after the next success. */
   private suspects: OutageSuspects<SubscriberLane> | undefined;
@@ -519,8 +519,7 @@ export class PushSubscriber extends Subscriber {
     // An attempt from before the breaker opened says nothing about the receiver's present state.
     const isLate = !wasClosed && delivery !== this.probe;
     const rejected = this.isRejection(failed);
-    // A 500 may come from a broken receiver. With a 4xx, the receiver has looked at the event.
-    const isRefusal = rejected && failed.error.status! < 500;
+    const isRefusal = rejected && refusalStatuses.has(failed.error.status);
     const isBadEvent = this.probeSearch.failed(delivery) && rejected && wasClosed;
     const isOpen = isLate || (!isBadEvent && this.breaker.failed(mono, isRefusal));
     if (isOpen) this.makeRoom(owned, delivery, rejected && delivery === this.probe);
@@ -529,7 +528,7 @@ export class PushSubscriber extends Subscriber {
     this.suspect(owned, delivery, isRefusal);
     if (!isOpen) return;
     if (isRefusal && delivery === this.probe && this.hasUntried) {
-      this.breaker.tolerate(this.budget.maximum / 2);
+      this.breaker.tolerate();
       this.budget.reserveForOtherKeys();
       return this.lanes.forEach((each) => this.recover(each));
     }
