@@ -90,10 +90,8 @@ export class LaneSimulation {
   private readonly operations = new Map<string, number>();
   /** Operations whose retries the lane knows. */
   private retried = new Set<string>();
-  /** Rows that resends created, which the lane did not count. */
+  /** Rows of resends and redrives, which come on top of the lane's limit. */
   private resent = 0;
-  /** Whether a filter made the lane read a dead letter again. It counts that row twice until a recount. */
-  private rereadDead = false;
   /** The most rows that were held at once, and so did not count. */
   private mostHeld = 0;
 
@@ -338,6 +336,7 @@ export class LaneSimulation {
     const dead = [...this.store.rows.values()].filter((row) => row.state === 'dead' && which(row));
     const operationId = `redrive ${this.operations.size}`;
     this.operations.set(operationId, dead.length);
+    this.resent += dead.length;
     for (const row of dead) {
       this.store.redrive(row, operationId, this.now);
       this.ledger.redriven(this.eventOf(row));
@@ -541,9 +540,6 @@ export class LaneSimulation {
     this.ledger.rematched(readAgain ?? from);
     lane.useFilter(filters.newest, from, this.reads);
     if (readAgain === undefined) return;
-    this.rereadDead ||= [...this.store.rows.values()].some(
-      ({ state, offset }) => offset >= from && (state === 'dead' || state === 'redrive'),
-    );
     lane.jump(readAgain, 'filter', from);
   }
 
