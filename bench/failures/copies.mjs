@@ -49,12 +49,12 @@ export async function whileStopped(platform, schema, use) {
   }
 }
 
-/** Gives each place a copy of a retry or of a dead letter, in turns. @returns the retry's state */
+/** Gives each place a copy of a retry or of a dead letter, in turns. */
 export async function copyFailures(sql) {
   const originals = await sql(
     `SELECT DISTINCT ON (state = 'dead') id, state, topic FROM pending_records
-     WHERE state = 'dead' OR (attempts > 0 AND due > now() + interval '1 hour')
-     ORDER BY state = 'dead', state <> 'delayed'`,
+     WHERE state = 'dead' OR (state = 'delayed' AND attempts > 0)
+     ORDER BY state = 'dead'`,
   );
   if (originals.length < 2) throw new Error('Millrace has not stored a retry and a dead letter.');
   const [retry, dead] = originals;
@@ -77,5 +77,4 @@ export async function copyFailures(sql) {
   );
   // Otherwise autovacuum would do this during the measurement.
   await sql('VACUUM ANALYZE pending_records');
-  return retry.state;
 }

@@ -62,15 +62,18 @@ export class Million {
     await this.#pass(subscription, 'real dead letters', 4 * FEW, 4);
     await platform.call('PATCH', path, { [kind]: retrying[kind]([DAY_SECONDS]) });
     await this.#pass(subscription, 'after the change', FEW);
-    await this.#pass(subscription, 'real retries', 4 * FEW, 4);
+    // Each lane keeps its first retries in memory. Only a later one may be copied.
+    await this.#pass(subscription, 'real retries', 16 * FEW, 4);
     const began = performance.now();
-    const state = await whileStopped(platform, schema, copyFailures);
+    await whileStopped(platform, schema, copyFailures);
     const seconds = Math.round((performance.now() - began) / 1000);
-    console.log(`${id}: SQL made the rows in ${seconds} s. A retry has the state "${state}".`);
+    console.log(`${id}: SQL made the rows in ${seconds} s.`);
     const full = await this.#rounds(subscription, 'full');
 
     // Millrace would still delete these rows during the next measurement.
-    await whileStopped(platform, schema, (sql) => sql('TRUNCATE pending_records'));
+    await whileStopped(platform, schema, (sql) =>
+      sql('TRUNCATE pending_records, pending_counts, failure_bytes, failure_shares'),
+    );
     return full.map((figures, round) => metricsOf(figures, empty[round]));
   }
 
