@@ -22,7 +22,7 @@ const { positionals, values } = parseArgs({
     events: { type: 'string', default: '30000' },
     concurrency: { type: 'string', default: '64' },
     rounds: { type: 'string', default: '1' },
-    patience: { type: 'string', default: '75' },
+    patience: { type: 'string', default: '300' },
   },
 });
 const options = Object.fromEntries(Object.keys(values).map((key) => [key, positive(values, key)]));
