@@ -106,6 +106,15 @@ describe('a failed batch', () => {
     expect(simulation.rows).toEqual([[2, 'dead', 4]]);
   });
 
+  it('opens no breaker while its halves are refused, though every batch has bad events', async () => {
+    const bad = range(0, 120).filter((offset) => offset % 2 === 1);
+    simulation.reply = failsWith(bad, 422);
+    await simulation.add(128);
+    await simulation.pass(5_000);
+    await simulation.pass(0, 20);
+    expect(simulation.accepted).toEqual(range(0, 128).filter((each) => !bad.includes(each)));
+  });
+
   it('waits for its sample, whose success halves it', async () => {
     let answer!: (status: number) => void;
     const slow = new Promise<number>((resolve) => (answer = resolve));

@@ -12,6 +12,7 @@ import type { Batch, BatchMember } from '../core/batch.js';
 import { BatchingLane, type BatchRules } from '../core/batching-lane.js';
 import type { AttemptOutcome, BatchTarget, DeliveredOutcome, FailedOutcome } from './ports.js';
 import { PushSubscriber } from './push-subscriber.js';
+import { refusalStatuses } from '../core/breaker.js';
 
 /** Records load in groups of this size. That bounds what is loaded beyond a batch's limit. */
 const LOADED_AT_ONCE = 16;
@@ -113,7 +114,9 @@ class BatchRequest {
     const { members, lane } = this;
     const batch = this.batch!;
     const blamesEvents = this.target.causeOf(error) !== 'receiver';
-    const receiverWorks = accepted > batch.acceptedBefore;
+    // While many halves are refused in a row, a sample could be a bad event, and end the search.
+    const isRefusedHalf = batch.suspected && refusalStatuses.has(error.status);
+    const receiverWorks = isRefusedHalf || accepted > batch.acceptedBefore;
     batch.failures += 1;
     batch.acceptedBefore = accepted;
     const step = stepAfter(batch, { blamesEvents, receiverWorks, isCrowded }, schedule);
@@ -236,6 +239,11 @@ export class BatchingSubscriber extends PushSubscriber {
 
   protected override membersOf(first: Delivery): readonly Delivery[] {
     return this.requests?.get(first)?.members ?? super.membersOf(first);
+  }
+
+  protected override isNewBatch(first: Delivery): boolean {
+    const batch = this.requests?.get(first)?.batch;
+    return batch?.failures === 0 && !batch.suspected;
   }
 
   protected override applyOutcome(

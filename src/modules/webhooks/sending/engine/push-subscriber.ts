@@ -519,7 +519,7 @@ export class PushSubscriber extends Subscriber {
     // An attempt from before the breaker opened says nothing about the receiver's present state.
     const isLate = !wasClosed && delivery !== this.probe;
     const rejected = this.isRejection(failed);
-    const isRefusal = rejected && refusalStatuses.has(failed.error.status);
+    const isRefusal = refusalStatuses.has(failed.error.status) && !this.isNewBatch(delivery);
     const isBadEvent = this.probeSearch.failed(delivery) && rejected && wasClosed;
     const isOpen = isLate || (!isBadEvent && this.breaker.failed(mono, isRefusal));
     if (isOpen) this.makeRoom(owned, delivery, rejected && delivery === this.probe);
@@ -527,7 +527,7 @@ export class PushSubscriber extends Subscriber {
     this.waitAgain(owned, delivery, failed, wasClosed);
     this.suspect(owned, delivery, isRefusal);
     if (!isOpen) return;
-    if (isRefusal && delivery === this.probe && this.hasUntried) {
+    if (isRefusal && rejected && delivery === this.probe && this.hasUntried) {
       this.breaker.tolerate();
       this.budget.reserveForOtherKeys();
       return this.lanes.forEach((each) => this.recover(each));
@@ -541,6 +541,11 @@ export class PushSubscriber extends Subscriber {
     }
     if (endsRequestedRetries) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
     if (!isLate) this.retryEarly(this.lanes);
+  }
+
+  /** A refused new batch counts for the breaker, because each of its events then needs a row. */
+  protected isNewBatch(_first: Delivery): boolean {
+    return false;
   }
 
   /** Whether events wait that have never been sent. */
