@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Millrace } from '@millrace/client';
@@ -132,3 +133,34 @@ it('outbox and worker keep every event in order through kills, a freeze and outa
     ),
   );
 }, 600_000);
+
+it('a job that kills a prefetching worker is the only dead letter', async () => {
+  const client = new Millrace({ url: millrace.url!, apiKey: millrace.adminKey });
+  const queue = { maxDeliveries: 2, leaseSeconds: 5, backoffSeconds: [0] };
+  await client.subscriptions.ensureQueue('crashes', { topic: 'crashes', queue });
+  const jobs = Array.from({ length: 1_000 }, (_, data) => ({ key: 'one', data }));
+  await Promise.all(jobs.map((job) => client.publish('crashes', job)));
+  const ran: string[] = [];
+  function startWorker(): ChildProcess {
+    const program = join(import.meta.dirname, 'support/crashing-worker.mjs');
+    const child = spawn(process.execPath, [program, '500'], { env });
+    cleanUps.unshift(() => child.kill('SIGKILL'));
+    createInterface(child.stdout).on('line', (line) => ran.push(line));
+    return child;
+  }
+  await once(startWorker(), 'close');
+  await once(startWorker(), 'close');
+  startWorker();
+
+  const params = { id: 'crashes' };
+  await eventually(
+    () => client.request('GET', '/v1/queues/{id}/stats', { params }),
+    ({ backlog, delayed }) => backlog + delayed === 0 && new Set(ran).size === 999,
+  );
+  const dead = await eventually(
+    () => client.request('GET', '/v1/subscriptions/{id}/dead-letters', { params }),
+    ({ data }) => data.length > 0,
+  );
+  expect(dead.data).toMatchObject([{ offset: 500 }]);
+  expect(ran.length - 999).toBeLessThanOrEqual(100);
+}, 180_000);

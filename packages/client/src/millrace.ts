@@ -64,6 +64,7 @@ const WORK = [
   'onError',
   'onStall',
   'workerName',
+  'prefetch',
 ] as const;
 const READ = ['signal', 'onGap'] as const;
 const TAIL = [

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: fccf35bcba188ce6ae48d24e79771c18f2ebbdd40ace9071b96cfa06fdc87891
+ * Source: dc21c5fcae3bbc3d1148496dec7ca929b4388988da4e52ec0aba34d10a1cf46e
  */
 export interface paths {
     "/livez": {
@@ -3567,6 +3567,11 @@ export interface components {
              * @default 1
              */
             max?: number;
+            /**
+             * @description Further messages that will wait in the worker. Millrace adds them only where that is safe, up to 1,000 with `max`. Start them soon, or release them.
+             * @default 0
+             */
+            prefetch?: number;
             /**
              * @description How long to wait for the first message.
              * @default 1
@@ -15515,6 +15520,11 @@ export interface operations {
                         }[];
                         /** @description With messages: how long a worker may collect their acks without holding up other messages. */
                         ackDelayMs?: number;
+                        /**
+                         * @description With messages: the worker may go on with others before their acks are saved.
+                         * @enum {boolean}
+                         */
+                        mayPrefetch?: true;
                         /**
                          * @description For `max: 0`: a message is ready. Another worker may take it first.
                          * @enum {boolean}

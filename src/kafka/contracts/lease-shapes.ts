@@ -108,6 +108,8 @@ export const partitionOfReceipt = (receipt: string): number =>
 /** A worker's request for events. */
 export interface Demand {
   readonly maxEvents: number;
+  /** Further events that would wait in the worker. */
+  readonly prefetch?: number;
   readonly maxBytes: number;
   /** How long to wait for the first event. */
   readonly waitMs: number;

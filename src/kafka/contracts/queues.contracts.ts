@@ -86,6 +86,11 @@ export const receiveFields = {
     'The most messages to lease. With 0, the request only waits until one is ready, for `waitSeconds` but at least 1 s.',
     receiveDefaults.max,
   ),
+  prefetch: optionalInteger(
+    { ...queueLimits.messages, minimum: 0 },
+    'Further messages that will wait in the worker. Millrace adds them only where that is safe, up to 1,000 with `max`. Start them soon, or release them.',
+    0,
+  ),
   waitSeconds: optionalInteger(
     queueLimits.waitSeconds,
     'How long to wait for the first message.',
@@ -147,6 +152,9 @@ export const receivedSchema = s.object({
     s.integer(
       'With messages: how long a worker may collect their acks without holding up other messages.',
     ),
+  ),
+  mayPrefetch: s.optional(
+    s.confirmed('With messages: the worker may go on with others before their acks are saved.'),
   ),
   ready: s.optional(
     s.confirmed('For `max: 0`: a message is ready. Another worker may take it first.'),

@@ -33,6 +33,11 @@ export type WorkHandler<Data = unknown> = (
 export interface WorkOptions extends Partial<QueueDefinition> {
   /** The number of messages in work at one time. Default: 1. */
   readonly concurrency?: number;
+  /**
+   * The most messages that a worker with quick handlers holds beyond `concurrency`, before their
+   * start or until their acks are saved. A kill can repeat these too. Default: 100. 0 turns it off.
+   */
+  readonly prefetch?: number;
   /** How long a dead worker's messages wait. Default: the queue's setting. */
   readonly leaseSeconds?: number;
   /**

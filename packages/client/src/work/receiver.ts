@@ -27,6 +27,7 @@ export type Received<Data> = {
   messages: QueueMessage<Data>[];
   results?: Result[];
   ackDelayMs?: number;
+  mayPrefetch?: true;
   maxResultBytes?: number;
   ready?: true;
 } & (({ status: 'stalled' } & QueueStall) | { status?: 'paused' | 'disabled' });
@@ -38,6 +39,8 @@ export type Received<Data> = {
 export class Receiver<Data> {
   readonly queue: WorkQueue;
   readonly settler: Settler;
+  /** Whether Millrace has allowed prefetch with its last messages. */
+  mayPrefetch = false;
   readonly #connection: Connection;
   readonly #leaseSeconds: number | undefined;
   readonly #alarm = new Alarm(() => this.#endDelay());
@@ -94,15 +97,25 @@ export class Receiver<Data> {
     for (const pending of [...carried, ...this.#takeKept()]) this.ack(pending);
   }
 
+  /** Like `flush`, but acks may still wait for each other as long as Millrace allows. */
+  stopKeeping(): void {
+    if (this.#delayMs === 0) return this.flush();
+    this.#isKeeping = false;
+    if (this.#kept.length > 0) this.#alarm.setBy(this.#keptSince + this.#delayMs);
+  }
+
   /**
    * Makes one attempt. Millrace saves its acks before it leases, so it also asks for their places.
-   * @param free the places that no message takes
+   * @param room how many more messages the worker may hold
+   * @param places how many it can start at once
    * @param isWorking whether handlers may finish during the request
    * @throws MillraceError
    */
-  async receive(free: number, isWorking: boolean): Promise<Received<Data>> {
-    const acks = this.#acksToCarry(free);
-    const max = Math.min(MAX_MESSAGES, free + acks.length);
+  async receive(room: number, places: number, isWorking: boolean): Promise<Received<Data>> {
+    const acks = this.#acksToCarry(room);
+    const total = Math.min(MAX_MESSAGES, room + acks.length);
+    const max = Math.min(places, total);
+    const prefetch = total - max || undefined;
     const carries = acks.length > 0;
     // In a backlog, the response must come at once, because further acks wait for the next request.
     const waits = carries && this.#canWait && !(this.#wasFull && isWorking);
@@ -110,20 +123,26 @@ export class Receiver<Data> {
     const patienceMs = PATIENCE_MS + (waits ? WAIT_WITH_ACKS_SECONDS * 1000 : 0);
     const patience = carries ? setTimeout(() => this.flush(acks), patienceMs) : undefined;
     try {
-      const received = await this.#request(max, acks, waits ? WAIT_WITH_ACKS : WAIT);
+      const wait = waits ? WAIT_WITH_ACKS : WAIT;
+      const received = await this.#request(max, acks, { ...wait, prefetch });
       this.#note(received, max);
       const unanswered = acks.filter(({ isOpen }) => isOpen);
       if (unanswered.length > 0) this.flush(unanswered);
       return received;
     } catch (error) {
       this.flush(acks);
-      if (this.#workerName && (error as MillraceError).code === 'REQUEST.UNKNOWN_FIELD') {
+      this.mayPrefetch = false;
+      if (
+        !prefetch &&
+        this.#workerName &&
+        (error as MillraceError).code === 'REQUEST.UNKNOWN_FIELD'
+      ) {
         // An older Millrace refuses the name.
         this.#workerName = undefined;
         return { messages: [] };
       }
-      // During an upgrade, an older Millrace may refuse `ack`. The next request has none.
-      if (carries && (error as MillraceError).status === 400) return { messages: [] };
+      // During an upgrade, an older Millrace may refuse these fields. The next request has none.
+      if ((carries || prefetch) && (error as MillraceError).status === 400) return { messages: [] };
       throw error;
     } finally {
       clearTimeout(patience);
@@ -158,11 +177,11 @@ export class Receiver<Data> {
     return this.#request(0, [], { waitSeconds: WATCH_SECONDS }, signal);
   }
 
-  /** Acks stay behind if a later request may still come in time, and enough places are free. */
-  #acksToCarry(free: number): Pending[] {
+  /** Acks stay behind if a later request may still come in time, and there is enough room. */
+  #acksToCarry(room: number): Pending[] {
     const { length } = this.#kept;
     const isEarly = performance.now() - this.#keptSince < (this.#delayMs * 2) / 3;
-    if (length === 0 || length >= free || !isEarly) return this.#takeKept();
+    if (length === 0 || length >= room || !isEarly) return this.#takeKept();
     this.#alarm.setBy(this.#keptSince + this.#delayMs);
     return [];
   }
@@ -179,15 +198,16 @@ export class Receiver<Data> {
     this.flush();
   }
 
-  #note({ messages, ackDelayMs }: Received<Data>, max: number): void {
+  #note({ messages, ackDelayMs, mayPrefetch }: Received<Data>, max: number): void {
     this.#isKeeping = true;
-    this.#wasFull = messages.length === max;
+    this.#wasFull = messages.length >= max;
     this.#delayMs = 0;
     this.#emptyPolls = messages.length === 0 ? this.#emptyPolls + 1 : 0;
     if (messages.length === 0) return;
     const now = performance.now();
     const gapMs = now - this.#lastMessageAt;
     this.#lastMessageAt = now;
+    this.mayPrefetch = mayPrefetch === true;
     this.#canWait = ackDelayMs !== undefined;
     // Under the fake timers of an application's test, no time passes, and no delay would end.
     if (ackDelayMs && gapMs > 0 && gapMs < ackDelayMs && now >= this.#noDelayUntil)
@@ -197,7 +217,7 @@ export class Receiver<Data> {
   async #request(
     max: number,
     acks: Pending[],
-    wait: object,
+    fields: object,
     signal?: AbortSignal,
   ): Promise<Received<Data>> {
     const sentAt = performance.now();
@@ -208,7 +228,7 @@ export class Receiver<Data> {
       path: '/v1/queues/{id}/receive',
       params: { id: this.queue.id },
       signal,
-      body: JSON.stringify({ max, ...wait, leaseSeconds, ack, worker: this.#workerName }),
+      body: JSON.stringify({ max, ...fields, leaseSeconds, ack, worker: this.#workerName }),
     });
     if (received.results?.length === acks.length) conclude(acks, received.results, sentAt);
     return received;

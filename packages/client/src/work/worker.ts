@@ -8,6 +8,7 @@ import { settlementFor } from './failure.js';
 import type { QueueMessage, WorkHandler, WorkOptions } from './handler.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
 import { OverdueHandlers } from './overdue-handlers.js';
+import { Prefetch, START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
 import {
   definitionIn,
@@ -18,7 +19,7 @@ import {
 } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
-import { Settler, type Pending, type Settlement } from './settler.js';
+import { MAX_MESSAGES, Settler, type Pending, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
 const GIVE_UP_SECONDS = 30;
@@ -27,6 +28,8 @@ const GIVE_UP_SECONDS = 30;
  * It gets the next message directly, and the others sleep on.
  */
 const IDLE_POLL_CHANCE = 0.25;
+/** Prefetched messages start in a row for this long. Then acks, timers and requests get a turn. */
+const TURN_MS = 5;
 const DEFAULT_TIMEOUT_SECONDS = 900;
 const MAX_TIMEOUT_SECONDS = 2_000_000;
 
@@ -36,20 +39,22 @@ const timedOut = (seconds: number): MillraceError =>
     `The handler did not finish within ${seconds} s. For long work, raise timeoutSeconds.`,
   );
 
-/** A message from its arrival until its result is saved. It takes one place of `concurrency`. */
+/** A message from its arrival until its result is saved. */
 interface Job<Data> {
   readonly message: QueueMessage<Data>;
   readonly receiver: Receiver<Data>;
   readonly lease: Lease;
   /** Undefined: its queue keeps no return values. */
   readonly maxResultBytes: number | undefined;
+  /** When its handler began. From then on it takes a place, until it has a result. */
+  startedAt: number | undefined;
   /** Whether its handler has started, and has not ended. */
   isRunning: boolean;
   /** Set if its handler has outlived its lease or its time. */
   endOverdue?: () => void;
   /** Set if its place is reserved while its result is saved. */
   freePlace?: () => void;
-  /** When the worker gives up its handler or, after that, its result. */
+  /** When the worker gives up its start, then its handler, and then its result. */
   giveUpAt: number;
   /** Its result, once it has one. */
   result?: Pending;
@@ -66,6 +71,8 @@ export class Worker<Data> {
   readonly #queues: WorkQueues;
   readonly #handler: WorkHandler<Data>;
   readonly #options: WorkOptions;
+  readonly #concurrency: number;
+  readonly #prefetch: Prefetch;
   readonly #jobs = new Set<Job<Data>>();
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
@@ -78,6 +85,8 @@ export class Worker<Data> {
   #receivers: Receiver<Data>[] = [];
   /** Only with several queues. */
   #priorities: Priorities<Data> | undefined;
+  /** The places of `concurrency` that no handler takes. */
+  #places: number;
   #isStopping = false;
   /** Lets `until` check its condition again. */
   #wake = (): void => {};
@@ -92,13 +101,19 @@ export class Worker<Data> {
     this.#queues = queues;
     this.#handler = handler;
     this.#options = options;
+    this.#places = this.#concurrency = options.concurrency ?? 1;
+    this.#prefetch = new Prefetch(options.prefetch);
   }
 
   /** Works until the signal or a lasting error, and then finishes its messages. */
   async run(): Promise<void> {
-    const { concurrency = 1, timeoutSeconds = Infinity, signal } = this.#options;
+    const { concurrency = 1, prefetch = 0, timeoutSeconds = Infinity, signal } = this.#options;
     requireThat(typeof this.#handler === 'function', 'Pass a handler as the second argument.');
     requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
+    requireThat(
+      Number.isInteger(prefetch) && prefetch >= 0 && prefetch <= MAX_MESSAGES,
+      `Set prefetch from 0 to ${MAX_MESSAGES}.`,
+    );
     // Millrace accepts 0, but every worker would then run the same message.
     requireThat(this.#options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
     requireThat(
@@ -109,7 +124,7 @@ export class Worker<Data> {
     if (queues.some(definitionIn)) await Promise.all(queues.map((each) => this.#ensureQueue(each)));
     this.#receivers = queues.map((queue) => this.#receiverOf(queue));
     const cancel = onAbort(signal, () => this.#stop());
-    const polling = queues.length > 1 ? this.#pollSeveral(concurrency) : this.#poll(concurrency);
+    const polling = queues.length > 1 ? this.#pollSeveral() : this.#poll();
     await polling.catch((error) => this.#fail(error));
     this.#flush();
     await this.#until(() => this.#jobs.size === 0);
@@ -154,17 +169,25 @@ export class Worker<Data> {
   }
 
   /** Only `run` and its calls wait here, so one waits at a time. */
-  async #until(condition: () => boolean): Promise<void> {
-    while (!condition()) await new Promise<void>((resolve) => (this.#wake = resolve));
+  #change(): Promise<void> {
+    return new Promise((resolve) => (this.#wake = resolve));
   }
 
-  async #poll(concurrency: number): Promise<void> {
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) await this.#change();
+  }
+
+  async #poll(): Promise<void> {
     const receiver = this.#receivers[0]!;
-    const room = (): number => concurrency - this.#jobs.size + receiver.keptAcks;
     for (let failures = 0; !this.#isStopping;) {
       try {
-        if (room() > 0) await this.#receive(receiver, concurrency - this.#jobs.size);
-        else await this.#until(() => room() > 0 || this.#isStopping);
+        const ahead = receiver.mayPrefetch ? this.#prefetch.count(performance.now()) : 0;
+        const room = this.#concurrency + ahead - this.#jobs.size;
+        if (this.#places > 0 && room + receiver.keptAcks > 0) await this.#receive(receiver, room);
+        else {
+          if (receiver.keptAcks > 0) receiver.stopKeeping();
+          await this.#change();
+        }
         failures = 0;
         // Meanwhile handlers that finish together make room for one request, and a stop that
         // they cause comes before the next long poll.
@@ -175,10 +198,11 @@ export class Worker<Data> {
     }
   }
 
-  async #receive(receiver: Receiver<Data>, free: number): Promise<void> {
+  async #receive(receiver: Receiver<Data>, room: number): Promise<void> {
     if (receiver.isIdle && this.#jobs.size === 0 && !(await this.#watch(receiver))) return;
     const askedAt = performance.now();
-    const received = await receiver.receive(free, this.#jobs.size > receiver.keptAcks);
+    const isWorking = this.#jobs.size > receiver.keptAcks;
+    const received = await receiver.receive(room, this.#places, isWorking);
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
   }
 
@@ -195,7 +219,7 @@ export class Worker<Data> {
   }
 
   /** Here an unsaved result takes a place only while `Priorities` reserves it. */
-  async #pollSeveral(concurrency: number): Promise<void> {
+  async #pollSeveral(): Promise<void> {
     const priorities = new Priorities(this.#connection, this.#receivers, {
       stopping: this.#stopping.signal,
       onError: (error) => this.#fail(error),
@@ -208,13 +232,12 @@ export class Worker<Data> {
     });
     this.#priorities = priorities;
     while (!this.#isStopping) {
-      let free = concurrency - priorities.reserved;
-      for (const { result } of this.#jobs) if (!result) free -= 1;
+      const free = this.#places - priorities.reserved;
       if (free > 0 && priorities.hasNext) {
         const askedAt = performance.now();
         const turn = await priorities.next(free);
         if (turn) await this.#startAll(this.#acceptAll(...turn, askedAt));
-      } else await new Promise<void>((resolve) => (this.#wake = resolve));
+      } else await this.#change();
       await nextTurn();
     }
     await priorities.end();
@@ -238,6 +261,7 @@ export class Worker<Data> {
         receiver,
         lease,
         maxResultBytes: received.maxResultBytes,
+        startedAt: undefined,
         isRunning: false,
         giveUpAt: Infinity,
         result: undefined,
@@ -272,12 +296,22 @@ export class Worker<Data> {
   }
 
   /**
-   * Starts handlers one after the other, each on a lease with time left. A synchronous handler lets
-   * no extension out, so the next one may have to wait for that.
+   * Starts handlers one after the other, each in a free place and on a lease with time left. A
+   * synchronous handler lets no extension out, so the next one may have to wait for that.
    */
   async #startInTurn(jobs: Job<Data>[]): Promise<void> {
+    const prefetched = jobs.slice(this.#places);
+    for (const job of prefetched) this.#giveUpAfter(job, START_WITHIN_MS / 1000);
+    prefetched[0]?.receiver.stopKeeping();
+    let turnEndsAt = prefetched.length > 0 ? performance.now() + TURN_MS : Infinity;
     for (const job of jobs) {
-      const now = performance.now();
+      while (this.#places === 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
+      let now = performance.now();
+      if (now > turnEndsAt) {
+        await nextTurn();
+        now = performance.now();
+        turnEndsAt = now + TURN_MS;
+      }
       if (job.lease.extendIfDue(now)) {
         // The alarm is late, and the next handler may block it again.
         for (const { lease } of this.#jobs) lease.extendIfDue(now);
@@ -291,7 +325,12 @@ export class Worker<Data> {
 
   #start(job: Job<Data>): void {
     const { message, lease } = job;
+    if (!this.#isOpen(job)) return;
+    const now = performance.now();
+    if (now >= job.giveUpAt) return this.#giveUp(job);
     if (lease.isLost || this.#isStopping) return this.#finish(job, { verb: 'release' });
+    job.startedAt = now;
+    this.#places -= 1;
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
     const queue = job.receiver.queue.id;
     this.#overdue.check(queue, message);
@@ -299,7 +338,7 @@ export class Worker<Data> {
     job.isRunning = true;
     const failed = (error: unknown): void => {
       handlerEnded(job);
-      if (job.result || !this.#jobs.has(job)) return;
+      if (!this.#isOpen(job)) return;
       // Node's own functions wrap the reason of a signal.
       const isAbort =
         lease.revokedBy && [error, (error as Error | undefined)?.cause].includes(lease.revokedBy);
@@ -319,9 +358,18 @@ export class Worker<Data> {
     }
   }
 
+  /** Whether it has no outcome yet. */
+  #isOpen(job: Job<Data>): boolean {
+    return !job.result && this.#jobs.has(job);
+  }
+
   /** The first outcome of a job counts: a handler may return after its time is up. */
   #finish(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
-    if (job.result || !this.#jobs.has(job)) return;
+    if (!this.#isOpen(job)) return;
+    if (job.startedAt !== undefined) {
+      this.#places += 1;
+      this.#prefetch.finished(job.startedAt, performance.now());
+    }
     const { isLost } = job.lease;
     job.lease.end();
     job.giveUpAt = Infinity;
@@ -401,6 +449,10 @@ export class Worker<Data> {
     if (job.result) {
       job.result.isOpen = false;
       return job.result.reject(leaseLost());
+    }
+    if (job.startedAt === undefined) {
+      this.#prefetch.missed(job.giveUpAt, performance.now());
+      return this.#finish(job, { verb: 'release' });
     }
     const error = timedOut(this.#timeoutSecondsOf(job.message));
     // The stack of this error shows only the worker's timer.

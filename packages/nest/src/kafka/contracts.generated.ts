@@ -359,6 +359,11 @@ export interface components {
                      */
                     readonly max?: number;
                     /**
+                     * @description Further messages that will wait in the worker. Millrace adds them only where that is safe, up to 1,000 with `max`. Start them soon, or release them.
+                     * @default 0
+                     */
+                    readonly prefetch?: number;
+                    /**
                      * @description How long to wait for the first message.
                      * @default 1
                      */
@@ -413,6 +418,11 @@ export interface components {
                     }[];
                     /** @description With messages: how long a worker may collect their acks without holding up other messages. */
                     readonly ackDelayMs?: number;
+                    /**
+                     * @description With messages: the worker may go on with others before their acks are saved.
+                     * @enum {boolean}
+                     */
+                    readonly mayPrefetch?: true;
                     /**
                      * @description For `max: 0`: a message is ready. Another worker may take it first.
                      * @enum {boolean}

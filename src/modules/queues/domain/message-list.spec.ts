@@ -40,6 +40,7 @@ const runOf = (
   endsAt: 0,
   leaseMs: 1_000,
   alone: false,
+  mayPrefetch: true,
   isKept,
 });
 

@@ -29,6 +29,8 @@ type Queue = Pick<SubscriptionState, 'uid' | 'topic' | 'recordHeaders'>;
 /** The messages for a worker. */
 export interface LeasedMessages {
   readonly count: number;
+  /** Whether the worker may go on with other messages before these are settled. */
+  readonly mayPrefetch?: true;
   /** Their leases, without marks. */
   readonly leases: readonly LeasedOffsets[];
   /** Holds the response up to its last message: see `endList`. */
@@ -86,7 +88,14 @@ export function leasedMessages(
     count = fitting;
     [given, surplus] = splitAt(runs, count);
   }
-  return { count, list, leases: given.map(offsetsOf), surplus: surplus.map(offsetsOf) };
+  const mayPrefetch = given.every((run) => run.mayPrefetch) || undefined;
+  return {
+    count,
+    mayPrefetch,
+    list,
+    leases: given.map(offsetsOf),
+    surplus: surplus.map(offsetsOf),
+  };
 }
 
 /** The messages of a run as objects, for another module. */

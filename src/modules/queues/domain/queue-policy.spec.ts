@@ -19,6 +19,19 @@ describe('the delay of acks', () => {
   });
 });
 
+describe('prefetch', () => {
+  it.each<[object, boolean]>([
+    [{ ordering: 'key' }, true],
+    [{ maxOutstanding: 999 }, false],
+    [{ maxPerSecond: 5_000 }, false],
+    [{ perTenant: { concurrency: 500 } }, false],
+    [{ perKey: { maxPerSecond: 500 } }, false],
+    [{ debounce: { seconds: 1 } }, false],
+  ])('with %j is allowed: %s', (change, isAllowed) => {
+    expect(queuePolicy({ ...settings, ...change }, () => -1).allowsPrefetch).toBe(isAllowed);
+  });
+});
+
 describe("a message's delay", () => {
   it.each([
     [undefined, 60, 60_000],

@@ -17,7 +17,7 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
   readonly leaseMs: number;
   /** How long an event is held back after its timestamp, or why its delay cannot be obeyed. */
   readonly delayMsOf: (event: CloudEvent) => number | AttemptFault;
-  /** Leased and returned events. Beyond it, workers get only returned ones. */
+  /** The most leases of all workers together. */
   readonly maxOutstanding: number;
   /** How long the results of acks are kept; null or undefined: not at all. */
   readonly resultSeconds?: number | null;
@@ -30,20 +30,15 @@ const JITTER = 0.2;
 const DELAY_INVALID = 'QUEUES.DELAY_INVALID';
 /** A caller that waits for an event must still learn of its success within 100 ms. */
 const ACK_DELAY_MS = 40;
-/** Under a lower `maxOutstanding`, delayed acks would limit the rate of a queue. */
+/** Under a lower `maxOutstanding`, delayed acks or prefetch would keep messages from other workers. */
 const MANY_OUTSTANDING = 1_000;
 
+const hasLimits = ({ perTenant, perKey, debounce, maxOutstanding }: QueueSettings): boolean =>
+  Boolean(perTenant ?? perKey ?? debounce) || maxOutstanding < MANY_OUTSTANDING;
+
 /** How long a worker may collect acks, so that they share a commit. 0: messages may wait for them. */
-export const ackDelayMsOf = ({
-  ordering,
-  maxOutstanding,
-  perTenant,
-  perKey,
-  debounce,
-}: QueueSettings): number =>
-  ordering === 'none' && !perTenant && !perKey && !debounce && maxOutstanding >= MANY_OUTSTANDING
-    ? ACK_DELAY_MS
-    : 0;
+export const ackDelayMsOf = (settings: QueueSettings): number =>
+  settings.ordering === 'none' && !hasLimits(settings) ? ACK_DELAY_MS : 0;
 
 /**
  * How workers receive the messages of a queue with these settings.
@@ -62,6 +57,7 @@ export function queuePolicy(
       jitter: JITTER,
     },
     maxDeliveries: settings.maxDeliveries ?? Infinity,
+    allowsPrefetch: !hasLimits(settings) && !settings.maxPerSecond,
     keepsDueTimes: true,
     leaseMs: settings.leaseSeconds * 1_000,
     delayMsOf: (event) => delayMsOf(event, settings, retentionSeconds()),

@@ -57,11 +57,11 @@ export class OwnerHandlers {
       case 'watch':
         return owner.offer();
       case 'receive': {
-        const { count, leases, list } = await owner.receive(call.demand);
+        const { count, mayPrefetch, leases, list } = await owner.receive(call.demand);
         void context.replied.then((isSent) =>
           isSent ? undefined : this.owners.release(owner.queue.uid, leases),
         );
-        return { count, leases, text: list.take().toString() } satisfies SentMessages;
+        return { count, mayPrefetch, leases, text: list.take().toString() } satisfies SentMessages;
       }
       case 'settle':
         return owner.settle(call.leases, call.settlement);

@@ -140,7 +140,7 @@ export class ReceiveMessages {
   ): Promise<Received> {
     const polling = this.poll(principal, queue, request, worker);
     await Promise.allSettled([polling, acking]);
-    const { count, leases, list } = await polling;
+    const { count, mayPrefetch, leases, list } = await polling;
     const acked = await acking?.catch(async (error: unknown) => {
       await this.owners.release(queue.uid, leases);
       throw error;
@@ -153,7 +153,7 @@ export class ReceiveMessages {
       const maxResultBytes = keepsResults(this.access.present(queue))
         ? queueLimits.resultBytes
         : undefined;
-      const json = endList(list, { ackDelayMs, maxResultBytes, ...acked });
+      const json = endList(list, { ackDelayMs, mayPrefetch, maxResultBytes, ...acked });
       return { json, undo: () => this.owners.release(queue.uid, leases) };
     }
     await this.owners.release(queue.uid, leases);
@@ -194,6 +194,7 @@ export class ReceiveMessages {
     const { max, waitSeconds, leaseSeconds } = request;
     const until = performance.now() + waitMsOf(request);
     const maxEvents = max ?? receiveDefaults.max;
+    const prefetch = Math.min(request.prefetch ?? 0, queueLimits.messages.maximum - maxEvents);
     const leaseMs = millisecondsOf(leaseSeconds);
     // Postgres cannot look into a stored lease whose JSON has a NUL or half a surrogate pair.
     const worker = request.worker?.replaceAll(/[\p{Cc}\p{Cs}]/gu, '\uFFFD');
@@ -201,7 +202,7 @@ export class ReceiveMessages {
     for (;;) {
       this.access.requireStill(principal, queue);
       const waitMs = Math.min(Math.max(0, until - performance.now()), CHECK_EVERY_MS);
-      const demand = { maxEvents, maxBytes, leaseMs, waitMs, isShortPoll, worker };
+      const demand = { maxEvents, prefetch, maxBytes, leaseMs, waitMs, isShortPoll, worker };
       const messages = await this.owners.receive(queue.uid, demand, gone, () =>
         this.access.requireStill(principal, queue),
       );

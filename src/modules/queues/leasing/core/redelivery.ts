@@ -8,6 +8,8 @@ export interface RedeliveryRules {
   readonly schedule: RetrySchedule;
   /** After this many failed deliveries, a message is a dead letter; Infinity: never. */
   readonly maxDeliveries: number;
+  /** Whether leased messages may wait in a worker. Limits and rates count a lease as a start. */
+  readonly allowsPrefetch?: boolean;
 }
 
 /** One expired lease is no sign of a bad message: every killed worker causes one. */
@@ -37,3 +39,12 @@ export const comesAlone = (
   { maxDeliveries }: RedeliveryRules,
 ): boolean =>
   expiredLeases > 0 && expiredLeases >= Math.min(EXPIRIES_BEFORE_ALONE, maxDeliveries - 1);
+
+/**
+ * Whether a message may wait in a worker, and others behind it. A crash there costs each of them a
+ * delivery. So it must have one to spare, and must not have been in a crash before.
+ */
+export const mayPrefetch = (
+  { attempts, expiredLeases }: Pick<QueueDelivery, 'attempts' | 'expiredLeases'>,
+  { allowsPrefetch = false, maxDeliveries }: RedeliveryRules,
+): boolean => allowsPrefetch && expiredLeases === 0 && attempts + 1 < maxDeliveries;

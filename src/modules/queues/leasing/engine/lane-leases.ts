@@ -16,7 +16,7 @@ import type { FailureBrake } from '../core/failure-brake.js';
 import { EXPIRED, EXPIRED_ALONE, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
-import { backoffAfter, comesAlone } from '../core/redelivery.js';
+import { backoffAfter, comesAlone, mayPrefetch } from '../core/redelivery.js';
 import { LaneResults } from './lane-results.js';
 
 /**
@@ -36,6 +36,8 @@ export interface LeasedRun {
   readonly leaseMs: number;
   /** Whether the run's only event may crash the worker, which should then run nothing beside it. */
   readonly alone: boolean;
+  /** Whether the rule `mayPrefetch` holds for all its events. */
+  readonly mayPrefetch: boolean;
   /** Whether rows have the events, as after a redrive. They then outlive the topic's retention. */
   readonly isKept: boolean;
 }
@@ -289,10 +291,14 @@ export class LaneLeases {
     const firstDeliveredAt = deliveries.map((delivery) => delivery.handOut(now));
     for (const delivery of deliveries) this.lane.lease(delivery, lease, endsAt);
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
-    const alone = comesAlone(first, this.policy());
+    const policy = this.policy();
+    const care = {
+      alone: comesAlone(first, policy),
+      mayPrefetch: deliveries.every((delivery) => mayPrefetch(delivery, policy)),
+    };
     const deliveryCount = attempts + 1;
     if (leaseMs === 0) this.endAtOnce(deliveries, lease);
-    return { name, events, deliveryCount, firstDeliveredAt, endsAt, leaseMs, alone, isKept };
+    return { name, events, deliveryCount, firstDeliveredAt, endsAt, leaseMs, isKept, ...care };
   }
 
   /** Ends leases of 0 seconds. Each uses up an attempt, but causes no pause and is no expiry. */

@@ -44,7 +44,8 @@ const settlement = fc.constantFrom<Settlement[]>(
 );
 const commands = [
   ...command(5, 'publish', fc.tuple(fc.array(event, { minLength: 1, maxLength: 5 }))),
-  ...command(8, 'receive', fc.tuple(fc.integer({ min: 1, max: 5 }))),
+  ...command(6, 'receive', fc.tuple(fc.integer({ min: 1, max: 5 }))),
+  ...command(2, 'receive', fc.tuple(fc.constantFrom(1, 2), fc.constant(undefined), fc.nat(4))),
   ...command(5, 'settle', fc.tuple(age, fc.constant({ verb: 'ack' }))),
   ...command(5, 'settle', fc.tuple(age, settlement)),
   ...command(3, 'settleMany', fc.tuple(ages, fc.constant({ verb: 'ack' }))),

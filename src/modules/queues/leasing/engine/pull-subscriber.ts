@@ -23,7 +23,7 @@ import { FailureBrake } from '../core/failure-brake.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import { holdOf } from '../core/queue-hold.js';
-import { comesAlone } from '../core/redelivery.js';
+import { comesAlone, mayPrefetch } from '../core/redelivery.js';
 import { Cancellations } from './cancellations.js';
 import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
@@ -78,7 +78,7 @@ export class PullSubscriber extends Subscriber {
   private readonly watchers = new WaitQueue<null, boolean>();
   /** Deliveries that are taken, but not leased yet. */
   private taken = 0;
-  /** A lane whose next message needs a response to itself. The next response starts there. */
+  /** A lane whose next message needs a free place, or a response to itself. The next response starts there. */
   private passedOver: LaneLeases | undefined;
   /** Monotonic: until when lanes read; undefined: they do not. */
   private readsUntil: number | undefined;
@@ -255,7 +255,7 @@ export class PullSubscriber extends Subscriber {
    * @returns none if none came in time, the signal was aborted, or the taken ones are gone
    */
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
-    this.largestDemand = Math.max(this.largestDemand, demand.maxEvents);
+    this.largestDemand = Math.max(this.largestDemand, demand.maxEvents + (demand.prefetch ?? 0));
     // Otherwise, the first poll after a quiet time would get the events of one partition only.
     if (!this.readsOn) await this.readAhead();
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
@@ -488,23 +488,33 @@ export class PullSubscriber extends Subscriber {
     return this.mayGive(mono) && [...this.awake.values()].some(has);
   }
 
-  private take({ maxEvents, maxBytes }: Demand, now: number, mono: number): Taken[] | undefined {
+  private take(
+    { maxEvents, maxBytes, prefetch = 0 }: Demand,
+    now: number,
+    mono: number,
+  ): Taken[] | undefined {
     if (!this.mayGive(mono)) return undefined;
     const taken: Taken[] = [];
     let bytes = 0;
-    const most = Math.min(maxEvents, this.policy.maxOutstanding - this.busy);
-    let room = most;
+    const { busy, policy } = this;
+    const places = Math.min(maxEvents, policy.maxOutstanding - busy);
+    // Prefetch leaves half of all leases to workers that have a free place.
+    let most = Math.max(places, Math.min(places + prefetch, Math.floor(this.ownPart / 2) - busy));
+    let count = 0;
     for (const [partition, leases] of this.turns()) {
-      if (room === 0) break;
+      if (count >= most) break;
       if (!leases.owned.mayDeliver) continue;
       const deliveries: QueueDelivery[] = [];
-      while (room > 0 && bytes < maxBytes && mono >= this.rate.nextAt && this.hasRoomIn(leases)) {
+      while (
+        count < most &&
+        bytes < maxBytes &&
+        mono >= this.rate.nextAt &&
+        this.hasRoomIn(leases)
+      ) {
         const delivery = this.takeFrom(leases, now, mono < this.brake.nextAt);
         if (delivery === undefined) break;
-        const alone = comesAlone(delivery, this.policy);
-        const isFirst = room === most;
-        room = alone ? 0 : room - 1;
-        if (alone && !isFirst) {
+        if (!mayPrefetch(delivery, policy)) most = comesAlone(delivery, policy) ? 1 : places;
+        if ((count += 1) > most) {
           leases.lane.putBack(delivery, delivery.due ?? now);
           leases.owned.deliveryEnded();
           this.passedOver = leases;

@@ -167,12 +167,12 @@ export class QueueOwners implements OnModuleDestroy {
     demand: Demand,
     hasChoice: () => boolean,
   ): Promise<LeasedMessages> {
-    const { count, leases, text } = await owner.send<SentMessages>(
+    const { text, ...messages } = await owner.send<SentMessages>(
       { name: 'receive', demand },
       { hasChoice, release: (late) => this.release(queueUid, late.leases) },
     );
     const list = new JsonWriter();
     list.text(text);
-    return { count, leases, list };
+    return { ...messages, list };
   }
 }

@@ -44,6 +44,7 @@ export class QueueRun {
         ...options,
         schedule: { pausesMs: [], jitter: 0 },
         maxDeliveries: MAX_DELIVERIES,
+        allowsPrefetch: true,
         maxPerSecond: null,
         leaseMs: LEASE_MS,
       },
@@ -70,14 +71,20 @@ export class QueueRun {
     await turn();
   }
 
-  async receive(maxEvents: number, signal?: AbortSignal): Promise<readonly LeasedEvent[]> {
+  async receive(
+    maxEvents: number,
+    signal?: AbortSignal,
+    prefetch = 0,
+  ): Promise<readonly LeasedEvent[]> {
     const { subscriber } = this.simulation.owner;
-    const demand = { maxEvents, maxBytes: 10_000, waitMs: 0, leaseMs: null };
+    const demand = { maxEvents, prefetch, maxBytes: 10_000, waitMs: 0, leaseMs: null };
     const runs = await subscriber.receive(demand, signal);
     for (const { event, offset } of runs.flatMap(({ events }) => events))
       promise(this.simulation.hasPresentForm(event), `${offset} came in the wrong form`);
     const given = eventsOf(runs);
     promise(given.length <= 1 || !given.some(({ alone }) => alone), 'a message did not come alone');
+    const hasLast = given.some(({ deliveryCount }) => deliveryCount >= MAX_DELIVERIES);
+    promise(given.length <= maxEvents || !hasLast, 'a last delivery came with prefetch');
     this.noteSuperseded();
     for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
     const { length } = this.model.messages.filter(({ lease }) => lease && !lease.isResumed);

@@ -1,0 +1,153 @@
+import { jest } from '@jest/globals';
+
+import { Millrace, type WorkOptions } from '../index.js';
+import { sleep } from '../signals.js';
+
+const ROUND_TRIP_MS = 5;
+const pass = (ms: number) => jest.advanceTimersByTimeAsync(ms);
+const respond = (body: object, status = 200) =>
+  Object.assign(Response.json(null, { status }), { json: async () => body });
+
+let stop: () => Promise<void>;
+let blockedMs: number;
+
+/** Starts a worker on an endless backlog of numbers. */
+function start(
+  handle: (number: number) => unknown,
+  options: WorkOptions = {},
+  queues: string | string[] = 'queue',
+) {
+  const queue = {
+    /** `refuses`: it is too old for the field. */
+    prefetch: 'allows' as 'allows' | 'forbids' | 'refuses',
+    saves: true,
+    leased: new Set<number>(),
+    released: [] as number[],
+    started: [] as number[],
+    mostLeased: 0,
+    mostRunning: 0,
+  };
+  let [next, running] = [0, 0];
+  async function fetch(url: string, init: RequestInit) {
+    const { max = 0, prefetch = 0, ack = [], receipts = ack } = JSON.parse(`${init.body}`);
+    await sleep(ROUND_TRIP_MS);
+    if (prefetch > 0 && queue.prefetch === 'refuses')
+      return respond({ status: 400, code: 'REQUEST.UNKNOWN_FIELD' }, 400);
+    if (receipts.length > 0 && !queue.saves) return respond({ status: 503, code: 'DOWN' }, 503);
+    for (const receipt of receipts) queue.leased.delete(receipt);
+    if (url.endsWith('release')) queue.released.push(...receipts);
+    const mayPrefetch = queue.prefetch === 'allows';
+    const messages = Array.from({ length: max + (mayPrefetch ? prefetch : 0) }, () => {
+      queue.mostLeased = Math.max(queue.mostLeased, queue.leased.add(next).size);
+      return { receipt: next, offset: next++, leaseSeconds: 30 };
+    });
+    return respond({ messages, mayPrefetch, ackDelayMs: 40, results: receipts.map(() => ({})) });
+  }
+  const stopping = new AbortController();
+  const done = new Millrace({ fetch, onRetry() {} }).work(
+    queues,
+    async ({ offset }) => {
+      queue.started.push(offset);
+      queue.mostRunning = Math.max(queue.mostRunning, (running += 1));
+      await Promise.resolve(handle(offset)).finally(() => (running -= 1));
+    },
+    { signal: stopping.signal, onError() {}, ...options },
+  );
+  stop = async () => {
+    queue.saves = true;
+    stopping.abort();
+    await jest.runAllTimersAsync();
+    await done;
+    expect([...queue.leased]).toEqual([]);
+    expect(queue.released.filter((each) => queue.started.includes(each))).toEqual([]);
+  };
+  return queue;
+}
+
+describe('prefetch', () => {
+  beforeEach(() => {
+    jest.useFakeTimers({ now: 0 });
+    blockedMs = 0;
+    jest.spyOn(performance, 'now').mockImplementation(() => jest.now() + blockedMs);
+  });
+  afterEach(() =>
+    stop().finally(() => {
+      jest.restoreAllMocks();
+      jest.useRealTimers();
+    }),
+  );
+
+  it.each([1, 3])('keeps %i quick handlers busy, in the order of delivery', async (concurrency) => {
+    const queue = start(() => sleep(2), { concurrency });
+    await pass(1_000);
+    expect(queue.started.length / concurrency).toBeGreaterThan(350);
+    expect(queue.started).toEqual([...queue.started.keys()]);
+    expect(queue).toMatchObject({ mostRunning: concurrency, released: [] });
+  });
+
+  it('also serves handlers that fail', async () => {
+    const queue = start(() => Promise.reject(new Error('No.')));
+    await pass(200);
+    expect(queue.started.length).toBeGreaterThan(500);
+  });
+
+  it.each<[string, number, WorkOptions, string[]]>([
+    ['a slow handler', 60, {}, ['queue']],
+    ['the option 0', 1, { prefetch: 0 }, ['queue']],
+    ['priorities', 1, {}, ['urgent', 'bulk']],
+  ])('is off with %s', async (_, ms, options, queues) => {
+    const queue = start(() => sleep(ms), { concurrency: 4, ...options }, queues);
+    await pass(500);
+    expect(queue.mostLeased).toBe(4);
+  });
+
+  it.each(['forbids', 'refuses'] as const)('ends when Millrace %s it', async (change) => {
+    const queue = start(() => {});
+    await pass(100);
+    queue.prefetch = change;
+    await pass(100);
+    queue.mostLeased = 0;
+    await pass(100);
+    expect(queue.mostLeased).toBe(1);
+  });
+
+  it.each([
+    [undefined, 101],
+    [7, 8],
+  ])('of %s lets a kill repeat at most %i jobs, also in an outage', async (prefetch, most) => {
+    const queue = start(() => {}, { prefetch });
+    await pass(100);
+    queue.saves = false;
+    await pass(5_000);
+    expect(queue.mostLeased).toBe(most);
+  });
+
+  it('keeps neither acks nor messages while a slow job runs', async () => {
+    const queue = start((number) => number === 200 && sleep(10_000));
+    while (!queue.started.includes(200)) await pass(1);
+    await pass(60);
+    expect([Math.min(...queue.leased), queue.released]).toEqual([200, []]);
+    await pass(210);
+    expect([...queue.leased]).toEqual([200]);
+    expect(queue.released).toContain(201);
+  });
+
+  it('pauses after a handler has blocked the event loop, and starts nothing late', async () => {
+    const queue = start((number) => number === 200 && (blockedMs += 2_000));
+    await pass(200);
+    expect(queue.released).toContain(201);
+    queue.mostLeased = 0;
+    await pass(500);
+    expect(queue.mostLeased).toBe(1);
+    blockedMs += 200_000;
+    await pass(200);
+    expect(queue.mostLeased).toBe(101);
+  });
+
+  it('starts no waiting message after a stop', async () => {
+    const queue = start((number) => number === 200 && sleep(100));
+    while (!queue.started.includes(200)) await pass(1);
+    await stop();
+    expect([queue.started.at(-1), queue.released[0]]).toEqual([200, 201]);
+  });
+});

@@ -1,0 +1,41 @@
+/** The default of the option `prefetch`. */
+const MOST = 100;
+/** A few round trips with a commit. A handler that takes longer gains little from prefetch. */
+const LATELY_MS = 50;
+/** A prefetched message that has not started after this time is released. */
+export const START_WITHIN_MS = 250;
+/** If a release is this late, a handler has blocked the event loop. */
+const BLOCKED_MS = 1_000;
+/** After that, prefetch pauses for this many times the wait. */
+const PAUSE_FACTOR = 100;
+
+/**
+ * Decides how many messages a worker may hold beyond its concurrency: as many as quick handlers
+ * have lately finished (ADR 272). Times are those of `performance.now()`.
+ */
+export class Prefetch {
+  readonly #most: number;
+  /** When quick handlers have finished, ascending. */
+  #ends: number[] = [];
+  #pausedUntil = 0;
+
+  constructor(most = MOST) {
+    this.#most = most;
+  }
+
+  count(now: number): number {
+    while (this.#ends[0]! < now - LATELY_MS) this.#ends.shift();
+    return this.#ends.length;
+  }
+
+  finished(startedAt: number, now: number): void {
+    if (now - startedAt > LATELY_MS || now < this.#pausedUntil) return;
+    if (this.#ends.push(now) > this.#most) this.#ends.shift();
+  }
+
+  /** A message has missed its start. No release or ack can leave while the event loop is blocked. */
+  missed(deadline: number, now: number): void {
+    this.#ends = [];
+    if (now - deadline > BLOCKED_MS) this.#pausedUntil = now + (now - deadline) * PAUSE_FACTOR;
+  }
+}
