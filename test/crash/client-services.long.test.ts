@@ -155,12 +155,15 @@ it('a job that kills a prefetching worker is the only dead letter', async () => 
   const params = { id: 'crashes' };
   await eventually(
     () => client.request('GET', '/v1/queues/{id}/stats', { params }),
-    ({ backlog, delayed }) => backlog + delayed === 0 && new Set(ran).size === 999,
+    ({ backlog, delayed }) =>
+      backlog + delayed === 0 && new Set(ran.map((line) => parseInt(line))).size === 999,
   );
   const dead = await eventually(
     () => client.request('GET', '/v1/subscriptions/{id}/dead-letters', { params }),
     ({ data }) => data.length > 0,
   );
   expect(dead.data).toMatchObject([{ offset: 500 }]);
-  expect(ran.length - 999).toBeLessThanOrEqual(100);
+  const neighbours = ran.filter((line) => line.endsWith(' 2')).length;
+  expect(neighbours).toBeGreaterThan(0);
+  expect(neighbours).toBeLessThanOrEqual(100);
 }, 180_000);

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: dc21c5fcae3bbc3d1148496dec7ca929b4388988da4e52ec0aba34d10a1cf46e
+ * Source: dc1bb623076edcee8f206f6d2493cfcc1b2ef18806b529686a276ae84ad6227a
  */
 export interface paths {
     "/livez": {
@@ -15495,7 +15495,7 @@ export interface operations {
                             /** @description The length of the lease, for a worker whose clock may differ. */
                             leaseSeconds: number;
                             /**
-                             * @description Its lease has expired twice, so it may crash workers. The response has no other message. Run nothing beside it.
+                             * @description Its leases have expired, so it may crash workers. The response has no other message. Run nothing beside it.
                              * @enum {boolean}
                              */
                             alone?: true;

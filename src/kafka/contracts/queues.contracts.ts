@@ -139,7 +139,7 @@ const messageSchema = s.object({
   leaseSeconds: s.integer('The length of the lease, for a worker whose clock may differ.'),
   alone: s.optional(
     s.confirmed(
-      'Its lease has expired twice, so it may crash workers. The response has no other message. Run nothing beside it.',
+      'Its leases have expired, so it may crash workers. The response has no other message. Run nothing beside it.',
     ),
   ),
   ...envelopeFields,

@@ -10,7 +10,7 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
   readonly firstDeliveredAt?: string;
   readonly receipt: string;
   readonly leaseSeconds: number;
-  /** Its lease has expired twice, so it may crash workers. No other handler runs beside it. */
+  /** Its leases have expired, so it may crash workers. No other handler runs beside it. */
   readonly alone?: true;
 }
 

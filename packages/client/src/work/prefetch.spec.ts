@@ -144,6 +144,25 @@ describe('prefetch', () => {
     expect(queue.mostLeased).toBe(101);
   });
 
+  it('also pauses if the blocked event loop has held up only acks', async () => {
+    const queue = start((number) => number === 2 && (blockedMs += 2_000), { prefetch: 1 });
+    await pass(100);
+    queue.mostLeased = 0;
+    await pass(100);
+    expect(queue).toMatchObject({ mostLeased: 1, released: [] });
+  });
+
+  it('is off while the worker holds a message that came without it', async () => {
+    const queue = start((number) => number === 0 && sleep(200), { concurrency: 2 });
+    queue.prefetch = 'forbids';
+    await pass(20);
+    queue.prefetch = 'allows';
+    await pass(150);
+    expect(queue.mostLeased).toBe(2);
+    await pass(200);
+    expect(queue.mostLeased).toBe(102);
+  });
+
   it('starts no waiting message after a stop', async () => {
     const queue = start((number) => number === 200 && sleep(100));
     while (!queue.started.includes(200)) await pass(1);

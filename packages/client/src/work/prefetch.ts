@@ -4,10 +4,11 @@ const MOST = 100;
 const LATELY_MS = 50;
 /** A prefetched message that has not started after this time is released. */
 export const START_WITHIN_MS = 250;
-/** If a release is this late, a handler has blocked the event loop. */
+/** If a release or an ack is this late, a handler has blocked the event loop. */
 const BLOCKED_MS = 1_000;
 /** After that, prefetch pauses for this many times the wait. */
 const PAUSE_FACTOR = 100;
+const LONGEST_PAUSE_MS = 3_600_000;
 
 /**
  * Decides how many messages a worker may hold beyond its concurrency: as many as quick handlers
@@ -33,9 +34,16 @@ export class Prefetch {
     if (this.#ends.push(now) > this.#most) this.#ends.shift();
   }
 
-  /** A message has missed its start. No release or ack can leave while the event loop is blocked. */
+  /** A message has missed its start, so handlers are no longer quick. */
   missed(deadline: number, now: number): void {
     this.#ends = [];
-    if (now - deadline > BLOCKED_MS) this.#pausedUntil = now + (now - deadline) * PAUSE_FACTOR;
+    this.pauseIfLate(deadline, now);
+  }
+
+  /** No release or ack can leave while the event loop is blocked, and it may happen again. */
+  pauseIfLate(dueAt: number, now: number): void {
+    if (now - dueAt <= BLOCKED_MS) return;
+    this.#ends = [];
+    this.#pausedUntil = now + Math.min((now - dueAt) * PAUSE_FACTOR, LONGEST_PAUSE_MS);
   }
 }

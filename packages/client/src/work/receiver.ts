@@ -3,6 +3,7 @@ import type { MillraceError } from '../errors.js';
 import { hostAndPid } from '../runtime.js';
 import { Alarm } from './alarm.js';
 import type { QueueMessage, QueueStall, WorkOptions } from './handler.js';
+import { Prefetch } from './prefetch.js';
 import type { WorkQueue } from './queue-list.js';
 import { conclude, MAX_MESSAGES, type Pending, type Result, type Settler } from './settler.js';
 
@@ -39,6 +40,7 @@ export type Received<Data> = {
 export class Receiver<Data> {
   readonly queue: WorkQueue;
   readonly settler: Settler;
+  readonly prefetch: Prefetch;
   /** Whether Millrace has allowed prefetch with its last messages. */
   mayPrefetch = false;
   readonly #connection: Connection;
@@ -62,11 +64,12 @@ export class Receiver<Data> {
     connection: Connection,
     settler: Settler,
     queue: WorkQueue,
-    { leaseSeconds, workerName = hostAndPid() }: WorkOptions,
+    { leaseSeconds, prefetch, workerName = hostAndPid() }: WorkOptions,
   ) {
     this.#connection = connection;
     this.settler = settler;
     this.queue = queue;
+    this.prefetch = new Prefetch(prefetch);
     this.#leaseSeconds = leaseSeconds;
     this.#workerName = workerName;
   }
@@ -188,6 +191,7 @@ export class Receiver<Data> {
 
   #takeKept(): Pending[] {
     this.#alarm.clear();
+    if (this.#kept.length > 0) this.prefetch.pauseIfLate(this.#keptSince, performance.now());
     return this.#kept.splice(0);
   }
 

@@ -8,7 +8,7 @@ import { settlementFor } from './failure.js';
 import type { QueueMessage, WorkHandler, WorkOptions } from './handler.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
 import { OverdueHandlers } from './overdue-handlers.js';
-import { Prefetch, START_WITHIN_MS } from './prefetch.js';
+import { START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
 import {
   definitionIn,
@@ -72,8 +72,9 @@ export class Worker<Data> {
   readonly #handler: WorkHandler<Data>;
   readonly #options: WorkOptions;
   readonly #concurrency: number;
-  readonly #prefetch: Prefetch;
   readonly #jobs = new Set<Job<Data>>();
+  /** The jobs that came without `mayPrefetch`. */
+  readonly #withoutPrefetch = new Set<Job<Data>>();
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
   readonly #alarm = new Alarm(() => this.#checkDeadlines());
@@ -102,7 +103,6 @@ export class Worker<Data> {
     this.#handler = handler;
     this.#options = options;
     this.#places = this.#concurrency = options.concurrency ?? 1;
-    this.#prefetch = new Prefetch(options.prefetch);
   }
 
   /** Works until the signal or a lasting error, and then finishes its messages. */
@@ -181,7 +181,8 @@ export class Worker<Data> {
     const receiver = this.#receivers[0]!;
     for (let failures = 0; !this.#isStopping;) {
       try {
-        const ahead = receiver.mayPrefetch ? this.#prefetch.count(performance.now()) : 0;
+        const mayPrefetch = receiver.mayPrefetch && this.#withoutPrefetch.size === 0;
+        const ahead = mayPrefetch ? receiver.prefetch.count(performance.now()) : 0;
         const room = this.#concurrency + ahead - this.#jobs.size;
         if (this.#places > 0 && room + receiver.keptAcks > 0) await this.#receive(receiver, room);
         else {
@@ -267,6 +268,7 @@ export class Worker<Data> {
         result: undefined,
       };
       this.#jobs.add(job);
+      if (!received.mayPrefetch) this.#withoutPrefetch.add(job);
       this.#alarm.setBy(lease.dueAt);
       return job;
     });
@@ -368,7 +370,7 @@ export class Worker<Data> {
     if (!this.#isOpen(job)) return;
     if (job.startedAt !== undefined) {
       this.#places += 1;
-      this.#prefetch.finished(job.startedAt, performance.now());
+      job.receiver.prefetch.finished(job.startedAt, performance.now());
     }
     const { isLost } = job.lease;
     job.lease.end();
@@ -414,6 +416,7 @@ export class Worker<Data> {
 
   #remove(job: Job<Data>): void {
     this.#jobs.delete(job);
+    this.#withoutPrefetch.delete(job);
     job.freePlace?.();
     this.#wake();
   }
@@ -451,7 +454,7 @@ export class Worker<Data> {
       return job.result.reject(leaseLost());
     }
     if (job.startedAt === undefined) {
-      this.#prefetch.missed(job.giveUpAt, performance.now());
+      job.receiver.prefetch.missed(job.giveUpAt, performance.now());
       return this.#finish(job, { verb: 'release' });
     }
     const error = timedOut(this.#timeoutSecondsOf(job.message));

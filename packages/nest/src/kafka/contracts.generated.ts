@@ -393,7 +393,7 @@ export interface components {
                         /** @description The length of the lease, for a worker whose clock may differ. */
                         readonly leaseSeconds: number;
                         /**
-                         * @description Its lease has expired twice, so it may crash workers. The response has no other message. Run nothing beside it.
+                         * @description Its leases have expired, so it may crash workers. The response has no other message. Run nothing beside it.
                          * @enum {boolean}
                          */
                         readonly alone?: true;

@@ -23,13 +23,13 @@ describe('the backoff of a queue', () => {
 
 describe('a message', () => {
   it.each([
-    [10, 2],
-    [Infinity, 2],
-    [3, 2],
-    [2, 1],
-    [1, 1],
-  ])('of a queue with %d deliveries comes alone after %d expired leases', (max, expiredLeases) => {
-    expect(comesAlone({ expiredLeases: expiredLeases - 1 }, rules(max))).toBe(false);
-    expect(comesAlone({ expiredLeases }, rules(max))).toBe(true);
+    [9, 10, 2],
+    [3, Infinity, 2],
+    [10, 10, 1],
+    [2, 2, 1],
+  ])('on delivery %d of %d comes alone after %d expired leases', (count, max, expiredLeases) => {
+    const attempts = count - 1;
+    expect(comesAlone({ attempts, expiredLeases: expiredLeases - 1 }, rules(max))).toBe(false);
+    expect(comesAlone({ attempts, expiredLeases }, rules(max))).toBe(true);
   });
 });

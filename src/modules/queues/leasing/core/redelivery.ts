@@ -31,14 +31,13 @@ export function backoffAfter(
 }
 
 /**
- * Whether a message is suspected of crashing workers, and so gets a response to itself. With a
- * `maxDeliveries` of 2, one expiry is enough, because the second makes a dead letter.
+ * Whether a message is suspected of crashing workers, and so gets a response to itself. On its last
+ * delivery one expiry is enough, because a second crash would make it a dead letter.
  */
 export const comesAlone = (
-  { expiredLeases }: Pick<QueueDelivery, 'expiredLeases'>,
+  { attempts, expiredLeases }: Pick<QueueDelivery, 'attempts' | 'expiredLeases'>,
   { maxDeliveries }: RedeliveryRules,
-): boolean =>
-  expiredLeases > 0 && expiredLeases >= Math.min(EXPIRIES_BEFORE_ALONE, maxDeliveries - 1);
+): boolean => expiredLeases >= (attempts + 1 < maxDeliveries ? EXPIRIES_BEFORE_ALONE : 1);
 
 /**
  * Whether a message may wait in a worker, and others behind it. A crash there costs each of them a

@@ -106,7 +106,7 @@ describe('a failed batch', () => {
     expect(simulation.rows).toEqual([[2, 'dead', 4]]);
   });
 
-  it('opens no breaker while its halves are refused, though every batch has bad events', async () => {
+  it('is searched without a pause while its halves are refused, though every batch has bad events', async () => {
     const bad = range(0, 120).filter((offset) => offset % 2 === 1);
     simulation.reply = failsWith(bad, 422);
     await simulation.add(128);

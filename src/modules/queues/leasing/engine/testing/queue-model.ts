@@ -72,7 +72,8 @@ export class QueueModel {
     promise(due <= now, `${offset} came too early`);
     promise(fate === 'unsure' || leased.deliveryCount === count + 1, `${offset} has a wrong count`);
     promise(
-      fate === 'unsure' || leased.alone === message.expired >= 2,
+      fate === 'unsure' ||
+        leased.alone === message.expired >= (leased.deliveryCount < MAX_DELIVERIES ? 2 : 1),
       `${offset} has a wrong mark "alone" after ${message.expired} expired leases`,
     );
     for (const [at, other] of this.messages.entries()) {
