@@ -2,11 +2,15 @@
  * The least that a server of Millrace's shape must do for a job. It has no keys, rules, leases or
  * metrics. A second process syncs the jobs to a log. Postgres stores acks, keys and scheduled jobs.
  *
- * `node floor-server.mjs PORT DATABASE_URL`; without arguments, it is that second process.
+ * `node floor-server.mjs PORT DATABASE_URL LOG_HOST LOG_PORT`. The second process gets only
+ * `LOG_PORT`.
  */
 import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { connect, createServer as createTcpServer } from 'node:net';
+import { createInterface } from 'node:readline';
 import { json } from 'node:stream/consumers';
 import { Pool } from 'pg';
 import { gathering } from './gathering.mjs';
@@ -27,13 +31,17 @@ const STATEMENTS = {
     RETURNING id, data::text`,
 };
 
-function keepLog() {
+/** Syncs each line. It returns a line that begins with `r`, and only confirms any other. */
+function keepLog(port) {
   const file = openSync('log', 'a');
-  process.on('message', ({ text, isRead }) => {
-    writeSync(file, text);
-    fdatasyncSync(file);
-    process.send(isRead ? text : 'null');
-  });
+  process.once('disconnect', () => process.exit());
+  createTcpServer({ noDelay: true }, (socket) => {
+    createInterface({ input: socket }).on('line', (line) => {
+      writeSync(file, line);
+      fdatasyncSync(file);
+      socket.write(line.startsWith('r') ? `${line.slice(1)}\n` : 'null\n');
+    });
+  }).listen(Number(port), '127.0.0.1', () => process.send('listening'));
 }
 
 /** The actions of one SQS queue. Concurrent calls share a request to its owner, and a reply. */
@@ -71,16 +79,17 @@ function sqsQueue({ store, hop, query }) {
   };
 }
 
-async function serve(port, connectionString) {
-  const log = fork(import.meta.filename);
+async function serve(port, connectionString, logHost, logPort) {
+  await once(fork(import.meta.filename, [logPort]), 'message');
+  const log = connect({ host: logHost, port: Number(logPort), noDelay: true });
   const database = new Pool({ connectionString });
   await database.query(TABLES);
   const query = (name, value) => database.query({ name, text: STATEMENTS[name], values: [value] });
   /** The log answers in order. */
   const waiting = [];
-  log.on('message', (text) => waiting.shift()(JSON.parse(text)));
+  createInterface({ input: log }).on('line', (text) => waiting.shift()(JSON.parse(text)));
   function append(jobs, isRead) {
-    log.send({ text: JSON.stringify(jobs), isRead });
+    log.write(`${isRead ? 'r' : 'w'}${JSON.stringify(jobs)}\n`);
     return new Promise((resolve) => waiting.push(resolve));
   }
   const appendAndRead = gathering((records) => append(records, true));
@@ -134,8 +143,6 @@ async function serve(port, connectionString) {
       Object.assign(routes, sqsQueue({ store: hop, hop: toOwner, query }));
     },
   };
-  // Waits for the log, so that its start does not count as time at rest.
-  await append([]);
   createServer(async (request, response) => {
     const route = request.headers['x-amz-target']?.replace('AmazonSQS.', '') ?? request.url;
     const result = await routes[route](await json(request));
@@ -143,5 +150,5 @@ async function serve(port, connectionString) {
   }).listen(Number(port), '127.0.0.1', () => console.log('listening'));
 }
 
-if (process.argv.length > 2) await serve(...process.argv.slice(2));
-else keepLog();
+if (process.argv.length > 3) await serve(...process.argv.slice(2));
+else keepLog(process.argv[2]);

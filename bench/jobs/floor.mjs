@@ -7,10 +7,13 @@ import { gathering } from './gathering.mjs';
 
 /** `floor-server.mjs`, with the smallest client on `node:http`. */
 export const floor = {
-  async start() {
+  async start({ far } = {}) {
     const postgres = await startSyncedPostgres();
     const port = await freePort();
-    const args = [join(import.meta.dirname, 'floor-server.mjs'), port, postgres.url];
+    const logPort = await freePort();
+    const logHost = far ? await far.hostFor(logPort) : '127.0.0.1';
+    const url = far ? await far.urlFor(postgres.url) : postgres.url;
+    const args = [join(import.meta.dirname, 'floor-server.mjs'), port, url, logHost, logPort];
     const server = await startServer(process.execPath, args, { ready: /listening/ });
     return {
       title: 'a server, a log and Postgres without any rules',
@@ -40,7 +43,8 @@ export const floor = {
             jobs = await post('/receive', { acks: jobs.length, max: concurrency });
         })();
         // The last poll would wait for ever.
-        const waking = setInterval(() => signal.aborted && post('/wake', {}), 200);
+        let waking;
+        signal.addEventListener('abort', () => (waking = setInterval(post, 2, '/wake', {})));
         await receiving.finally(() => clearInterval(waking));
       },
       finishDue: (count) => post('/due', { count }),

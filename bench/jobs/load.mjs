@@ -16,17 +16,17 @@ let jobs = 0;
 const newJob = () => ({ n: (jobs += 1), at: performance.now(), note: NOTE });
 const times = (length, work) => Promise.all(Array.from({ length }, work));
 
-/** Keeps 64 calls under way. */
-function callFor(seconds, call) {
+/** Keeps a number of calls under way. */
+function callFor({ seconds, calls = CALLS }, call) {
   const end = performance.now() + seconds * 1000;
-  return times(CALLS, async () => {
+  return times(calls, async () => {
     while (performance.now() < end) await call(newJob());
   });
 }
 
 async function fill(count, addAll) {
   for (let added = 0; added < count; added += CHUNK)
-    await addAll(Array.from({ length: CHUNK }, newJob));
+    await addAll(Array.from({ length: Math.min(CHUNK, count - added) }, newJob));
 }
 
 /**
@@ -51,12 +51,13 @@ async function timed({ processes }, work, count) {
  * Runs `use` beside a worker. A job that comes twice or never fails the run.
  * @param use gets a function that waits until all jobs after `first` are handled, and the delays
  */
-async function withWorker(queue, use, { concurrency = CALLS, first = jobs } = {}) {
+async function withWorker(queue, use, { concurrency = CALLS, first = jobs, onJob } = {}) {
   const stop = new AbortController();
   const [seen, delays] = [new Set(), []];
   const handle = ({ n, at }) => {
     seen.add(n);
     delays.push(performance.now() - at);
+    onJob?.();
   };
   const allHandled = async () => {
     for (const end = performance.now() + PATIENCE_MS; seen.size < jobs - first; await pause(2))
@@ -71,27 +72,46 @@ async function withWorker(queue, use, { concurrency = CALLS, first = jobs } = {}
 }
 
 /** Measures `send` until its last job is handled. The clock starts when the queue delivers. */
-const sendAndHandle = (queue, options, send) =>
-  withWorker(queue, async (allHandled, delays) => {
-    await queue.add(newJob()).then(allHandled);
-    const figures = await timed(options, () => send().then(allHandled));
-    const [p50, p99] = [0.5, 0.99].map((share) => percentile(delays.slice(1), share));
-    return { ...figures, p50, p99 };
-  });
+const sendAndHandle = (queue, options, send, worker) =>
+  withWorker(
+    queue,
+    async (allHandled, delays) => {
+      await queue.add(newJob()).then(allHandled);
+      const figures = await timed(options, () => send().then(allHandled));
+      const [p50, p99] = [0.5, 0.99].map((share) => percentile(delays.slice(1), share));
+      return { ...figures, p50, p99 };
+    },
+    worker,
+  );
 
 const loads = {
+  publish: (queue, options) => timed(options, () => callFor(options, queue.add)),
+
+  /** Each job is published when the last one is confirmed and its handler has run. */
+  pingPong(queue, options) {
+    let handled;
+    const play = (job) =>
+      new Promise((resolve, reject) => {
+        const timer = setTimeout(() => reject(new Error('A job never came.')), PATIENCE_MS);
+        Promise.all([new Promise((done) => (handled = done)), queue.add(job)])
+          .then(resolve, reject)
+          .finally(() => clearTimeout(timer));
+      });
+    const worker = { concurrency: 1, onJob: () => handled?.() };
+    return sendAndHandle(queue, options, () => callFor(options, play), worker);
+  },
+
   schedule: (queue, options) =>
     timed(options, () =>
-      callFor(options.seconds, (job) =>
+      callFor(options, (job) =>
         queue.schedule(job, new Date(Date.now() + DAY_MS * (1 + Math.random()))),
       ),
     ),
 
   keyed: (queue, options) =>
-    timed(options, () => callFor(options.seconds, (job) => queue.addOnce(job, `job-${job.n}`))),
+    timed(options, () => callFor(options, (job) => queue.addOnce(job, `job-${job.n}`))),
 
-  single: (queue, options) =>
-    sendAndHandle(queue, options, () => callFor(options.seconds, queue.add)),
+  single: (queue, options) => sendAndHandle(queue, options, () => callFor(options, queue.add)),
 
   /** 100 jobs a second. No call waits for an earlier one. */
   day: (queue, options) =>
@@ -109,7 +129,16 @@ const loads = {
     const first = jobs;
     await fill(count, queue.addAll ?? ((all) => Promise.all(all.map((job) => queue.add(job)))));
     await queue.prepare?.();
-    return withWorker(queue, (done) => timed(options, done, count), { first, concurrency });
+    // The clock runs until the worker has stopped, because its acks may travel behind its handlers.
+    let stopMs;
+    const work = async () => {
+      const handledAt = await withWorker(queue, (done) => done().then(() => performance.now()), {
+        first,
+        concurrency,
+      });
+      stopMs = performance.now() - handledAt;
+    };
+    return { ...(await timed(options, work, count)), stopMs };
   },
 
   async due(queue, options) {

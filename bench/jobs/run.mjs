@@ -1,6 +1,7 @@
 /**
  * `npm run bench -- jobs [scenario …] [--against COMMIT] [--systems a,b] [--rounds 3] [--scale 1]
- * [--chart FILE]`: Millrace as applications call it, beside peers and a floor. See ../README.md.
+ * [--far] [--chart FILE]`: Millrace as applications call it, beside peers and a floor.
+ * See ../README.md.
  */
 import { writeFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
@@ -11,15 +12,17 @@ import { choose, positive } from '../queues/options.mjs';
 import { checkOut } from '../support/former-build.mjs';
 import { Worker } from '../support/worker.mjs';
 import { showSpread } from '../webhooks/table.mjs';
+import { FarLinks } from './far.mjs';
 import { chartOf, compare, tableOf } from './report.mjs';
 import { scenarios } from './scenarios.mjs';
-import { systems } from './systems.mjs';
+import { startSystem, systems } from './systems.mjs';
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
     against: { type: 'string' },
     systems: { type: 'string' },
+    far: { type: 'boolean' },
     chart: { type: 'string' },
     rounds: { type: 'string', default: '3' },
     scale: { type: 'string', default: '1' },
@@ -59,11 +62,13 @@ async function measure(name) {
 
 await getReadyToRun();
 const former = values.against === undefined ? undefined : await checkOut(values.against);
+const far = values.far ? new FarLinks() : undefined;
 try {
   for (const system of wanted) {
     if (!names.some((name) => scenarios[name].systems.includes(system))) continue;
-    const server = await systems[system].start(system === 'before' ? { root: former.folder } : {});
-    entrants.push({ system, server, load: new Worker(join(import.meta.dirname, 'load.mjs')) });
+    const root = system === 'before' ? former.folder : undefined;
+    const server = await startSystem(system, { root, far });
+    entrants.push({ system, server, far, load: new Worker(join(import.meta.dirname, 'load.mjs')) });
   }
   const rows = [];
   for (const name of names) rows.push(...(await measure(name)));
@@ -72,6 +77,7 @@ try {
     `${new Date().toISOString()}, Node ${process.version}, ${cpus().length} × ${cpus()[0]?.model}\n`,
   );
   for (const { system, server } of entrants) console.log(`- ${system}: ${server.title}`);
+  if (far) console.log(`- each link adds ${(await far.addedMs()).toFixed(2)} ms to a round trip`);
   console.log(`\n${tableOf(rows)}`);
   if (values.chart) await writeFile(values.chart, chartOf(rows));
 } finally {
@@ -79,5 +85,6 @@ try {
     for (const each of [load, ...fronts.map((front) => front.load)]) each.stop();
     await server.stop();
   }
+  far?.stop();
   await former?.remove();
 }

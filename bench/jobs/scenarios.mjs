@@ -10,7 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Contender } from '../queues/contender.mjs';
 import { cpuSecondsByName, processesUnder } from '../queues/processes.mjs';
 import { sendOpenLoop, setUpWebhooks } from './cold-start.mjs';
-import { systems } from './systems.mjs';
+import { startSystem } from './systems.mjs';
 
 const BUILDS = ['millrace', 'before'];
 const TEN = { senders: 16, perSend: 10, receivers: 16, perReceive: 10 };
@@ -21,10 +21,29 @@ const thousands = (count) => Math.ceil(count / 1000) * 1000;
 
 const run = ({ system, server: { target, processes }, load: worker }, load, options) =>
   worker.call('measure', { system, target, processes, load, ...options });
-const forSeconds = (load, seconds) => (entrant, scale) =>
-  run(entrant, load, { seconds: seconds * scale });
+const forSeconds = (load, seconds, calls) => (entrant, scale) =>
+  run(entrant, load, { seconds: seconds * scale, calls });
 const backlog = (concurrency) => (entrant, scale) =>
   run(entrant, 'backlog', { count: thousands(50_000 * scale), concurrency });
+
+/** A backlog that takes about 3 s at the system's last rate, because the rates differ a hundredfold. */
+function shortBacklog(concurrency) {
+  const rates = new Map();
+  return async (entrant, scale) => {
+    const count = Math.ceil((rates.get(entrant) ?? 200) * 3 * scale);
+    const figures = await run(entrant, 'backlog', { count, concurrency });
+    rates.set(entrant, figures.perSecond);
+    return { ...figures, count };
+  };
+}
+
+/** A load of a first program, with the aim for its ratio to BullMQ. */
+const firstProgram = (title, aim, measure) => ({
+  systems: [...BUILDS, 'bullmq', 'floor'],
+  measure,
+  warmUps: 3,
+  rows: [rate(title, { bullmq: aim })],
+});
 
 /** A backlog over 10,000 keys with a limit for each. Millrace also runs it without the limit. */
 async function limitedByKey(entrant, scale) {
@@ -36,7 +55,10 @@ async function limitedByKey(entrant, scale) {
 
 /** Measures a new installation of the entrant's build, right after its start. */
 const afterStart = (measure) => async (entrant, scale) => {
-  const server = await systems[entrant.system].start({ root: entrant.server.target.root });
+  const server = await startSystem(entrant.system, {
+    root: entrant.server.target.root,
+    far: entrant.far,
+  });
   return measure({ ...entrant, server }, scale).finally(server.stop);
 };
 
@@ -77,6 +99,15 @@ async function throughSqs(entrant, scale) {
 }
 
 export const scenarios = {
+  'one-worker': firstProgram('a backlog, concurrency 1', 3, shortBacklog(1)),
+  'ten-workers': firstProgram('a backlog, concurrency 10', 2, shortBacklog(10)),
+  'lone-publish': firstProgram('await publish() in a loop', 0.6, forSeconds('publish', 3, 1)),
+  'lone-schedule': firstProgram('await schedule() in a loop', 0.5, forSeconds('schedule', 3, 1)),
+  'ping-pong': firstProgram(
+    'each job is published when the last has run',
+    0.7,
+    forSeconds('pingPong', 3, 1),
+  ),
   single: {
     systems: [...BUILDS, 'bullmq', 'floor'],
     measure: forSeconds('single', 4),

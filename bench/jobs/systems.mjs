@@ -11,6 +11,7 @@ import { startSyncedPostgres } from '../queues/servers.mjs';
 import { bullmq, loadBullmq } from '../queues/systems/bullmq.mjs';
 import { millrace } from '../queues/systems/millrace.mjs';
 import { CLIENT as PG_BOSS, pgBoss } from '../queues/systems/pg-boss.mjs';
+import { startFarMillrace } from './far.mjs';
 import { floor } from './floor.mjs';
 
 /** Later versions need a newer Node.js than Millrace does. */
@@ -26,6 +27,8 @@ const keyOf = ({ n }) => `customer-${n % 10_000}`;
 const fail = (error) => {
   throw error;
 };
+
+const startMillrace = (options) => (options.far ? startFarMillrace : millrace.start)(options);
 
 async function openMillrace({ origin, apiKey, root }, name, { hasKeys, perKey }) {
   const { Millrace } = await import(join(root, 'packages/client/dist/index.js'));
@@ -56,6 +59,7 @@ async function openBullmq(connection, name) {
   await queue.waitUntilReady();
   return {
     add: (data) => queue.add('job', data),
+    addAll: (payloads) => queue.addBulk(payloads.map((data) => ({ name: 'job', data }))),
     addOnce: (data, jobId) => queue.add('job', data, { jobId }),
     schedule: (data, at) => queue.add('job', data, { delay: at - Date.now() }),
     async work(handle, { concurrency, signal }) {
@@ -148,8 +152,8 @@ async function openPgBossGroups({ url: connectionString }, name, { perKey }) {
 }
 
 export const systems = {
-  millrace: { name: 'Millrace', start: millrace.start, open: openMillrace },
-  before: { name: 'the earlier build', start: millrace.start, open: openMillrace },
+  millrace: { name: 'Millrace', start: startMillrace, open: openMillrace },
+  before: { name: 'the earlier build', start: startMillrace, open: openMillrace },
   bullmq: { name: 'BullMQ', start: bullmq.start, open: openBullmq },
   graphile: { name: 'Graphile Worker', start: () => startOnPostgres(GRAPHILE), open: openGraphile },
   'pg-boss': { name: 'pg-boss', start: pgBoss.start, open: openPgBoss },
@@ -160,3 +164,9 @@ export const systems = {
   },
   floor: { name: 'the floor', ...floor },
 };
+
+/** Starts a system. `root` is a checkout of Millrace, and `far` the `FarLinks` of `--far`. */
+export async function startSystem(system, { root, far }) {
+  const server = await systems[system].start({ root, far });
+  return far ? { ...server, target: await far.targetFor(server.target) } : server;
+}

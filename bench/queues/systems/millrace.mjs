@@ -61,10 +61,10 @@ const separateCalls = (call, name, max) => ({
 
 /** Millrace as `npm start` runs it: a topic of four partitions, and a queue with default settings. */
 export const millrace = {
-  async start({ root = join(import.meta.dirname, '../../..') } = {}) {
+  async start({ root = join(import.meta.dirname, '../../..'), variables } = {}) {
     const { bundlePackages } = await import(join(root, 'scripts/bundle-packages.mjs'));
     await bundlePackages();
-    const platform = await Platform.create({ root });
+    const platform = await Platform.create({ root, variables });
     const { origin, authorization } = platform;
     return {
       title: 'Millrace',
