@@ -135,6 +135,9 @@ async function serve(port, connectionString, logHost, logPort) {
       if (ready.length === 0) await new Promise((resolve) => (wake = resolve));
       return ready.splice(-max);
     },
+    async '/ack'(acks) {
+      await query('ack', acks);
+    },
     '/wake': () => wake?.(),
     /** Two loops, so that Postgres works while a round is on its way. */
     '/due': (left) => Promise.all([publishDue(left), publishDue(left)]),

@@ -39,12 +39,13 @@ export const floor = {
       schedule: (data, at) => schedule({ data, at }),
       async work(handle, { concurrency, signal }) {
         const receiving = (async () => {
-          for (let jobs = []; !signal.aborted; jobs.forEach(handle))
+          let jobs = [];
+          for (; !signal.aborted; jobs.forEach(handle))
             jobs = await post('/receive', { acks: jobs.length, max: concurrency });
+          await post('/ack', jobs.length);
         })();
         // The last poll would wait for ever.
-        let waking;
-        signal.addEventListener('abort', () => (waking = setInterval(post, 2, '/wake', {})));
+        const waking = setInterval(() => signal.aborted && post('/wake', {}), 200);
         await receiving.finally(() => clearInterval(waking));
       },
       finishDue: (count) => post('/due', { count }),

@@ -7,6 +7,8 @@ import { systems } from './systems.mjs';
 
 const CALLS = 64;
 const CHUNK = 1_000;
+/** They follow a backlog, so that a worker's stop does not wait for a long poll of an empty queue. */
+const SPARE_JOBS = 2_000;
 const DAY_MS = 86_400_000;
 const PATIENCE_MS = 120_000;
 const NOTE = 'n'.repeat(260);
@@ -30,14 +32,14 @@ async function fill(count, addAll) {
 }
 
 /**
- * @param count by default, the jobs that `work` makes
+ * @param count returns the number of jobs; by default, those that `work` makes
  * @returns jobs a second, and milliseconds of processor time for each job: in all, and by process
  */
 async function timed({ processes }, work, count) {
   const pids = { ...processes, client: process.pid };
   const [before, first, began] = [cpuSecondsByName(pids), jobs, performance.now()];
   await work();
-  const total = count ?? jobs - first;
+  const total = count?.() ?? jobs - first;
   const perSecond = (total * 1000) / (performance.now() - began);
   const parts = Object.entries(cpuSecondsByName(pids)).map(([name, seconds]) => [
     name,
@@ -50,10 +52,15 @@ async function timed({ processes }, work, count) {
 /**
  * Runs `use` beside a worker. A job that comes twice or never fails the run.
  * @param use gets a function that waits until all jobs after `first` are handled, and the delays
+ * @param handled the numbers of the jobs that an earlier worker has handled
  */
-async function withWorker(queue, use, { concurrency = CALLS, first = jobs, onJob } = {}) {
+async function withWorker(
+  queue,
+  use,
+  { concurrency = CALLS, first = jobs, handled = [], onJob } = {},
+) {
   const stop = new AbortController();
-  const [seen, delays] = [new Set(), []];
+  const [seen, delays] = [new Set(handled), []];
   const handle = ({ n, at }) => {
     seen.add(n);
     delays.push(performance.now() - at);
@@ -67,7 +74,8 @@ async function withWorker(queue, use, { concurrency = CALLS, first = jobs, onJob
     use(allHandled, delays).finally(() => stop.abort()),
     queue.work(handle, { concurrency, signal: stop.signal }),
   ]);
-  if (delays.length > seen.size) throw new Error(`${delays.length - seen.size} jobs came twice.`);
+  const repeats = handled.length + delays.length - seen.size;
+  if (repeats > 0) throw new Error(`${repeats} jobs came twice.`);
   return figures;
 }
 
@@ -124,21 +132,32 @@ const loads = {
       await Promise.all(calls);
     }),
 
+  /** The clock runs until the worker has stopped, because its acks may travel behind its handlers. */
   async backlog(queue, options) {
     const { count, concurrency } = options;
     const first = jobs;
-    await fill(count, queue.addAll ?? ((all) => Promise.all(all.map((job) => queue.add(job)))));
+    await fill(
+      count + SPARE_JOBS,
+      queue.addAll ?? ((all) => Promise.all(all.map((job) => queue.add(job)))),
+    );
     await queue.prepare?.();
-    // The clock runs until the worker has stopped, because its acks may travel behind its handlers.
+    const [stop, handled] = [new AbortController(), []];
+    let stoppedAt;
+    const handle = (job) => {
+      if (handled.push(job.n) !== count) return;
+      stoppedAt = performance.now();
+      stop.abort();
+    };
+    const timer = setTimeout(() => stop.abort(), PATIENCE_MS);
     let stopMs;
     const work = async () => {
-      const handledAt = await withWorker(queue, (done) => done().then(() => performance.now()), {
-        first,
-        concurrency,
-      });
-      stopMs = performance.now() - handledAt;
+      await queue.work(handle, { concurrency, signal: stop.signal });
+      stopMs = performance.now() - stoppedAt;
+      clearTimeout(timer);
     };
-    return { ...(await timed(options, work, count)), stopMs };
+    const figures = await timed(options, work, () => handled.length);
+    await withWorker(queue, (allHandled) => allHandled(), { first, handled });
+    return { ...figures, stopMs };
   },
 
   async due(queue, options) {
@@ -155,7 +174,11 @@ const loads = {
     await fill(count, (all) => scheduleAll(all, at));
     if (at < Date.now()) throw new Error('The jobs became due before all were scheduled.');
     await pause(at - Date.now());
-    return timed(options, () => queue.finishDue(count), count);
+    return timed(
+      options,
+      () => queue.finishDue(count),
+      () => count,
+    );
   },
 };
 
