@@ -1,4 +1,6 @@
 /** A backlog in which every second job throws, in Millrace and in BullMQ. */
+import { Client } from 'pg';
+import { startSyncedPostgres } from '../queues/servers.mjs';
 import { bullmq, loadBullmq } from '../queues/systems/bullmq.mjs';
 import { millrace } from '../queues/systems/millrace.mjs';
 import { against, atLeast, metric } from '../webhooks/metric.mjs';
@@ -57,6 +59,25 @@ async function measure(system, open, options) {
   }
 }
 
+/** Good jobs a second if each failure only wrote one row, with a commit for each round of a worker. */
+async function floor({ jobs, concurrency }) {
+  const { url, stop } = await startSyncedPostgres();
+  const client = new Client(url);
+  try {
+    await client.connect();
+    await client.query(`CREATE TABLE retries (id int PRIMARY KEY, due timestamptz, error json);
+      CREATE INDEX ON retries (due)`);
+    const text = 'INSERT INTO retries SELECT generate_series($1::int, $2::int, 2), now(), $3';
+    const error = { message: 'e'.repeat(300) };
+    const began = performance.now();
+    for (let done = 0; done < jobs; done += concurrency)
+      await client.query({ name: 'fail', text, values: [done, done + concurrency - 1, error] });
+    return ((jobs / 2) * 1000) / (performance.now() - began);
+  } finally {
+    await client.end().finally(stop);
+  }
+}
+
 /** @returns the metrics of one round */
 export async function half(options) {
   const ours = await measure(millrace, openMillrace, options);
@@ -69,6 +90,9 @@ export async function half(options) {
     againstClean('all attempts', ours, 'calls'),
     metric('good jobs', '/s', ours.failing.good, {
       reference: against('BullMQ', peer.failing.good),
+    }),
+    metric('good jobs', '/s', ours.failing.good, {
+      reference: against('only the rows', await floor(options)),
     }),
     againstClean('good jobs of BullMQ', peer, 'good'),
     againstClean('all attempts of BullMQ', peer, 'calls'),
