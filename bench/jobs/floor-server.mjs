@@ -138,6 +138,7 @@ async function serve(port, connectionString, logHost, logPort) {
     async '/ack'(acks) {
       await query('ack', acks);
     },
+    '/clear': () => (ready.length = 0),
     '/wake': () => wake?.(),
     /** Two loops, so that Postgres works while a round is on its way. */
     '/due': (left) => Promise.all([publishDue(left), publishDue(left)]),

@@ -49,7 +49,7 @@ export const floor = {
         await receiving.finally(() => clearInterval(waking));
       },
       finishDue: (count) => post('/due', { count }),
-      remove() {},
+      remove: () => post('/clear', {}),
     };
   },
 };
