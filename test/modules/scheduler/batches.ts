@@ -1,8 +1,11 @@
 import { jest } from '@jest/globals';
 
+import { newUid } from '#common/entities/ids.js';
+import { parseJsonEvent } from '#common/events/codec/json-format.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { MAX_DAILY_BYTES } from '#modules/scheduler/domain/scheduled-event.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
+import { insertEvents, rowOf } from '#modules/scheduler/persistence/insert-events.js';
 import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { ScheduleEvents } from '#modules/scheduler/use-cases/schedule-events.js';
 import { ADMIN } from '#shared/auth/principal.js';
@@ -45,6 +48,45 @@ export function describeBatches(app: () => SchedulerApp): void {
         eventOf('e'),
       ]);
       expect(body).toMatchObject({ code: 'SCHEDULER.TIME_INVALID', index: 1 });
+    });
+
+    it('a lone event needs no transaction, and gets the rows that it would get in a batch', async () => {
+      const event = eventOf('{"ü\\,', { partitionkey: 'k', data: { text: 'é' } });
+      const rows = () =>
+        app().sql(
+          `SELECT to_jsonb(s) - $2::text[] AS named, to_jsonb(e) - $2::text[] AS content,
+             to_jsonb(l) - $2::text[] AS list, s.sweep_at - e.publish_at AS remembered,
+             l.first_at - s.created_at AS delay
+           FROM scheduled_events s JOIN unpublished_events e USING (seq, uid, publish_at)
+             JOIN due_lists l USING (list) WHERE s.topic = $1`,
+          topic,
+          ['seq', 'uid', 'publish_at', 'created_at', 'sweep_at', 'first_at', 'due_at'],
+        );
+      const inTransaction = jest.spyOn(ScheduledEventStore.prototype, 'add');
+      expect(await send([event])).toEqual(await app().list(topic));
+      expect(inTransaction).not.toHaveBeenCalled();
+      const alone = await rows();
+      await app().call('DELETE', topic, `/${encodeURIComponent(event.id)}`);
+      expect(await verdicts([event, event])).toEqual(['new', 'repeat']);
+      expect(await rows()).toEqual([alone[0]]);
+    });
+
+    it('Postgres keeps the plan of a small batch', async () => {
+      const given = { topic, topicUid: newUid(), keyId: 'k', timing: { delaySeconds: 86_400 } };
+      const plans = await app().dataSource.transaction(async (manager) => {
+        const count = async () => {
+          for (let call = 0; call < 5; call += 1)
+            await insertEvents(manager, [rowOf({ ...given, event: parseJsonEvent(eventOf('a')) })]);
+          return manager.query<unknown[]>(
+            `SELECT custom_plans FROM pg_prepared_statements WHERE name = 'add-scheduled-events'`,
+          );
+        };
+        await manager.query('SAVEPOINT empty');
+        const counts = { warm: await count(), later: await count() };
+        await manager.query('ROLLBACK TO empty');
+        return counts;
+      });
+      expect(plans.later).toEqual([plans.warm[0]]);
     });
 
     it('events fail alone only if the request asks for it', async () => {

@@ -46,9 +46,12 @@ export class SchedulerApp extends IngestApp {
     return this.app.get(IngestClient, { strict: false });
   }
 
+  get dataSource(): DataSource {
+    return this.app.get(getDataSourceToken('scheduler'), { strict: false });
+  }
+
   sql<Row>(text: string, ...values: unknown[]): Promise<Row[]> {
-    const token = getDataSourceToken('scheduler');
-    return this.app.get<DataSource>(token, { strict: false }).query(text, values);
+    return this.dataSource.query(text, values);
   }
 
   /** @param rest of the path, with the query */

@@ -1,4 +1,4 @@
-/** The one statement that inserts scheduled events. Accepting them spends most of its time here. */
+/** The statements that insert scheduled events. Accepting them spends most of its time here. */
 import type { EntityManager } from 'typeorm';
 
 import { arrayOf } from '#common/database/columns-of.js';
@@ -39,9 +39,13 @@ export const REMEMBER = `interval '${REMEMBER_SECONDS} s'`;
 export const timeOf = (publishAt: string, delaySeconds: string): string =>
   `greatest(${publishAt}, now() + coalesce(${delaySeconds}, 0) * interval '1 s')::timestamptz(3)`;
 
+const ADD_TO_LIST = `ON CONFLICT (list) DO UPDATE SET waiting = l.waiting + excluded.waiting,
+  bytes = l.bytes + excluded.bytes, first_at = least(l.first_at, excluded.first_at)`;
+
 /**
  * Inserts the events whose ids are free, and locks the owners of the other ids. It scans no table,
  * so one plan fits all sizes. `IS TRUE` makes Postgres use a hash table, whatever it estimates.
+ * `(SELECT $2)` hides the number of events. If Postgres saw a small one, it would plan each call anew.
  * It also locks the due lists of replacements, because locking them later would break the lock order.
  */
 const ADD = prepared(
@@ -50,15 +54,16 @@ const ADD = prepared(
   WITH given AS MATERIALIZED (
     SELECT *, nextval('event_order') AS seq,
       ${timeOf('to_timestamp(at_ms / 1000)', 'delay_seconds')} AS at
-    FROM (SELECT generate_series(0, cardinality($2::text[]) - 1) AS place, unnest($2) AS message_id,
+    FROM (SELECT generate_series(0, cardinality((SELECT $2::text[])) - 1) AS place,
+      unnest($2) AS message_id,
       unnest($3::uuid[]) AS uid, unnest($4::uuid[]) AS list, unnest($5::text[]) AS topic,
       unnest($6::uuid[]) AS topic_uid, unnest($7::uuid[]) AS schedule_uid,
       unnest($8::text[]) AS schedule_id, unnest($9::text[]) AS tenant, unnest($10::text[]) AS source,
       unnest($11::text[]) AS id, unnest($12::text[]) AS type, unnest($13::text[]) AS key,
       unnest($14::text[]) AS fingerprint, unnest($15::text[]) AS key_id,
       unnest($16::float8[]) AS at_ms, unnest($17::float8[]) AS delay_seconds,
-      unnest($18::integer[]) AS start, unnest($19::integer[]) AS attribute_bytes,
-      unnest($20::integer[]) AS data_bytes, unnest($21::text[]) AS event_id) AS columns
+      unnest($18::text[]) AS event_id, unnest($19::integer[]) AS start,
+      unnest($20::integer[]) AS attribute_bytes, unnest($21::integer[]) AS data_bytes) AS columns
   ), named AS (
     INSERT INTO scheduled_events (message_id, seq, uid, topic, topic_uid, tenant, source, id,
       type, key, fingerprint, key_id, publish_at, sweep_at, event_id)
@@ -83,12 +88,35 @@ const ADD = prepared(
     FROM (SELECT list, topic, tenant, bytes, at FROM fresh
       UNION ALL SELECT list, topic, tenant, 0, NULL FROM given WHERE event_id IS NOT NULL) AS touched
     GROUP BY list, topic, tenant ORDER BY list
-    ON CONFLICT (list) DO UPDATE SET waiting = l.waiting + excluded.waiting,
-      bytes = l.bytes + excluded.bytes, first_at = least(l.first_at, excluded.first_at)
+    ${ADD_TO_LIST}
   )
   SELECT now()::timestamptz(3) AS "createdAt",
     to_json(array_agg(ARRAY[place, seq, (date_part('epoch', at) * 1000)::bigint])) AS added
   FROM fresh`,
+);
+
+/** `ADD` for one event, without its arrays, sorting and grouping. It locks no owner of the id. */
+const ADD_ONE = prepared(
+  'add-scheduled-event',
+  `
+  WITH named AS (
+    INSERT INTO scheduled_events (message_id, seq, uid, topic, topic_uid, tenant, source, id,
+      type, key, fingerprint, key_id, publish_at, sweep_at, event_id)
+    SELECT $1, nextval('event_order'), $2, $4, $5, $8, $9, $10, $11, $12, $13, $14,
+      at, at + ${REMEMBER}, $17
+    FROM (SELECT ${timeOf('to_timestamp($15::float8 / 1000)', '$16::float8')} AS at) AS given
+    ON CONFLICT (message_id) DO NOTHING
+    RETURNING seq, publish_at, created_at
+  ), added AS (
+    INSERT INTO unpublished_events (seq, message_id, uid, list, topic, topic_uid, schedule_uid,
+      schedule_id, publish_at, bytes, attributes, data)
+    SELECT seq, $1, $2, $3, $4, $5, $6, $7, publish_at, $18::integer, $19, $20 FROM named
+  ), counted AS (
+    INSERT INTO due_lists AS l (list, topic, tenant, waiting, bytes, first_at)
+    SELECT $3, $4, $8, 1, $18, publish_at FROM named
+    ${ADD_TO_LIST}
+  )
+  SELECT seq::float8, publish_at AS "publishAt", created_at AS "createdAt" FROM named`,
 );
 
 interface Inserted {
@@ -107,39 +135,42 @@ export const rowOf = (given: NewScheduledEvent) => ({
 /** An event with its identities. */
 export type Row = ReturnType<typeof rowOf>;
 
+/** The parameters that both statements have, in their order. */
+function fieldsOf(row: Row): unknown[] {
+  const { topic, topicUid, scheduleUid, scheduleId, keyId, event, eventId, timing } = row.given;
+  return [
+    row.messageId,
+    row.uid,
+    dueListOf(topic, event.tenant ?? null),
+    topic,
+    topicUid,
+    scheduleUid,
+    scheduleId,
+    event.tenant ?? '',
+    event.source,
+    event.id,
+    event.type,
+    event.partitionkey,
+    row.fingerprint,
+    keyId,
+    'publishAt' in timing ? timing.publishAt.getTime() : null,
+    'delaySeconds' in timing ? timing.delaySeconds : null,
+    eventId,
+  ];
+}
+
 /** All content shares one binary parameter, which needs no escaping. Each column is an array. */
 function parametersOf(rows: readonly Row[]): unknown[] {
   const content: Buffer[] = [];
   let end = 1;
   const table = rows.map((row) => {
-    const { topic, topicUid, scheduleUid, scheduleId, keyId, event, eventId, timing } = row.given;
+    const { event, eventId } = row.given;
     const { attributes, data } = toKept(asPublished(event, eventId));
     const [start, text] = [end, Buffer.from(attributes)];
     content.push(text);
     if (data !== null) content.push(data);
     end += text.length + (data?.length ?? 0);
-    return [
-      row.messageId,
-      row.uid,
-      dueListOf(topic, event.tenant ?? null),
-      topic,
-      topicUid,
-      scheduleUid,
-      scheduleId,
-      event.tenant ?? '',
-      event.source,
-      event.id,
-      event.type,
-      event.partitionkey,
-      row.fingerprint,
-      keyId,
-      'publishAt' in timing ? timing.publishAt.getTime() : null,
-      'delaySeconds' in timing ? timing.delaySeconds : null,
-      start,
-      text.length,
-      data?.length,
-      eventId,
-    ];
+    return [...fieldsOf(row), start, text.length, data?.length];
   });
   return [
     Buffer.concat(content),
@@ -157,6 +188,20 @@ export async function insertEvents(
   return (added ?? [])
     .sort((one, other) => one[0] - other[0])
     .map(([index, seq, publishAtMs]) => waitingEventOf(rows[index]!, seq, publishAtMs, createdAt));
+}
+
+/** Inserts one event, and needs no transaction. @returns undefined if its id is taken */
+export async function insertEvent(
+  manager: EntityManager,
+  row: Row,
+): Promise<ScheduledEvent | undefined> {
+  const { attributes, data } = toKept(asPublished(row.given.event, row.given.eventId));
+  const bytes = Buffer.byteLength(attributes) + (data?.length ?? 0);
+  const [added] = await manager.query<Pick<ScheduledEvent, 'seq' | 'publishAt' | 'createdAt'>[]>(
+    ADD_ONE,
+    [...fieldsOf(row), bytes, attributes, data],
+  );
+  return added && waitingEventOf(row, added.seq, added.publishAt.getTime(), added.createdAt);
 }
 
 /** Describes an event that a later one of its transaction has replaced, so that it has no row. */

@@ -14,6 +14,7 @@ import {
 import type { Timing } from '../domain/timing.js';
 import { lockDueLists, preferIndexes, removeUnpublished, updateDueLists } from './due-lists.js';
 import {
+  insertEvent,
   insertEvents,
   REMEMBER,
   replacedAtOnce,
@@ -198,6 +199,11 @@ export class ScheduledEventStore {
       owners = await findOwners();
     }
     return additionsOf(rows, before, owners);
+  }
+
+  /** Adds and commits one event in one round trip. @returns undefined if its id is taken */
+  addIfFree(event: NewScheduledEvent): Promise<ScheduledEvent | undefined> {
+    return insertEvent(this.dataSource.manager, rowOf(event));
   }
 
   /** How many unpublished events a tenant has in all topics, and their size. */

@@ -208,11 +208,15 @@ export class ScheduleEvents {
 
   private async store(group: readonly Checked[]): Promise<Answers> {
     const startedAt = this.clock.monotonicMs();
-    const answers = await this.storing.execute(
-      group.flatMap(({ entries }) => entries.filter(isEntry)),
-      group[0]!.request.principal,
-      (proposed) => group.forEach((checked) => approve(checked, proposed, group.length === 1)),
-    );
+    const all = group.flatMap(({ entries }) => entries.filter(isEntry));
+    const { principal, deadline } = group[0]!.request;
+    // A deadline is checked between the insert and the commit. Such a request joins no group.
+    const alone = deadline === undefined ? await this.storing.tryAlone(all) : undefined;
+    const answers =
+      alone ??
+      (await this.storing.execute(all, principal, (proposed) =>
+        group.forEach((checked) => approve(checked, proposed, group.length === 1)),
+      ));
     // The dispatcher's next regular look would be too late for an event that is due before it.
     const soonMs = LOOK_EVERY_MS + this.clock.monotonicMs() - startedAt;
     const isSoon = (each: Outcome) =>

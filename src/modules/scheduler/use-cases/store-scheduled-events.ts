@@ -116,6 +116,20 @@ export class StoreScheduledEvents {
     }
   }
 
+  /**
+   * Stores a single new event without a transaction. Nothing can refuse it after the insert, unless
+   * it has an idempotency key, or a tenant with its fence and limits.
+   * @returns undefined if nothing was stored, because the entries need `execute`
+   */
+  async tryAlone(entries: readonly Entry[]): Promise<Answers | undefined> {
+    const [entry] = entries;
+    if (entries.length !== 1 || entry?.events.length !== 1 || entry.idempotency) return undefined;
+    const given = entry.events[0]!;
+    if (given.event.tenant !== undefined) return undefined;
+    const added = await this.store.addIfFree(given);
+    return added && new Map([[entry, [added]]]);
+  }
+
   /** Inserts the events. An entry with a known idempotency key gets the first answer instead. */
   private async insert(manager: EntityManager, entries: readonly Entry[]) {
     const keys = entries.flatMap(({ idempotency }) => idempotency?.key ?? []);
