@@ -18,18 +18,33 @@ export async function readRecord(
   position: RecordPosition,
   maxWaitMs: number,
 ): Promise<LogRecord | undefined> {
+  const records = await readRecords(log, position, maxWaitMs, 1);
+  return records.find(({ offset }) => offset === position.offset);
+}
+
+/** Like `readRecord`, but returns up to `maxRecords` from the offset on, out of one fetch. */
+export async function readRecords(
+  log: Pick<EventLog, 'read'>,
+  position: RecordPosition,
+  maxWaitMs: number,
+  maxRecords: number,
+): Promise<readonly LogRecord[]> {
   const { topic, partition, offset } = position;
-  const reader = log.read({ ...position, maxBytes: 1, maxRecords: 1 });
+  const reader = log.read({ ...position, maxBytes: 1 + (maxRecords - 1) * 1_024, maxRecords });
   try {
     const { records, nextOffset } = await reader.next({ maxWaitMs });
     if (records.length === 0 && nextOffset <= offset) {
       throw new LogUnavailable(`${topic}/${partition} does not reach offset ${offset} yet.`);
     }
-    return records.find((record) => record.offset === offset);
+    return records;
   } finally {
     await reader.close();
   }
 }
+
+/** Whether a read has failed because the log has lost the offset or the topic. */
+export const isLost = (error: unknown): boolean =>
+  error instanceof LogOffsetOutOfRange || error instanceof LogTopicGone;
 
 /** Like `readRecord`, but also returns undefined if the log has lost the offset or the topic. */
 export async function findRecord(
@@ -38,7 +53,7 @@ export async function findRecord(
   try {
     return await readRecord(log, position, maxWaitMs);
   } catch (error) {
-    if (error instanceof LogOffsetOutOfRange || error instanceof LogTopicGone) return undefined;
+    if (isLost(error)) return undefined;
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 import * as s from '#common/json/schema.js';
 import { defineReport } from './contract.js';
 import { attemptFaultSchema, debugInfoSchema } from './delivery-shapes.js';
+import { statusNoteRequest } from './status-waits.js';
 
 /**
  * How an attempt ended. `dead-lettered`: it failed, and the event became a dead letter. `released`:
@@ -103,3 +104,6 @@ export const activityReports = defineReport({
   description: 'The attempts and counts of one process since its last report.',
   schema: reportSchema,
 });
+
+/** Ends the waits for events. */
+export const noteFateStatuses = statusNoteRequest('activity');

@@ -27,6 +27,7 @@ import { deliveryStatusRequest } from './delivery-status.js';
 import { limitStatsFields } from './limit-stats.js';
 import type { ModuleName } from './module-names.js';
 import { aboutSubscription, anyList, naturalNumber } from './request-schemas.js';
+import { statusWaitsRequest } from './status-waits.js';
 import { leaderEpochsSchema } from './subscriptions.contracts.js';
 
 /** A request about one subscription. */
@@ -236,6 +237,7 @@ export function kindRequests<Stats>(owner: ModuleName, kind: string, stats: Stat
       stats.timeoutMs,
     ),
     deliveryStatuses: deliveryStatusRequest(owner, kind),
+    awaitStatuses: statusWaitsRequest(owner, kind),
     backlogs: backlogRequest(owner),
     gaps: request<PageRequest, GapPage>(
       'gaps.list',

@@ -63,6 +63,10 @@ export interface DeliveryStatus {
   readonly gapReason?: GapReason;
   /** When the log was found truncated at or before the offset. Earlier attempts sent other events. */
   readonly truncatedAt?: string;
+  /** For `pending`: the stream has had read tokens, but has no reader and no commit. */
+  readonly isOnlyWatched?: true;
+  /** The status was too large for a note, which has only its state. */
+  readonly isCut?: true;
 }
 
 /** The position of an event in one incarnation of its topic. */
@@ -79,18 +83,23 @@ export interface DeliveryStatuses {
 /** The most subscriptions in one request. Their statuses must fit into one record. */
 export const MAX_STATUSES = 100;
 
-/** The longest time for which a module holds a request. It is half of the request's timeout. */
-export const MAX_STATUS_WAIT_MS = 1_000;
-
-/** Asks about one event for several subscriptions. */
-const requestSchema = s.closed({
+const positionFields = {
   topic: s.string(),
   topicId: s.string(),
   partition: naturalNumber,
   offset: naturalNumber,
+};
+
+/** The fields that name an event in a subscription. */
+export const statusAddressFields = { ...positionFields, subscriptionUid: s.string() };
+export type StatusAddress = s.ObjectOf<typeof statusAddressFields>;
+
+/** Asks about one event for several subscriptions. */
+const requestSchema = s.closed({
+  ...positionFields,
   subscriptionUids: s.array(s.string(), { maxItems: MAX_STATUSES }),
-  /** How long the reply may wait for all of them to finish the event. */
-  waitMs: s.optional(s.integer({ minimum: 0, maximum: MAX_STATUS_WAIT_MS })),
+  /** Only 0.1.0 sends it, during a rolling upgrade. It repeats its request without a pause. */
+  waitMs: s.optional(s.integer({ minimum: 0, maximum: 1_000 })),
 });
 export type DeliveryStatusRequest = s.Infer<typeof requestSchema>;
 

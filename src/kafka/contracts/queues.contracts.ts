@@ -21,6 +21,7 @@ import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
 import { stallReasons } from './stall.js';
 import * as sample from './samples.js';
+import { statusNoteRequest } from './status-waits.js';
 
 const optionalInteger = (range: object, description: string, usual?: number) =>
   s.optional(s.integer({ ...range, description, default: usual }));
@@ -367,3 +368,6 @@ export const callOwner = defineRequest<OwnerRequest, OwnerReply>({
   schema: aboutSubscription({ processId: s.nullable(s.string()), call: s.anyObject() }),
   replySchema: {},
 });
+
+/** Wakes the requests that follow a message. */
+export const noteMessageStatuses = statusNoteRequest('queues');

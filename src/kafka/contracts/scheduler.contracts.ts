@@ -1,5 +1,5 @@
 import * as s from '#common/json/schema.js';
-import { defineChange, defineCommand } from './contract.js';
+import { defineChange, defineCommand, defineRequest } from './contract.js';
 import { eventErrors } from './ingest.contracts.js';
 import { dryRun, emptyReply, ifMatch, urlText } from './request-schemas.js';
 import * as sample from './samples.js';
@@ -108,4 +108,31 @@ export const putSchedule = defineChange({
     request: { id: shapes.scheduleExample.id, schedule: shapes.scheduleBodyExample },
     reply: shapes.scheduleExample,
   },
+});
+
+const locateRequest = s.closed({
+  topicUid: s.string(),
+  tenant: s.nullable(s.string(), 'Null: any tenant.'),
+  messageIds: s.array(s.string()),
+});
+const location = s.object({
+  at: s.optional(s.object({ partition: s.integer(), offset: s.integer() })),
+  dueInMs: s.optional(s.number('The event still waits. Below 0: it is late.')),
+  error: s.optional(
+    s.object({ code: s.string(), kind: s.choice(['not-found', 'conflict']), message: s.string() }),
+  ),
+});
+const locateReply = s.object({ events: s.array(location, 'One for each message id.') });
+
+/** Finds the scheduled events that callers wait for. */
+export const locateScheduledEvents = defineRequest<
+  s.Infer<typeof locateRequest>,
+  s.Infer<typeof locateReply>
+>({
+  name: 'scheduler.events.locate.v1',
+  owner: 'scheduler',
+  access: 'internal',
+  description: 'Says where scheduled events were published, or when they are due.',
+  schema: locateRequest,
+  replySchema: locateReply,
 });

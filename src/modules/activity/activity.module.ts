@@ -8,6 +8,7 @@ import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
+import { statusWaiterFor } from '#shared/subscriptions/waits/status-waiter.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
 import { AttemptsController } from './http/attempts.controller.js';
 import { AuditLogController } from './http/audit-log.controller.js';
@@ -20,6 +21,7 @@ import { AuditHandlers } from './kafka/audit.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
+import { StatusNoteHandlers } from './kafka/status-note.handlers.js';
 import { TenantActivityHandlers } from './kafka/tenant-activity.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
 import { AuditEntity } from './persistence/audit.entity.js';
@@ -56,9 +58,11 @@ import { SampleEachMinute } from './use-cases/counters/sample-each-minute.js';
 import { SampleTopics } from './use-cases/counters/sample-topics.js';
 import { SelectCounters } from './use-cases/counters/select-counters.js';
 import { SurveyBacklogs } from './use-cases/counters/survey-backlogs.js';
+import { AwaitEvents } from './use-cases/fate/await-events.js';
 import { AwaitFate } from './use-cases/fate/await-fate.js';
 import { GetFate } from './use-cases/fate/get-fate.js';
 import { ListEvents } from './use-cases/fate/list-events.js';
+import { OpenWaits } from './use-cases/fate/open-waits.js';
 import { SearchEvents } from './use-cases/fate/search-events.js';
 import { SendNotifications } from './use-cases/notifications/send-notifications.js';
 
@@ -89,6 +93,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     ListsController,
     EncryptionHandlers,
     TenantActivityHandlers,
+    StatusNoteHandlers,
     tenantDeletionHandlers(clearActivity, CounterStore),
   ],
   providers: [
@@ -128,7 +133,10 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     TenantActivityStore,
     TopicSizes,
     // Fate
+    statusWaiterFor('activity'),
+    AwaitEvents,
     AwaitFate,
+    OpenWaits,
     DeliveryModules,
     ListEvents,
     SearchEvents,

@@ -17,6 +17,7 @@ import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
+import { statusWaiterFor } from '#shared/subscriptions/waits/status-waiter.js';
 import { queuePolicy, type PullPolicy } from './domain/queue-policy.js';
 import { Receipts } from './domain/receipt.js';
 import { MessagesController } from './http/messages.controller.js';
@@ -24,6 +25,7 @@ import { PurgeController } from './http/purge.controller.js';
 import { QueuesController } from './http/queues.controller.js';
 import { OwnerHandlers } from './kafka/owner.handlers.js';
 import { QueuesHandlers } from './kafka/queues.handlers.js';
+import { StatusNoteHandlers } from './kafka/status-note.handlers.js';
 import { PullDelivery, pullLimits } from './leasing/engine/pull-delivery.js';
 import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
@@ -82,6 +84,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         PurgeController,
         QueuesHandlers,
         OwnerHandlers,
+        StatusNoteHandlers,
         tenantDeletionHandlers(clearResults, ResultStore),
       ],
       providers: [
@@ -93,6 +96,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         ...ingestClientFor('queues'),
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
+        statusWaiterFor('queues'),
         FindMessage,
         CancelMessage,
         FollowMessage,

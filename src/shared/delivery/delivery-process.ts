@@ -12,7 +12,7 @@ import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
+import type { StatusAddress } from '#kafka/contracts/delivery-status.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
@@ -20,6 +20,7 @@ import { PartitionWatch } from '#shared/subscriptions/health/partition-watch.js'
 import { SummedLog } from '#shared/subscriptions/health/summed-log.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
+import { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
 import {
   DELIVERY_LIMITS,
   DELIVERY_MODE,
@@ -63,6 +64,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     private readonly limitReports: LimitReportStore,
     totals: PendingTotals,
     tasks: TaskRunner,
+    awaited: AwaitedEvents,
   ) {
     const { module } = options;
     this.logger = new Logger(`Delivery ${module}`);
@@ -83,6 +85,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
         warn: (...line) => summed.write('warn', ...line),
       },
       limits,
+      awaited,
       lookAhead: quotas.of('look_ahead_bytes'),
     });
     mode.watch(this.engine);
@@ -120,8 +123,8 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   /** See `DeliveryEngine.saveResults`. */
-  saveResults(request: DeliveryStatusRequest): Promise<void> {
-    return this.engine.saveResults(request);
+  saveResults(events: readonly StatusAddress[]): Promise<void> {
+    return this.engine.saveResults(events);
   }
 
   private reportLimits(now: number): Promise<void> {

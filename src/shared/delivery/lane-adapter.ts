@@ -7,7 +7,7 @@ import { findRecord } from '#kafka/client/read-record.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type {
   DeliveryStatus,
-  DeliveryStatusRequest,
+  StatusAddress,
   EventPosition,
 } from '#kafka/contracts/delivery-status.js';
 import {
@@ -96,8 +96,8 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     return operation;
   }
 
-  saveResults(request: DeliveryStatusRequest): Promise<void> {
-    return this.delivery.saveResults(request);
+  saveResults(events: readonly StatusAddress[]): Promise<void> {
+    return this.delivery.saveResults(events);
   }
 
   async statusOf(

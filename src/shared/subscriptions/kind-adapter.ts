@@ -5,8 +5,8 @@ import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type {
   DeliveryStatus,
-  DeliveryStatusRequest,
   EventPosition,
+  StatusAddress,
 } from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from './domain/backlog.js';
@@ -62,8 +62,8 @@ export interface KindAdapter<Row extends StatusRow = StatusRow> {
   ): Promise<object>;
   /** Starts a seek, unless its operation exists. @returns undefined if the subscription was deleted */
   seek(subscription: SubscriptionState, seek: Seek): Promise<OperationState | undefined>;
-  /** Stores the event's results that this process has only in memory. Never rejects. */
-  saveResults?(request: DeliveryStatusRequest): Promise<void>;
+  /** Stores the events' results that this process has only in memory. Never rejects. */
+  saveResults?(events: readonly StatusAddress[]): Promise<void>;
   /** Derives an event's delivery status from the row that `KindTables.status` has read. */
   statusOf(
     subscription: SubscriptionState,

@@ -38,12 +38,14 @@ import { CreateSubscriptions1798588800003 } from './persistence/migrations/17985
 import { OperationStore } from './persistence/operations.js';
 import { TallyStore } from './persistence/tally.store.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
+import { AnswerWaits } from './use-cases/answer-waits.js';
 import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
 import { CountUndelivered } from './use-cases/count-undelivered.js';
 import { ExpireOperations } from './use-cases/expire-operations.js';
 import { InspectSubscriptions } from './use-cases/inspect-subscriptions.js';
 import { ReadBacklogs } from './use-cases/read-backlogs.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
+import { AwaitedEvents } from './waits/awaited-events.js';
 
 /** What a delivery kind gives the kit. */
 export interface KindOptions {
@@ -110,6 +112,8 @@ export class SubscriptionKitModule {
         storeOf(KindStore, module, tables),
         storeOf(OperationStore, module),
         storeOf(TallyStore, module),
+        AnswerWaits,
+        AwaitedEvents,
         CheckHealth,
         CountUndelivered,
         DecodingReports,

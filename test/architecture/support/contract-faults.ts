@@ -49,8 +49,12 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
       ];
     case 'request': {
       const [group = name, member] = name.split('.');
+      const sent = member === undefined ? name : `[^,]+\\.${member}`;
       const isSent = contract.broadcast
-        ? mentions([...owner, ...others], `(request|new SharedRates)\\(\\s*${name}\\b`)
+        ? mentions(
+            [...owner, ...others],
+            `((request|new SharedRates)\\(|sendItems\\([^,]+,)\\s*${sent}\\b`,
+          )
         : mentions(others, `\\b${group}\\b`);
       return [
         [

@@ -14,6 +14,7 @@ import { DeliveryModules } from '#modules/activity/reading/delivery-modules.js';
 import { GetFate, type Fate } from '#modules/activity/use-cases/fate/get-fate.js';
 import type { EventList } from '#modules/activity/use-cases/fate/list-events.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
+import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
 import { fateOf, fatePath } from '../../support/fate.js';
@@ -173,19 +174,62 @@ describe("an event's fate, without the modules that deliver", () => {
     }
   });
 
-  it('waits through the outage of a module, within a quota', async () => {
-    subscribe('waiting');
-    for (const id of ['a', 'b']) await store(id);
-    const statuses = jest.spyOn(DeliveryModules.prototype, 'statuses').mockResolvedValue({});
-    const during = jest.spyOn(Quotas.prototype, 'during');
-    const waited = fateOf(app.client, at(1), '?waitSeconds=20');
-    await eventually(() => statuses.mock.calls.length > 1, Boolean);
-    const quota = (during.mock.contexts[0] as Quotas).of('fate_waits');
-    jest.replaceProperty(quota, 'capacity', 1);
-    expect((await app.client.call('GET', `${fatePath(at(1))}?waitSeconds=1`)).status).toBe(429);
-    statuses.mockImplementation(async (_, [asked]) => ({ [asked!.uid]: { state: 'committed' } }));
-    expect(await waited).toMatchObject({ finished: true, data: [{ state: 'committed' }] });
-    expect(quota.used).toBe(0);
+  describe('with waits', () => {
+    const quota = () => app.app.get(Quotas).of('fate_waits');
+    const ask = async (waits: object[], client = app.client, waitSeconds = 0.001) => {
+      const json = {
+        waits: waits.map((wait) => ({ id: 'a', partition: 0, ...wait })),
+        waitSeconds,
+      };
+      return (await client.call('POST', `/v1/topics/${topic.name}/waits`, { json })).body;
+    };
+    const refused = (code: string) => ({ data: [{ outcomes: [], problem: { code } }] });
+
+    beforeEach(async () => {
+      for (const tenant of ['acme', 'globex']) subscribe(`${tenant}-${newUid()}`, tenant);
+      for (const tenant of ['acme', 'acme', 'globex']) await store('a', { tenant });
+    });
+    afterEach(() => eventually(() => quota().used === 0, Boolean));
+
+    it('waits through the outage of a module, within a quota', async () => {
+      const waits = jest.spyOn(StatusWaiter.prototype, 'wait');
+      const waited = fateOf(app.client, at(1), '?waitSeconds=20');
+      await eventually(() => quota().used, Boolean);
+      jest.replaceProperty(quota(), 'capacity', 1);
+      expect((await app.client.call('GET', `${fatePath(at(1))}?waitSeconds=1`)).status).toBe(429);
+      const [{ uid }, , , onStatus] = waits.mock.calls[0]!;
+      jest
+        .spyOn(DeliveryModules.prototype, 'statuses')
+        .mockResolvedValue({ [uid]: { state: 'committed' } });
+      onStatus({ state: 'committed' });
+      expect(await waited).toMatchObject({ finished: true, data: [{ state: 'committed' }, {}] });
+    });
+
+    it('continues a wait in the next request, but not for another tenant', async () => {
+      const waits = jest.spyOn(StatusWaiter.prototype, 'wait');
+      const [acme, globex] = ['acme', 'globex'].map((tenant) => keyWith({ tenant }));
+      expect(await ask([{ offset: 1 }], acme)).toEqual({ data: [] });
+      waits.mock.calls[0]![3]({ state: 'committed' });
+      expect(await ask([{ offset: 1 }], globex)).toMatchObject(refused('EVENTS.NOT_FOUND'));
+      expect(await ask([{ offset: 1 }], acme)).toMatchObject({ data: [{ finished: true }] });
+      expect(await ask([{ offset: 9 }], globex)).toMatchObject(refused('EVENTS.NOT_FOUND'));
+    });
+
+    it('leaves other tenants a share of the quota', async () => {
+      jest.replaceProperty(quota(), 'capacity', 16);
+      const flood = Array.from({ length: 16 }, (_, id) => ({ id: `${id}`, offset: 1 }));
+      const response = await ask(flood, keyWith({ tenant: 'acme' }));
+      expect(response).toHaveProperty('data.0.problem.code', 'REQUEST.SHARE_USED_UP');
+      expect(await ask([{ offset: 2 }], keyWith({ tenant: 'globex' }))).toEqual({ data: [] });
+    });
+
+    it('ends a wait with its key', async () => {
+      const { key, revoke } = app.createKey({ tenant: 'acme' });
+      const response = ask([{ offset: 1 }], app.client.as(key), 20);
+      await eventually(() => quota().used, Boolean);
+      revoke();
+      expect(await response).toMatchObject({ code: 'AUTH.KEY_INVALID' });
+    });
   });
 
   it('rejects invalid places and queries', async () => {

@@ -10,6 +10,7 @@ import { ResultStore } from '#modules/queues/persistence/result.store.js';
 import { ReadTokens } from '#shared/auth/read-tokens.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
+import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed, type TestBed } from '../../support/module-app.js';
 import { openTransaction } from '../../support/open-transaction.js';
@@ -37,11 +38,13 @@ const get = async (path: string, key?: string | null) =>
 const tokenFor = async (id: string, key?: string) =>
   (await other.ask<{ token: string }>(queue, `messages/${id}/tokens`, {}, key)).body.token;
 
-/** Makes a change while a request waits, and returns its response. */
+/** Makes a change after both processes have read for a wait. Without the slow check, it needs a hint. */
 async function during(change: () => unknown, path: string, key?: null) {
-  const reads = jest.spyOn(InspectSubscriptions.prototype, 'deliveryStatuses').mockClear();
+  jest.spyOn(StatusWaiter.prototype as unknown as { check(): void }, 'check').mockReturnValue();
+  const reads = jest.spyOn(InspectSubscriptions.prototype, 'statusesAt').mockClear();
   const response = get(`${path}&waitSeconds=30`, key);
-  await eventually(() => reads.mock.calls.length > 1, Boolean);
+  await eventually(() => reads.mock.calls.length > 2, Boolean);
+  await Promise.all(reads.mock.results.map(({ value }) => value));
   await change();
   return response;
 }
@@ -98,11 +101,14 @@ describe("a message's state, in a queue with two owners", () => {
     const report = (progress: number) => owner.settle(queue, 'extend', leased, { progress });
     await report(0);
     const { version, progress } = await get('a%2F1');
+    const notes = jest.spyOn(StatusWaiter.prototype, 'receive');
     const next = await during(() => report(50), `a%2F1?after=${version}`);
     expect([progress, next.progress, next.state]).toEqual([0, 50, 'leased']);
     const end = await during(() => owner.settle(queue, 'ack', leased, { result: 7 }), 'a%2F1?');
     expect(end).toMatchObject({ state: 'delivered', finished: true, result: 7 });
     expect(read).toEqual([]);
+    const noted = notes.mock.calls.flatMap(([{ items }]) => items.map(({ json }) => json)).join();
+    expect(noted).toMatch(/"progress":50.*"result":7/);
   });
 
   it('keeps the last error of a moved dead letter, until its tenant goes', async () => {

@@ -73,10 +73,10 @@ describe('a stream that is moved to another position', () => {
     await seek(stream, { to: 'latest' });
     cut.mockRestore();
     const { uid } = await app.client.must<{ uid: string }>('GET', `/v1/subscriptions/${stream}`);
-    const asked = { topic, topicId, partition: 0, subscriptionUids: [uid] };
+    const asked = { topic, topicId, partition: 0, subscriptionUid: uid };
     const store = app.app.get(KindStore, { strict: false });
     for (const [offset, recorded] of ['succeeded', 'skipped'].entries())
-      expect(await store.statusRows({ ...asked, offset })).toMatchObject([{ recorded }]);
+      expect(await store.statusRows([{ ...asked, offset }])).toMatchObject([{ recorded }]);
   });
 
   it('stays where it is if the new position is invalid', async () => {

@@ -238,6 +238,7 @@ export class RequestClient {
 
 /** So many stay below the 100,000 bytes to which some brokers limit a batch. */
 const USES_PER_REQUEST = 500;
+const ITEM_BYTES_PER_REQUEST = 90_000;
 
 /**
  * Sends a list of uses in as many requests as it needs. They have no reply address, so any process
@@ -249,13 +250,31 @@ export async function sendUses<Request extends { readonly uses: readonly unknown
   contract: RequestContract<Request, unknown>,
   all: Request,
 ): Promise<void> {
-  for (const uses of chunksOf(all.uses, USES_PER_REQUEST)) {
-    const payload = { ...all, uses };
-    assertFits(contract.name, contract.schema, payload);
-    const deadline = Date.now() + (contract.timeoutMs ?? SLOW_WITHIN_MS);
-    const value = Buffer.from(JSON.stringify(payload));
-    await writeRequest(core, contract, value, { [headerNames.deadline]: String(deadline) });
-  }
+  for (const uses of chunksOf(all.uses, USES_PER_REQUEST))
+    await sendWithoutReply(core, contract, { ...all, uses });
+}
+
+/** Like `sendUses`, for items whose size varies. */
+export async function sendItems<Request extends { readonly items: readonly unknown[] }>(
+  core: TransportCore,
+  contract: RequestContract<Request, unknown>,
+  all: Request,
+): Promise<void> {
+  const parts = Math.ceil(Buffer.byteLength(JSON.stringify(all)) / ITEM_BYTES_PER_REQUEST);
+  if (parts === 1 || all.items.length === 1) return sendWithoutReply(core, contract, all);
+  for (const items of chunksOf(all.items, Math.ceil(all.items.length / parts)))
+    await sendItems(core, contract, { ...all, items });
+}
+
+async function sendWithoutReply<Request>(
+  core: TransportCore,
+  contract: RequestContract<Request, unknown>,
+  payload: Request,
+): Promise<void> {
+  assertFits(contract.name, contract.schema, payload);
+  const deadline = Date.now() + (contract.timeoutMs ?? SLOW_WITHIN_MS);
+  const value = Buffer.from(JSON.stringify(payload));
+  await writeRequest(core, contract, value, { [headerNames.deadline]: String(deadline) });
 }
 
 /** Signs a request and writes it to its topic. @throws TransportUnavailable, LogRecordTooLarge */

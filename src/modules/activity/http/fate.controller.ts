@@ -1,9 +1,10 @@
-import { Controller, Get, Param, Query } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { isMessageId } from '#common/events/message-id.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { parseFilterText } from '#common/http/filter-text.js';
+import { problemOf } from '#common/http/problem.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
@@ -13,11 +14,20 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { AwaitEvents } from '../use-cases/fate/await-events.js';
 import { AwaitFate } from '../use-cases/fate/await-fate.js';
 import { GetFate, type Fate } from '../use-cases/fate/get-fate.js';
 import { ListEvents, type EventList } from '../use-cases/fate/list-events.js';
 import { attemptExample, chosenEvent } from './attempt.dto.js';
-import { FateQuery, fateSchema, FindEventQuery, foundSchema, ListEventsQuery } from './fate.dto.js';
+import {
+  FateQuery,
+  fateSchema,
+  FindEventQuery,
+  foundSchema,
+  ListEventsQuery,
+  waitAnswersSchema,
+  WaitsBody,
+} from './fate.dto.js';
 
 const type = JSON.stringify(sample.event.type);
 const clause = { field: 'type', test: 'exact', negated: false, expected: type, found: type };
@@ -50,6 +60,7 @@ export class FateController {
   constructor(
     private readonly getFate: GetFate,
     private readonly awaitFate: AwaitFate,
+    private readonly awaitEvents: AwaitEvents,
     private readonly listEvents: ListEvents,
     private readonly quotas: Quotas,
   ) {}
@@ -105,6 +116,42 @@ export class FateController {
     return this.quotas.scan(holderOf(principal), gone, () =>
       this.getFate.execute(principal, topic, chosen, query),
     );
+  }
+
+  @Post('topics/:topic/waits')
+  @HttpCode(200)
+  @RequireScope('manage', 'publish')
+  @Explain({
+    summary: 'Wait for many events',
+    description:
+      'Responds as soon as the subscriptions have finished some of these events, and lists those. A wait that fails has its own `problem`. The request changes nothing.',
+    request: { waits: [{ id: sample.uid, partition: 0, offset: 41 }], waitSeconds: 20 },
+    response: { data: [{ id: sample.uid, finished: true, outcomes: [] }] },
+  })
+  @ApiOkResponse({ schema: waitAnswersSchema })
+  async waits(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('topic') topic: string,
+    @Body() { waits, subscriptions, waitSeconds }: WaitsBody,
+  ) {
+    for (const { partition, offset, messageId = '' } of waits)
+      if (
+        (partition === undefined) !== (offset === undefined) ||
+        (offset === undefined && !isMessageId(messageId))
+      )
+        throw new RequestInvalid('Give `partition` and `offset`, or only a valid `messageId`.');
+    const request = { principal, topic, waits, waitSeconds, gone };
+    const answers = await this.awaitEvents.execute({
+      ...request,
+      subscription: subscriptions?.join(),
+    });
+    return {
+      data: answers.map(({ error, ...rest }) => ({
+        ...rest,
+        problem: error && problemOf(error).body,
+      })),
+    };
   }
 
   @Get('events')

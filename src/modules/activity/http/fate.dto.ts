@@ -1,8 +1,9 @@
 import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
 import { dataTests } from '#common/events/filter/filter-node.js';
-import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
+import { bulkBodyOf, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
+import { problemSchema } from '#common/openapi/problem-schema.js';
 import {
   attemptFaultSchema,
   eventSummaryFields,
@@ -78,6 +79,7 @@ const subscriptionFate = s.object({
   attempts: s.array(attemptSchema, `The newest ${SHOWN_ATTEMPTS}, oldest first.`),
   hasEarlierAttempts: s.boolean(),
   heldBy: s.optional(s.choice(holds)),
+  isOnlyWatched: s.optional(s.confirmed('Only watchers read this stream, so it commits nothing.')),
   error: s.optional(attemptFaultSchema),
   progress: s.optional(
     s.anyValue("A leased message's newest progress. It and `result` need the scope `consume`."),
@@ -125,6 +127,55 @@ export const fateSchema = s.object({
   ),
   data: s.array(subscriptionFate),
   nextCursor: s.nullable(s.string(), 'Null: this is the last page.'),
+});
+
+const wait = s.closed({
+  id: s.string({
+    maxLength: 64,
+    description: 'Choose a new random one for each wait, and keep it when you ask again.',
+  }),
+  partition: s.optional(s.integer({ minimum: 0 })),
+  offset: s.optional(s.integer({ minimum: 0 })),
+  messageId: s.optional(
+    s.string({
+      maxLength: 64,
+      description:
+        'With it, the scope `publish` is enough. Without a position, it names a scheduled event.',
+    }),
+  ),
+});
+
+/** The body of `POST /v1/topics/{topic}/waits`. */
+export class WaitsBody extends bulkBodyOf({
+  waits: s.array(wait, { minItems: 1, maxItems: 500 }),
+  subscriptions: s.optional(
+    s.array(s.string({ maxLength: 255 }), {
+      minItems: 1,
+      maxItems: MAX_STATUSES,
+      description: 'Their ids. Default: all that match the event.',
+    }),
+  ),
+  waitSeconds: s.number({
+    minimum: 0,
+    maximum: 20,
+    description: 'With 0, the response also lists unfinished events.',
+  }),
+}) {}
+
+/** The schema of the response to waits. */
+export const waitAnswersSchema = s.object({
+  data: s.array(
+    s.object({
+      id: s.string(),
+      finished: s.boolean(),
+      outcomes: s.array(
+        subscriptionFate,
+        'As in a fate, but `attempts` and `deliveredAt` may be left empty.',
+      ),
+      problem: s.optional(problemSchema),
+    }),
+    'Ask again for the waits that are missing.',
+  ),
 });
 
 /** The schema of a search's result. */

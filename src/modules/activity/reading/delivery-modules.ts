@@ -37,18 +37,14 @@ export class DeliveryModules {
     this.cipher = new Cipher(...keyRingOf(keys));
   }
 
-  /**
-   * Sends one request per kind, all at once. The result lacks the kinds that fail to reply.
-   * @param waitMs how long a kind may wait for its subscriptions to finish the event
-   */
+  /** Sends one request per kind, all at once. The result lacks the kinds that fail to reply. */
   async statuses(
     position: EventPosition,
     subscriptions: readonly SubscriptionState[],
-    waitMs?: number,
   ): Promise<DeliveryStatuses['statuses']> {
     const byKind = groupBy(subscriptions, ({ kind }) => kind);
     const replies = await Promise.all(
-      subscriptionKinds.map((kind) => this.ask(kind, position, byKind.get(kind) ?? [], waitMs)),
+      subscriptionKinds.map((kind) => this.ask(kind, position, byKind.get(kind) ?? [])),
     );
     return Object.fromEntries(replies.flatMap(({ statuses }) => Object.entries(statuses)));
   }
@@ -88,7 +84,6 @@ export class DeliveryModules {
     kind: SubscriptionKind,
     position: EventPosition,
     subscriptions: readonly SubscriptionState[],
-    waitMs: number | undefined,
   ): Promise<DeliveryStatuses> {
     if (subscriptions.length === 0) return { statuses: {} };
     const subscriptionUids = subscriptions.map(({ uid }) => uid);
@@ -96,13 +91,10 @@ export class DeliveryModules {
       return await this.client.request(requestsByKind[kind].deliveryStatuses, {
         ...position,
         subscriptionUids,
-        waitMs,
       });
     } catch (error) {
       if (!(error instanceof MillraceError)) throw error;
-      // A wait asks again, and ends with a request that does not wait.
-      if (waitMs === undefined)
-        this.logger.warn(`A fate lacks its ${kind} subscriptions: ${error.message}`);
+      this.logger.warn(`A fate lacks its ${kind} subscriptions: ${error.message}`);
       return { statuses: {} };
     }
   }

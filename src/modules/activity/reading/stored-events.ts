@@ -5,7 +5,7 @@ import { encodingOf } from '#common/events/registry/encoding.js';
 import { EventNotFound, TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnavailable, LogUnreadable } from '#kafka/client/log.errors.js';
-import { findRecord } from '#kafka/client/read-record.js';
+import { isLost, readRecords } from '#kafka/client/read-record.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { EventPosition } from '#kafka/contracts/delivery-status.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -14,6 +14,7 @@ import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { LocatedEvent } from '../domain/fate/match.js';
 
 const READ_WITHIN_MS = 2_000;
+const READ_AHEAD = 500;
 
 /** An event with its record; undefined: the log no longer has it. */
 export interface StoredEvent extends LocatedEvent {
@@ -32,20 +33,26 @@ export class StoredEvents {
    * The event at a position. The tenant of a lost event is unknown, so only the operator gets it.
    * @throws TopicNotFound, EventNotFound, LogUnavailable, RegistryUnavailable
    */
-  async require(
-    principal: Principal,
-    topic: string,
-    { partition, offset }: ChosenEvent,
-  ): Promise<StoredEvent> {
+  async require(principal: Principal, topic: string, chosen: ChosenEvent): Promise<StoredEvent> {
+    return (await this.reader(principal, topic, [chosen]))(chosen);
+  }
+
+  /** Returns `require` for the events in `all`. Call it in the log's order, so that they share reads. */
+  async reader(principal: Principal, topic: string, all: readonly ChosenEvent[]) {
     const description = await this.log.admin.describeTopic(topic);
     if (description === undefined) throw new TopicNotFound(topic);
-    if (partition >= description.partitions.length) throw new EventNotFound();
-    const position = { topic, topicId: description.id, partition, offset };
-    const record = await this.recordAt(position);
-    if (record === undefined && principal.tenant === null) return { position, event: null, record };
-    const event = record && (await readOnce(this.decoder, record, principal));
-    if (record === undefined || event === undefined) throw new EventNotFound();
-    return this.describe({ position, record, event }, principal.tenant);
+    const existing = all.filter(({ partition }) => partition < description.partitions.length);
+    const recordAt = await this.recordsOf(topic, existing);
+    return async ({ partition, offset }: ChosenEvent): Promise<StoredEvent> => {
+      if (partition >= description.partitions.length) throw new EventNotFound();
+      const position = { topic, topicId: description.id, partition, offset };
+      const record = await recordAt(position);
+      if (record === undefined && principal.tenant === null)
+        return { position, event: null, record };
+      const event = record && (await readOnce(this.decoder, record, principal));
+      if (record === undefined || event === undefined) throw new EventNotFound();
+      return this.describe({ position, record, event }, principal.tenant);
+    };
   }
 
   /** Adds the facts that matching needs to an event that was read. */
@@ -69,7 +76,7 @@ export class StoredEvents {
    */
   async find(position: EventPosition, view: RecordView): Promise<StoredEvent | undefined> {
     try {
-      const record = await this.recordAt(position);
+      const record = await (await this.recordsOf(position.topic, [position]))(position);
       const event = record && (await readOnce(this.decoder, record, view));
       return record && event && this.describe({ position, record, event }, view.tenant);
     } catch (error) {
@@ -78,17 +85,29 @@ export class StoredEvents {
     }
   }
 
-  private async recordAt(position: EventPosition): Promise<LogRecord | undefined> {
-    const { topic, partition, offset } = position;
+  private async recordsOf(topic: string, all: readonly ChosenEvent[]) {
+    const lasts = new Map(all.map(({ partition, offset }) => [partition, offset]));
     // Other partitions may have no leader.
-    const end = (await this.log.admin.knownOffsets(topic, 'latest', [partition])).get(partition);
-    if (end === undefined) throw new LogUnavailable(`Kafka cannot read ${topic}/${partition} now.`);
-    if (offset >= end) throw new EventNotFound();
-    try {
-      return await findRecord(this.log, position, READ_WITHIN_MS);
-    } catch (error) {
-      if (error instanceof LogUnreadable) return undefined;
-      throw error;
-    }
+    const ends = new Map(await this.log.admin.knownOffsets(topic, 'latest', [...lasts.keys()]));
+    let slice: readonly LogRecord[] = [];
+    return async (position: EventPosition): Promise<LogRecord | undefined> => {
+      const { partition, offset } = position;
+      const end = ends.get(partition);
+      if (end === undefined)
+        throw new LogUnavailable(`Kafka cannot read ${topic}/${partition} now.`);
+      if (offset >= end) throw new EventNotFound();
+      const isAsked = (each: LogRecord) => each.offset === offset && each.partition === partition;
+      const count = Math.min(lasts.get(partition)! - offset + 1, READ_AHEAD);
+      try {
+        if (!slice.some(isAsked))
+          slice = await readRecords(this.log, position, READ_WITHIN_MS, count);
+        return slice.find(isAsked);
+      } catch (error) {
+        if (error instanceof LogUnreadable || isLost(error)) return undefined;
+        // The partition's further events must not each wait for the same failure.
+        ends.delete(partition);
+        throw error;
+      }
+    };
   }
 }

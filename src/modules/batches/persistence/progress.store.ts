@@ -11,6 +11,7 @@ import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
+import { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
 import { floorOf, type Progress } from '../domain/progress.js';
 import type {
   BatchSubscription,
@@ -171,6 +172,7 @@ export class PostgresProgressStore implements ProgressStore {
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly metrics: FileMetrics,
     private readonly deliveries: DeliveryMetrics,
+    private readonly awaited: AwaitedEvents,
   ) {}
 
   async acquire(
@@ -222,7 +224,10 @@ export class PostgresProgressStore implements ProgressStore {
       await finishFlushes(saving, flushed);
       return true;
     });
-    if (saved && file !== undefined) this.metrics.written(file);
+    if (saved && file !== undefined) {
+      this.metrics.written(file);
+      this.awaited.passed({ subscriptionUid, partition }, progress.position.offset);
+    }
     if (health !== undefined && 'error' in health) this.deliveries.of(topic).failedAttempts += 1;
     return saved;
   }

@@ -1,19 +1,22 @@
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 
-import { sleep } from '#common/async/wait.js';
+import { WakeUp } from '#common/async/wake-up.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { TokenInvalid } from '#shared/auth/auth.errors.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
+import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { messageState, type MessageState } from '../domain/message-state.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { FindMessage, type MessageName } from './find-message.js';
 
-/** A waiting request reads its status this often. Many of them slow down, to spare Postgres. */
-const pollEveryMs = (waiting: number): number => Math.min(3_000, Math.max(200, 5 * waiting));
+/** A waiting request checks its key and its queue this often, in memory. */
+const REVIEW_EVERY_MS = 1_000;
 
 /** Names a message, and what to wait for. */
 export interface FollowRequest extends MessageName {
@@ -25,7 +28,6 @@ export interface FollowRequest extends MessageName {
 /** Returns the state of one message, at once or when it has changed. Any process can answer. */
 @Injectable()
 export class FollowMessage implements OnModuleDestroy {
-  private waiting = 0;
   private isEnding = false;
 
   constructor(
@@ -34,6 +36,7 @@ export class FollowMessage implements OnModuleDestroy {
     private readonly access: QueueAccess,
     private readonly inspect: InspectSubscriptions,
     private readonly quotas: Quotas,
+    private readonly waiter: StatusWaiter,
   ) {}
 
   /** Ends all waits. They store nothing, so their callers can ask any other process. */
@@ -50,39 +53,70 @@ export class FollowMessage implements OnModuleDestroy {
   ): Promise<MessageState> {
     return this.quotas.during('readers', holderOf(principal), async () => {
       const until = performance.now() + request.waitSeconds * 1_000;
-      const read = await this.readerOf(principal, id, request, gone);
-      for (;;) {
-        const state = await read();
-        const leftMs = this.isEnding || gone.aborted ? 0 : until - performance.now();
-        const hasChanged = state.version !== (request.after ?? state.version);
-        if (state.finished || hasChanged || leftMs <= 0) return state;
-        this.waiting += 1;
-        await sleep(Math.min(leftMs, pollEveryMs(this.waiting)), gone);
-        this.waiting -= 1;
-      }
+      const leftMs = () => (this.isEnding || gone.aborted ? 0 : until - performance.now());
+      const isNews = ({ finished, version }: MessageState) =>
+        finished || version !== (request.after ?? version);
+      const { queue, position, read, review, stateOf } = await this.readerOf(
+        principal,
+        id,
+        request,
+        gone,
+      );
+      const first = await read();
+      if (isNews(first) || leftMs() <= 0) return first;
+      return this.quotas.during('fate_waits', holderOf(principal), async () => {
+        const wakeUp = new WakeUp();
+        let mayHaveNews = false;
+        const wants = request.after === undefined ? 'end' : 'changes';
+        // A note can be older than the caller's state, so it only causes a read.
+        const stop = this.waiter.wait(queue, position, wants, (status) => {
+          mayHaveNews ||= status.isCut ?? isNews(stateOf(queue, status));
+          if (mayHaveNews) wakeUp.wake();
+        });
+        try {
+          for (;;) {
+            await wakeUp.wait(Math.min(Math.max(0, leftMs()), REVIEW_EVERY_MS), gone);
+            review();
+            if (!mayHaveNews && leftMs() > 0) continue;
+            mayHaveNews = false;
+            const state = await read();
+            if (isNews(state) || leftMs() <= 0) return state;
+          }
+        } finally {
+          stop();
+        }
+      });
     });
   }
 
-  /** Finds the message, and returns a function that reads its state. It keeps no payload. */
+  /** Finds the message, and returns functions that read its state. It keeps no payload. */
   private async readerOf(principal: Principal, id: string, name: MessageName, gone: AbortSignal) {
     const { queue, position, record } = await this.find.execute(principal, id, name, gone);
     const { leaderEpoch } = record;
     const { grant } = principal;
     let truncatedAt: string | undefined;
-    return async (): Promise<MessageState> => {
+    const review = (): SubscriptionState => {
+      const present = this.access.requireStill(principal, queue);
+      if (grant !== undefined && grant.expiresAt <= this.clock.now()) throw new TokenInvalid();
+      return present;
+    };
+    const stateOf = (present: SubscriptionState, status: DeliveryStatus): MessageState => {
+      const proven = provenStatus(present, { position, leaderEpoch }, status);
+      return messageState(proven, position, grant ? 'token' : 'key');
+    };
+    const read = async (): Promise<MessageState> => {
       const { statuses } = await this.inspect.deliveryStatuses({
         ...position,
         subscriptionUids: [queue.uid],
       });
-      const present = this.access.requireStill(principal, queue);
-      if (grant !== undefined && grant.expiresAt <= this.clock.now()) throw new TokenInvalid();
+      const present = review();
       const status = statuses[queue.uid] ?? { state: 'pending' };
       // Another event may have taken the offset.
       if (status.truncatedAt !== truncatedAt)
         await this.find.execute(principal, id, { ...name, ...position }, gone);
       truncatedAt = status.truncatedAt;
-      const proven = provenStatus(present, { position, leaderEpoch }, status);
-      return messageState(proven, position, grant ? 'token' : 'key');
+      return stateOf(present, status);
     };
+    return { queue, position, read, review, stateOf };
   }
 }

@@ -10,6 +10,7 @@ import { Quotas } from '#common/quota/quotas.js';
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
 import {
   cancelScheduledEvent,
+  locateScheduledEvents,
   putSchedule,
   scheduleEvents,
 } from '#kafka/contracts/scheduler.contracts.js';
@@ -28,6 +29,7 @@ import { ScheduledEventNotFound } from '../domain/scheduler.errors.js';
 import { definitionOf, ScheduleBody, scheduleText } from '../http/schedule.dto.js';
 import { scheduledEventView } from '../http/scheduled-event.dto.js';
 import { ChangeScheduledEvent } from '../use-cases/change-scheduled-event.js';
+import { FindScheduledEvents } from '../use-cases/find-scheduled-events.js';
 import { PutSchedule } from '../use-cases/put-schedule.js';
 import { ScheduleEvents } from '../use-cases/schedule-events.js';
 import { isAccepted } from '../use-cases/store-scheduled-events.js';
@@ -42,9 +44,15 @@ export class SchedulerHandlers {
     private readonly change: ChangeScheduledEvent,
     private readonly putting: PutSchedule,
     private readonly quotas: Quotas,
+    private readonly finding: FindScheduledEvents,
     core: TransportCore,
   ) {
     this.earlierScheduling = new CommandBarrier(core, scheduleEvents);
+  }
+
+  @HandlesRequest(locateScheduledEvents)
+  locate(@Payload() request: RequestOf<typeof locateScheduledEvents>): Promise<object> {
+    return this.finding.locate(request);
   }
 
   @RequireScope('publish')

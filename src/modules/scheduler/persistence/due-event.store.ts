@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { columnsOf } from '#common/database/columns-of.js';
 import { isAhead } from '#common/database/deadlines.js';
 import { prepared } from '#common/database/session.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
@@ -100,6 +101,9 @@ const FAIL = `
 const PACED = `failures = 0 AND held_until > now() - interval '1 minute'
   AND tenant IN (SELECT unnest($1::text[]))`;
 
+/** The position of a scheduled event in its topic. */
+export type PublishedAt = Readonly<Record<'seq' | 'partition' | 'offset', number>>;
+
 /** The scheduler's counts over all topics. */
 export interface Totals {
   readonly waiting: number;
@@ -183,6 +187,15 @@ export class DueEventStore {
     const stored = { ...outcomes, refused: await this.fail(manager, outcomes.refused) };
     await updateDueLists(manager, dueListChanges(round, stored, removed, next));
     return stored;
+  }
+
+  /** Records where a round's events are, for those who wait. Call it in the transaction of `settle`. */
+  async savePositions(manager: EntityManager, positions: readonly PublishedAt[]): Promise<void> {
+    if (positions.length === 0) return;
+    await manager.query(
+      `INSERT INTO published_rounds (seqs, partitions, offsets) VALUES ($1, $2, $3)`,
+      columnsOf(positions, 'seq', 'partition', 'offset').map((column) => `{${column.join()}}`),
+    );
   }
 
   /**

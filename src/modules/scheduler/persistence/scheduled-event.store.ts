@@ -4,6 +4,7 @@ import { DataSource, type EntityManager } from 'typeorm';
 
 import { prepared } from '#common/database/session.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import {
   fromKept,
   dueListOf,
@@ -69,6 +70,18 @@ const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.s
 const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)
   AND (s.topic_uid = $5) IS NOT FALSE`;
 
+/** An event's round is one of the first after its time. That time is rounded to milliseconds. */
+const LOCATE = `
+  SELECT e.error, date_part('epoch', e.publish_at - now()) * 1000 AS "dueInMs", (
+    SELECT json_build_object('partition', partitions[array_position(seqs, s.seq)],
+      'offset', offsets[array_position(seqs, s.seq)])
+    FROM published_rounds WHERE e.seq IS NULL AND s.seq = ANY(seqs)
+      AND at >= greatest(s.publish_at, s.created_at) - interval '1 ms' ORDER BY at LIMIT 1) AS at
+  FROM unnest($3::text[]) WITH ORDINALITY AS asked (message_id, place)
+  LEFT JOIN scheduled_events s
+    ON s.message_id = asked.message_id AND s.topic_uid = $1 AND (s.tenant = $2) IS NOT FALSE
+  LEFT JOIN unpublished_events e ON e.seq = s.seq ORDER BY place`;
+
 /** It jumps through the index from one topic to the next, so it reads one event of each. */
 const USED_TOPICS = `
   WITH RECURSIVE used AS (
@@ -107,12 +120,15 @@ const SWEEP = `
   ), keys AS (
     DELETE FROM idempotency_keys WHERE key = ANY(ARRAY(SELECT key FROM idempotency_keys
       WHERE sweep_at < now() LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING key
+  ), rounds AS (
+    DELETE FROM published_rounds WHERE ctid = ANY(ARRAY(SELECT ctid FROM published_rounds
+      WHERE at < now() - ${REMEMBER} LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING at
   ), empty AS (
     DELETE FROM due_lists WHERE list = ANY(ARRAY(SELECT list FROM due_lists
       WHERE due_at IS NULL AND failed = 0 LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING list
   )
   SELECT ${SWEEP_ROWS} IN ((SELECT count(*) FROM old), (SELECT count(*) FROM keys),
-    (SELECT count(*) FROM empty)) AS more`;
+    (SELECT count(*) FROM rounds), (SELECT count(*) FROM empty)) AS more`;
 
 /** A new topic may reuse the ids that a deleted topic with its name has published. */
 const isOfFormerTopic = ({ status, topicUid }: ScheduledEvent, now: OfTopic): boolean =>
@@ -366,6 +382,12 @@ export class ScheduledEventStore {
   async sweep(): Promise<boolean> {
     const [{ more }] = await this.dataSource.query<[{ more: boolean }]>(SWEEP);
     return more;
+  }
+
+  /** A row for each message id, in their order. That of an unknown event has only nulls. */
+  locate(topicUid: string, tenant: string | null, messageIds: readonly string[]) {
+    type Found = Pick<ScheduledEvent, 'error'> & { at: ChosenEvent | null; dueInMs: number | null };
+    return this.dataSource.query<Found[]>(LOCATE, [topicUid, tenant, messageIds]);
   }
 
   /** The topics that have events or schedules. */

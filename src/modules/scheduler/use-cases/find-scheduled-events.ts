@@ -10,6 +10,8 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
+import type { locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -27,6 +29,7 @@ import {
   type ScheduledEvent,
   type ScheduledEventName,
 } from '../domain/scheduled-event.js';
+import { ScheduledEventNotFound } from '../domain/scheduler.errors.js';
 import {
   ScheduledEventStore,
   type ListFilter,
@@ -105,6 +108,25 @@ export class FindScheduledEvents {
     return {
       scheduled,
       content: whole && this.customers.show(principal.tenant, name.topic, whole),
+    };
+  }
+
+  /** Says where events were published, when they are due, or why they will not come. */
+  async locate({
+    topicUid,
+    tenant,
+    messageIds,
+  }: RequestOf<typeof locateScheduledEvents>): Promise<ReplyOf<typeof locateScheduledEvents>> {
+    const { code, message } = new ScheduledEventNotFound(
+      'The scheduled event was cancelled or replaced, or its publication is no longer on record.',
+    );
+    const rows = await this.store.locate(topicUid, tenant, messageIds);
+    return {
+      events: rows.map(({ at, dueInMs, error }) => {
+        if (error) return { error: { ...error, kind: 'conflict' } };
+        if (dueInMs !== null) return { dueInMs };
+        return at ? { at } : { error: { code, message, kind: 'not-found' } };
+      }),
     };
   }
 

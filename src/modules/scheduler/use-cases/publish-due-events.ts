@@ -17,7 +17,7 @@ import {
 } from '../domain/round.js';
 import { fromKept } from '../domain/scheduled-event.js';
 import { DroppedAsDuplicate } from '../domain/scheduler.errors.js';
-import { DueEventStore } from '../persistence/due-event.store.js';
+import { DueEventStore, type PublishedAt } from '../persistence/due-event.store.js';
 
 /** The longest that `ingest` allows: the scheduler may be down for long after a crash. */
 const DEDUPLICATION_SECONDS = 604_800;
@@ -34,6 +34,7 @@ interface TimedRound extends Round {
 interface SentRound {
   readonly round: Round;
   readonly outcomes: Outcomes;
+  readonly positions: readonly PublishedAt[];
   readonly seconds: number;
   /** Why events must be sent again. */
   readonly error: Error | undefined;
@@ -91,7 +92,9 @@ export class PublishDueEvents {
 
   private async send(round: TimedRound): Promise<SentRound> {
     const { topic, events, takenAt } = round;
-    const errors = await Promise.all(events.map((due) => this.publish(topic, due)));
+    const results = await Promise.all(events.map((due) => this.publish(topic, due)));
+    const errors = results.map((result) => ('seq' in result ? undefined : result));
+    const positions = results.filter((result) => 'seq' in result);
     const seconds = (this.clock.monotonicMs() - takenAt) / 1_000;
     const outcomes = {
       published: events.filter((_, at) => errors[at] === undefined),
@@ -101,12 +104,16 @@ export class PublishDueEvents {
         isFinal(errors[at]) ? { ...due, error: refusalOf(errors[at] as MillraceError, due) } : [],
       ),
     };
-    return { round, outcomes, seconds, error: errors.find(isUndecided) };
+    return { round, outcomes, positions, seconds, error: errors.find(isUndecided) };
   }
 
-  private async settle({ round, outcomes, seconds }: SentRound, next?: Round): Promise<void> {
+  private async settle(
+    { round, outcomes, positions, seconds }: SentRound,
+    next?: Round,
+  ): Promise<void> {
     const stored = await this.unitOfWork.runWithoutWaiting(async (transaction) => {
       const settled = await this.store.settle(transaction.manager, round, outcomes, next);
+      await this.store.savePositions(transaction.manager, positions);
       for (const incident of incidentsOf(round.topic, settled, this.clock.now()))
         transaction.publishEvent(incidentReported, incident.uid, incident);
       return settled;
@@ -115,7 +122,7 @@ export class PublishDueEvents {
   }
 
   /** The key's rights were checked when the event was accepted. Its revocation takes nothing back. */
-  private publish(topic: string, due: DueEvent): Promise<Error | undefined> {
+  private publish(topic: string, due: DueEvent): Promise<Error | PublishedAt> {
     const event = fromKept(due);
     return this.ingest
       .publish({
@@ -126,7 +133,8 @@ export class PublishDueEvents {
         deduplication: { key: due.uid, windowSeconds: DEDUPLICATION_SECONDS, exclusive: true },
       })
       .then(
-        ({ foreign, partition, offset }) => foreign && new DroppedAsDuplicate(partition, offset),
+        ({ foreign, partition, offset }) =>
+          foreign ? new DroppedAsDuplicate(partition, offset) : { seq: due.seq, partition, offset },
         (error: Error) => error,
       );
   }

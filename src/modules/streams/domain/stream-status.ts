@@ -15,6 +15,8 @@ export interface StreamStatusRow extends StatusRow {
   /** Null: nothing is committed in this incarnation of the topic. */
   readonly position: MatchedPosition | null;
   readonly hasReader: boolean;
+  /** Whether the stream has had read tokens, but never a commit. */
+  readonly isForWatchers?: boolean;
 }
 
 /** An event's delivery status in a stream. It is committed only if readers moved the position past it. */
@@ -26,6 +28,8 @@ export function streamStatus(
   const { position, hasReader, gapReason } = row;
   if (gapReason !== null) return { state: 'gap', gapReason };
   if (isBeforeStart(subscription, event, row)) return { state: 'skipped' };
+  if (row.isForWatchers && !hasReader)
+    return { state: 'pending', heldBy: 'no-reader', isOnlyWatched: true };
   if (position === null || event.offset >= rematchOffset(subscription, event.partition, position))
     return { state: 'pending', heldBy: hasReader ? undefined : 'no-reader' };
   const { filterRevision, leaderEpoch } = position;

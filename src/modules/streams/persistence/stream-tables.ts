@@ -9,7 +9,9 @@ export const streamTables: KindTables = {
         'offset', p.next_offset, 'filterRevision', p.filter_revision,
         'leaderEpoch', p.leader_epoch) END AS "position",
       EXISTS (SELECT 1 FROM readers r JOIN instances i ON i.id = r.instance_id
-        WHERE r.subscription_uid = asked.uid AND i.expires_at > clock_timestamp()) AS "hasReader"`,
+        WHERE r.subscription_uid = asked.uid AND i.expires_at > clock_timestamp()) AS "hasReader",
+      EXISTS (SELECT FROM watched WHERE subscription_uid = asked.uid) AND NOT EXISTS (
+        SELECT FROM positions WHERE subscription_uid = asked.uid) AS "isForWatchers"`,
     joins: `LEFT JOIN positions p ON p.subscription_uid = asked.uid
       AND p.partition = asked.partition AND p.topic_id = asked.topic_id`,
   },

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
 import { cursorOf } from '../domain/cursor.js';
 import { LeaseLost } from '../domain/streams.errors.js';
 import { PositionStore } from '../persistence/position.store.js';
@@ -17,6 +18,7 @@ export class CommitCursor {
     private readonly directory: SubscriptionDirectory,
     private readonly positions: PositionStore,
     private readonly readers: Readers,
+    private readonly awaited: AwaitedEvents,
   ) {}
 
   /** @throws SubscriptionNotFound, CursorInvalid, LeaseLost, DatabaseUnavailable */
@@ -25,6 +27,8 @@ export class CommitCursor {
     const cursor = cursorOf(subscription.uid, text);
     if (cursor.positions.length === 0) return;
     const { committed, lost } = await this.positions.commit(subscription.uid, cursor);
+    for (const { partition, offset } of cursor.positions)
+      this.awaited.passed({ subscriptionUid: subscription.uid, partition }, offset);
     if (lost.length > 0) throw new LeaseLost(lost, committed);
     this.readers.noteCommit(cursor.readerId, text);
   }

@@ -28,7 +28,10 @@ export type SubscriptionStats = Counted<StreamStats | QueueStats | DeliveryStats
 interface AllRequests
   extends
     DeliveryRequests,
-    Omit<KindRequests<SubscriptionStats>, 'deliveryStatuses' | 'backlogs' | 'forget'> {
+    Omit<
+      KindRequests<SubscriptionStats>,
+      'deliveryStatuses' | 'awaitStatuses' | 'backlogs' | 'forget'
+    > {
   readonly test: typeof testWebhook;
   readonly files: typeof listFiles;
   readonly flush: typeof flushBatches;

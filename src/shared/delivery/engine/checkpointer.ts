@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
+import { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
 import { nameOf, type CheckpointStore } from '../core/checkpoint.js';
 import type { OwnedCheckpoint, PartitionOwner } from './partition-owner.js';
 import type { DeliveryLog } from './ports.js';
@@ -32,6 +33,7 @@ export class Checkpointer {
     /** Called when the store rejects a checkpoint, because another process owns the partition. */
     private readonly onFenced: (owner: PartitionOwner) => void,
     private readonly log: DeliveryLog,
+    private readonly awaited = new AwaitedEvents(),
   ) {}
 
   /** Includes a partition in the next checkpoints, until the partition is idle. */
@@ -66,7 +68,7 @@ export class Checkpointer {
       unsaved += owner.unsaved;
       if (unsaved >= FEW_DELIVERIES || owner.hasChanges) return false;
     }
-    return true;
+    return this.includeAwaitedEnds().length === 0;
   }
 
   /** Saves the present state. @returns whether that succeeded */
@@ -113,6 +115,11 @@ export class Checkpointer {
     clearTimeout(this.timer);
   }
 
+  /** The running write, if there is one. Never rejects. */
+  get underWay(): Promise<unknown> | undefined {
+    return this.running;
+  }
+
   /** Whether the last write succeeded. */
   get healthy(): boolean {
     return this.pauseMs === EVERY_MS;
@@ -128,6 +135,7 @@ export class Checkpointer {
   private async write(): Promise<boolean> {
     const taken = new Map<PartitionOwner, OwnedCheckpoint>();
     try {
+      const ends = this.includeAwaitedEnds();
       for (const owner of this.changed) {
         const next = owner.nextCheckpoint();
         if (next !== undefined) taken.set(owner, next);
@@ -137,6 +145,8 @@ export class Checkpointer {
         this.writtenAt = performance.now();
         const fenced = await this.store.write([...taken.values()].map((each) => each.checkpoint));
         this.settle(taken, new Set(fenced.map(nameOf)));
+        for (const end of ends) this.awaited.changed(end, end.offset);
+        if (!this.awaited.isEmpty) for (const each of taken.values()) this.hintAtRows(each);
       }
       this.pauseMs = EVERY_MS;
       return true;
@@ -146,6 +156,30 @@ export class Checkpointer {
       this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
       return false;
     }
+  }
+
+  /** Makes the next checkpoint store the awaited ends, even behind a slow event, and lists them. */
+  private includeAwaitedEnds() {
+    if (this.awaited.isEmpty) return [];
+    return [...this.changed].flatMap(({ name: { partition }, lanes }) =>
+      [...lanes.active].flatMap(({ lane: { subscriptionUid, checkpoints } }) => {
+        const offsets = this.awaited.among({ subscriptionUid, partition }, checkpoints.unsavedEnds);
+        if (offsets.length > 0) checkpoints.saveRow();
+        return offsets.map((offset) => ({ subscriptionUid, partition, offset }));
+      }),
+    );
+  }
+
+  private hintAtRows({ checkpoint }: OwnedCheckpoint): void {
+    const { partition, writes, ends, earlyEnds = [] } = checkpoint;
+    for (const { subscriptionUid, offset, state } of writes)
+      this.awaited.changed(
+        { subscriptionUid, partition },
+        offset,
+        state === 'dead' || state === 'done',
+      );
+    for (const { subscriptionUid, offset } of [...ends, ...earlyEnds])
+      this.awaited.changed({ subscriptionUid, partition }, offset);
   }
 
   private settle(

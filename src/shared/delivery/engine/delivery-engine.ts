@@ -12,10 +12,11 @@ import type {
   TopicPartition,
 } from '#kafka/client/event-log.js';
 import { isSurelyMember } from '#kafka/client/group/is-surely-member.js';
-import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
+import type { StatusAddress } from '#kafka/contracts/delivery-status.js';
 import { readTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { outsideGroup, type UnservedPartition } from '#shared/subscriptions/domain/unserved.js';
+import type { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
 import {
   nameOf,
   type CheckpointStore,
@@ -81,6 +82,7 @@ export interface DeliveryEngineOptions {
   readonly log: DeliveryLog;
   readonly limits?: DeliveryLimits;
   readonly lookAhead: Quota;
+  readonly awaited?: AwaitedEvents;
 }
 
 const COMMIT_EVERY_MS = 5_000;
@@ -137,7 +139,12 @@ export class DeliveryEngine implements PartitionGroupListener {
     const { store, eventLog, log } = options;
     this.limits = options.limits ?? defaultDeliveryLimits;
     this.known = new KnownSubscriptions((state) => options.createSubscriber(state, this.services));
-    this.checkpointer = new Checkpointer(store, (owner) => this.onFenced(owner), log);
+    this.checkpointer = new Checkpointer(
+      store,
+      (owner) => this.onFenced(owner),
+      log,
+      options.awaited,
+    );
     this.acquisitions = new Acquisitions(
       {
         eventLog,
@@ -250,13 +257,14 @@ export class DeliveryEngine implements PartitionGroupListener {
     void this.pollRequests();
   }
 
-  /** Writes a checkpoint now if it would store the end of this event. Never rejects. */
-  async saveResults(request: DeliveryStatusRequest): Promise<void> {
-    const owner = this.owners.get(nameOf(request));
-    const due = request.subscriptionUids.filter((uid) =>
-      owner?.lanes.ifAwake(uid)?.savesEnd(request.offset),
+  /** Writes a checkpoint now if it would store the end of one of these events. Never rejects. */
+  async saveResults(events: readonly StatusAddress[]): Promise<void> {
+    const due = events.filter((event) =>
+      this.owners.get(nameOf(event))?.lanes.ifAwake(event.subscriptionUid)?.savesEnd(event.offset),
     );
-    if (due.length > 0 && this.checkpointer.healthy) await this.checkpointer.save();
+    // A running checkpoint may have collected an end before anybody waited for it.
+    if (this.checkpointer.healthy)
+      await (due.length > 0 ? this.checkpointer.save() : this.checkpointer.underWay);
   }
 
   onAssigned(partitions: readonly TopicPartition[]): void {

@@ -13,6 +13,7 @@ import type {
 import type { OperationState, SeekReply } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryStatuses, DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { StatusWaits } from '#kafka/contracts/status-waits.js';
 import {
   subscriptionDeleted,
   type SubscriptionLifecycle,
@@ -22,6 +23,7 @@ import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { GapList } from '../persistence/gaps.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
+import { AnswerWaits } from '../use-cases/answer-waits.js';
 import { InspectSubscriptions } from '../use-cases/inspect-subscriptions.js';
 import { SeekSubscription } from '../use-cases/seek-subscription.js';
 
@@ -35,6 +37,7 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
       private readonly gapList: GapList,
       private readonly inspect: InspectSubscriptions,
       private readonly seekSubscription: SeekSubscription,
+      private readonly answerWaits: AnswerWaits,
     ) {}
 
     @HandlesEvent(subscriptionDeleted, module)
@@ -59,6 +62,12 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
     @HandlesRequest(requests.deliveryStatuses)
     deliveryStatuses(@Payload() request: DeliveryStatusRequest): Promise<DeliveryStatuses> {
       return this.inspect.deliveryStatuses(request);
+    }
+
+    @HandlesRequest(requests.awaitStatuses)
+    awaitStatuses(@Payload() waits: StatusWaits): object {
+      this.answerWaits.execute(waits);
+      return {};
     }
 
     @HandlesRequest(requests.backlogs)

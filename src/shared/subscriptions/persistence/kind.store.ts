@@ -2,8 +2,10 @@ import type { Provider } from '@nestjs/common';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { columnsOf } from '#common/database/columns-of.js';
 import { isRecent } from '#common/database/deadlines.js';
-import type { DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
+import { prepared } from '#common/database/session.js';
+import type { StatusAddress } from '#kafka/contracts/delivery-status.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from '../domain/backlog.js';
@@ -26,6 +28,10 @@ export const storeOf = <More extends unknown[]>(
 
 const GAPS = `gaps g WHERE g.subscription_uid = asked.uid AND g.partition = asked.partition
   AND g.topic_id = asked.topic_id AND g.from_offset <= asked."offset"`;
+
+/** Planning costs more than reading a status. A plan for empty tables must also suit full ones. */
+const PLAN_ONCE = `SET LOCAL plan_cache_mode = force_generic_plan; SET LOCAL enable_seqscan = off;
+  SET LOCAL jit = off`;
 
 /** Ten times the longest pause between two checks of health. */
 export const NEWS_SECONDS = 300;
@@ -71,26 +77,35 @@ export class KindStore {
   }
 
   /**
-   * Reads a row for each subscription of the request. It is one statement, so positions and the rows
+   * Reads a row for each address, in their order. It is one statement, so positions and the rows
    * that they rely on are of the same moment. A truncation gives no `gapReason`: its offsets
    * name other events now.
    */
-  statusRows(request: DeliveryStatusRequest): Promise<readonly StatusRow[]> {
-    const { subscriptionUids, topic, topicId, partition, offset } = request;
+  statusRows(addresses: readonly StatusAddress[]): Promise<readonly StatusRow[]> {
     const { columns, joins } = this.tables.status;
-    return this.dataSource.query(
-      `SELECT asked.uid, ${columns}, ${recordedAt('asked."offset"')} AS recorded,
+    const sql = `SELECT status.* FROM unnest($1::uuid[], $2::text[], $3::text[], $4::int[], $5::bigint[])
+       WITH ORDINALITY AS asked (uid, topic, topic_id, partition, "offset", place), LATERAL (
+       SELECT asked.uid, ${columns}, ${recordedAt('asked."offset"')} AS recorded,
          history.sought_offset::float8 AS "soughtOffset",
          (SELECT g.reason FROM ${GAPS} AND g.reason IN ('expired', 'unreadable')
             AND asked."offset" < g.to_offset LIMIT 1) AS "gapReason",
          (SELECT max(g.at) FROM ${GAPS} AND g.reason = 'truncated') AS "truncatedAt"
-       FROM (SELECT uid, $2::text AS topic, $3::text AS topic_id, $4::int AS partition,
-           $5::bigint AS "offset" FROM unnest($1::uuid[]) AS uid) AS asked
+       FROM (SELECT) AS one
        LEFT JOIN offset_history history ON history.subscription_uid = asked.uid
          AND history.topic_id = asked.topic_id AND history.partition = asked.partition
-       ${joins}`,
-      [subscriptionUids, topic, topicId, partition, offset],
+       ${joins} LIMIT 1) AS status ORDER BY asked.place`;
+    const values = columnsOf(
+      addresses,
+      'subscriptionUid',
+      'topic',
+      'topicId',
+      'partition',
+      'offset',
     );
+    return this.dataSource.transaction(async (manager) => {
+      await manager.query(PLAN_ONCE);
+      return manager.query(prepared('delivery-statuses', sql), values);
+    });
   }
 
   /** See `KindTables.pending`. The result is empty for a kind without pending records. */

@@ -5,10 +5,10 @@ import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contr
 import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import {
-  isUnfinished,
   type DeliveryStatus,
   type DeliveryStatuses,
   type DeliveryStatusRequest,
+  type StatusAddress,
 } from '#kafka/contracts/delivery-status.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import { ownStats } from '../domain/own-stats.js';
@@ -26,14 +26,12 @@ import { PAGE_SIZE, partsOf, ReadBacklogs } from './read-backlogs.js';
 
 const MAX_RESULTS_BYTES = 400_000;
 const RESULT_LEFT_OUT = 'The response has no room for this result. Ask for this queue alone.';
-/** A waiting request reads its statuses this often. Many of them slow down, to spare Postgres. */
-const pollEveryMs = (waiting: number): number => Math.max(25, 10 * waiting);
+/** Slows down the requests with `waitMs`. */
+const LONGEST_HOLD_MS = 250;
 
 /** Answers questions about the progress of one kind's subscriptions. */
 @Injectable()
 export class InspectSubscriptions {
-  private waiting = 0;
-
   constructor(
     @Inject(KIND_ADAPTER) private readonly adapter: KindAdapter,
     private readonly directory: SubscriptionDirectory,
@@ -68,42 +66,39 @@ export class InspectSubscriptions {
   }
 
   /**
-   * Returns the delivery status of one event in several subscriptions. It waits for
-   * subscriptions that this process lacks, and up to `waitMs` until all have finished the event.
+   * Returns the delivery status of one event in several subscriptions.
    * @throws DatabaseUnavailable
    */
   async deliveryStatuses(request: DeliveryStatusRequest): Promise<DeliveryStatuses> {
-    const until = performance.now() + (request.waitMs ?? 0);
-    for (;;) {
-      const reply = await this.presentStatuses(request);
-      const leftMs = until - performance.now();
-      const waits = Object.values(reply.statuses).some(({ state }) => isUnfinished(state));
-      if (!waits || leftMs <= 0) return reply;
-      this.waiting += 1;
-      await pause(Math.min(leftMs, pollEveryMs(this.waiting)));
-      this.waiting -= 1;
-    }
+    const { subscriptionUids, waitMs, ...position } = request;
+    if (waitMs) await pause(Math.min(waitMs, LONGEST_HOLD_MS));
+    const addresses = subscriptionUids.map((subscriptionUid) => ({ subscriptionUid, ...position }));
+    await this.adapter.saveResults?.(addresses);
+    const statuses: Record<string, DeliveryStatus> = {};
+    for (const [index, status] of (await this.statusesAt(addresses)).entries())
+      if (status) statuses[subscriptionUids[index]!] = status;
+    return { statuses: withFittingResults(statuses) };
   }
 
-  private async presentStatuses(request: DeliveryStatusRequest): Promise<DeliveryStatuses> {
-    const { directory } = this;
-    await this.adapter.saveResults?.(request);
-    const rows = await this.store.statusRows(request);
-    const viewOf = (uid: string) => {
-      const state = directory.find(uid);
-      return state && inTopic(state, request.topic);
+  /**
+   * Reads stored statuses with one statement. It waits for subscriptions that this process lacks.
+   * @returns one for each address; undefined: its subscription does not exist
+   * @throws DatabaseUnavailable
+   */
+  async statusesAt(addresses: readonly StatusAddress[]): Promise<(DeliveryStatus | undefined)[]> {
+    const rows = await this.store.statusRows(addresses);
+    const viewOf = ({ subscriptionUid, topic }: StatusAddress) => {
+      const state = this.directory.find(subscriptionUid);
+      return state && inTopic(state, topic);
     };
-    if (rows.some(({ uid }) => viewOf(uid) === undefined)) await directory.caughtUp();
-    const statuses: Record<string, DeliveryStatus> = {};
-    for (const row of rows) {
-      const subscription = viewOf(row.uid);
-      if (subscription === undefined) continue;
-      statuses[row.uid] = {
-        ...(await this.adapter.statusOf(subscription, request, row)),
-        truncatedAt: row.truncatedAt?.toISOString(),
-      };
+    if (!addresses.every(viewOf)) await this.directory.caughtUp();
+    const statuses: (DeliveryStatus | undefined)[] = [];
+    for (const [index, address] of addresses.entries()) {
+      const [subscription, row] = [viewOf(address), rows[index]!];
+      const status = subscription && (await this.adapter.statusOf(subscription, address, row));
+      statuses.push(status && { truncatedAt: row.truncatedAt?.toISOString(), ...status });
     }
-    return { statuses: withFittingResults(statuses) };
+    return statuses;
   }
 
   /**

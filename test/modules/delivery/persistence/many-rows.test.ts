@@ -189,11 +189,9 @@ describe('deferred retries', () => {
     ]);
     expect((await waiting.retryPlan(uid)).records[0]).toMatchObject(first);
     const fateAt = (offset: number) =>
-      new KindStore(schema.dataSource, laneTables).statusRows({
-        ...at,
-        offset,
-        subscriptionUids: [uid],
-      });
+      new KindStore(schema.dataSource, laneTables).statusRows([
+        { ...at, offset, subscriptionUid: uid },
+      ]);
     expect(await fateAt(0)).toMatchObject([{ pending: [first] }]);
     expect(await fateAt(1)).toMatchObject([{ pending: [{ state: 'parked', waitsForOffset: 0 }] }]);
   });

@@ -43,8 +43,8 @@ async function subscribe() {
   const { ownerEpoch } = await acquireOne(store, at);
   const subscription = subscriptionState({ uid, kafkaTopicId: TOPIC_ID, start: { 0: 1 } });
   const stateAt = async (offset: number) => {
-    const position = { ...at, offset, subscriptionUids: [uid] };
-    const [row] = await new KindStore(dataSource, laneTables).statusRows(position);
+    const position = { ...at, offset, subscriptionUid: uid };
+    const [row] = await new KindStore(dataSource, laneTables).statusRows([position]);
     return laneStatus({ subscription, position } as unknown as LaneQuestion, row as LaneStatusRow)
       .state;
   };

@@ -33,7 +33,7 @@ async function setUp() {
   const write = (...all: Partial<ResultWrite>[]) =>
     save({ results: all.map((each) => ({ ...usual, ...each })) });
   const shown = async () => {
-    const [row] = await kind.statusRows({ ...at, offset: 0, subscriptionUids: [uid] });
+    const [row] = await kind.statusRows([{ ...at, offset: 0, subscriptionUid: uid }]);
     return (row as LaneStatusRow).result?.json;
   };
   const offsets = async () => {

@@ -4,7 +4,8 @@ import type { SubscriptionFate } from './subscription-fate.js';
 /** Stands in for a result or an error's text that the key may not read. */
 export const NEEDS_CONSUME = 'The key needs the scope consume to read what the worker reported.';
 
-const isWanted = ({ match }: SubscriptionFate): boolean =>
+/** Whether neither the filter nor the tenant of a subscription excludes the event. */
+export const isWanted = ({ match }: Pick<SubscriptionFate, 'match'>): boolean =>
   match.result !== 'filtered' && match.result !== 'other-tenant';
 
 function outcomeOnly(fate: SubscriptionFate, showsValues: boolean): SubscriptionFate {
@@ -16,6 +17,7 @@ function outcomeOnly(fate: SubscriptionFate, showsValues: boolean): Subscription
   return {
     ...outcome,
     supersededByOffset: fate.supersededByOffset,
+    isOnlyWatched: fate.isOnlyWatched,
     progress,
     result,
     resultError,

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
+import type { Page } from '#common/collections/paging.js';
 import { keyFieldsOf, type KeyFields } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
 import { recordTime } from '#common/events/record-time.js';
@@ -38,7 +39,7 @@ import {
 } from '../../domain/fate/subscription-fate.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
-import { StoredEvents } from '../../reading/stored-events.js';
+import { StoredEvents, type StoredEvent } from '../../reading/stored-events.js';
 import { countOf, membersOf, VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 
 /** What became of an event in a page of its topic's subscriptions. */
@@ -58,6 +59,23 @@ const withoutValues = (fate: SubscriptionFate): SubscriptionFate => ({
   result: undefined,
   resultError: fate.result !== undefined || fate.resultError ? NEEDS_CONSUME : undefined,
 });
+
+/** The part of a page of fates that a key may see. @param areNamed see `publisherView` */
+export function shownTo(
+  principal: Principal,
+  page: Page<SubscriptionFate>,
+  areNamed: boolean,
+): Page<SubscriptionFate> {
+  const showsValues = hasScope(principal, 'consume');
+  const shown = showsValues ? page : { ...page, data: page.data.map(withoutValues) };
+  return hasScope(principal, 'manage') ? shown : publisherView(shown, areNamed, showsValues);
+}
+
+/** An event that the caller may ask about, with the uid of its topic. */
+export interface FoundEvent {
+  readonly uid: string;
+  readonly stored: StoredEvent;
+}
 
 /** Joins an event's matches, its attempts, and the present state of its deliveries. */
 @Injectable()
@@ -90,16 +108,14 @@ export class GetFate {
     const page = matchPage(subscriptions, stored, query, total);
     const { event, record } = stored;
     const showsValues = hasScope(principal, 'consume');
-    const fates = await this.fatesOf(principal, page.data, stored, showsValues);
-    const shown = { ...page, data: showsValues ? fates : fates.map(withoutValues) };
+    const data = await this.fatesOf(principal, page.data, stored);
     return {
       messageId: event && messageId(topic, event),
       ...(event && showsValues ? keyFieldsOf(event) : { key: null }),
       storedAt: (record && recordTime(record.timestamp)) ?? null,
       attemptsCompleteSince: completeSince?.toISOString() ?? null,
-      ...shown,
-      ...(!hasScope(principal, 'manage') &&
-        publisherView(shown, query.subscription !== undefined, showsValues)),
+      ...page,
+      ...shownTo(principal, { ...page, data }, query.subscription !== undefined),
     };
   }
 
@@ -126,28 +142,43 @@ export class GetFate {
   }
 
   /** Reads the event, and waits for new subscriptions. @throws like `execute` */
-  async locate(principal: Principal, topic: string, chosen: ChosenEvent, query: MatchQuery) {
+  async locate(
+    principal: Principal,
+    topic: string,
+    chosen: ChosenEvent,
+    query: Pick<MatchQuery, 'messageId'>,
+  ) {
     if (query.messageId === undefined) requireScope(principal, 'manage');
-    const { uid } = await this.topics.require(principal, topic);
-    const [stored] = await Promise.all([
-      this.events.require(principal, topic, chosen),
-      this.table.caughtUp(),
-    ]);
-    const isPublisher =
-      hasScope(principal, 'publish') &&
-      mayPublishTo(principal, topic) &&
-      stored.event !== null &&
-      messageId(topic, stored.event) === query.messageId;
-    if (!isPublisher && !hasScope(principal, 'manage')) throw new EventNotFound();
-    return { uid, stored };
+    return (await this.finder(principal, topic, [chosen]))(chosen, query.messageId);
   }
 
-  private async fatesOf(
+  /** Returns `locate` for several events: see `StoredEvents.reader`. */
+  async finder(principal: Principal, topic: string, all: readonly ChosenEvent[]) {
+    const { uid } = await this.topics.require(principal, topic);
+    const [read] = await Promise.all([
+      this.events.reader(principal, topic, all),
+      this.table.caughtUp(),
+    ]);
+    return async (chosen: ChosenEvent, claimedId: string | undefined): Promise<FoundEvent> => {
+      if (claimedId === undefined) requireScope(principal, 'manage');
+      const stored = await read(chosen);
+      const isPublisher = () =>
+        hasScope(principal, 'publish') &&
+        mayPublishTo(principal, topic) &&
+        stored.event !== null &&
+        messageId(topic, stored.event) === claimedId;
+      if (!hasScope(principal, 'manage') && !isPublisher()) throw new EventNotFound();
+      return { uid, stored };
+    };
+  }
+
+  /** An event's fates in up to `MAX_STATUSES` subscriptions. Pass them through `shownTo`. */
+  async fatesOf(
     principal: Principal,
     subscriptions: readonly SubscriptionState[],
     located: LocatedEvent,
-    showsValues: boolean,
   ): Promise<readonly SubscriptionFate[]> {
+    const showsValues = hasScope(principal, 'consume');
     const matched = subscriptions.map((subscription) => ({
       subscription,
       match: explainMatch(subscription, located, showsValues),

@@ -148,6 +148,11 @@ export class LaneCheckpoints {
     this.journal.rowMoved();
   }
 
+  /** The offsets of deliveries that have ended without a row, and that no checkpoint has yet. */
+  get unsavedEnds(): readonly number[] {
+    return this.journal.unsaved;
+  }
+
   /** Makes the next checkpoint store an event's end. @returns false if there is none to store */
   savesEnd(offset: number): boolean {
     const isUnsaved = this.journal.hasUnsavedEnd(offset);

@@ -1,0 +1,247 @@
+import { Injectable } from '@nestjs/common';
+
+import { WakeUp } from '#common/async/wake-up.js';
+import { chunksOf } from '#common/collections/chunks-of.js';
+import { MillraceError } from '#common/errors/millrace-error.js';
+import { Quotas } from '#common/quota/quotas.js';
+import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import { MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
+import { locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { RemoteError } from '#kafka/transport/transport.errors.js';
+import { holderOf } from '#shared/auth/holder.js';
+import { hasScope, requirePublishing } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { checkPeriodMs } from '#shared/subscriptions/waits/status-waiter.js';
+import type { SubscriptionFate } from '../../domain/fate/subscription-fate.js';
+import { ReadableTopics } from '../../reading/readable-topics.js';
+import { awaitsLog, type EventWait } from './event-wait.js';
+import { GetFate, shownTo } from './get-fate.js';
+import { ASK_AGAIN_MS, OpenWaits, PAUSES_FOR_LOG, REVIEW_EVERY_MS } from './open-waits.js';
+
+/** An unanswered wait stays open this long after its response, for the caller's next request. */
+const KEEP_MS = 2_000;
+/** The time that a request without `waitSeconds` gives the modules for the present statuses. */
+const LOOK_SECONDS = 2;
+/** Each costs requests to the modules, and can have large results. */
+const FATES_PER_RESPONSE = 16;
+
+/** A caller's wait for an event. Without a position, the event is a scheduled one. */
+interface Asked extends Partial<ChosenEvent> {
+  readonly id: string;
+  readonly messageId?: string;
+}
+
+/** A caller's waits for events of one topic. */
+export interface WaitsRequest {
+  readonly principal: Principal;
+  readonly topic: string;
+  readonly waits: readonly Asked[];
+  /** Ids, separated by commas. */
+  readonly subscription: string | undefined;
+  readonly waitSeconds: number;
+  /** Aborts when the caller has left. */
+  readonly gone: AbortSignal;
+}
+
+/** The end of a wait, or its present state. */
+export interface WaitAnswer {
+  readonly id: string;
+  readonly finished: boolean;
+  readonly outcomes: readonly SubscriptionFate[];
+  readonly error?: MillraceError;
+}
+
+/** The progress of one wait. It belongs to one request at a time. */
+interface Entry {
+  readonly asked: Asked;
+  /** Undefined: the scheduler still has the event. */
+  at: ChosenEvent | undefined;
+  wait?: EventWait;
+  /** Gives back all that the entry holds. */
+  close?: () => void;
+  /** The earliest time for its next question to another module, in monotonic milliseconds. */
+  dueAt: number;
+  pauses: number;
+  answer?: Omit<WaitAnswer, 'id'>;
+}
+
+const UNFINISHED = { finished: false, outcomes: [] } as const;
+
+/** Gives an error to its own wait, so that the other waits of the request go on. */
+async function alone(entry: Entry, work: () => unknown): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    if (!(error instanceof MillraceError)) throw error;
+    entry.answer = { ...UNFINISHED, error };
+  }
+}
+
+/** Waits for many events, and returns as soon as some are finished (ADR 273). */
+@Injectable()
+export class AwaitEvents {
+  /** By the wait's id. This only saves work: any process can open the wait again. */
+  private readonly kept = new Map<string, { readonly entry: Entry; readonly scope: string }>();
+
+  constructor(
+    @InjectRequestClient('activity') private readonly client: RequestClient,
+    private readonly topics: ReadableTopics,
+    private readonly getFate: GetFate,
+    private readonly waits: OpenWaits,
+    private readonly quotas: Quotas,
+  ) {}
+
+  /** @throws TopicForbidden, TopicNotFound, ShareUsedUp, KeyInvalid, KeyExpired, LogUnavailable, RequestTimedOut */
+  execute(request: WaitsRequest): Promise<readonly WaitAnswer[]> {
+    const { principal, topic, subscription, waitSeconds, gone } = request;
+    return this.quotas.during('readers', holderOf(principal), async () => {
+      const { uid } = await this.topics.require(principal, topic);
+      const scope = JSON.stringify([principal, uid, subscription, waitSeconds > 0]);
+      const entries = request.waits.map((asked) => this.resume(asked, scope));
+      try {
+        await this.advance(request, uid, entries);
+        return entries.flatMap(({ asked: { id }, answer }) => (answer ? { id, ...answer } : []));
+      } finally {
+        this.keep(entries, scope, waitSeconds > 0 && !gone.aborted);
+      }
+    });
+  }
+
+  /** Continues a wait only for the same caller and the same question. */
+  private resume(asked: Asked, scope: string): Entry {
+    const { id, partition = 0, offset } = asked;
+    const kept = this.kept.get(id);
+    const fields = ['partition', 'offset', 'messageId'] as const;
+    if (kept?.scope !== scope || fields.some((field) => kept.entry.asked[field] !== asked[field]))
+      return {
+        asked,
+        at: offset === undefined ? undefined : { partition, offset },
+        dueAt: 0,
+        pauses: 0,
+      };
+    this.kept.delete(id);
+    return kept.entry;
+  }
+
+  private keep(entries: readonly Entry[], scope: string, mayReturn: boolean): void {
+    const own = entries.map((entry) => ({ entry, scope }));
+    for (const each of own) {
+      const { asked, answer, close } = each.entry;
+      if (mayReturn && close && !answer && !this.kept.has(asked.id)) this.kept.set(asked.id, each);
+      else close?.();
+    }
+    setTimeout(() => {
+      for (const { entry } of own.filter((each) => this.kept.get(each.entry.asked.id) === each)) {
+        this.kept.delete(entry.asked.id);
+        entry.close?.();
+      }
+    }, KEEP_MS).unref();
+  }
+
+  private async advance(request: WaitsRequest, topicUid: string, entries: readonly Entry[]) {
+    const { principal, waitSeconds, gone } = request;
+    const leftMs = this.waits.countdown(waitSeconds || LOOK_SECONDS, gone);
+    const wakeUp = new WakeUp();
+    const wake = () => wakeUp.wake();
+    for (;;) {
+      const open = () => entries.filter(({ answer }) => !answer);
+      await this.locateScheduled(
+        request,
+        topicUid,
+        open().filter(({ at }) => !at),
+      );
+      await this.open(
+        request,
+        open().filter(({ at, wait }) => at && (!wait || this.waits.isOutdated(wait))),
+      );
+      for (const { wait } of entries) if (wait) wait.onReady = wake;
+      const [now, isOver] = [performance.now(), leftMs() === 0];
+      const isAnswerable = ({ wait, dueAt }: Entry) => wait?.isReady && dueAt <= now;
+      if (waitSeconds > 0) await this.answer(request, open().filter(isAnswerable));
+      else if (isOver || open().every(isAnswerable)) return this.answer(request, open());
+      this.waits.requireKey(principal);
+      if (isOver || (waitSeconds > 0 && entries.some(({ answer }) => answer))) return;
+      const timed = open().filter(({ wait }) => waitSeconds > 0 && (!wait || wait.isReady));
+      const pauses = timed.map(({ dueAt }) => Math.max(1, dueAt - performance.now()));
+      await wakeUp.wait(Math.min(leftMs(), REVIEW_EVERY_MS, ...pauses), gone);
+    }
+  }
+
+  /** Asks at an event's time. A user can move or cancel it, so it also asks with the slow check. */
+  private async locateScheduled(request: WaitsRequest, topicUid: string, all: readonly Entry[]) {
+    const { principal, topic, waitSeconds } = request;
+    const due = all.filter(({ dueAt }) => dueAt <= performance.now());
+    if (due.length === 0) return;
+    if (!hasScope(principal, 'manage')) requirePublishing(principal, topic);
+    const messageIds = due.map(({ asked }) => asked.messageId!);
+    const asked = { topicUid, tenant: principal.tenant, messageIds };
+    const { events } = await this.client.request(locateScheduledEvents, asked);
+    const [now, periodMs] = [performance.now(), checkPeriodMs(this.quotas.of('fate_waits').used)];
+    for (const [index, entry] of due.entries())
+      await alone(entry, () => {
+        const { at, error, dueInMs = 0 } = events[index]!;
+        if (error) throw new RemoteError({ ...error, details: {} });
+        entry.at = at;
+        if (at) return;
+        if (waitSeconds === 0) entry.answer = UNFINISHED;
+        entry.close ??= this.waits.hold(principal, 1);
+        // The pauses of a late event grow. Rounding lets events of similar times share a question.
+        entry.dueAt = Math.ceil((now + Math.min(periodMs, Math.abs(dueInMs))) / 50) * 50;
+      });
+  }
+
+  private async open(request: WaitsRequest, entries: readonly Entry[]): Promise<void> {
+    const { principal, topic, subscription, waitSeconds, gone } = request;
+    if (entries.length === 0) return;
+    const inLogOrder = entries.toSorted(
+      ({ at: a }, { at: b }) => a!.partition - b!.partition || a!.offset - b!.offset,
+    );
+    await this.quotas.scan(holderOf(principal), gone, async () => {
+      const find = await this.getFate.finder(
+        principal,
+        topic,
+        inLogOrder.map(({ at }) => at!),
+      );
+      for (const entry of inLogOrder)
+        await alone(entry, async () => {
+          const found = await find(entry.at!, entry.asked.messageId);
+          entry.close?.();
+          entry.wait = this.waits.open(principal, found, { subscription }, waitSeconds > 0);
+          entry.close = entry.wait.close.bind(entry.wait);
+        });
+    });
+  }
+
+  private async answer(request: WaitsRequest, entries: readonly Entry[]): Promise<void> {
+    const { principal, subscription, waitSeconds } = request;
+    let fatesLeft = FATES_PER_RESPONSE;
+    for (const entry of entries) {
+      const wait = entry.wait!;
+      if (wait.needsFate && (fatesLeft -= 1) < 0) continue;
+      await alone(entry, async () => {
+        const fates = (
+          wait.needsFate ? await this.wholeFate(request, entry) : wait.outcomes
+        ).filter((fate) => wait.counts(fate) && (subscription || fate.state !== 'not-matched'));
+        const finished = fates.every((fate) => fate.finished);
+        const isEarly = (entry.pauses += 1) <= PAUSES_FOR_LOG;
+        entry.dueAt = performance.now() + ASK_AGAIN_MS * (isEarly ? 1 : entry.pauses);
+        if (waitSeconds > 0 && (!finished || (isEarly && fates.some(awaitsLog)))) return;
+        const page = shownTo(principal, { data: fates, nextCursor: null }, true);
+        entry.answer = { finished, outcomes: page.data };
+      });
+    }
+  }
+
+  private wholeFate({ principal, topic, gone }: WaitsRequest, { asked, at, wait }: Entry) {
+    return this.quotas.scan(holderOf(principal), gone, async () => {
+      const { stored } = await this.getFate.locate(principal, topic, at!, asked);
+      const subscriptions = wait!.targets.map(({ subscription }) => subscription);
+      const fates: SubscriptionFate[] = [];
+      for (const part of chunksOf(subscriptions, MAX_STATUSES))
+        fates.push(...(await this.getFate.fatesOf(principal, part, stored)));
+      return fates;
+    });
+  }
+}

@@ -1,0 +1,117 @@
+import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+
+import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { KeyInvalid } from '#shared/auth/auth.errors.js';
+import { requireUnexpired } from '#shared/auth/expiry.js';
+import { holderOf } from '#shared/auth/holder.js';
+import { hasScope } from '#shared/auth/permissions.js';
+import { ADMIN, type Principal } from '#shared/auth/principal.js';
+import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
+import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
+import { matchPage, scopeOf, type MatchQuery } from '../../domain/fate/match-page.js';
+import { explainMatch } from '../../domain/fate/match.js';
+import { isWanted } from '../../domain/fate/publisher-view.js';
+import { EventWait } from './event-wait.js';
+import { GetFate, type FoundEvent } from './get-fate.js';
+
+/** A waiting request checks its key and its subscriptions this often, in memory. */
+export const REVIEW_EVERY_MS = 1_000;
+/** The pause after a fate that did not end the wait. */
+export const ASK_AGAIN_MS = 250;
+/** So many pauses give the attempt log time to show a success, or a removed dead letter's error. */
+export const PAUSES_FOR_LOG = 8;
+
+/** Opens waits within their quota, and checks that they may go on. */
+@Injectable()
+export class OpenWaits implements OnModuleDestroy {
+  private isEnding = false;
+  private readonly definitions = new WeakMap<
+    EventWait,
+    readonly (SubscriptionState | undefined)[]
+  >();
+
+  constructor(
+    @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
+    @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly getFate: GetFate,
+    private readonly waiter: StatusWaiter,
+    private readonly quotas: Quotas,
+  ) {}
+
+  /** Ends all waiting requests. They store nothing, so their callers can ask any other process. */
+  onModuleDestroy(): void {
+    this.isEnding = true;
+  }
+
+  /** @returns a function that gives a request's remaining milliseconds */
+  countdown(seconds: number, gone: AbortSignal): () => number {
+    const until = performance.now() + seconds * 1_000;
+    return () =>
+      this.isEnding || gone.aborted ? 0 : Math.max(0, Math.ceil(until - performance.now()));
+  }
+
+  /**
+   * Begins to wait for the selected subscriptions. A misspelt name must not count as finished.
+   * @param wantsEnd see `EventWait.start`
+   * @throws SubscriptionNotFound, ShareUsedUp, CursorInvalid
+   */
+  open(
+    principal: Principal,
+    { uid, stored }: FoundEvent,
+    query: Omit<MatchQuery, 'limit'>,
+    wantsEnd = true,
+  ): EventWait {
+    const all = { ...query, limit: Infinity };
+    // Any tenant may wait for an event that the log no longer has.
+    const scope = { ...scopeOf(stored, all), ...(stored.event && { others: { count: 0 } }) };
+    const visible = this.getFate.subscriptionsOf(principal, uid, scope).subscriptions;
+    for (const name of scope.ids)
+      if (!visible.some(({ id }) => id === name)) throw new SubscriptionNotFound(name);
+    const [areNamed, showsValues] = [scope.ids.length > 0, hasScope(principal, 'consume')];
+    const targets = matchPage(visible, stored, all)
+      .data.map((each) => ({ subscription: each, match: explainMatch(each, stored, showsValues) }))
+      .filter((each) => areNamed || isWanted(each));
+    const { position, isEncoded, leaderEpoch } = stored;
+    const located = { position, isEncoded, leaderEpoch, event: null };
+    const wait = new EventWait(
+      located,
+      targets,
+      areNamed,
+      this.hold(principal, targets.length || 1),
+    );
+    this.definitions.set(
+      wait,
+      targets.map(({ subscription }) => this.table.get(subscription.uid)),
+    );
+    wait.start(this.waiter, wantsEnd);
+    return wait;
+  }
+
+  /** Counts waits in the quota. @returns a function that gives them back @throws ShareUsedUp */
+  hold(principal: Principal, amount: number): () => void {
+    const release = this.quotas.of('fate_waits').take(holderOf(principal), amount);
+    if (release === undefined) throw new ShareUsedUp('fate_waits');
+    return release;
+  }
+
+  /** Whether a subscription was changed or deleted. The event must then be matched again. */
+  isOutdated(wait: EventWait): boolean {
+    return this.definitions.get(wait)!.some((each) => !each || each !== this.table.get(each.uid));
+  }
+
+  /** @throws KeyInvalid, KeyExpired */
+  requireKey(principal: Principal): void {
+    const { keyUid } = principal;
+    if (keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined) throw new KeyInvalid();
+    requireUnexpired(principal, this.clock);
+  }
+}

@@ -1,0 +1,71 @@
+import type { StatusAddress } from '#kafka/contracts/delivery-status.js';
+import type { StatusWait, StatusWaits } from '#kafka/contracts/status-waits.js';
+
+/** A wait, with the process that has sent it. */
+export interface Awaited extends StatusWait, Omit<StatusWaits, 'items'> {
+  /** In monotonic milliseconds. */
+  readonly expiresAt: number;
+}
+
+/** A hint may be wrong, so the topic does not count. */
+type Lane = Pick<StatusAddress, 'subscriptionUid' | 'partition'>;
+
+const keyOf = ({ subscriptionUid, partition }: Lane): string => `${subscriptionUid}/${partition}`;
+const idOf = ({ processId, id }: Awaited): string => `${processId}/${id}`;
+
+/**
+ * The events of one delivery kind that any process waits for. Code that has stored progress gives
+ * a hint here. A hint only causes a read, so a wrong or missing one costs nothing but time.
+ */
+export class AwaitedEvents {
+  onHint: (wait: Awaited) => void = () => undefined;
+  private readonly lanes = new Map<string, Map<number, Map<string, Awaited>>>();
+
+  get isEmpty(): boolean {
+    return this.lanes.size === 0;
+  }
+
+  has(wait: Awaited): boolean {
+    return this.lanes.get(keyOf(wait))?.get(wait.offset)?.has(idOf(wait)) ?? false;
+  }
+
+  /** Adds or renews a wait. */
+  add(wait: Awaited): void {
+    const offsets = this.lanes.get(keyOf(wait)) ?? new Map<number, Map<string, Awaited>>();
+    const waits = offsets.get(wait.offset) ?? new Map<string, Awaited>();
+    this.lanes.set(keyOf(wait), offsets.set(wait.offset, waits.set(idOf(wait), wait)));
+  }
+
+  remove(wait: Awaited): void {
+    const offsets = this.lanes.get(keyOf(wait));
+    const waits = offsets?.get(wait.offset);
+    waits?.delete(idOf(wait));
+    if (waits?.size === 0) offsets!.delete(wait.offset);
+    if (offsets?.size === 0) this.lanes.delete(keyOf(wait));
+  }
+
+  /** Removes the waits that their process has not renewed. */
+  expire(now: number): void {
+    for (const offsets of this.lanes.values())
+      for (const waits of offsets.values())
+        for (const wait of waits.values()) if (wait.expiresAt < now) this.remove(wait);
+  }
+
+  /** The awaited ones among a lane's offsets. */
+  among(lane: Lane, offsets: readonly number[]): readonly number[] {
+    const awaited = this.lanes.get(keyOf(lane));
+    return awaited ? offsets.filter((offset) => awaited.has(offset)) : [];
+  }
+
+  /** Hints that the stored status of an event has changed. */
+  changed(lane: Lane, offset: number, hasEnded = true): void {
+    for (const wait of this.lanes.get(keyOf(lane))?.get(offset)?.values() ?? [])
+      if (hasEnded || wait.wants === 'changes') this.onHint(wait);
+  }
+
+  /** Hints that a stored position has reached `end`. */
+  passed(lane: Lane, end: number): void {
+    for (const offset of this.lanes.get(keyOf(lane))?.keys() ?? [])
+      if (offset < end) this.changed(lane, offset);
+  }
+}
