@@ -148,16 +148,18 @@ describe('millrace publish --wait', () => {
 
   it('says why --wait takes long', async () => {
     const subscription = { id: 'mail', kind: 'queue', status: 'active' };
-    const fate = (state: object) =>
-      Response.json({ data: [{ subscription, match: {}, ...state }], nextCursor: null });
     const stored = { id: 'a', topic: 't', partition: 0, offset: 0 };
     const told = pDefer<string>();
     const stderr = new Writable({ write: (text) => told.resolve(String(text)) });
-    const fetch: Host['fetch'] = async (url) => {
+    const fetch: Host['fetch'] = async (url, init) => {
       expect(url).not.toContain('/subscriptions');
-      if (!url.includes('/fate')) return Response.json({ ...stored, events: [stored] });
-      if (url.includes('waitSeconds=0'))
-        return fate({ state: 'retrying', error: { message: 'down' } });
+      if (!url.includes('/waits')) return Response.json({ ...stored, events: [stored] });
+      const { waits, waitSeconds } = JSON.parse(init!.body as string);
+      const fate = (state: object) =>
+        Response.json({
+          data: [{ ...waits[0], ...state, outcomes: [{ subscription, ...state }] }],
+        });
+      if (waitSeconds === 0) return fate({ state: 'retrying', error: { message: 'down' } });
       await told.promise;
       return fate({ state: 'delivered', finished: true });
     };

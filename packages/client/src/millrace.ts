@@ -144,8 +144,9 @@ export class Millrace<Events = AnyEvents> {
   }
 
   /**
-   * Resolves when the subscriptions have finished a published event, with or without success: check
-   * `handled`. It waits through restarts of Millrace. The key needs the scope `publish`, and
+   * Resolves when the subscriptions have finished a published or scheduled event, with or without
+   * success: check `handled`. Calls that wait together share requests.
+   * It waits through restarts of Millrace. The key needs the scope `publish`, and
    * `consume` to read a result or an error's text.
    * @returns also the `result` of a queue with `resultSeconds`, or the last `error`
    * @throws MillraceError CLIENT.WAIT_TIMEOUT or SUBSCRIPTIONS.NOT_FOUND, or the signal's reason

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: dc1bb623076edcee8f206f6d2493cfcc1b2ef18806b529686a276ae84ad6227a
+ * Source: ac86a1e294d36ea0fa32d79983f70215b7af2badb88fd5e3270dded53c35d2ce
  */
 export interface paths {
     "/livez": {
@@ -1769,6 +1769,26 @@ export interface paths {
         get: operations["FateController_fate"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/waits": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Wait for many events
+         * @description Responds as soon as the subscriptions have finished some of these events, and lists those. A wait that fails has its own `problem`. The request changes nothing.
+         */
+        post: operations["FateController_waits"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3557,6 +3577,20 @@ export interface components {
             /** @default 50 */
             limit?: number;
         };
+        WaitsBody: {
+            waits: {
+                /** @description Choose a new random one for each wait, and keep it when you ask again. */
+                id: string;
+                partition?: number;
+                offset?: number;
+                /** @description With it, the scope `publish` is enough. Without a position, it names a scheduled event. */
+                messageId?: string;
+            }[];
+            /** @description Their ids. Default: all that match the event. */
+            subscriptions?: string[];
+            /** @description With 0, the response also lists unfinished events. */
+            waitSeconds: number;
+        };
         RedriveInput: {
             /** @description If omitted: all waiting ones. */
             ids?: string[];
@@ -3567,11 +3601,6 @@ export interface components {
              * @default 1
              */
             max?: number;
-            /**
-             * @description Further messages that will wait in the worker. Millrace adds them only where that is safe, up to 1,000 with `max`. Start them soon, or release them.
-             * @default 0
-             */
-            prefetch?: number;
             /**
              * @description How long to wait for the first message.
              * @default 1
@@ -13948,6 +13977,11 @@ export interface operations {
                             hasEarlierAttempts: boolean;
                             /** @enum {string} */
                             heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
+                            /**
+                             * @description Only watchers read this stream, so it commits nothing.
+                             * @enum {boolean}
+                             */
+                            isOnlyWatched?: true;
                             error?: components["schemas"]["AttemptFaultView"];
                             /** @description A leased message's newest progress. It and `result` need the scope `consume`. */
                             progress?: unknown;
@@ -13970,6 +14004,183 @@ export interface operations {
                         }[];
                         /** @description Null: this is the last page. */
                         nextCursor: string | null;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    FateController_waits: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "waits": [
+                 *         {
+                 *           "id": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                 *           "partition": 0,
+                 *           "offset": 41
+                 *         }
+                 *       ],
+                 *       "waitSeconds": 20
+                 *     }
+                 */
+                "application/json": components["schemas"]["WaitsBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "finished": true,
+                     *           "outcomes": []
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description Ask again for the waits that are missing. */
+                        data: {
+                            id: string;
+                            finished: boolean;
+                            /** @description As in a fate, but `attempts` and `deliveredAt` may be left empty. */
+                            outcomes: {
+                                subscription: {
+                                    id: string;
+                                    /** @enum {string} */
+                                    kind: "stream" | "queue" | "webhook" | "batch";
+                                    /** @description Null: the operator's. */
+                                    tenant: string | null;
+                                    /** @enum {string} */
+                                    status: "active" | "paused" | "disabled" | "broken";
+                                };
+                                match: {
+                                    /** @enum {string} */
+                                    result: "matched" | "unknown" | "before-start" | "filtered" | "other-tenant";
+                                    /** @description The subscription's start in the partition. */
+                                    startOffset: number;
+                                    /** @description Null: no filter was applied to the event. */
+                                    filter: {
+                                        /** @description The revision that applies at the event's offset. */
+                                        revision: number;
+                                        /** @description False: the filter has changed since. */
+                                        isCurrent: boolean;
+                                        /** @description The conditions that decide the result. */
+                                        clauses: {
+                                            /** @description An attribute, or `data` and a path into the payload. */
+                                            field: string;
+                                            /** @enum {string} */
+                                            test: "exact" | "prefix" | "suffix" | "exists" | "gt" | "gte" | "lt" | "lte" | "arrayContains" | "elemMatch";
+                                            /** @description Whether the filter requires the test to fail. */
+                                            negated: boolean;
+                                            /** @description JSON text, cut if it is long. An array lists alternatives. */
+                                            expected: string;
+                                            /** @description Like `expected`. Null: the event lacks the field. Needs the scope `consume`. */
+                                            found?: string | null;
+                                        }[];
+                                        moreClauses: number;
+                                        /**
+                                         * @description Why the filter could not look into the payload. `not-decoded`: it has a schema's id, and the topic needs `decode`.
+                                         * @enum {string}
+                                         */
+                                        unreadPayload?: "not-decoded" | "raw" | "undecodable" | "not-json";
+                                    } | null;
+                                };
+                                /**
+                                 * @description `delivered`, `committed` and `written` are successes. `passed`: the subscription is past the event, and the outcome is no longer known. `unavailable`: its module has not replied.
+                                 * @enum {string}
+                                 */
+                                state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed" | "not-matched" | "unavailable";
+                                /** @description Nothing more happens to the event unless a user asks for it. */
+                                finished: boolean;
+                                /** @description Null: nothing more happens, or that is not known. */
+                                next: {
+                                    /** @enum {string} */
+                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "earlier-event" | "probe" | "resume" | "enable" | "redrive";
+                                    /**
+                                     * Format: date-time
+                                     * @description Null: it has no fixed time.
+                                     */
+                                    at: string | null;
+                                } | null;
+                                /**
+                                 * Format: date-time
+                                 * @description The newest success in the attempt log, which follows a second later.
+                                 */
+                                deliveredAt: string | null;
+                                /** @description The newest 20, oldest first. */
+                                attempts: components["schemas"]["AttemptView"][];
+                                hasEarlierAttempts: boolean;
+                                /** @enum {string} */
+                                heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
+                                /**
+                                 * @description Only watchers read this stream, so it commits nothing.
+                                 * @enum {boolean}
+                                 */
+                                isOnlyWatched?: true;
+                                error?: components["schemas"]["AttemptFaultView"];
+                                /** @description A leased message's newest progress. It and `result` need the scope `consume`. */
+                                progress?: unknown;
+                                /** @description The result of a delivered message, for the queue's `resultSeconds`. */
+                                result?: unknown;
+                                /** @description The worker has succeeded, but its result is missing, for this reason. */
+                                resultError?: string;
+                                deadLetterId?: string;
+                                /** @description The earlier event of the same key and partition. */
+                                waitsForOffset?: number;
+                                /** @description The later event of the same key and partition. */
+                                supersededByOffset?: number;
+                                file?: {
+                                    url: string;
+                                    /** Format: date-time */
+                                    writtenAt: string;
+                                };
+                                /** @enum {string} */
+                                gapReason?: "expired" | "unreadable";
+                            }[];
+                            /** @description RFC 9457 problem details. Some codes have additional members. */
+                            problem?: {
+                                /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                                type: string;
+                                /** @example Unknown field */
+                                title: string;
+                                /** @example 400 */
+                                status: number;
+                                /** @description A message for people; may change. */
+                                detail: string;
+                                /**
+                                 * @description Stable.
+                                 * @example REQUEST.UNKNOWN_FIELD
+                                 */
+                                code: string;
+                                /** @description The id of the request in the log. */
+                                requestId?: string;
+                            };
+                        }[];
                     };
                 };
             };
@@ -15495,7 +15706,7 @@ export interface operations {
                             /** @description The length of the lease, for a worker whose clock may differ. */
                             leaseSeconds: number;
                             /**
-                             * @description Its leases have expired, so it may crash workers. The response has no other message. Run nothing beside it.
+                             * @description Its lease has expired twice, so it may crash workers. The response has no other message. Run nothing beside it.
                              * @enum {boolean}
                              */
                             alone?: true;
@@ -15520,11 +15731,6 @@ export interface operations {
                         }[];
                         /** @description With messages: how long a worker may collect their acks without holding up other messages. */
                         ackDelayMs?: number;
-                        /**
-                         * @description With messages: the worker may go on with others before their acks are saved.
-                         * @enum {boolean}
-                         */
-                        mayPrefetch?: true;
                         /**
                          * @description For `max: 0`: a message is ready. Another worker may take it first.
                          * @enum {boolean}

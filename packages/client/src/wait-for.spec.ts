@@ -1,63 +1,105 @@
-import { Millrace, type WaitOptions } from './index.js';
+import { Millrace } from './index.js';
 import { nextTurn } from './signals.js';
 
-const page = (state: string, nextCursor: string | null = null) => {
-  const subscription = { id: 'mail', kind: 'queue', status: 'paused' };
-  const data = [{ subscription, match: {}, state, finished: state !== 'pending' }];
-  return Response.json({ data, nextCursor });
-};
+interface Body {
+  waits: { id: string; offset: number }[];
+  waitSeconds: number;
+}
 
-function waitFor(responses: Response[], options?: WaitOptions) {
+const at = (offset: number) => ({ topic: 't', partition: 0, offset });
+const subscription = { id: 'mail', kind: 'queue', status: 'paused' };
+const never = new Promise<never>(() => {});
+
+const answer = ({ id }: { id: string }, ...states: string[]) => ({
+  id,
+  finished: !states.includes('pending'),
+  outcomes: states.map((state) => ({ subscription, state, finished: state !== 'pending' })),
+});
+
+function serving(respond: (body: Body, count: number) => object[] | Response | typeof never) {
+  const requests: (Body & { signal: AbortSignal })[] = [];
   const millrace = new Millrace({
     apiKey: 'key',
-    fetch: async () => responses.shift()!,
     onRetry() {},
+    async fetch(_, init) {
+      const body = JSON.parse(init!.body as string);
+      const data = await respond(body, requests.push({ ...body, signal: init!.signal }));
+      return data instanceof Response ? data : Response.json({ data });
+    },
   });
-  return millrace.waitFor({ topic: 't', partition: 0, offset: 0 }, options);
+  return { millrace, requests };
 }
 
 describe('waitFor', () => {
-  it('asks again through a restart', async () => {
-    const responses = [page('pending'), new Response('', { status: 503 }), page('delivered')];
-    expect(await waitFor(responses)).toMatchObject({
-      handled: true,
-      outcomes: [{ state: 'delivered' }],
-    });
+  it('asks again through a restart, under the same id', async () => {
+    const { millrace, requests } = serving(
+      ({ waits }, count) =>
+        [[], new Response('', { status: 503 }), [answer(waits[0]!, 'delivered')]][count - 1]!,
+    );
+    expect(await millrace.waitFor(at(0))).toMatchObject({ handled: true });
+    expect(requests[2]!.waits).toEqual(requests[0]!.waits);
   });
 
-  it('is not handled if a later page has a failure, or if nothing matches', async () => {
-    expect((await waitFor([page('written', 'next'), page('skipped')])).handled).toBe(false);
-    expect(await waitFor([page('not-matched')])).toEqual({
-      handled: false,
-      error: { code: 'CLIENT.NOT_HANDLED', message: "The event's state is not-matched." },
-      outcomes: [],
-    });
+  it('is not handled if one outcome is a failure, or if nothing matches', async () => {
+    const { millrace } = serving(({ waits }) => [
+      answer(waits[0]!, 'written', 'skipped'),
+      answer(waits[1]!),
+    ]);
+    expect(await Promise.all([0, 1].map((offset) => millrace.waitFor(at(offset))))).toMatchObject([
+      { handled: false },
+      { handled: false, error: { message: "The event's state is not-matched." }, outcomes: [] },
+    ]);
   });
 
-  it('lets 500 calls take turns, also behind events that never finish', async () => {
-    let [open, most] = [0, 0];
-    const fetch = async (url: string) => {
-      most = Math.max(most, ++open);
-      await nextTurn();
-      open -= 1;
-      return page(url.includes('stuck') ? 'pending' : 'delivered');
-    };
-    const [millrace, stop] = [new Millrace({ apiKey: 'key', fetch }), new AbortController()];
-    const calls = (topic: string, length: number) =>
-      Array.from({ length }, (_, offset) =>
-        millrace.waitFor({ topic, partition: 0, offset }, { signal: stop.signal }),
-      );
-    const stuck = Promise.allSettled(calls('stuck', 40));
-    await Promise.all(calls('t', 460));
+  it('gathers calls, lets a later one pass them, and ends a request with its last call', async () => {
+    const { millrace, requests } = serving(({ waits }) =>
+      waits.length > 1 ? never : [answer(waits[0]!, 'delivered')],
+    );
+    const stop = new AbortController();
+    const stuck = Array.from({ length: 500 }, (_, n) =>
+      millrace.waitFor(at(n), { signal: stop.signal }),
+    );
+    await nextTurn();
+    await millrace.waitFor(at(500));
     stop.abort();
-    await stuck;
-    expect(most).toBe(32);
+    await Promise.allSettled(stuck);
+    expect(requests.map(({ waits, signal }) => [waits.length, signal.aborted])).toEqual([
+      [250, true],
+      [250, true],
+      [1, false],
+    ]);
   });
 
-  it('says what is unfinished when the time is over', async () => {
-    await expect(waitFor([page('pending')], { timeoutSeconds: 0 })).rejects.toMatchObject({
+  it('fails or retries each call alone', async () => {
+    const problems = [404, 429].map((status) => ({ status, code: `E${status}`, detail: '' }));
+    const { millrace } = serving(({ waits }, count) =>
+      waits.map((wait) => ({
+        ...answer(wait, 'delivered'),
+        problem: count === 1 ? problems[wait.offset] : undefined,
+      })),
+    );
+    const calls = [0, 1, 2, -1].map((n) =>
+      millrace.waitFor(at(n)).then(
+        ({ handled }) => handled,
+        ({ code }) => code,
+      ),
+    );
+    expect(await Promise.all(calls)).toEqual(['E404', true, true, 'CLIENT.ARGUMENT_INVALID']);
+  });
+
+  it.each([0, 0.01])('says what is unfinished after %d s', async (timeoutSeconds) => {
+    const { millrace } = serving(({ waits, waitSeconds }) =>
+      waitSeconds ? never : [answer(waits[0]!, 'pending')],
+    );
+    await expect(millrace.waitFor(at(0), { timeoutSeconds })).rejects.toMatchObject({
       code: 'CLIENT.WAIT_TIMEOUT',
       message: expect.stringContaining('In the queue mail, it is pending (paused).'),
     });
+  });
+
+  it('says that it needs a newer server', async () => {
+    const problem = { code: 'REQUEST.ROUTE_NOT_FOUND', detail: '' };
+    const { millrace } = serving(() => Response.json(problem, { status: 404 }));
+    await expect(millrace.waitFor(at(0))).rejects.toThrow('newer than 0.1.0');
   });
 });

@@ -1,17 +1,11 @@
 import type { Connection } from './connection.js';
-import { MillraceError } from './errors.js';
+import { MillraceError, requireThat } from './errors.js';
 import type { Published } from './events.js';
-import { request, type ResponseOf } from './request.js';
-import { abortable, onAbort, sleep } from './signals.js';
+import { onAbort } from './signals.js';
+import { gatherWait, type Answer } from './wait-sender.js';
 
-const FATE = '/v1/topics/{topic}/events/{partition}/{offset}/fate';
-type Fate = ResponseOf<'GET', typeof FATE>;
 /** The time for the last response, which says what is unfinished. */
 const GRACE_MS = 5_000;
-/** The requests of one client at a time. They stay well below its key's share of `fate_waits`. */
-const MAX_REQUESTS = 32;
-/** For each client, the functions that start its requests. The first `MAX_REQUESTS` were called. */
-const queues = new WeakMap<Connection, (() => void)[]>();
 
 /** See `Millrace.waitFor`. */
 export interface WaitOptions {
@@ -23,7 +17,7 @@ export interface WaitOptions {
 }
 
 /** An event's outcome in one subscription. */
-export type Outcome = Fate['data'][number];
+export type Outcome = Answer['outcomes'][number];
 
 /** The result of `Millrace.waitFor`. */
 export interface Finished<Result = unknown> {
@@ -36,9 +30,10 @@ export interface Finished<Result = unknown> {
   readonly outcomes: readonly Outcome[];
 }
 
-/** Where an event is stored. */
-export type StoredAt = Pick<Published, 'topic' | 'partition' | 'offset'> &
-  Partial<Pick<Published, 'messageId'>>;
+/** Where an event is stored, or the result of `schedule`. */
+export type StoredAt =
+  | (Pick<Published, 'topic' | 'partition' | 'offset'> & Partial<Pick<Published, 'messageId'>>)
+  | Pick<Published, 'topic' | 'messageId'>;
 
 const isSuccess = ({ state }: Outcome) => ['delivered', 'committed', 'written'].includes(state);
 
@@ -57,13 +52,15 @@ function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
   };
 }
 
-function timedOut(seconds: number, outcomes: readonly Outcome[]): MillraceError {
+function timedOut(seconds: number, last?: Answer): MillraceError {
+  const outcomes = last?.outcomes ?? [];
   const reasons = outcomes
     .filter(({ finished }) => !finished)
     .map(({ subscription: { kind, id, status }, state, heldBy, error }) => {
       const why = status === 'active' ? (error?.message ?? heldBy) : status;
       return ` In the ${kind} ${id}, it is ${state}${why ? ` (${why})` : ''}.`;
     });
+  if (last && outcomes.length === 0) reasons.push(' It is still scheduled.');
   const message = `The wait for the event ended after ${seconds} s.${reasons.join('')}`;
   return new MillraceError('CLIENT.WAIT_TIMEOUT', message, {
     problem: { outcomes },
@@ -71,68 +68,45 @@ function timedOut(seconds: number, outcomes: readonly Outcome[]): MillraceError 
   });
 }
 
-/** Sends a request in its turn. Turns are short, so that stuck events do not hide finished ones. */
-async function inTurn(
-  connection: Connection,
-  signal: AbortSignal,
-  send: (maxSeconds: number) => Promise<Fate>,
-): Promise<Fate> {
-  const queue = queues.get(connection) ?? [];
-  queues.set(connection, queue);
-  let start!: () => void;
-  const turn = new Promise<void>((resolve) => {
-    start = resolve;
-  });
-  if (queue.push(start) <= MAX_REQUESTS) start();
-  try {
-    await abortable(turn, signal);
-    return await send(queue.length > MAX_REQUESTS ? 1 : 4);
-  } finally {
-    queue.splice(queue.indexOf(start), 1);
-    queue[MAX_REQUESTS - 1]?.();
-  }
-}
-
 /** See `Millrace.waitFor`. */
-export async function waitFor<Result>(
+export function waitFor<Result>(
   connection: Connection,
-  { messageId, ...params }: StoredAt,
+  {
+    topic,
+    partition,
+    offset,
+    messageId,
+  }: StoredAt & Partial<Pick<Published, 'partition' | 'offset'>>,
   { subscriptions, timeoutSeconds = 30, signal }: WaitOptions,
 ): Promise<Finished<Result>> {
-  if (!(timeoutSeconds >= 0) || subscriptions?.length === 0)
-    throw new MillraceError(
-      'CLIENT.ARGUMENT_INVALID',
+  const cleanUps: (() => void)[] = [];
+  return new Promise<Finished<Result>>((resolve, reject) => {
+    requireThat(
+      timeoutSeconds >= 0 && subscriptions?.length !== 0,
       'timeoutSeconds must be 0 or more, and subscriptions must not be empty.',
     );
-  const until = performance.now() + timeoutSeconds * 1000;
-  const outcomes: Outcome[] = [];
-  let page: Outcome[] = [];
-  const limit = new AbortController();
-  const giveUp = () => limit.abort(timedOut(timeoutSeconds, [...outcomes, ...page]));
-  const timer = setTimeout(giveUp, Math.min(timeoutSeconds * 1000 + GRACE_MS, 2 ** 31 - 1));
-  const cancel = onAbort(signal, () => limit.abort(signal!.reason));
-  try {
-    for (let cursor: string | null | undefined; cursor !== null;) {
-      const selected = { cursor, messageId, limit: 100, subscription: subscriptions?.toString() };
-      const fate: Fate = await inTurn(connection, limit.signal, (maxSeconds) => {
-        const leftSeconds = Math.max(0, Math.ceil((until - performance.now()) / 1000));
-        const query = { ...selected, waitSeconds: Math.min(maxSeconds, leftSeconds) };
-        return request(connection, 'GET', FATE, { params, query, signal: limit.signal });
-      });
-      page = fate.data.filter(({ state }) => subscriptions || state !== 'not-matched');
-      if (page.every(({ finished }) => finished)) {
-        outcomes.push(...page.splice(0));
-        // The subscriptions that match come first.
-        const isLast =
-          !subscriptions && /filtered|other-tenant/.test(`${fate.data.at(-1)?.match.result}`);
-        cursor = isLast ? null : fate.nextCursor;
-      } else if (performance.now() >= until) giveUp();
-      // A Millrace that shuts down responds at once.
-      else await sleep(50);
-    }
-    return finishedWith(outcomes);
-  } finally {
-    clearTimeout(timer);
-    cancel();
-  }
+    // An invalid wait would fail all others in its request.
+    const isScheduled = partition === undefined && offset === undefined;
+    requireThat(
+      (isScheduled
+        ? messageId
+        : [partition, offset].every((n) => Number.isSafeInteger(n) && n! >= 0)) &&
+        (messageId === undefined || /^msg_[a-z2-7]{26}$/.test(messageId)),
+      'waitFor needs the result of publish or schedule.',
+    );
+    const after = (ms: number, then: () => void) => {
+      const timer = setTimeout(then, Math.min(ms, 2 ** 31 - 1));
+      cleanUps.push(() => clearTimeout(timer));
+    };
+    const onAnswer = (last: Answer) =>
+      last.finished ? resolve(finishedWith(last.outcomes)) : reject(timedOut(timeoutSeconds, last));
+    const ask = (isLast: boolean) => {
+      const wait = { event: { partition, offset, messageId }, onAnswer, onError: reject };
+      cleanUps.push(gatherWait(connection, { topic, subscriptions, isScheduled, isLast }, wait));
+      if (isLast) after(GRACE_MS, () => reject(timedOut(timeoutSeconds)));
+      else after(timeoutSeconds * 1000, () => ask(true));
+    };
+    cleanUps.push(onAbort(signal, () => reject(signal!.reason)));
+    ask(timeoutSeconds === 0);
+  }).finally(() => cleanUps.forEach((cleanUp) => cleanUp()));
 }

@@ -10,3 +10,4 @@ import '../tenant-deletion.test.js';
 import '../hidden-fields.test.js';
 import '../failure-groups.test.js';
 import '../progress.test.js';
+import '../waits.test.js';

@@ -8,6 +8,7 @@ import type { ResetProxy } from './reset-proxy.js';
 import { unfinishedOf, type Unfinished } from './unfinished.js';
 
 const POLL_MS = 25;
+const WAIT_SECONDS = 1;
 const SHOWN_LINES = 20;
 const IDS_PER_RETRY = 1_000;
 
@@ -40,8 +41,24 @@ export class Progress {
         for (const params of found.map(({ subscription }) => ({ id: subscription! })))
           await this.session.request('POST', '/v1/subscriptions/{id}/flush', { params });
       }
-      await this.pause(found);
+      await Promise.all([this.pause(found), this.nextEnd(found)]);
     }
+  }
+
+  /** No survey can find Millrace idle before this event ends, so it waits for that. */
+  private async nextEnd(found: readonly Unfinished[]): Promise<void> {
+    const { event, subscription } = found.findLast((each) => each.event) ?? {};
+    if (!event) return;
+    const leftSeconds = this.options.timeoutSeconds - (performance.now() - this.began) / 1000;
+    const options = {
+      subscriptions: [subscription!],
+      timeoutSeconds: Math.max(0, Math.min(leftSeconds, WAIT_SECONDS)),
+      signal: this.session.signal,
+    };
+    await this.session.client.waitFor(event, options).catch((error) => {
+      // The next survey shows what has become of the event or its subscription.
+      if (error.code !== 'CLIENT.WAIT_TIMEOUT' && error.status !== 404) throw error;
+    });
   }
 
   /** See `TestMillrace.makeDue`. */

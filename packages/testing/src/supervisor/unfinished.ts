@@ -17,6 +17,8 @@ export interface Unfinished {
   readonly needs?: 'time' | 'flush';
   readonly subscription?: string;
   readonly messageId?: string;
+  /** An event whose end is the next step of this work. */
+  readonly event?: Position & { readonly topic: string };
 }
 
 /** Compares a subscription's stored progress with the end of its topic. No cache is involved. */
@@ -58,9 +60,10 @@ async function deliveries(session: Session, of: Subscription) {
       behind?.reason === 'full' &&
       (await holdsBacklog(session, { ...of, topic }, listed, floorOffset));
     const text = `partition ${partition} is unfinished from offset ${floorOffset}.`;
+    const event = { topic, partition, offset: floorOffset };
     if (isHeld || (isBlocked && behind && events.length > 0))
       found.push({ text: `${text} It waits for earlier messages.`, needs: 'time' });
-    else if (behind?.reason !== 'breaker') found.push({ text: `${text} ${question}` });
+    else if (behind?.reason !== 'breaker') found.push({ text: `${text} ${question}`, event });
     else found.push({ text: `${text} Its breaker is open.`, needs: 'time' });
   }
   // A queue without a worker reads its topic only for a request, such as this count.
@@ -109,7 +112,7 @@ function explain(event: WaitingEvent, question: string): Unfinished {
   const seconds = Math.ceil((Date.parse(nextAttemptAt ?? '') - Date.now()) / 1000);
   const failure = error ? `Last error: ${error.message} ${error.answer ?? ''}` : '';
   const text = (state: string) => `${type} "${eventId}" ${state} ${failure}`;
-  if (!waitsFor && !(seconds > 0)) return { text: text(`is unfinished. ${question}`) };
+  if (!waitsFor && !(seconds > 0)) return { text: text(`is unfinished. ${question}`), event };
   const state = waitsFor
     ? 'waits for an earlier event of its key.'
     : `is due in ${seconds} s, or after makeDue().`;

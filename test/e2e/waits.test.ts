@@ -1,0 +1,84 @@
+import { fateOf } from '../support/fate.js';
+import { useMillrace } from '../support/use-millrace.js';
+
+const millrace = useMillrace();
+const AT_ONCE = { timeoutSeconds: 0 };
+
+async function setUp() {
+  const client = millrace().library();
+  const topic = await millrace().createTopic({ partitions: 3 });
+  await client.subscriptions.ensureQueue(topic, { topic, queue: { resultSeconds: 600 } });
+  /** Runs a worker that returns each job's data, until the waits have ended. */
+  async function working<T>(waits: Promise<T>[]): Promise<T[]> {
+    const stop = new AbortController();
+    const worker = client.work(topic, ({ event }) => event.data, {
+      concurrency: 10,
+      signal: stop.signal,
+    });
+    return (await Promise.all([Promise.all(waits).finally(() => stop.abort()), worker]))[0];
+  }
+  return { client, topic, working };
+}
+
+describe('waiting for a result', () => {
+  it.each(['publish', 'schedule'])(
+    'gives each of many calls of %s its own, small or large',
+    async (verb) => {
+      const { client, topic, working } = await setUp();
+      const values = Array.from({ length: 300 }, (_, n) => `${n} `.repeat(n % 15 ? 1 : 4_000));
+      const waits = values.map(async (data, n) => {
+        const event = { data, key: `${n}` };
+        const job = await (verb === 'publish'
+          ? client.publish(topic, event)
+          : client.schedule(topic, event, { delaySeconds: n % 2 }));
+        return (await client.waitFor(job)).result;
+      });
+      expect(await working(waits)).toEqual(values);
+    },
+  );
+
+  it("follows a scheduled event that is moved or cancelled, but not another tenant's", async () => {
+    const { client, topic, working } = await setUp();
+    const schedule = (id: string) =>
+      client.schedule(topic, { id, data: 7 }, { delaySeconds: 3_600, replace: true });
+    const [moved, cancelled] = [await schedule('a'), await schedule('b')];
+    const waits = [moved, cancelled].map((job) => client.waitFor(job).catch((error) => error));
+    await expect(client.waitFor(moved, AT_ONCE)).rejects.toThrow('It is still scheduled.');
+    const rights = { scopes: ['publish'], tenant: 'rival', topics: [topic] };
+    const rival = millrace().library({ apiKey: await millrace().createKey(rights) });
+    const notFound = { code: 'SCHEDULER.EVENT_NOT_FOUND' };
+    await expect(rival.waitFor(moved, AT_ONCE)).rejects.toMatchObject(notFound);
+    await client.scheduledEvents.move(topic, moved.id, { delaySeconds: 0 });
+    await client.scheduledEvents.cancel(topic, cancelled.id);
+    expect(await working(waits)).toMatchObject([{ result: 7 }, notFound]);
+  });
+
+  it('leaves out a stream that only browsers watch, unless it is named', async () => {
+    const { client, topic, working } = await setUp();
+    const stream = await millrace().createStream(topic);
+    await millrace().must('POST', `/v1/streams/${stream}/tokens`, { json: {} });
+    const job = await client.publish(topic, { data: 7 });
+    const outcomes = [{ state: 'delivered' }];
+    expect(await working([client.waitFor(job)])).toMatchObject([{ handled: true, outcomes }]);
+    expect(await fateOf(millrace(), job, '?waitSeconds=20')).toMatchObject({
+      finished: true,
+      data: outcomes,
+    });
+    await expect(client.waitFor(job, { ...AT_ONCE, subscriptions: [stream] })).rejects.toThrow(
+      'no-reader',
+    );
+  });
+
+  it.each([
+    ['POST', 'queues/{id}/purge', { outcomes: [{ state: 'skipped' }] }],
+    ['DELETE', 'subscriptions/{id}', { code: 'SUBSCRIPTIONS.NOT_FOUND' }],
+  ] as const)('ends without a hint after %s %s', async (method, path, end) => {
+    const { client, topic } = await setUp();
+    const job = await client.publish(topic, {});
+    const options = { subscriptions: [topic], timeoutSeconds: Infinity };
+    const waited = client.waitFor(job, options).catch((error) => error);
+    await expect(client.waitFor(job, AT_ONCE)).rejects.toThrow('pending');
+    await millrace().must(method, `/v1/${path.replace('{id}', topic)}`);
+    expect(await waited).toMatchObject(end);
+  });
+});
