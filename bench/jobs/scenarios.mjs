@@ -11,6 +11,8 @@ import { Contender } from '../queues/contender.mjs';
 import { cpuSecondsByName, processesUnder } from '../queues/processes.mjs';
 import { sendOpenLoop, setUpWebhooks } from './cold-start.mjs';
 import { startSystem } from './systems.mjs';
+import { systems } from './systems.mjs';
+import { waitScenarios } from './waits.mjs';
 
 const BUILDS = ['millrace', 'before'];
 const TEN = { senders: 16, perSend: 10, receivers: 16, perReceive: 10 };
@@ -167,6 +169,7 @@ export const scenarios = {
     warmUps: 0,
     rows: [rate('100,000 events due at one moment', { 'pg-boss': 1 })],
   },
+  ...waitScenarios,
   'warm-up': {
     systems: BUILDS,
     measure: afterStart(forSeconds('single', 5)),
