@@ -82,7 +82,9 @@ const loneResult = ({ server }, scale) =>
 const openWaits = ({ server }, scale) =>
   withQueue(server, { concurrency: 64 }, async ({ client, name, add, timed }) => {
     const run = (seconds) => timed(() => times(64, () => repeatFor(seconds * scale, add)));
-    const delayed = await times(10_000, () => client.publish(name, { ...JOB, delayseconds: 900 }));
+    const delayed = await times(10_000, () =>
+      client.publish(name, { ...JOB, extensions: { delayseconds: 900 } }),
+    );
     await run(3);
     const before = await run(10);
     const stop = new AbortController();

@@ -4,10 +4,13 @@ import { useMillrace } from '../support/use-millrace.js';
 const millrace = useMillrace();
 const AT_ONCE = { timeoutSeconds: 0 };
 
-async function setUp() {
+async function setUp(limits = {}) {
   const client = millrace().library();
   const topic = await millrace().createTopic({ partitions: 3 });
-  await client.subscriptions.ensureQueue(topic, { topic, queue: { resultSeconds: 600 } });
+  await client.subscriptions.ensureQueue(topic, {
+    topic,
+    queue: { resultSeconds: 600, ...limits },
+  });
   /** Runs a worker that returns each job's data, until the waits have ended. */
   async function working<T>(waits: Promise<T>[]): Promise<T[]> {
     const stop = new AbortController();
@@ -37,12 +40,25 @@ describe('waiting for a result', () => {
     },
   );
 
+  it('tells the waiting events of a flood from the finished ones', async () => {
+    const { client, topic, working } = await setUp({ perKey: { maxPerSecond: 1 } });
+    const keys = [...Array<string>(3_000).fill('loud'), 'quiet'];
+    const jobs = await Promise.all(keys.map((key) => client.publish(topic, { key, data: key })));
+    const ends = await working([jobs[0]!, jobs.at(-1)!].map((job) => client.waitFor(job)));
+    expect(ends).toMatchObject([{ result: 'loud' }, { result: 'quiet' }]);
+    await expect(client.waitFor(jobs.at(-2)!, AT_ONCE)).rejects.toThrow('it is pending');
+    await client.subscriptions.delete(topic);
+  });
+
   it("follows a scheduled event that is moved or cancelled, but not another tenant's", async () => {
     const { client, topic, working } = await setUp();
     const schedule = (id: string) =>
       client.schedule(topic, { id, data: 7 }, { delaySeconds: 3_600, replace: true });
+    const replaced = await schedule('a');
     const [moved, cancelled] = [await schedule('a'), await schedule('b')];
-    const waits = [moved, cancelled].map((job) => client.waitFor(job).catch((error) => error));
+    const waits = [moved, cancelled, replaced].map((job) =>
+      client.waitFor(job).catch((error) => error),
+    );
     await expect(client.waitFor(moved, AT_ONCE)).rejects.toThrow('It is still scheduled.');
     const rights = { scopes: ['publish'], tenant: 'rival', topics: [topic] };
     const rival = millrace().library({ apiKey: await millrace().createKey(rights) });
@@ -50,7 +66,7 @@ describe('waiting for a result', () => {
     await expect(rival.waitFor(moved, AT_ONCE)).rejects.toMatchObject(notFound);
     await client.scheduledEvents.move(topic, moved.id, { delaySeconds: 0 });
     await client.scheduledEvents.cancel(topic, cancelled.id);
-    expect(await working(waits)).toMatchObject([{ result: 7 }, notFound]);
+    expect(await working(waits)).toMatchObject([{ result: 7 }, notFound, notFound]);
   });
 
   it('leaves out a stream that only browsers watch, unless it is named', async () => {

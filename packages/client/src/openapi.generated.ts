@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: ac86a1e294d36ea0fa32d79983f70215b7af2badb88fd5e3270dded53c35d2ce
+ * Source: dcadb0a642732bf4c599f4862dcd3470593e5ce58db31ff54591066b54291075
  */
 export interface paths {
     "/livez": {
@@ -3585,6 +3585,11 @@ export interface components {
                 offset?: number;
                 /** @description With it, the scope `publish` is enough. Without a position, it names a scheduled event. */
                 messageId?: string;
+                scheduledAs?: {
+                    id: string;
+                    source: string;
+                    tenant?: string;
+                };
             }[];
             /** @description Their ids. Default: all that match the event. */
             subscriptions?: string[];

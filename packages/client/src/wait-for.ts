@@ -1,6 +1,7 @@
 import type { Connection } from './connection.js';
 import { MillraceError, requireThat } from './errors.js';
 import type { Published } from './events.js';
+import type { Scheduled } from './publisher.js';
 import { onAbort } from './signals.js';
 import { gatherWait, type Answer } from './wait-sender.js';
 
@@ -33,7 +34,7 @@ export interface Finished<Result = unknown> {
 /** Where an event is stored, or the result of `schedule`. */
 export type StoredAt =
   | (Pick<Published, 'topic' | 'partition' | 'offset'> & Partial<Pick<Published, 'messageId'>>)
-  | Pick<Published, 'topic' | 'messageId'>;
+  | Scheduled;
 
 const isSuccess = ({ state }: Outcome) => ['delivered', 'committed', 'written'].includes(state);
 
@@ -71,16 +72,13 @@ function timedOut(seconds: number, last?: Answer): MillraceError {
 /** See `Millrace.waitFor`. */
 export function waitFor<Result>(
   connection: Connection,
-  {
-    topic,
-    partition,
-    offset,
-    messageId,
-  }: StoredAt & Partial<Pick<Published, 'partition' | 'offset'>>,
+  stored: StoredAt,
   { subscriptions, timeoutSeconds = 30, signal }: WaitOptions,
 ): Promise<Finished<Result>> {
   const cleanUps: (() => void)[] = [];
   return new Promise<Finished<Result>>((resolve, reject) => {
+    const { topic, partition, offset, messageId } = stored as Published;
+    const { eventId, id, source, tenant } = stored as Scheduled;
     requireThat(
       timeoutSeconds >= 0 && subscriptions?.length !== 0,
       'timeoutSeconds must be 0 or more, and subscriptions must not be empty.',
@@ -90,10 +88,13 @@ export function waitFor<Result>(
     requireThat(
       (isScheduled
         ? messageId
-        : [partition, offset].every((n) => Number.isSafeInteger(n) && n! >= 0)) &&
+        : [partition, offset].every((n) => Number.isSafeInteger(n) && n >= 0)) &&
         (messageId === undefined || /^msg_[a-z2-7]{26}$/.test(messageId)),
       'waitFor needs the result of publish or schedule.',
     );
+    const scheduledAs =
+      isScheduled && eventId ? { id, source, tenant: tenant ?? undefined } : undefined;
+    const event = { partition, offset, messageId, scheduledAs };
     const after = (ms: number, then: () => void) => {
       const timer = setTimeout(then, Math.min(ms, 2 ** 31 - 1));
       cleanUps.push(() => clearTimeout(timer));
@@ -101,7 +102,7 @@ export function waitFor<Result>(
     const onAnswer = (last: Answer) =>
       last.finished ? resolve(finishedWith(last.outcomes)) : reject(timedOut(timeoutSeconds, last));
     const ask = (isLast: boolean) => {
-      const wait = { event: { partition, offset, messageId }, onAnswer, onError: reject };
+      const wait = { event, onAnswer, onError: reject };
       cleanUps.push(gatherWait(connection, { topic, subscriptions, isScheduled, isLast }, wait));
       if (isLast) after(GRACE_MS, () => reject(timedOut(timeoutSeconds)));
       else after(timeoutSeconds * 1000, () => ask(true));

@@ -25,7 +25,8 @@ interface Route {
 }
 
 interface Wait {
-  readonly event: Readonly<{ partition?: number; offset?: number; messageId?: string }>;
+  /** The fields that name the event. */
+  readonly event: object;
   readonly onAnswer: (answer: Answer) => void;
   readonly onError: (error: unknown) => void;
 }

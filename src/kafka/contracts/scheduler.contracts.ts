@@ -113,7 +113,12 @@ export const putSchedule = defineChange({
 const locateRequest = s.closed({
   topicUid: s.string(),
   tenant: s.nullable(s.string(), 'Null: any tenant.'),
-  messageIds: s.array(s.string()),
+  events: s.array(
+    s.object({
+      messageId: s.string(),
+      name: s.string('The message id that it would have without `replace`.'),
+    }),
+  ),
 });
 const location = s.object({
   at: s.optional(s.object({ partition: s.integer(), offset: s.integer() })),
@@ -122,7 +127,7 @@ const location = s.object({
     s.object({ code: s.string(), kind: s.choice(['not-found', 'conflict']), message: s.string() }),
   ),
 });
-const locateReply = s.object({ events: s.array(location, 'One for each message id.') });
+const locateReply = s.object({ events: s.array(location, 'In the order of the request.') });
 
 /** Finds the scheduled events that callers wait for. */
 export const locateScheduledEvents = defineRequest<

@@ -100,6 +100,10 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     return this.delivery.saveResults(events);
   }
 
+  readsLog({ floods }: LaneStatusRow): boolean {
+    return Boolean(floods);
+  }
+
   async statusOf(
     subscription: SubscriptionState,
     position: EventPosition,

@@ -64,6 +64,8 @@ export interface KindAdapter<Row extends StatusRow = StatusRow> {
   seek(subscription: SubscriptionState, seek: Seek): Promise<OperationState | undefined>;
   /** Stores the events' results that this process has only in memory. Never rejects. */
   saveResults?(events: readonly StatusAddress[]): Promise<void>;
+  /** Whether `statusOf` may have to read the event from Kafka, which is slow. */
+  readsLog?(row: Row): boolean;
   /** Derives an event's delivery status from the row that `KindTables.status` has read. */
   statusOf(
     subscription: SubscriptionState,

@@ -30,14 +30,27 @@ const deduplication: Part<null> = {
 const REMINDERS = 'topics/reminders/scheduled-events';
 
 /** One scheduled event is published, and one waits for years. */
-const scheduled: Part<{ messageId: string; publishAt: string }> = {
+const scheduled: Part<{ messageId: string; publishAt: string; earlyId?: string }> = {
   async leave(site) {
     await site.putTopic('reminders');
-    await site.call('POST', `${REMINDERS}?id=early&delaySeconds=0`, 'early');
+    const early = await site.call<{ messageId: string }>(
+      'POST',
+      `${REMINDERS}?id=early&delaySeconds=0`,
+      'early',
+    );
     await untilMatches(() => site.call('GET', `${REMINDERS}/early`), { status: 'published' });
-    return site.call('POST', `${REMINDERS}?id=late&delaySeconds=${500 * WEEK_SECONDS}`, 'late');
+    const path = `${REMINDERS}?id=late&delaySeconds=${500 * WEEK_SECONDS}`;
+    const late = await site.call<{ messageId: string; publishAt: string }>('POST', path, 'late');
+    return { ...late, earlyId: early.messageId };
   },
-  async check(site, _orders, { messageId, publishAt }) {
+  async check(site, _orders, { messageId, publishAt, earlyId }, isFresh) {
+    // 0.1.0 did not store where it had published an event.
+    if (isFresh && earlyId) {
+      const body = { waits: [{ id: 'early', messageId: earlyId }], waitSeconds: 0 };
+      await untilMatches(() => site.call('POST', 'topics/reminders/waits', body), {
+        data: [{ finished: true }],
+      });
+    }
     if (Date.now() < Date.parse(publishAt)) {
       expect(await site.list(REMINDERS)).toMatchObject([{ status: 'waiting', publishAt }]);
       await site.call('PATCH', `${REMINDERS}/late`, { delaySeconds: 0 });

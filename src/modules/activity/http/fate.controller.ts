@@ -1,7 +1,7 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { isMessageId } from '#common/events/message-id.js';
+import { isMessageId, messageId as messageIdOf } from '#common/events/message-id.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { parseFilterText } from '#common/http/filter-text.js';
 import { problemOf } from '#common/http/problem.js';
@@ -141,11 +141,13 @@ export class FateController {
         (offset === undefined && !isMessageId(messageId))
       )
         throw new RequestInvalid('Give `partition` and `offset`, or only a valid `messageId`.');
-    const request = { principal, topic, waits, waitSeconds, gone };
-    const answers = await this.awaitEvents.execute({
-      ...request,
-      subscription: subscriptions?.join(),
-    });
+    const named = waits.map(({ scheduledAs, ...wait }) => ({
+      name: scheduledAs && messageIdOf(topic, scheduledAs),
+      ...wait,
+    }));
+    const subscription = subscriptions?.join();
+    const request = { principal, topic, waits: named, subscription, waitSeconds, gone };
+    const answers = await this.awaitEvents.execute(request);
     return {
       data: answers.map(({ error, ...rest }) => ({
         ...rest,

@@ -143,6 +143,12 @@ const wait = s.closed({
         'With it, the scope `publish` is enough. Without a position, it names a scheduled event.',
     }),
   ),
+  scheduledAs: s.optional(
+    s.closed(
+      { id: s.string(), source: s.string(), tenant: s.optional(s.string()) },
+      'Required for an event that was scheduled with `replace`.',
+    ),
+  ),
 });
 
 /** The body of `POST /v1/topics/{topic}/waits`. */

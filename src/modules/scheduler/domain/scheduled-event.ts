@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { plainEvent, type CloudEvent, type PlainEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
 import { AttributeInvalid } from '#common/events/event.errors.js';
+import { messageId } from '#common/events/message-id.js';
 import type { scheduledEventStatuses } from '#kafka/contracts/scheduler-shapes.js';
 import {
   IdAmbiguous,
@@ -165,3 +166,13 @@ export function fingerprintOf(event: CloudEvent, timing: Timing, topicUid: strin
   const text = Buffer.from(JSON.stringify([topicUid, timing, known, others]));
   return hash('sha256', data ? Buffer.concat([text, data.bytes]) : text, 'base64url');
 }
+
+/** The message id of an event's deliveries. After `replace`, it differs from the scheduler's own. */
+export const deliveredIdOf = ({
+  eventId: id,
+  topic,
+  tenant,
+  source,
+  messageId: own,
+}: ScheduledEvent): string =>
+  id ? messageId(topic, { id, source, tenant: tenant ?? undefined }) : own;

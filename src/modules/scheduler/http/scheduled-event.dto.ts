@@ -1,8 +1,8 @@
-import { messageId } from '#common/events/message-id.js';
 import { bodyOf, OptionalField, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { scheduledEventSchema, timeFields } from '#kafka/contracts/scheduler-shapes.js';
+import { deliveredIdOf } from '../domain/scheduled-event.js';
 import type { Accepted } from '../use-cases/store-scheduled-events.js';
 
 /** The body of PATCH. The domain checks the values. */
@@ -28,9 +28,6 @@ export class ScheduledEventsQuery extends PageQuery {
 
 /** A scheduled event in a response. */
 export type ScheduledEventView = s.Infer<typeof scheduledEventSchema>;
-
-const deliveredIdOf = ({ eventId: id, topic, tenant, source, messageId: own }: Accepted): string =>
-  id ? messageId(topic, { id, source, tenant: tenant ?? undefined }) : own;
 
 const warningOf = ({ duplicate, status, id }: Accepted): string | undefined =>
   duplicate && status !== 'waiting'

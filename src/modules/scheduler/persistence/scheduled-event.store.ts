@@ -72,15 +72,13 @@ const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NUL
 
 /** An event's round is one of the first after its time. That time is rounded to milliseconds. */
 const LOCATE = `
-  SELECT e.error, date_part('epoch', e.publish_at - now()) * 1000 AS "dueInMs", (
+  SELECT ${FIELDS}, date_part('epoch', e.publish_at - now()) * 1000 AS "dueInMs", (
     SELECT json_build_object('partition', partitions[array_position(seqs, s.seq)],
       'offset', offsets[array_position(seqs, s.seq)])
     FROM published_rounds WHERE e.seq IS NULL AND s.seq = ANY(seqs)
       AND at >= greatest(s.publish_at, s.created_at) - interval '1 ms' ORDER BY at LIMIT 1) AS at
-  FROM unnest($3::text[]) WITH ORDINALITY AS asked (message_id, place)
-  LEFT JOIN scheduled_events s
-    ON s.message_id = asked.message_id AND s.topic_uid = $1 AND (s.tenant = $2) IS NOT FALSE
-  LEFT JOIN unpublished_events e ON e.seq = s.seq ORDER BY place`;
+  FROM ${EVENTS}
+  WHERE s.message_id = ANY($3) AND s.topic_uid = $1 AND (s.tenant = $2) IS NOT FALSE`;
 
 /** It jumps through the index from one topic to the next, so it reads one event of each. */
 const USED_TOPICS = `
@@ -384,9 +382,9 @@ export class ScheduledEventStore {
     return more;
   }
 
-  /** A row for each message id, in their order. That of an unknown event has only nulls. */
+  /** Finds events, with their position if they are published, or else the time until they are due. */
   locate(topicUid: string, tenant: string | null, messageIds: readonly string[]) {
-    type Found = Pick<ScheduledEvent, 'error'> & { at: ChosenEvent | null; dueInMs: number | null };
+    type Found = ScheduledEvent & { at: ChosenEvent | null; dueInMs: number | null };
     return this.dataSource.query<Found[]>(LOCATE, [topicUid, tenant, messageIds]);
   }
 

@@ -25,6 +25,7 @@ import {
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
+  deliveredIdOf,
   theOnly,
   type ScheduledEvent,
   type ScheduledEventName,
@@ -115,14 +116,20 @@ export class FindScheduledEvents {
   async locate({
     topicUid,
     tenant,
-    messageIds,
+    events,
   }: RequestOf<typeof locateScheduledEvents>): Promise<ReplyOf<typeof locateScheduledEvents>> {
     const { code, message } = new ScheduledEventNotFound(
       'The scheduled event was cancelled or replaced, or its publication is no longer on record.',
     );
-    const rows = await this.store.locate(topicUid, tenant, messageIds);
+    const rows = await this.store.locate(
+      topicUid,
+      tenant,
+      events.map(({ name }) => name),
+    );
+    const found = new Map(rows.map((row) => [deliveredIdOf(row), row]));
     return {
-      events: rows.map(({ at, dueInMs, error }) => {
+      events: events.map(({ messageId }) => {
+        const { at, dueInMs = null, error } = found.get(messageId) ?? {};
         if (error) return { error: { ...error, kind: 'conflict' } };
         if (dueInMs !== null) return { dueInMs };
         return at ? { at } : { error: { code, message, kind: 'not-found' } };

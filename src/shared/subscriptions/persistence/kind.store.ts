@@ -29,7 +29,10 @@ export const storeOf = <More extends unknown[]>(
 const GAPS = `gaps g WHERE g.subscription_uid = asked.uid AND g.partition = asked.partition
   AND g.topic_id = asked.topic_id AND g.from_offset <= asked."offset"`;
 
-/** Planning costs more than reading a status. A plan for empty tables must also suit full ones. */
+/** Planning costs more than reading so many statuses, so such reads reuse their plan. */
+const FEW_STATUSES = 16;
+/** A slower read may have a plan from a time when the tables were empty. */
+const PLAN_AGAIN_AFTER_MS = 50;
 const PLAN_ONCE = `SET LOCAL plan_cache_mode = force_generic_plan; SET LOCAL enable_seqscan = off;
   SET LOCAL jit = off`;
 
@@ -104,7 +107,11 @@ export class KindStore {
     );
     return this.dataSource.transaction(async (manager) => {
       await manager.query(PLAN_ONCE);
-      return manager.query(prepared('delivery-statuses', sql), values);
+      if (addresses.length > FEW_STATUSES) return manager.query(sql, values);
+      const began = performance.now();
+      const rows = await manager.query<StatusRow[]>(prepared('delivery-statuses', sql), values);
+      if (performance.now() - began > PLAN_AGAIN_AFTER_MS) await manager.query('DISCARD PLANS');
+      return rows;
     });
   }
 

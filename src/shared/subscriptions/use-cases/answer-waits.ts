@@ -31,11 +31,12 @@ function jsonOf(status: DeliveryStatus): string {
 @Injectable()
 export class AnswerWaits {
   private readonly logger = new Logger(AnswerWaits.name);
-  /** With two lists, a flood of new waits does not delay the results of older ones. */
+  /** With separate lists, neither many new waits nor slow ones delay the results of others. */
   private readonly hinted = this.listOf((waits) => this.answer(waits));
+  private readonly slow = this.listOf((waits) => this.answer(waits));
   private readonly arrived = this.listOf(async (waits) => {
     await this.adapter.saveResults?.(waits);
-    await this.answer(waits);
+    await this.answer(waits, (wait) => this.slow.add(wait));
   });
   private readonly expiry: PeriodicTask;
 
@@ -61,15 +62,18 @@ export class AnswerWaits {
     for (const item of items) {
       const wait = { module, processId, expiresAt, ...item };
       if (wait.wants === 'nothing') this.awaited.remove(wait);
-      else for (const list of [this.awaited, this.arrived]) list.add(wait);
+      else this.arrived.add(this.awaited.add(wait));
     }
     this.expiry.start();
   }
 
-  private async answer(listed: readonly Awaited[]): Promise<void> {
+  private async answer(
+    listed: readonly Awaited[],
+    putOff?: (wait: Awaited) => void,
+  ): Promise<void> {
     const waits = listed.filter((wait) => this.awaited.has(wait));
     if (waits.length === 0) return;
-    const statuses = await this.inspect.statusesAt(waits);
+    const statuses = await this.inspect.statusesAt(waits, putOff);
     const news = waits.flatMap((wait, index) => {
       const status = statuses[index];
       if (status === undefined) return [];

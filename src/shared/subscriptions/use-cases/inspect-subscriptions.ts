@@ -82,10 +82,14 @@ export class InspectSubscriptions {
 
   /**
    * Reads stored statuses with one statement. It waits for subscriptions that this process lacks.
-   * @returns one for each address; undefined: its subscription does not exist
+   * @param putOff takes the addresses whose status would need a read of the log
+   * @returns one for each address; undefined: it is put off, or its subscription does not exist
    * @throws DatabaseUnavailable
    */
-  async statusesAt(addresses: readonly StatusAddress[]): Promise<(DeliveryStatus | undefined)[]> {
+  async statusesAt<Address extends StatusAddress>(
+    addresses: readonly Address[],
+    putOff?: (address: Address) => void,
+  ): Promise<(DeliveryStatus | undefined)[]> {
     const rows = await this.store.statusRows(addresses);
     const viewOf = ({ subscriptionUid, topic }: StatusAddress) => {
       const state = this.directory.find(subscriptionUid);
@@ -94,7 +98,10 @@ export class InspectSubscriptions {
     if (!addresses.every(viewOf)) await this.directory.caughtUp();
     const statuses: (DeliveryStatus | undefined)[] = [];
     for (const [index, address] of addresses.entries()) {
-      const [subscription, row] = [viewOf(address), rows[index]!];
+      const row = rows[index]!;
+      const isPutOff = putOff && this.adapter.readsLog?.(row);
+      if (isPutOff) putOff(address);
+      const subscription = isPutOff ? undefined : viewOf(address);
       const status = subscription && (await this.adapter.statusOf(subscription, address, row));
       statuses.push(status && { truncatedAt: row.truncatedAt?.toISOString(), ...status });
     }

@@ -29,11 +29,13 @@ export class AwaitedEvents {
     return this.lanes.get(keyOf(wait))?.get(wait.offset)?.has(idOf(wait)) ?? false;
   }
 
-  /** Adds or renews a wait. */
-  add(wait: Awaited): void {
+  /** Adds or renews a wait. @returns the same object each time, so that a list has it only once */
+  add(wait: Awaited): Awaited {
     const offsets = this.lanes.get(keyOf(wait)) ?? new Map<number, Map<string, Awaited>>();
     const waits = offsets.get(wait.offset) ?? new Map<string, Awaited>();
-    this.lanes.set(keyOf(wait), offsets.set(wait.offset, waits.set(idOf(wait), wait)));
+    const kept = Object.assign(waits.get(idOf(wait)) ?? wait, { expiresAt: wait.expiresAt });
+    this.lanes.set(keyOf(wait), offsets.set(wait.offset, waits.set(idOf(wait), kept)));
+    return kept;
   }
 
   remove(wait: Awaited): void {

@@ -31,6 +31,8 @@ const FATES_PER_RESPONSE = 16;
 interface Asked extends Partial<ChosenEvent> {
   readonly id: string;
   readonly messageId?: string;
+  /** The scheduler knows an event with `replace` under this other message id (ADR 240). */
+  readonly name?: string | undefined;
 }
 
 /** A caller's waits for events of one topic. */
@@ -175,8 +177,11 @@ export class AwaitEvents {
     const due = all.filter(({ dueAt }) => dueAt <= performance.now());
     if (due.length === 0) return;
     if (!hasScope(principal, 'manage')) requirePublishing(principal, topic);
-    const messageIds = due.map(({ asked }) => asked.messageId!);
-    const asked = { topicUid, tenant: principal.tenant, messageIds };
+    const named = due.map(({ asked: { messageId = '', name = messageId } }) => ({
+      messageId,
+      name,
+    }));
+    const asked = { topicUid, tenant: principal.tenant, events: named };
     const { events } = await this.client.request(locateScheduledEvents, asked);
     const [now, periodMs] = [performance.now(), checkPeriodMs(this.quotas.of('fate_waits').used)];
     for (const [index, entry] of due.entries())
