@@ -132,7 +132,9 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/topics/{topic}/events/{partition}/{offset}': { scope: consume, limit: 'topic' },
   'GET /v1/topics/{topic}/events/{partition}/{offset}/fate': { scope: manage, limit: 'topic' },
   'POST /v1/topics/{topic}/waits': {
-    ...scheduled,
+    scope: publish,
+    orManage: true,
+    limit: 'topic',
     request: json({ waits: [{ id: 'a', partition: 0, offset: 0 }], waitSeconds: 0 }),
   },
   'GET /v1/events': {
