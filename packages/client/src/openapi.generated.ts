@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: dcadb0a642732bf4c599f4862dcd3470593e5ce58db31ff54591066b54291075
+ * Source: 14e29f724e99a6a94a245722ae6ba7ca92af18034c3fba77ad9d8f4729d60882
  */
 export interface paths {
     "/livez": {
@@ -3586,6 +3586,7 @@ export interface components {
                 /** @description With it, the scope `publish` is enough. Without a position, it names a scheduled event. */
                 messageId?: string;
                 scheduledAs?: {
+                    /** @description An event that was scheduled with `replace` needs these three fields. */
                     id: string;
                     source: string;
                     tenant?: string;

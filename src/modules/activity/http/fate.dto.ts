@@ -144,10 +144,11 @@ const wait = s.closed({
     }),
   ),
   scheduledAs: s.optional(
-    s.closed(
-      { id: s.string(), source: s.string(), tenant: s.optional(s.string()) },
-      'Required for an event that was scheduled with `replace`.',
-    ),
+    s.closed({
+      id: s.string('An event that was scheduled with `replace` needs these three fields.'),
+      source: s.string(),
+      tenant: s.optional(s.string()),
+    }),
   ),
 });
 
