@@ -11,7 +11,6 @@ import { Contender } from '../queues/contender.mjs';
 import { cpuSecondsByName, processesUnder } from '../queues/processes.mjs';
 import { sendOpenLoop, setUpWebhooks } from './cold-start.mjs';
 import { startSystem } from './systems.mjs';
-import { systems } from './systems.mjs';
 import { waitScenarios } from './waits.mjs';
 
 const BUILDS = ['millrace', 'before'];

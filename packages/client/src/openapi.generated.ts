@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 14e29f724e99a6a94a245722ae6ba7ca92af18034c3fba77ad9d8f4729d60882
+ * Source: 42bafc7d1daa76354de7daf767cee5dc9e2d496251084da84190ccb6dc92f28d
  */
 export interface paths {
     "/livez": {
@@ -3607,6 +3607,11 @@ export interface components {
              * @default 1
              */
             max?: number;
+            /**
+             * @description Further messages that will wait in the worker. Millrace adds them only where that is safe, up to 1,000 with `max`. Start them soon, or release them.
+             * @default 0
+             */
+            prefetch?: number;
             /**
              * @description How long to wait for the first message.
              * @default 1
@@ -15712,7 +15717,7 @@ export interface operations {
                             /** @description The length of the lease, for a worker whose clock may differ. */
                             leaseSeconds: number;
                             /**
-                             * @description Its lease has expired twice, so it may crash workers. The response has no other message. Run nothing beside it.
+                             * @description Its leases have expired, so it may crash workers. The response has no other message. Run nothing beside it.
                              * @enum {boolean}
                              */
                             alone?: true;
@@ -15737,6 +15742,11 @@ export interface operations {
                         }[];
                         /** @description With messages: how long a worker may collect their acks without holding up other messages. */
                         ackDelayMs?: number;
+                        /**
+                         * @description With messages: the worker may go on with others before their acks are saved.
+                         * @enum {boolean}
+                         */
+                        mayPrefetch?: true;
                         /**
                          * @description For `max: 0`: a message is ready. Another worker may take it first.
                          * @enum {boolean}
