@@ -24,15 +24,22 @@ import {
 import { coveredIn, coverLanes } from './covered-lanes.js';
 import { unblockFirstRows } from './delayed.store.js';
 import { storeEarlyEnds } from './early-ends.js';
-import { lockFloor, raiseEpochs, storeFloors, type StoredBefore } from './floors.js';
+import {
+  lockFloor,
+  raiseEpochs,
+  storeFloors,
+  type Statement,
+  type StoredBefore,
+} from './floors.js';
 import { keptRecords } from './kept-records.js';
 import { limitRanges, type PageRange } from './lane-pages.js';
-import { lanesOf, storeFloorsAndLanes, storeLanes } from './lanes.js';
+import { lanesOf, lanesWithFloors, storeLanes } from './lanes.js';
 import {
   endPending,
   FOLLOW_INDEXES,
   hasRequests,
   pendingOf,
+  pendingWithFloors,
   portionsOf,
   retireLost,
   shiftRetries,
@@ -41,7 +48,7 @@ import {
   takeRedriven,
 } from './pending-records.js';
 import { requestedRetries, endRequestedRetries, retryOperations } from './requested-retries.js';
-import { storeResults } from './results.js';
+import { resultsWithFloors, storeResults } from './results.js';
 import { moveLane, requestedSeeks } from './seeks.js';
 
 /**
@@ -80,14 +87,14 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * Uses one transaction, or one statement if only floors and lanes moved. Shifts apply to rows
+   * Uses one transaction, or one statement for the usual acks and nacks. Shifts apply to rows
    * that were stored before. Writing the same checkpoint again changes nothing.
    */
   async write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]> {
-    const stored =
-      checkpoints.every(movesOnlyPositions) && hasFewLanes(checkpoints)
-        ? await storeFloorsAndLanes(this.dataSource.manager, checkpoints)
-        : await this.dataSource.transaction((manager) => writeAll(manager, checkpoints));
+    const also = allWithFloors(checkpoints);
+    const stored = also
+      ? await storeFloors(this.dataSource.manager, checkpoints, also)
+      : await this.dataSource.transaction((manager) => writeAll(manager, checkpoints));
     return checkpoints
       .filter((checkpoint) => !stored.has(nameOf(checkpoint)))
       .map(({ topic, partition }) => ({ topic, partition }));
@@ -152,36 +159,40 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 }
 
-const movesOnlyPositions = (checkpoint: PartitionCheckpoint): boolean =>
+const onlyUpserts = (checkpoint: PartitionCheckpoint): boolean =>
   checkpoint.retire === null &&
   [
     checkpoint.covered ?? [],
-    checkpoint.writes,
     checkpoint.ends,
     checkpoint.earlyEnds ?? [],
     checkpoint.freedKeys ?? [],
-    checkpoint.results ?? [],
     checkpoint.shifts,
     checkpoint.gaps,
     checkpoint.operations,
     checkpoint.failedRetries,
   ].every((list) => list.length === 0);
 
-const hasFewLanes = (checkpoints: readonly PartitionCheckpoint[]): boolean =>
-  checkpoints.reduce((sum, { lanes }) => sum + lanes.length, 0) <= ROWS_PER_STATEMENT;
+/** All changes as statements for `storeFloors`; undefined: they need a transaction. */
+function allWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] | undefined {
+  if (!checkpoints.every(onlyUpserts)) return undefined;
+  const pending = pendingWithFloors(checkpoints);
+  const results = pending && resultsWithFloors(checkpoints);
+  const lanes = results && lanesWithFloors(checkpoints);
+  return lanes && [...lanes, ...results, ...pending];
+}
 
 async function writeAll(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
 ): Promise<StoredBefore> {
   await keepSubscriptions(manager);
-  const isSmall = hasFewLanes(checkpoints);
-  const stored = await (isSmall ? storeFloorsAndLanes : storeFloors)(manager, checkpoints);
+  const lanes = lanesWithFloors(checkpoints);
+  const stored = await storeFloors(manager, checkpoints, lanes);
   const held = checkpoints.flatMap((checkpoint) => {
     const before = stored.get(nameOf(checkpoint));
     return before === undefined ? [] : [onlyUncounted(checkpoint, before)];
   });
-  if (!isSmall) await storeLanes(manager, held);
+  if (lanes === undefined) await storeLanes(manager, held);
   await retireLost(manager, held);
   await recordGaps(manager, held);
   await storeResults(manager, held);

@@ -2,6 +2,7 @@ import type { EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
+import { KEEP_SUBSCRIPTIONS } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
   nameOf,
   type AcquiredPartition,
@@ -33,39 +34,31 @@ export interface Statement {
   readonly parameters: readonly unknown[];
 }
 
+/** SQL: the condition for the rows of a statement that `storeFloors` runs. */
+export const IS_OWNED = '(topic, partition) IN (SELECT topic, partition FROM owned)';
+
+/** The texts of `storeFloors` by their names. There is one for each combination of statements. */
+const texts = new Map<string, string>();
+
 /**
  * Stores the floors of partitions whose owner epoch is current, and locks their rows until the
  * transaction ends. All callers lock them in the same order. A late checkpoint, which arrives after
  * a newer one of its owner, changes nothing.
- * @param also further WITH queries, with a comma before each; `owned` has the stored partitions
+ * It also does the work of `keepSubscriptions`, if there are further statements.
+ * @param also statements for the same round trip, with `IS_OWNED`. None sees the rows of another.
  * @returns by `nameOf` the stored partitions, with the sequence of their previous checkpoint
  */
 export async function storeFloors(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
-  also: Statement = { name: 'only', sql: '', parameters: [] },
+  also: readonly Statement[] = [],
 ): Promise<StoredBefore> {
-  const types = ['text', 'int', 'bigint', 'text', 'bigint', 'int', 'bigint'];
-  // The result has casts, because a prepared statement fails for good once a migration changes the
-  // type of its result.
-  const sql = `WITH owned AS (
-       SELECT topic, partition, c.topic_id, c.floor, c.leader_epoch, c.sequence,
-         f.sequence AS before
-       FROM partition_floors f
-         JOIN ${rowsOfArrays(types, also.parameters.length + 1)}
-           AS c (topic, partition, owner_epoch, topic_id, floor, leader_epoch, sequence)
-           USING (topic, partition)
-       WHERE f.owner_epoch = c.owner_epoch AND f.sequence < c.sequence
-       ORDER BY topic, partition FOR NO KEY UPDATE OF f
-     ) ${also.sql}
-     UPDATE partition_floors f SET topic_id = o.topic_id, floor = o.floor,
-       leader_epoch = o.leader_epoch, sequence = o.sequence, updated_at = clock_timestamp()
-     FROM owned o WHERE f.topic = o.topic AND f.partition = o.partition
-     RETURNING f.topic::text, f.partition::int, o.before::bigint`;
+  const name = ['floors', ...also.map((each) => each.name)].join('-');
+  if (!texts.has(name)) texts.set(name, prepared(name, floorsWith(also)));
   const [rows] = await manager.query<[(PartitionName & { readonly before: string })[], number]>(
-    prepared(`floors-${also.name}`, sql),
+    texts.get(name)!,
     [
-      ...also.parameters,
+      ...also.flatMap(({ parameters }) => parameters),
       ...columnsOf(
         checkpoints,
         'topic',
@@ -79,6 +72,33 @@ export async function storeFloors(
     ],
   );
   return new Map(rows.map((row) => [nameOf(row), Number(row.before)]));
+}
+
+function floorsWith(also: readonly Statement[]): string {
+  const queries = also.length > 0 ? [`, kept AS (${KEEP_SUBSCRIPTIONS})`] : [];
+  let used = 0;
+  for (const { name, sql, parameters } of also) {
+    const renumbered = sql.replaceAll(/(?<=\$)\d+/g, (number) => String(used + Number(number)));
+    queries.push(`, stored_${name} AS (${renumbered})`);
+    used += parameters.length;
+  }
+  const types = ['text', 'int', 'bigint', 'text', 'bigint', 'int', 'bigint'];
+  // The result has casts, because a prepared statement fails for good once a migration changes the
+  // type of its result.
+  return `WITH owned AS (
+       SELECT topic, partition, c.topic_id, c.floor, c.leader_epoch, c.sequence,
+         f.sequence AS before
+       FROM partition_floors f
+         JOIN ${rowsOfArrays(types, used + 1)}
+           AS c (topic, partition, owner_epoch, topic_id, floor, leader_epoch, sequence)
+           USING (topic, partition)
+       WHERE f.owner_epoch = c.owner_epoch AND f.sequence < c.sequence
+       ORDER BY topic, partition FOR NO KEY UPDATE OF f
+     ) ${queries.join('')}
+     UPDATE partition_floors f SET topic_id = o.topic_id, floor = o.floor,
+       leader_epoch = o.leader_epoch, sequence = o.sequence, updated_at = clock_timestamp()
+     FROM owned o WHERE f.topic = o.topic AND f.partition = o.partition
+     RETURNING f.topic::text, f.partition::int, o.before::bigint`;
 }
 
 /** A partition's epoch row after an acquisition. */

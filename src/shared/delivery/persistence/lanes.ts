@@ -1,11 +1,8 @@
 import type { EntityManager } from 'typeorm';
 
-import { chunksOf } from '#common/collections/chunks-of.js';
+import { chunksOf, ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
-import {
-  KEEP_SUBSCRIPTIONS,
-  OF_KNOWN_SUBSCRIPTION,
-} from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import type {
   StoredBatch,
   LaneRow,
@@ -13,7 +10,7 @@ import type {
   PartitionName,
 } from '../core/checkpoint.js';
 import { rangeOf, type StoredFloods } from '../core/floods/flood.js';
-import { rowsOfArrays, storeFloors, type Statement, type StoredBefore } from './floors.js';
+import { IS_OWNED, rowsOfArrays, type Statement } from './floors.js';
 import { LANES_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';
 import { packOffsets, unpackOffsets } from './packed-offsets.js';
 import { SlotCounts } from '../core/delays/slot-counts.js';
@@ -64,22 +61,11 @@ export async function storeLanes(
   }
 }
 
-/** Like `storeFloors`, with the lanes in the same statement. So an ack waits for one round trip. */
-export function storeFloorsAndLanes(
-  manager: EntityManager,
-  checkpoints: readonly PartitionCheckpoint[],
-): Promise<StoredBefore> {
-  if (checkpoints.every(({ lanes }) => lanes.length === 0))
-    return storeFloors(manager, checkpoints);
-  const { sql, parameters } = upsertOf(
-    checkpoints,
-    '(topic, partition) IN (SELECT topic, partition FROM owned)',
-  );
-  return storeFloors(manager, checkpoints, {
-    name: 'and-lanes',
-    sql: `, kept AS (${KEEP_SUBSCRIPTIONS}), moved AS (${sql})`,
-    parameters,
-  });
+/** `storeLanes` as statements for `storeFloors`; undefined: there are too many lanes for that. */
+export function lanesWithFloors(checkpoints: readonly PartitionLanes[]): Statement[] | undefined {
+  const count = checkpoints.reduce((sum, { lanes }) => sum + lanes.length, 0);
+  if (count > ROWS_PER_STATEMENT) return undefined;
+  return count === 0 ? [] : [{ name: 'lanes', ...upsertOf(checkpoints, IS_OWNED) }];
 }
 
 function upsertOf(

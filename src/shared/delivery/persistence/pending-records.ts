@@ -1,3 +1,4 @@
+/** Long because reading, storing and ending the rows share their columns and conditions. */
 import type { DataSource, EntityManager } from 'typeorm';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
@@ -20,6 +21,7 @@ import type {
 } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
 import { columnWithoutSeek, IS_LOADED } from '../core/stored-states.js';
+import { IS_OWNED, type Statement } from './floors.js';
 import { recordParameters, statementParts } from './kept-records.js';
 import {
   LANES_IN_RANGE,
@@ -249,19 +251,37 @@ export async function storePending(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
 ): Promise<void> {
-  const writes = lastOfEach(
+  for (const writes of statementParts(writesOf(checkpoints))) {
+    const hasDeadLetters = writes.some(({ state }) => state === 'dead');
+    const sql = hasDeadLetters ? notingDeadLetters(STORE) : prepared('pending', STORE);
+    await manager.query(sql, storeParameters(writes));
+  }
+}
+
+/** `storePending` as statements for `storeFloors`; undefined: the rows need statements of their own. */
+export function pendingWithFloors(
+  checkpoints: readonly PartitionCheckpoint[],
+): Statement[] | undefined {
+  if (checkpoints.every(({ writes }) => writes.length === 0)) return [];
+  const [writes = [], more] = statementParts(writesOf(checkpoints));
+  // Such rows also need `notingDeadLetters`, `endRequestedRetries` or `unblockFirstRows`.
+  if (more || writes.some(({ state, keySlot }) => state === 'dead' || keySlot !== undefined))
+    return undefined;
+  return [{ name: 'pending', sql: storeIf(IS_OWNED), parameters: storeParameters(writes) }];
+}
+
+function writesOf(checkpoints: readonly PartitionCheckpoint[]): readonly PartitionWrite[] {
+  return lastOfEach(
     checkpoints.flatMap(({ topic, partition, writes: list }) =>
-      list.map((write) => ({ ...write, topic, partition })),
+      list.map((write) => ({ topic, partition, ...write })),
     ),
     ({ subscriptionUid, topicId, partition, offset }) =>
       `${subscriptionUid}/${topicId}/${partition}/${offset}`,
   );
-  for (const part of statementParts(writes)) await store(manager, part);
 }
 
-async function store(manager: EntityManager, writes: readonly PartitionWrite[]): Promise<void> {
-  const hasDeadLetters = writes.some(({ state }) => state === 'dead');
-  await manager.query(hasDeadLetters ? notingDeadLetters(STORE) : prepared('pending', STORE), [
+function storeParameters(writes: readonly PartitionWrite[]): unknown[] {
+  return [
     ...columnsOf(
       writes,
       'topic',
@@ -288,7 +308,7 @@ async function store(manager: EntityManager, writes: readonly PartitionWrite[]):
     tenantsOf(writes),
     writes.map(({ debug }) => jsonOf(debug ?? null)),
     writes.map(({ burst }) => jsonOf(burst ?? null)),
-  ]);
+  ];
 }
 
 /** The values of the column `tenant`. */
@@ -332,7 +352,8 @@ export const firstOfKey = (row: string): string => `
     SELECT ${row}.subscription_uid AS uid, ${row}.topic, ${row}.partition, ${row}.order_key
     WHERE ${row}.blocked) AS k, LATERAL (${ROWS_OF_KEY} AND NOT blocked LIMIT 1) AS first`;
 
-const STORE = `
+/** A lane that gets its row in the same statement has had no pause. */
+const storeIf = (condition: string): string => `
   INSERT INTO pending_records AS e
     (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
@@ -342,7 +363,7 @@ const STORE = `
     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
     record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease, expired_leases,
     first_delivered_at, ended_lease, key_slot, tenant, debug, burst, key_slot IS NOT NULL,
-    CASE WHEN state = 'delayed' AND waits_since IS NOT NULL THEN ${pausedMsOfLane('w')} END,
+    CASE WHEN state = 'delayed' AND waits_since IS NOT NULL THEN coalesce(${pausedMsOfLane('w')}, 0) END,
     CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
   FROM unnest($1::text[], $2::int[], $3::uuid[], $4::text[], $5::bigint[], $6::text[], $7::bytea[],
       $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
@@ -353,7 +374,7 @@ const STORE = `
       summary, error, operation_id, waits_since, not_before, record_key, record_headers,
       record_timestamp, value_start, value_size, lease, expired_leases, first_delivered_at,
       ended_lease, key_slot, tenant, debug, burst)
-  WHERE ${OF_KNOWN_SUBSCRIPTION}
+  WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
   SET state = excluded.state, order_key = excluded.order_key, attempts = excluded.attempts,
     due = excluded.due, summary = coalesce(excluded.summary, e.summary),
@@ -367,6 +388,7 @@ const STORE = `
     dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END,
     ${KEPT_UNLESS_GIVEN}
   WHERE ${NOT_TO_BE_TAKEN}`;
+const STORE = storeIf('true');
 
 /** Reduces a row to the information that its event is settled. */
 export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_since = NULL,

@@ -4,6 +4,7 @@ import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
 import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import type { PartitionCheckpoint, ResultWrite } from '../core/checkpoint.js';
 import { withoutSeek } from '../core/stored-states.js';
+import { IS_OWNED, type Statement } from './floors.js';
 
 /** One statement deletes at most so many results. */
 export const RESULTS_AT_ONCE = 1_000;
@@ -14,21 +15,51 @@ const HAS_RESULT = `(w.value IS NOT NULL OR w.error IS NOT NULL)`;
 /** An event's tenant can be too long for an index. A registered one has up to 256 characters. */
 const TENANT = `left(tenant, 300)`;
 
+const FIELDS = `${KEY}, tenant, value, error, seconds`;
+const ARRAYS = `$1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::text[], $7::text[], $8::int[]`;
+
 /** $9: whether the values are last errors. Such a value never replaces the result of a success. */
-const REPLACE = `
-  WITH w (${KEY}, tenant, value, error, seconds) AS (
-    SELECT * FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::text[],
-      $7::text[], $8::int[])
-  ), removed AS (
-    DELETE FROM results WHERE (${KEY}) IN (SELECT ${KEY} FROM w WHERE NOT ${HAS_RESULT})
-  )
+const upsert = (rows: string, condition: string): string => `
   INSERT INTO results (${KEY}, tenant, value, error, failed, expires_at)
   SELECT ${KEY}, ${TENANT}, value, error, $9::boolean, now() + make_interval(secs => seconds)
-  FROM w WHERE ${HAS_RESULT} AND ${OF_KNOWN_SUBSCRIPTION}
+  FROM ${rows} WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (${KEY}) DO UPDATE
   SET tenant = excluded.tenant, value = excluded.value, error = excluded.error, failed = $9,
     stored_at = excluded.stored_at, expires_at = excluded.expires_at
   WHERE results.failed OR NOT $9`;
+
+const REPLACE = `
+  WITH w (${FIELDS}) AS (SELECT * FROM unnest(${ARRAYS})), removed AS (
+    DELETE FROM results WHERE (${KEY}) IN (SELECT ${KEY} FROM w WHERE NOT ${HAS_RESULT})
+  ) ${upsert('w', HAS_RESULT)}`;
+
+const ADD_OWNED = upsert(`unnest(${ARRAYS}, $10::text[]) AS w (${FIELDS}, topic)`, IS_OWNED);
+
+type PartitionResult = ResultWrite & { readonly partition: number };
+
+const keyOf = (row: PartitionResult): string => KEY_FIELDS.map((field) => row[field]).join();
+
+const arraysOf = (rows: readonly PartitionResult[]): unknown[] =>
+  columnsOf(rows, ...KEY_FIELDS, 'tenant', 'json', 'error', 'seconds');
+
+const resultsOf = (checkpoints: readonly PartitionCheckpoint[]) =>
+  checkpoints.flatMap(({ topic, partition, results = [] }) =>
+    results.map((each) => ({ topic, partition, ...each, topicId: withoutSeek(each.topicId) })),
+  );
+
+/**
+ * The results of acks as statements for `storeFloors`; undefined: an ack removes a result. A prepared
+ * deletion could keep a plan that reads the whole table.
+ */
+export function resultsWithFloors(
+  checkpoints: readonly PartitionCheckpoint[],
+): Statement[] | undefined {
+  const rows = lastOfEach(resultsOf(checkpoints), keyOf);
+  if (rows.length === 0) return [];
+  if (rows.some(({ json, error }) => json == null && error == null)) return undefined;
+  const parameters = [...arraysOf(rows), false, rows.map(({ topic }) => topic)];
+  return [{ name: 'results', sql: ADD_OWNED, parameters }];
+}
 
 /** Stores the results of acks. Deletes those of offsets that a truncated log gives to new events. */
 export async function storeResults(
@@ -42,24 +73,17 @@ export async function storeResults(
       [topicId, partition, retire.fromOffset],
     );
   }
-  const all = checkpoints.flatMap(({ partition, results = [] }) =>
-    results.map((each) => ({ ...each, partition, topicId: withoutSeek(each.topicId) })),
-  );
-  await writeResults(manager, all, { failed: false });
+  await writeResults(manager, resultsOf(checkpoints), { failed: false });
 }
 
 /** Stores the results of acks, or with `failed` the last errors of moved dead letters. */
 export async function writeResults(
   manager: EntityManager,
-  all: readonly (ResultWrite & { readonly partition: number })[],
+  all: readonly PartitionResult[],
   { failed }: { readonly failed: boolean },
 ): Promise<void> {
   if (all.length === 0) return;
-  const rows = lastOfEach(all, (row) => KEY_FIELDS.map((field) => row[field]).join());
-  await manager.query(REPLACE, [
-    ...columnsOf(rows, ...KEY_FIELDS, 'tenant', 'json', 'error', 'seconds'),
-    failed,
-  ]);
+  await manager.query(REPLACE, [...arraysOf(lastOfEach(all, keyOf)), failed]);
 }
 
 /**

@@ -88,7 +88,8 @@ describe('a checkpoint', () => {
       checkpoint(kept!, mine!.ownerEpoch, { floor: 88, writes: [retry(uid, 9)] }),
     ]);
     expect(refused).toEqual([taken]);
-    expect(await store.write([checkpoint(taken!, mine!.ownerEpoch, { floor: 5 })])).toEqual([
+    const inOneStatement = { floor: 5, lanes: [lane(uid)], writes: [retry(uid, 3)] };
+    expect(await store.write([checkpoint(taken!, mine!.ownerEpoch, inOneStatement)])).toEqual([
       taken,
     ]);
     const [first, second] = await store.acquire([taken!, kept!]);
@@ -387,12 +388,18 @@ describe('a checkpoint', () => {
       expect(sent.splice(0)).toEqual(['WITH owned']);
       await write({ floor: 1, lanes: [lane(uid)] });
       expect(sent.splice(0)).toEqual(['WITH owned']);
-      await write({ floor: 2, writes: [retry(uid, 5), retry(uid, 6)] });
+      const results = [
+        { subscriptionUid: uid, topicId: TOPIC_ID, offset: 4, seconds: 9, json: '1' },
+      ];
+      await write({ floor: 2, lanes: [lane(uid)], writes: [retry(uid, 5)], results });
+      expect(sent.splice(0)).toEqual(['WITH owned']);
+      await write({ floor: 2, writes: [retry(uid, 5), dead(uid, 6)] });
       expect(sent).toEqual([
         'START TRANSACTION',
         'LOCK TABLE',
         'WITH owned',
-        'INSERT INTO',
+        'WITH written',
+        'DELETE FROM',
         'COMMIT',
       ]);
     } finally {

@@ -143,6 +143,19 @@ describe('delayed rows', () => {
       expect(records.map(({ due }) => due! - DUE)).toEqual([0, HOUR + 7, HOUR]);
     });
 
+    it('are postponed although their lane got its first row with them', async () => {
+      const { partition, ownerEpoch } = await laneWith(0);
+      const uid = randomUUID();
+      const first = { lanes: [lane(uid)], writes: [retry(uid, 1, failed)] };
+      await store.write([checkpoint(partition, ownerEpoch, first)]);
+      const shifts = [{ subscriptionUid: uid, byMs: 7, since: 1e6 }];
+      await store.write([checkpoint(partition, ownerEpoch, { sequence: 1e6, shifts })]);
+      const search = { partitions: [partition], until: DUE + HOUR, limit: 9 };
+      expect((await delayed.dueUntil(uid, search)).records).toMatchObject([
+        { due: DUE + HOUR + 7 },
+      ]);
+    });
+
     it('go on without room for failures, unlike delayed messages', async () => {
       const { uid, partition, ownerEpoch } = await laneWith(1);
       await store.write([checkpoint(partition, ownerEpoch, { writes: [retry(uid, 1, failed)] })]);

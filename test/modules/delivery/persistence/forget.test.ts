@@ -138,9 +138,10 @@ describe('a deleted subscription', () => {
     expect(await rowsOf(uid)).toEqual([0, 0, 0, 0]);
   });
 
-  it('gets no new lane by a single statement that has waited for the deletion', async () => {
+  it('gets no new rows by a single statement that has waited for the deletion', async () => {
     const { uid, partition, ownerEpoch } = await subscription();
-    const move = () => store.write([checkpoint(partition, ownerEpoch, { lanes: [lane(uid)] })]);
+    const changes = { lanes: [lane(uid)], writes: [retry(uid, 1)] };
+    const move = () => store.write([checkpoint(partition, ownerEpoch, changes)]);
     // Postgres parses the prepared statement once, and keeps a plan from its sixth run on.
     for (let run = 0; run < 10; run += 1) await move();
     let writing;
