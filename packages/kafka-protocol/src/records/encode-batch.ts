@@ -102,7 +102,11 @@ export function encodeSized(records: readonly SizedRecord[], options: BatchOptio
     end = writeRecord(target, record, offsetDelta++, timestamp - baseTimestamp, end);
   }
   const header = {
-    ...options,
+    baseOffset: options.baseOffset,
+    leaderEpoch: options.leaderEpoch,
+    producerId: options.producerId,
+    producerEpoch: options.producerEpoch,
+    baseSequence: options.baseSequence,
     attributes: attributesOf(options),
     lastOffsetDelta: records.length - 1,
     baseTimestamp,

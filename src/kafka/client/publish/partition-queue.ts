@@ -156,7 +156,7 @@ export class PartitionQueue {
   }
 
   private encode(records: readonly PendingRecord[], timestamp: number): Batch {
-    const bytes = encodeSized(records, { ...this.sequence.stamp(), timestamp });
+    const bytes = encodeSized(records, { timestamp, ...this.sequence.stamp() });
     this.current = { records, bytes };
     return this.current;
   }

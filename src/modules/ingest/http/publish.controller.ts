@@ -77,6 +77,6 @@ export class PublishHttpRoute implements OnModuleInit {
     return reply
       .code(202)
       .header('content-type', 'application/json; charset=utf-8')
-      .send(batch ? json : json.toString());
+      .send(events.length > 1 ? json : json.toString());
   }
 }

@@ -284,7 +284,7 @@ export class LaneLeases {
     const first = deliveries[0]!;
     const { topicId, attempts, rowHasRecord: isKept } = first;
     const id = { seek: this.lane.position.seek, ownerEpoch, number: nextNumber(this.owned.owner) };
-    const lease = { ...id, worker };
+    const lease = { worker, ...id };
     // Get the events before `lane.lease`, which takes large records out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
