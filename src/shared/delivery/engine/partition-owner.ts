@@ -31,6 +31,7 @@ import { CatchUpReader } from './catch-up-reader.js';
 import type { KnownSubscription } from './known-subscriptions.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';
 import { LiveDecoding } from './live-decoding.js';
+import { LivePace } from './live-pace.js';
 import type { OwnedLane } from './owned-lane.js';
 import { PartitionLanes } from './partition-lanes.js';
 import type { Decoder } from './ports.js';
@@ -90,6 +91,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   recentEvents: RecentEvents | undefined;
   readonly lanes: PartitionLanes;
   readonly behind: CatchUpReader;
+  readonly pace = new LivePace(() => this.services.subscribers.awaitsEvents);
   private readonly live: PartitionLoop;
   private readonly window: ReadWindow;
   private readonly decoding: LiveDecoding;
@@ -266,10 +268,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** The live reader calls the members from here to `onFailure`. `LoopOwner` describes them. */
   get next(): ReadFrom {
     const { topicId, nextOffset: offset } = this;
-    // After a failure, read without waiting, so `readError` clears even if no new event comes.
-    const maxWaitMs = this.readError === undefined ? undefined : 0;
+    // Read without waiting, so that `readError` and `isAway` clear even if no new event comes.
+    const maxWaitMs = this.readError === undefined && !this.pace.isAway ? undefined : 0;
     return {
-      ...this.name,
+      topic: this.name.topic,
+      partition: this.name.partition,
       topicId,
       offset,
       maxRecords: SLICE_RECORDS,
@@ -283,6 +286,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       await nextTurn();
       if (signal.aborted) return true;
       this.take(this.rest);
+    }
+    if (this.pace.shouldPause) {
+      // An open reader would keep the partition in the tail's long poll.
+      await this.live.release();
+      await this.pace.pause(signal);
     }
     while (this.window.full && !signal.aborted) await this.roomMade.wait(1_000, signal);
     return true;
@@ -328,6 +336,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const from = this.nextOffset;
     const left = slice.records.slice(events.length);
     if (left.length > 0) this.rest = { ...slice, records: left };
+    else this.pace.took(slice, readAt);
     this.nextOffset = Math.max(from, left[0]?.offset ?? slice.nextOffset);
     this.endOffset = slice.endOffset;
     this.behind.liveMoved(from, events);
@@ -476,7 +485,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     }
     const changes = parts.map(([, part]) => part);
     const checkpoint: PartitionCheckpoint = {
-      ...this.name,
+      topic: this.name.topic,
+      partition: this.name.partition,
       topicId: this.topicId,
       ownerEpoch: this.ownerEpoch,
       sequence,

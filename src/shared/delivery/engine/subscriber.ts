@@ -23,6 +23,8 @@ import { SubscriberTopic } from './subscriber-topic.js';
 
 /** A partition that this process owns, as a subscriber uses it to reach its sleeping lane. */
 export interface OwnedPartition extends Pick<LaneOwner, 'name' | 'topicId' | 'liveOffset'> {
+  /** See `LivePace`. */
+  readonly pace: { readonly isAway: boolean; resume(): void };
   /** See `PartitionLanes`. */
   readonly lanes: {
     sleepsAt(uid: string): number | undefined;

@@ -89,6 +89,14 @@ export class TopicSubscribers {
     return this.members.size;
   }
 
+  /** Whether any of them needs new events at once. It may visit all. */
+  get awaitsEvents(): boolean {
+    // A debounce ends a burst when it has read to the log's end, so it must know the true one.
+    for (const { state, isAsked } of this)
+      if (state.kind !== 'queue' || isAsked || state.settings.debounce) return true;
+    return false;
+  }
+
   [Symbol.iterator](): IterableIterator<KnownSubscription> {
     return this.members.values();
   }

@@ -435,7 +435,7 @@ export class PullSubscriber extends Subscriber {
   private catchesUp(until: number): boolean {
     if (this.services.clock.monotonicMs() > until) return false;
     if (!this.isComplete || this.delayed.isRecalling || this.cap?.isCounting) return true;
-    return [...this.awake.values()].some((leases) => leases.catchesUp);
+    return this.all.missesEvents || [...this.awake.values()].some((leases) => leases.catchesUp);
   }
 
   /** Whether a lane is still missing, so that unknown leases may count against the limits. */

@@ -37,6 +37,11 @@ export class QueueLanes {
     return sleepers;
   }
 
+  /** Whether a live reader has paused, and has not reached the log's end since. */
+  get missesEvents(): boolean {
+    return [...this.owners().values()].some(({ pace }) => pace.isAway);
+  }
+
   /** Whether a call of `keepAwake` runs. */
   get isInUse(): boolean {
     return this.calls > 0;
@@ -53,9 +58,12 @@ export class QueueLanes {
     return this.awake.get(partition);
   }
 
-  /** Wakes the lanes that the live reader does not serve, so that they can catch up. */
+  /** Wakes the live readers, and the lanes that these do not serve, so that they can catch up. */
   wakeBehind(): void {
-    for (const { lanes } of this.owners().values()) lanes.wakeIfBehind(this.uid);
+    for (const { lanes, pace } of this.owners().values()) {
+      pace.resume();
+      lanes.wakeIfBehind(this.uid);
+    }
   }
 
   /** Lets no lane fall asleep during `work`, which would mistake that for the loss of the lane. */

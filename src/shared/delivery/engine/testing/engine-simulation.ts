@@ -229,8 +229,9 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
 
   private readerAt(offset: number): PartitionReader {
     let nextOffset = offset;
-    const next: PartitionReader['next'] = async ({ signal } = {}) => {
-      if (nextOffset === this.records.length) await once(this.appends, 'append', { signal });
+    const next: PartitionReader['next'] = async ({ signal, maxWaitMs } = {}) => {
+      if (nextOffset === this.records.length && maxWaitMs !== 0)
+        await once(this.appends, 'append', { signal });
       if (this.fetching !== undefined) await this.fetching;
       if (this.readError !== undefined) throw this.readError;
       const bounds = { startOffset: this.startOffset, endOffset: this.records.length };

@@ -31,7 +31,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
     const small = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
     const lane = { ...pullLimits.lane, ...small, catchUpReady: 1, keptRetries: 1, floodWindow };
     super({ ...pullLimits, maxPending, lane });
-    const settings = { maxPerSecond: null };
+    const settings = { maxPerSecond: null, debounce: policy.debounce };
     this.state = { ...this.state, kind: 'queue', settings } as SubscriptionState;
   }
 
