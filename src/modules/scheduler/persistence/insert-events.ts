@@ -116,7 +116,8 @@ const ADD_ONE = prepared(
     SELECT $3, $4, $8, 1, $18, publish_at FROM named
     ${ADD_TO_LIST}
   )
-  SELECT seq::float8, publish_at AS "publishAt", created_at AS "createdAt" FROM named`,
+  SELECT seq::float8, publish_at::timestamptz(3) AS "publishAt",
+    created_at::timestamptz(3) AS "createdAt" FROM named`,
 );
 
 interface Inserted {

@@ -39,7 +39,12 @@ export class LivePace {
     return this.resumed.wait(untilNextTick(PACE_MS), signal);
   }
 
-  /** Call this when `isAwaited` becomes true. */
+  /** Reading has failed or ended, so nobody should wait until the reader is back at the tail. */
+  interrupted(): void {
+    this.isAway = this.shouldPause = false;
+  }
+
+  /** Ends a pause. Call this when `isAwaited` becomes true. */
   resume(): void {
     this.resumed.wake();
   }

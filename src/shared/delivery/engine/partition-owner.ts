@@ -369,6 +369,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
 
   onFailure(error: unknown, failures: number): void {
     this.readError = `reading fails: ${messageOf(error)}`;
+    this.pace.interrupted();
     if (failures > 1) return;
     this.services.log.warn(`Reading ${nameOf(this.name)} failed, will retry: ${String(error)}`);
   }
@@ -424,6 +425,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   stopTaking(): void {
     this.cancelStart();
     this.ending = true;
+    this.pace.interrupted();
     this.live.close();
   }
 

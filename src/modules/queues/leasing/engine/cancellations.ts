@@ -23,6 +23,8 @@ export class Cancellations {
   }
 
   private async cancel(message: Cancellation): Promise<CancelResult> {
+    // The reader notices only a truncation of what it has read. The offset may then get a new event.
+    this.queue.lanes.resume(message.partition);
     const leases = this.queue.lanes.wake(message.partition);
     const event = leases && (await this.groupsOf(leases, message));
     if (leases === undefined || !this.owns(leases, message)) return 'elsewhere';

@@ -58,6 +58,11 @@ export class QueueLanes {
     return this.awake.get(partition);
   }
 
+  /** Lets a partition's live reader read now, if it pauses. */
+  resume(partition: number): void {
+    this.owners().get(partition)?.pace.resume();
+  }
+
   /** Wakes the live readers, and the lanes that these do not serve, so that they can catch up. */
   wakeBehind(): void {
     for (const { lanes, pace } of this.owners().values()) {

@@ -4,6 +4,7 @@ import { jest } from '@jest/globals';
 import { WakeUp } from '#common/async/wake-up.js';
 import { LaneReading } from '#shared/delivery/core/lane/lane-reading.js';
 import { BUSY_SLICES, LivePace, PACE_MS } from '#shared/delivery/engine/live-pace.js';
+import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { QueueRun, type RunOptions } from './testing/queue-run.js';
 import type { QueueSimulation } from './testing/queue-simulation.js';
 
@@ -62,6 +63,22 @@ describe('the live reader of a queue whose events come one by one', () => {
     await readsOf(BUSY_SLICES + 2);
     expect(await readsOf(3, () => (took.mock.contexts[0] as LivePace).resume())).toBe(2);
     expect(await readsOf(2)).toBe(2);
+  });
+
+  it('reads on when a user cancels an unread message', async () => {
+    await start();
+    await readsOf(EVENTS);
+    const message = { topicId: TOPIC_ID, partition: 0, offset: EVENTS - 1, filterRevision: 0 };
+    await readsOf(1, () => simulation.owner.subscriber.cancellations.apply(message));
+    expect(took.mock.lastCall![0].nextOffset).toBe(EVENTS);
+  });
+
+  it('lets nobody wait for its return while reading fails', async () => {
+    await start();
+    await readsOf(EVENTS);
+    simulation.readError = new Error('The partition has no leader.');
+    await readsOf(1, () => (took.mock.contexts[0] as LivePace).resume());
+    expect(simulation.owner.subscriber.isReading).toBe(false);
   });
 
   it('does not pause while a worker asks', async () => {
