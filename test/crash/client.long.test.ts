@@ -16,18 +16,65 @@ describe('the client', () => {
     await server.remove();
   });
 
-  it('publishes and reads every event in order through kill -9 and a restart', async () => {
-    const { signal } = reading;
+  function connect(onRetry: () => void) {
     const url = server.url!;
-    let retries = 0;
-    const client = new Millrace({
+    return new Millrace({
       url,
       apiKey: server.adminKey,
-      onRetry: () => (retries += 1),
+      onRetry,
       // Each start has another port, and nothing listens on port 2.
       fetch: (address, init) =>
         fetch(address.replace(url, server.url ?? 'http://127.0.0.1:2'), init),
     });
+  }
+
+  it('gives each open wait its own result through kill -9', async () => {
+    const client = connect(() => {});
+    const topic = 'jobs';
+    await createLoadTopic(server, topic, []);
+    await client.subscriptions.ensureQueue(topic, {
+      topic,
+      queue: { resultSeconds: 600, leaseSeconds: 5 },
+    });
+    const values = Array.from({ length: 1_000 }, (_, n) => n);
+    const jobs = await Promise.all(
+      values.map((data) =>
+        data % 4
+          ? client.publish(topic, { data })
+          : client.schedule(topic, { data }, { delaySeconds: data % 5 }),
+      ),
+    );
+    const stop = new AbortController();
+    const { signal } = stop;
+    let ended = 0;
+    const results = Promise.all(
+      jobs.map(async (job) => {
+        const { result } = await client.waitFor(job, { timeoutSeconds: Infinity, signal });
+        ended += 1;
+        return result;
+      }),
+    ).finally(() => stop.abort());
+    const killed = eventually(
+      () => ended,
+      (count) => count >= 100,
+    ).then(() => server.kill('everything'));
+    let begun = 0;
+    const worker = client.work(
+      topic,
+      async ({ event }) => {
+        if ((begun += 1) > 500) await killed;
+        return event.data;
+      },
+      { concurrency: 20, signal },
+    );
+    await Promise.all([results, worker, killed.then(() => server.start())]);
+    expect(await results).toEqual(values);
+  }, 300_000);
+
+  it('publishes and reads every event in order through kill -9 and a restart', async () => {
+    const { signal } = reading;
+    let retries = 0;
+    const client = connect(() => (retries += 1));
     const sent: number[][] = Array.from({ length: 8 }, () => []);
     const received = sent.map((): number[] => []);
     const messageIds = new Set<string>();

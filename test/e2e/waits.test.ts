@@ -40,6 +40,45 @@ describe('waiting for a result', () => {
     },
   );
 
+  it("gives a duplicate its original's result, but not an event whose offset another has", async () => {
+    const { client, topic, working } = await setUp();
+    const publish = (idempotencyKey: string) =>
+      client.publish(topic, { data: 7 }, { idempotencyKey });
+    const [first, repeat, { messageId }] = [
+      await publish('a'),
+      await publish('a'),
+      await publish('b'),
+    ];
+    expect(repeat.duplicate).toBe(true);
+    expect(await working([client.waitFor(repeat)])).toMatchObject([{ result: 7 }]);
+    await expect(client.waitFor({ ...first, messageId })).rejects.toMatchObject({ status: 404 });
+  });
+
+  it('blames the caller for garbage', async () => {
+    const { client, topic } = await setUp();
+    const { partition, offset, messageId } = await client.publish(topic, {});
+    const wait = { id: 'a', partition, offset, messageId };
+    const numbers = [-1, 0.5, 3, 2 ** 31, 2 ** 53 - 1, 1e30];
+    const texts = ['', ',', '\0', '\ud800', '__proto__', 'x'.repeat(5_000)];
+    const bodies = [null, true, {}, [], ...numbers, ...texts].flatMap((bad) => [
+      ...Object.keys(wait).map((field) => ({ waits: [wait, { ...wait, [field]: bad }] })),
+      ...[bad, { id: bad, source: bad, tenant: bad }].map((scheduledAs) => ({
+        waits: [{ id: 'a', messageId, scheduledAs }],
+      })),
+      ...[bad, [bad]].flatMap((each) => [{ waits: each }, { subscriptions: each }]),
+    ]);
+    const faults = [];
+    for (const more of bodies) {
+      const json = { waits: [wait], waitSeconds: 0, ...more };
+      const { status, body } = await millrace().call('POST', `/v1/topics/${topic}/waits`, { json });
+      const text = JSON.stringify(body);
+      // A wait must also not count as finished, because no worker runs.
+      if (status >= 500 || /"status":5|"finished":true/.test(text))
+        faults.push(JSON.stringify(more) + text);
+    }
+    expect(faults).toEqual([]);
+  });
+
   it('tells the waiting events of a flood from the finished ones', async () => {
     const { client, topic, working } = await setUp({ perKey: { maxPerSecond: 1 } });
     const keys = [...Array<string>(3_000).fill('loud'), 'quiet'];

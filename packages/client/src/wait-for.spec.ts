@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+
 import { Millrace } from './index.js';
 import { nextTurn } from './signals.js';
 
@@ -47,7 +49,7 @@ describe('waitFor', () => {
     ]);
     expect(await Promise.all([0, 1].map((offset) => millrace.waitFor(at(offset))))).toMatchObject([
       { handled: false },
-      { handled: false, error: { message: "The event's state is not-matched." }, outcomes: [] },
+      { handled: false, error: { message: expect.stringContaining('only watched') }, outcomes: [] },
     ]);
   });
 
@@ -95,6 +97,25 @@ describe('waitFor', () => {
       code: 'CLIENT.WAIT_TIMEOUT',
       message: expect.stringContaining('In the queue mail, it is pending (paused).'),
     });
+  });
+
+  it('keeps waits apart if Math.random is replaced', async () => {
+    const { millrace, requests } = serving(({ waits }) => waits.map((wait) => answer(wait)));
+    const random = jest.spyOn(Math, 'random').mockReturnValue(0.5);
+    const calls = [0, 1].map((offset) => millrace.waitFor(at(offset)));
+    random.mockRestore();
+    await Promise.race(calls);
+    expect(new Set(requests[0]!.waits.map(({ id }) => id)).size).toBe(2);
+  });
+
+  it('ends its wait before the last look', async () => {
+    let hasLeft = false;
+    const { millrace, requests } = serving(({ waits, waitSeconds }) => {
+      hasLeft = requests.every((each) => each.waitSeconds === 0 || each.signal.aborted);
+      return waitSeconds ? never : [answer(waits[0]!)];
+    });
+    await millrace.waitFor(at(0), { timeoutSeconds: 0.05 });
+    expect(hasLeft).toBe(true);
   });
 
   it('says that it needs a newer server', async () => {

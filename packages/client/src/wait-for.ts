@@ -43,8 +43,10 @@ function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
   const message = outcomes.find(({ resultError }) => resultError)?.resultError;
   const dropped = message ? { code: 'CLIENT.VALUE_DROPPED', message } : undefined;
   const handled = outcomes.length > 0 && failed.length === 0;
-  const state = failed[0]?.state ?? 'not-matched';
-  const unhandled = { code: 'CLIENT.NOT_HANDLED', message: `The event's state is ${state}.` };
+  const why = failed[0]
+    ? `The event's state is ${failed[0].state}.`
+    : 'No subscription matches the event, apart from any stream that is only watched.';
+  const unhandled = { code: 'CLIENT.NOT_HANDLED', message: why };
   return {
     handled,
     result: outcomes.find(({ result }) => result !== undefined)?.result as Result | undefined,
@@ -75,7 +77,8 @@ export function waitFor<Result>(
   stored: StoredAt,
   { subscriptions, timeoutSeconds = 30, signal }: WaitOptions,
 ): Promise<Finished<Result>> {
-  const cleanUps: (() => void)[] = [];
+  let leave: (() => void) | undefined;
+  const cleanUps = [() => leave?.()];
   return new Promise<Finished<Result>>((resolve, reject) => {
     const { topic, partition, offset, messageId } = stored as Published;
     const { eventId, id, source, tenant } = stored as Scheduled;
@@ -103,7 +106,8 @@ export function waitFor<Result>(
       last.finished ? resolve(finishedWith(last.outcomes)) : reject(timedOut(timeoutSeconds, last));
     const ask = (isLast: boolean) => {
       const wait = { event, onAnswer, onError: reject };
-      cleanUps.push(gatherWait(connection, { topic, subscriptions, isScheduled, isLast }, wait));
+      leave?.();
+      leave = gatherWait(connection, { topic, subscriptions, isScheduled, isLast }, wait);
       if (isLast) after(GRACE_MS, () => reject(timedOut(timeoutSeconds)));
       else after(timeoutSeconds * 1000, () => ask(true));
     };

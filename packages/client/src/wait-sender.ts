@@ -39,6 +39,8 @@ interface OpenWait extends Wait {
 }
 
 const senders = new WeakMap<Connection, Map<string, WaitSender>>();
+/** Keeps ids apart if a user's test has replaced `Math.random`. */
+let count = 0;
 
 /** Asks for a wait together with others, until it has an answer. @returns a function that ends it */
 export function gatherWait(connection: Connection, route: Route, wait: Wait): () => void {
@@ -48,7 +50,11 @@ export function gatherWait(connection: Connection, route: Route, wait: Wait): ()
   senders.set(connection, own.set(key, sender));
   // An edge runtime drops a request's work without notice, so no other request may wait for it.
   if (isEdge) queueMicrotask(() => senders.delete(connection));
-  const open: OpenWait = { id: Math.random().toString(36).slice(2), failures: 0, ...wait };
+  const open: OpenWait = {
+    id: `${count++}${Math.random().toString(36).slice(1)}`,
+    failures: 0,
+    ...wait,
+  };
   sender.users += 1;
   sender.add(open);
   return () => {

@@ -47,6 +47,11 @@ export class Quota {
     return this.all.held;
   }
 
+  /** The amount of the outermost holder, such as a key's tenant. */
+  usedBy([name]: Holder): number {
+    return this.all.inner?.get(name!)?.held ?? 0;
+  }
+
   /** Whether the holder may have this much more. Reports a refusal. */
   allows(holder: Holder, amount = 1): boolean {
     if (this.fits(holder, amount)) return true;

@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
+import { noteFateStatuses } from '#kafka/contracts/activity.contracts.js';
 import { clearActivity } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
@@ -8,6 +9,7 @@ import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
+import { statusNoteHandlers } from '#shared/subscriptions/kafka/status-note.handlers.js';
 import { statusWaiterFor } from '#shared/subscriptions/waits/status-waiter.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
 import { AttemptsController } from './http/attempts.controller.js';
@@ -21,7 +23,6 @@ import { AuditHandlers } from './kafka/audit.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
-import { StatusNoteHandlers } from './kafka/status-note.handlers.js';
 import { TenantActivityHandlers } from './kafka/tenant-activity.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
 import { AuditEntity } from './persistence/audit.entity.js';
@@ -93,7 +94,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     ListsController,
     EncryptionHandlers,
     TenantActivityHandlers,
-    StatusNoteHandlers,
+    statusNoteHandlers(noteFateStatuses),
     tenantDeletionHandlers(clearActivity, CounterStore),
   ],
   providers: [

@@ -6,7 +6,7 @@ import { keyRingOf } from '#common/encryption/key-ring.js';
 import { queueDeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { queueHealthReported } from '#kafka/contracts/health.contracts.js';
-import { queueRequests } from '#kafka/contracts/queues.contracts.js';
+import { queueRequests, noteMessageStatuses } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { clearResults } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -17,6 +17,7 @@ import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
+import { statusNoteHandlers } from '#shared/subscriptions/kafka/status-note.handlers.js';
 import { statusWaiterFor } from '#shared/subscriptions/waits/status-waiter.js';
 import { queuePolicy, type PullPolicy } from './domain/queue-policy.js';
 import { Receipts } from './domain/receipt.js';
@@ -25,7 +26,6 @@ import { PurgeController } from './http/purge.controller.js';
 import { QueuesController } from './http/queues.controller.js';
 import { OwnerHandlers } from './kafka/owner.handlers.js';
 import { QueuesHandlers } from './kafka/queues.handlers.js';
-import { StatusNoteHandlers } from './kafka/status-note.handlers.js';
 import { PullDelivery, pullLimits } from './leasing/engine/pull-delivery.js';
 import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
@@ -84,7 +84,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         PurgeController,
         QueuesHandlers,
         OwnerHandlers,
-        StatusNoteHandlers,
+        statusNoteHandlers(noteMessageStatuses),
         tenantDeletionHandlers(clearResults, ResultStore),
       ],
       providers: [

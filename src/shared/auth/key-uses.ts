@@ -8,7 +8,7 @@ import {
   type KeyState,
   type KeyUse,
 } from '#kafka/contracts/access.contracts.js';
-import { sendUses } from '#kafka/transport/client/request-client.js';
+import { sendItems } from '#kafka/transport/client/request-client.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
@@ -59,7 +59,7 @@ export class KeyUses {
 
   private async send(): Promise<void> {
     const uses = [...this.unsent.values()];
-    await sendUses(this.core, noteKeyUses, { uses });
+    await sendItems(this.core, noteKeyUses, { uses }, 'uses');
     // A newer use may have come meanwhile.
     for (const use of uses) if (this.unsent.get(use.uid) === use) this.unsent.delete(use.uid);
   }

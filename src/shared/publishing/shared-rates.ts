@@ -3,7 +3,7 @@ import type { TaskRunner } from '#common/async/task-runner.js';
 import { newUid } from '#common/entities/ids.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import type { RateNote } from '#kafka/contracts/rate-note.js';
-import { sendUses } from '#kafka/transport/client/request-client.js';
+import { sendItems } from '#kafka/transport/client/request-client.js';
 import type { TransportCore } from '#kafka/transport/transport-core.js';
 
 /** The other processes learn of a use this much later. */
@@ -43,6 +43,6 @@ export class SharedRates {
     const uses = Array.from(this.unsent, ([id, count]) => ({ id, count }));
     // A failed note is not repeated: after an outage of Kafka, senders would pay for failed requests.
     this.unsent.clear();
-    await sendUses(this.core, this.contract, { processId: this.processId, uses });
+    await sendItems(this.core, this.contract, { processId: this.processId, uses }, 'uses');
   }
 }

@@ -59,7 +59,10 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
       return [
         [
           member === undefined
-            ? mentions(owner, `HandlesRequest\\(${name}\\)|tenantDeletionHandlers\\(${name},`)
+            ? mentions(
+                owner,
+                `(HandlesRequest|statusNoteHandlers)\\(${name}\\)|tenantDeletionHandlers\\(${name},`,
+              )
             : mentions(owner, `requests: ${group}\\b`) &&
               mentions(others, `HandlesRequest\\(requests\\.${member}\\)`),
           'its owner never answers it',

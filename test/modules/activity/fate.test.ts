@@ -197,7 +197,7 @@ describe("an event's fate, without the modules that deliver", () => {
       await eventually(() => quota().used, Boolean);
       jest.replaceProperty(quota(), 'capacity', 1);
       expect((await app.client.call('GET', `${fatePath(at(1))}?waitSeconds=1`)).status).toBe(429);
-      const [{ uid }, , , onStatus] = waits.mock.calls[0]!;
+      const [, { uid }, , onStatus] = waits.mock.calls[0]!;
       jest
         .spyOn(DeliveryModules.prototype, 'statuses')
         .mockResolvedValue({ [uid]: { state: 'committed' } });

@@ -4,7 +4,10 @@ import {
   subscriptionKinds,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import { GetFate } from '#modules/activity/use-cases/fate/get-fate.js';
 import { OpenWaits } from '#modules/activity/use-cases/fate/open-waits.js';
+import { holderOf } from '#shared/auth/holder.js';
+import { ADMIN } from '#shared/auth/principal.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { consumers } from '../../e2e/support/consumers.js';
@@ -45,7 +48,9 @@ it.each(subscriptionKinds)('a %s wakes a wait without the slow check', async (ki
   const states: string[] = [];
   const position = { topic, topicId, partition: 0, offset: 0 };
   const waiter = app.app.get(OpenWaits)['waiter'];
-  const stop = waiter.wait(subscription, position, 'end', ({ state }) => states.push(state));
+  const stop = waiter.wait(['key'], subscription, { ...position, wants: 'end' }, ({ state }) =>
+    states.push(state),
+  );
   await eventually(() => reads.mock.results[0]?.value, Boolean);
   await publishLabels(client, topic, 'k1');
   await eventually(
@@ -56,4 +61,32 @@ it.each(subscriptionKinds)('a %s wakes a wait without the slow check', async (ki
   stop();
   await client.must('DELETE', `/v1/subscriptions/${kind}`);
   await consumer.close();
+});
+
+describe('a look at the present states', () => {
+  async function look(ids: readonly string[]) {
+    const topic = await app.client.createTopic({ partitions: 1 });
+    // An event that the filter excludes needs its whole fate.
+    const queue = { id: topic, topic, kind: 'queue', filter: { exact: { type: 'other' } } };
+    await app.client.must('POST', '/v1/subscriptions', { json: queue });
+    await publishLabels(app.client, topic, 'k1');
+    const waits = ids.map((id) => ({ id, partition: 0, offset: 0 }));
+    const json = { waits, subscriptions: [topic], waitSeconds: 0 };
+    return app.client.must('POST', `/v1/topics/${topic}/waits`, { json });
+  }
+
+  it('responds after one slow fate', async () => {
+    const now = performance.now.bind(performance);
+    jest.spyOn(GetFate.prototype, 'fatesOf').mockImplementation(async () => {
+      jest.spyOn(performance, 'now').mockImplementation(() => now() + 600);
+      return [];
+    });
+    expect(await look(['a', 'b', 'c'])).toMatchObject({ data: [{ id: 'a' }] });
+  });
+
+  it("works while waits fill the key's share", async () => {
+    const quota = app.app.get(OpenWaits)['quotas'].of('fate_waits');
+    const release = quota.take(holderOf(ADMIN), Math.ceil(quota.capacity * 0.75))!;
+    expect(await look(['a']).finally(release)).toMatchObject({ data: [{ finished: true }] });
+  });
 });

@@ -50,6 +50,33 @@ export function describeBatches(app: () => SchedulerApp): void {
       expect(body).toMatchObject({ code: 'SCHEDULER.TIME_INVALID', index: 1 });
     });
 
+    it('locating an event reads no rounds of distant events', async () => {
+      await app().scheduleBatch(topic, NOW, [eventOf('a')]);
+      const store = app().app.get(ScheduledEventStore, { strict: false });
+      const source = store['dataSource'];
+      const [{ uid, id }] = await source.query(
+        `SELECT topic_uid AS uid, message_id AS id FROM scheduled_events WHERE topic = $1`,
+        [topic],
+      );
+      await app().sql(
+        `INSERT INTO published_rounds SELECT greatest(publish_at, created_at), ARRAY[1e9 + n], '{0}', '{0}'
+         FROM scheduled_events, generate_series(1, 5000) n WHERE topic = $1`,
+        topic,
+      );
+      const query = jest.spyOn(source, 'query');
+      await eventually(
+        () => store.locate(uid, null, [id]),
+        ([found]) => found!.at !== null,
+      );
+      const [sql, values] = query.mock.calls.find(([text]) =>
+        text.includes('array_position(seqs'),
+      )!;
+      query.mockRestore();
+      const plan = JSON.stringify(await source.query(`EXPLAIN ANALYZE ${sql}`, values));
+      expect(plan).toContain('published_rounds_by_block');
+      expect(plan).not.toContain('published_rounds_by_time');
+    });
+
     it('a lone event needs no transaction, and gets the rows that it would get in a batch', async () => {
       const event = eventOf('{"ü\\,', { partitionkey: 'k', data: { text: 'é' } });
       const rows = () =>

@@ -236,34 +236,29 @@ export class RequestClient {
   }
 }
 
-/** So many stay below the 100,000 bytes to which some brokers limit a batch. */
-const USES_PER_REQUEST = 500;
+/** Some brokers limit a batch to 100,000 bytes. */
 const ITEM_BYTES_PER_REQUEST = 90_000;
 
 /**
- * Sends a list of uses in as many requests as it needs. They have no reply address, so any process
+ * Sends the list in `field` in as many requests as it needs. They have no reply address, so any process
  * can send them. Resolves when Kafka has all.
  * @throws TransportUnavailable, ContractViolated
  */
-export async function sendUses<Request extends { readonly uses: readonly unknown[] }>(
+export async function sendItems<
+  Field extends string,
+  Request extends Record<Field, readonly unknown[]>,
+>(
   core: TransportCore,
   contract: RequestContract<Request, unknown>,
   all: Request,
+  field: Field,
 ): Promise<void> {
-  for (const uses of chunksOf(all.uses, USES_PER_REQUEST))
-    await sendWithoutReply(core, contract, { ...all, uses });
-}
-
-/** Like `sendUses`, for items whose size varies. */
-export async function sendItems<Request extends { readonly items: readonly unknown[] }>(
-  core: TransportCore,
-  contract: RequestContract<Request, unknown>,
-  all: Request,
-): Promise<void> {
+  const { length } = all[field];
+  if (length === 0) return;
   const parts = Math.ceil(Buffer.byteLength(JSON.stringify(all)) / ITEM_BYTES_PER_REQUEST);
-  if (parts === 1 || all.items.length === 1) return sendWithoutReply(core, contract, all);
-  for (const items of chunksOf(all.items, Math.ceil(all.items.length / parts)))
-    await sendItems(core, contract, { ...all, items });
+  if (parts === 1 || length === 1) return sendWithoutReply(core, contract, all);
+  for (const items of chunksOf(all[field], Math.ceil(length / parts)))
+    await sendItems(core, contract, { ...all, [field]: items }, field);
 }
 
 async function sendWithoutReply<Request>(

@@ -165,7 +165,8 @@ export class WaitsBody extends bulkBodyOf({
   waitSeconds: s.number({
     minimum: 0,
     maximum: 20,
-    description: 'With 0, the response also lists unfinished events.',
+    description:
+      'With 0, the response also lists unfinished events. Ask again for any that it omits.',
   }),
 }) {}
 

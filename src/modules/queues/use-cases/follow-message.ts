@@ -1,4 +1,4 @@
-import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
 import { WakeUp } from '#common/async/wake-up.js';
 import { Quotas } from '#common/quota/quotas.js';
@@ -10,13 +10,10 @@ import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
 import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
-import { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
+import { REVIEW_EVERY_MS, StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { messageState, type MessageState } from '../domain/message-state.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { FindMessage, type MessageName } from './find-message.js';
-
-/** A waiting request checks its key and its queue this often, in memory. */
-const REVIEW_EVERY_MS = 1_000;
 
 /** Names a message, and what to wait for. */
 export interface FollowRequest extends MessageName {
@@ -27,9 +24,7 @@ export interface FollowRequest extends MessageName {
 
 /** Returns the state of one message, at once or when it has changed. Any process can answer. */
 @Injectable()
-export class FollowMessage implements OnModuleDestroy {
-  private isEnding = false;
-
+export class FollowMessage {
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly find: FindMessage,
@@ -39,11 +34,6 @@ export class FollowMessage implements OnModuleDestroy {
     private readonly waiter: StatusWaiter,
   ) {}
 
-  /** Ends all waits. They store nothing, so their callers can ask any other process. */
-  onModuleDestroy(): void {
-    this.isEnding = true;
-  }
-
   /** @throws TokenInvalid, DatabaseUnavailable, and the errors of `FindMessage` */
   execute(
     principal: Principal,
@@ -51,9 +41,9 @@ export class FollowMessage implements OnModuleDestroy {
     request: FollowRequest,
     gone: AbortSignal,
   ): Promise<MessageState> {
-    return this.quotas.during('readers', holderOf(principal), async () => {
-      const until = performance.now() + request.waitSeconds * 1_000;
-      const leftMs = () => (this.isEnding || gone.aborted ? 0 : until - performance.now());
+    const holder = holderOf(principal);
+    return this.quotas.during('readers', holder, async () => {
+      const leftMs = this.waiter.countdown(request.waitSeconds, gone);
       const isNews = ({ finished, version }: MessageState) =>
         finished || version !== (request.after ?? version);
       const { queue, position, read, review, stateOf } = await this.readerOf(
@@ -64,18 +54,18 @@ export class FollowMessage implements OnModuleDestroy {
       );
       const first = await read();
       if (isNews(first) || leftMs() <= 0) return first;
-      return this.quotas.during('fate_waits', holderOf(principal), async () => {
+      return this.quotas.during('fate_waits', holder, async () => {
         const wakeUp = new WakeUp();
         let mayHaveNews = false;
         const wants = request.after === undefined ? 'end' : 'changes';
         // A note can be older than the caller's state, so it only causes a read.
-        const stop = this.waiter.wait(queue, position, wants, (status) => {
+        const stop = this.waiter.wait(holder, queue, { ...position, wants }, (status) => {
           mayHaveNews ||= status.isCut ?? isNews(stateOf(queue, status));
           if (mayHaveNews) wakeUp.wake();
         });
         try {
           for (;;) {
-            await wakeUp.wait(Math.min(Math.max(0, leftMs()), REVIEW_EVERY_MS), gone);
+            await wakeUp.wait(Math.min(leftMs(), REVIEW_EVERY_MS), gone);
             review();
             if (!mayHaveNews && leftMs() > 0) continue;
             mayHaveNews = false;

@@ -193,7 +193,9 @@ export class DueEventStore {
   async savePositions(manager: EntityManager, positions: readonly PublishedAt[]): Promise<void> {
     if (positions.length === 0) return;
     await manager.query(
-      `INSERT INTO published_rounds (seqs, partitions, offsets) VALUES ($1, $2, $3)`,
+      `INSERT INTO published_rounds (seqs, partitions, offsets)
+       SELECT array_agg(seq), array_agg(p), array_agg(o)
+       FROM unnest($1::bigint[], $2::integer[], $3::bigint[]) AS g(seq, p, o) GROUP BY seq / 256`,
       columnsOf(positions, 'seq', 'partition', 'offset').map((column) => `{${column.join()}}`),
     );
   }

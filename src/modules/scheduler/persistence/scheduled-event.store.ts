@@ -70,12 +70,12 @@ const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.s
 const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)
   AND (s.topic_uid = $5) IS NOT FALSE`;
 
-/** An event's round is one of the first after its time. That time is rounded to milliseconds. */
+/** It reads only the rounds of an event's block. The event's time is rounded to milliseconds. */
 const LOCATE = `
   SELECT ${FIELDS}, date_part('epoch', e.publish_at - now()) * 1000 AS "dueInMs", (
     SELECT json_build_object('partition', partitions[array_position(seqs, s.seq)],
       'offset', offsets[array_position(seqs, s.seq)])
-    FROM published_rounds WHERE e.seq IS NULL AND s.seq = ANY(seqs)
+    FROM published_rounds WHERE e.seq IS NULL AND seqs[1] / 256 = s.seq / 256 AND s.seq = ANY(seqs)
       AND at >= greatest(s.publish_at, s.created_at) - interval '1 ms' ORDER BY at LIMIT 1) AS at
   FROM ${EVENTS}
   WHERE s.message_id = ANY($3) AND s.topic_uid = $1 AND (s.tenant = $2) IS NOT FALSE`;

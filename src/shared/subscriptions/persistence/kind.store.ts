@@ -31,8 +31,8 @@ const GAPS = `gaps g WHERE g.subscription_uid = asked.uid AND g.partition = aske
 
 /** Planning costs more than reading so many statuses, so such reads reuse their plan. */
 const FEW_STATUSES = 16;
-/** A slower read may have a plan from a time when the tables were empty. */
-const PLAN_AGAIN_AFTER_MS = 50;
+/** A slower read may have a plan from a time when the tables were empty. It rests a while. */
+const SLOW_PLAN = { aboveMs: 50, restMs: 5_000 };
 const PLAN_ONCE = `SET LOCAL plan_cache_mode = force_generic_plan; SET LOCAL enable_seqscan = off;
   SET LOCAL jit = off`;
 
@@ -49,6 +49,8 @@ const WITH_NEWS = `
 
 /** The statements that span the kit's tables and those of one kind. */
 export class KindStore {
+  private planRestsUntil = 0;
+
   constructor(
     private readonly dataSource: DataSource,
     private readonly tables: KindTables,
@@ -107,10 +109,12 @@ export class KindStore {
     );
     return this.dataSource.transaction(async (manager) => {
       await manager.query(PLAN_ONCE);
-      if (addresses.length > FEW_STATUSES) return manager.query(sql, values);
       const began = performance.now();
+      if (addresses.length > FEW_STATUSES || began < this.planRestsUntil)
+        return manager.query(sql, values);
       const rows = await manager.query<StatusRow[]>(prepared('delivery-statuses', sql), values);
-      if (performance.now() - began > PLAN_AGAIN_AFTER_MS) await manager.query('DISCARD PLANS');
+      if (performance.now() - began > SLOW_PLAN.aboveMs)
+        this.planRestsUntil = performance.now() + SLOW_PLAN.restMs;
       return rows;
     });
   }

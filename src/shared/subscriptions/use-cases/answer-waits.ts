@@ -32,11 +32,12 @@ function jsonOf(status: DeliveryStatus): string {
 export class AnswerWaits {
   private readonly logger = new Logger(AnswerWaits.name);
   /** With separate lists, neither many new waits nor slow ones delay the results of others. */
-  private readonly hinted = this.listOf((waits) => this.answer(waits));
+  private readonly hinted = this.listOf((waits) => this.answer(waits, this.slowHinted));
+  private readonly slowHinted = this.listOf((waits) => this.answer(waits));
   private readonly slow = this.listOf((waits) => this.answer(waits));
   private readonly arrived = this.listOf(async (waits) => {
     await this.adapter.saveResults?.(waits);
-    await this.answer(waits, (wait) => this.slow.add(wait));
+    await this.answer(waits, this.slow);
   });
   private readonly expiry: PeriodicTask;
 
@@ -67,13 +68,10 @@ export class AnswerWaits {
     this.expiry.start();
   }
 
-  private async answer(
-    listed: readonly Awaited[],
-    putOff?: (wait: Awaited) => void,
-  ): Promise<void> {
+  private async answer(listed: readonly Awaited[], slow?: WorkList<Awaited>): Promise<void> {
     const waits = listed.filter((wait) => this.awaited.has(wait));
     if (waits.length === 0) return;
-    const statuses = await this.inspect.statusesAt(waits, putOff);
+    const statuses = await this.inspect.statusesAt(waits, slow?.add.bind(slow));
     const news = waits.flatMap((wait, index) => {
       const status = statuses[index];
       if (status === undefined) return [];
@@ -83,8 +81,9 @@ export class AnswerWaits {
     });
     for (const [processId, own] of groupBy(news, ({ wait }) => wait.processId)) {
       const note = { processId, items: own.map(({ item }) => item) };
-      if (own[0]!.wait.module === 'queues') await sendItems(this.core, noteMessageStatuses, note);
-      else await sendItems(this.core, noteFateStatuses, note);
+      if (own[0]!.wait.module === 'queues')
+        await sendItems(this.core, noteMessageStatuses, note, 'items');
+      else await sendItems(this.core, noteFateStatuses, note, 'items');
     }
   }
 

@@ -1,4 +1,4 @@
-import { Logger, type Provider } from '@nestjs/common';
+import { Logger, type OnModuleDestroy, type Provider } from '@nestjs/common';
 
 import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
@@ -7,6 +7,7 @@ import { groupBy } from '#common/collections/group-by.js';
 import { newUid } from '#common/entities/ids.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { parseKeepingDigits } from '#common/json/long-numbers.js';
+import type { Holder } from '#common/quota/quota.js';
 import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 import {
@@ -19,6 +20,8 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { sendItems } from '#kafka/transport/client/request-client.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 
+/** A waiting request checks its key and its subscriptions this often, in memory. */
+export const REVIEW_EVERY_MS = 1_000;
 /** The slow check takes so many waits a second, or more if they would otherwise expire. */
 const CHECKS_PER_SECOND = 200;
 
@@ -28,6 +31,7 @@ export const checkPeriodMs = (open: number): number =>
 
 interface Entry extends Pick<SubscriptionState, 'kind'> {
   readonly wait: StatusWait;
+  readonly holder?: Holder;
   readonly onStatus?: (status: DeliveryStatus) => void;
 }
 
@@ -35,7 +39,7 @@ interface Entry extends Pick<SubscriptionState, 'kind'> {
  * Waits for delivery statuses, whichever process stores them (ADR 273). The slow check repeats all
  * waits in turn. That covers lost messages, new processes, and ends without a hint, such as seeks.
  */
-export class StatusWaiter {
+export class StatusWaiter implements OnModuleDestroy {
   private readonly logger = new Logger(StatusWaiter.name);
   private readonly processId = newUid();
   /** In the order of their next check. */
@@ -49,6 +53,7 @@ export class StatusWaiter {
   );
   private readonly slowCheck: PeriodicTask;
   private lastId = 0;
+  private isEnding = false;
 
   constructor(
     private readonly module: StatusWaits['module'],
@@ -63,19 +68,31 @@ export class StatusWaiter {
     });
   }
 
+  /** Ends all waiting requests. They store nothing, so their callers can ask any other process. */
+  onModuleDestroy(): void {
+    this.isEnding = true;
+  }
+
+  /** @returns a function that gives a request's remaining milliseconds */
+  countdown(seconds: number, gone: AbortSignal): () => number {
+    const until = performance.now() + seconds * 1_000;
+    return () =>
+      this.isEnding || gone.aborted ? 0 : Math.max(0, Math.ceil(until - performance.now()));
+  }
+
   /**
    * Calls back with statuses that were read after this call. Several processes read them, so they
    * can repeat, and an older one can follow a newer one.
    * @returns a function that ends the wait
    */
   wait(
+    holder: Holder,
     { kind, uid: subscriptionUid }: SubscriptionState,
-    position: EventPosition,
-    wants: 'end' | 'changes',
+    asked: EventPosition & { readonly wants: 'end' | 'changes' },
     onStatus: (status: DeliveryStatus) => void,
   ): () => void {
-    const wait = { id: (this.lastId += 1), subscriptionUid, wants, ...position };
-    const entry = { kind, wait, onStatus };
+    const wait = { id: (this.lastId += 1), subscriptionUid, ...asked };
+    const entry = { kind, wait, holder, onStatus };
     this.open.set(wait.id, entry);
     this.unsent.add(entry);
     this.slowCheck.start();
@@ -93,8 +110,14 @@ export class StatusWaiter {
   }
 
   private check(): void {
-    const count = Math.ceil((this.open.size * 1_000) / checkPeriodMs(this.open.size));
-    for (const entry of [...this.open.values()].slice(0, count)) {
+    const all = [...this.open.values()];
+    const oldest = all.slice(0, Math.ceil((all.length * 1_000) / checkPeriodMs(all.length)));
+    // Each tenant also gets an equal part, so that the many waits of one delay no other.
+    const groups = [...groupBy(all, ({ holder }) => holder?.[0]).values()];
+    const parts = groups.flatMap((own) =>
+      own.slice(0, Math.max(1, CHECKS_PER_SECOND / groups.length)),
+    );
+    for (const entry of [...oldest, ...parts.slice(0, CHECKS_PER_SECOND)]) {
       this.open.delete(entry.wait.id);
       this.open.set(entry.wait.id, entry);
       this.unsent.add(entry);
@@ -107,12 +130,8 @@ export class StatusWaiter {
     const sending = Array.from(
       groupBy(entries, ({ kind }) => kind),
       ([, own]) => {
-        const items = own.map(({ wait }) => wait);
-        return sendItems(core, requestsByKind[own[0]!.kind].awaitStatuses, {
-          module,
-          processId,
-          items,
-        });
+        const all = { module, processId, items: own.map(({ wait }) => wait) };
+        return sendItems(core, requestsByKind[own[0]!.kind].awaitStatuses, all, 'items');
       },
     );
     await Promise.all(sending);

@@ -13,12 +13,16 @@ import { RemoteError } from '#kafka/transport/transport.errors.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { hasScope, requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { checkPeriodMs } from '#shared/subscriptions/waits/status-waiter.js';
+import {
+  checkPeriodMs,
+  REVIEW_EVERY_MS,
+  StatusWaiter,
+} from '#shared/subscriptions/waits/status-waiter.js';
 import type { SubscriptionFate } from '../../domain/fate/subscription-fate.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { awaitsLog, type EventWait } from './event-wait.js';
 import { GetFate, shownTo } from './get-fate.js';
-import { ASK_AGAIN_MS, OpenWaits, PAUSES_FOR_LOG, REVIEW_EVERY_MS } from './open-waits.js';
+import { ASK_AGAIN_MS, OpenWaits, PAUSES_FOR_LOG } from './open-waits.js';
 
 /** An unanswered wait stays open this long after its response, for the caller's next request. */
 const KEEP_MS = 2_000;
@@ -26,6 +30,8 @@ const KEEP_MS = 2_000;
 const LOOK_SECONDS = 2;
 /** Each costs requests to the modules, and can have large results. */
 const FATES_PER_RESPONSE = 16;
+/** No further fate begins after this time, because the response's other answers wait for it. */
+const FATES_WITHIN_MS = 500;
 
 /** A caller's wait for an event. Without a position, the event is a scheduled one. */
 interface Asked extends Partial<ChosenEvent> {
@@ -92,6 +98,7 @@ export class AwaitEvents {
     private readonly topics: ReadableTopics,
     private readonly getFate: GetFate,
     private readonly waits: OpenWaits,
+    private readonly waiter: StatusWaiter,
     private readonly quotas: Quotas,
   ) {}
 
@@ -144,7 +151,7 @@ export class AwaitEvents {
 
   private async advance(request: WaitsRequest, topicUid: string, entries: readonly Entry[]) {
     const { principal, waitSeconds, gone } = request;
-    const leftMs = this.waits.countdown(waitSeconds || LOOK_SECONDS, gone);
+    const leftMs = this.waiter.countdown(waitSeconds || LOOK_SECONDS, gone);
     const wakeUp = new WakeUp();
     const wake = () => wakeUp.wake();
     for (;;) {
@@ -183,7 +190,8 @@ export class AwaitEvents {
     }));
     const asked = { topicUid, tenant: principal.tenant, events: named };
     const { events } = await this.client.request(locateScheduledEvents, asked);
-    const [now, periodMs] = [performance.now(), checkPeriodMs(this.quotas.of('fate_waits').used)];
+    const [now, holder] = [performance.now(), holderOf(principal)];
+    const periodMs = checkPeriodMs(this.quotas.of('fate_waits').usedBy(holder));
     for (const [index, entry] of due.entries())
       await alone(entry, () => {
         const { at, error, dueInMs = 0 } = events[index]!;
@@ -191,7 +199,7 @@ export class AwaitEvents {
         entry.at = at;
         if (at) return;
         if (waitSeconds === 0) entry.answer = UNFINISHED;
-        entry.close ??= this.waits.hold(principal, 1);
+        else entry.close ??= this.waits.hold(holder, 1);
         // The pauses of a late event grow. Rounding lets events of similar times share a question.
         entry.dueAt = Math.ceil((now + Math.min(periodMs, Math.abs(dueInMs))) / 50) * 50;
       });
@@ -222,9 +230,10 @@ export class AwaitEvents {
   private async answer(request: WaitsRequest, entries: readonly Entry[]): Promise<void> {
     const { principal, subscription, waitSeconds } = request;
     let fatesLeft = FATES_PER_RESPONSE;
-    for (const entry of entries) {
+    const until = performance.now() + FATES_WITHIN_MS;
+    for (const entry of entries.toSorted((a, b) => a.dueAt - b.dueAt)) {
       const wait = entry.wait!;
-      if (wait.needsFate && (fatesLeft -= 1) < 0) continue;
+      if (wait.needsFate && ((fatesLeft -= 1) < 0 || performance.now() > until)) continue;
       await alone(entry, async () => {
         const fates = (
           wait.needsFate ? await this.wholeFate(request, entry) : wait.outcomes

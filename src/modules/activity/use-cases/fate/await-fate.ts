@@ -6,10 +6,11 @@ import { Quotas } from '#common/quota/quotas.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { REVIEW_EVERY_MS, StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import type { MatchQuery } from '../../domain/fate/match-page.js';
 import { awaitsLog } from './event-wait.js';
 import { GetFate, type Fate } from './get-fate.js';
-import { ASK_AGAIN_MS, OpenWaits, PAUSES_FOR_LOG, REVIEW_EVERY_MS } from './open-waits.js';
+import { ASK_AGAIN_MS, OpenWaits, PAUSES_FOR_LOG } from './open-waits.js';
 
 /** A caller's question about an event. */
 export interface FateWait {
@@ -27,12 +28,13 @@ export class AwaitFate {
   constructor(
     private readonly getFate: GetFate,
     private readonly waits: OpenWaits,
+    private readonly waiter: StatusWaiter,
     private readonly quotas: Quotas,
   ) {}
 
   /** @throws SubscriptionNotFound, ShareUsedUp, KeyInvalid, KeyExpired, and the errors of `GetFate` */
   execute(asked: FateWait, seconds: number): Promise<Fate> {
-    const leftMs = this.waits.countdown(seconds, asked.gone);
+    const leftMs = this.waiter.countdown(seconds, asked.gone);
     return this.quotas.during('readers', holderOf(asked.principal), async () => {
       for (let pauses = 0; ; pauses += 1) {
         const fate = await this.nextFate(asked, leftMs);

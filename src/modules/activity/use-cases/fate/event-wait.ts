@@ -1,3 +1,4 @@
+import type { Holder } from '#common/quota/quota.js';
 import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
@@ -17,6 +18,8 @@ const CLOCK_SKEW_MS = 60_000;
 interface Target {
   readonly subscription: SubscriptionState;
   readonly match: Match;
+  /** The state table's entry when the wait began. `subscription` is a view of it. */
+  readonly source?: SubscriptionState | undefined;
 }
 
 /** Collects the outcomes of one event in its subscriptions. It keeps no payload. */
@@ -54,14 +57,13 @@ export class EventWait {
   }
 
   /** @param wantsEnd false: the present statuses are enough */
-  start(waiter: StatusWaiter, wantsEnd: boolean): void {
-    const wants = wantsEnd ? 'end' : 'changes';
+  start(waiter: StatusWaiter, holder: Holder, wantsEnd: boolean): void {
+    const asked = { ...this.located.position, wants: wantsEnd ? 'end' : 'changes' } as const;
     for (const target of this.targets) {
       const take = (status: DeliveryStatus) => this.take(target, status, wantsEnd);
       // Only a resend delivers an event that the filter excludes.
       if (!isWanted(target)) this.needsFate = true;
-      else
-        this.open.set(target, waiter.wait(target.subscription, this.located.position, wants, take));
+      else this.open.set(target, waiter.wait(holder, target.subscription, asked, take));
     }
   }
 
@@ -76,7 +78,10 @@ export class EventWait {
     const fate = subscriptionFate(target, checked, []);
     if (wantsEnd && !fate.finished && this.counts(fate)) return;
     const mayBeOtherEvent = Date.parse(status.truncatedAt ?? '') > this.began - CLOCK_SKEW_MS;
-    if (status.isCut || mayBeOtherEvent || awaitsLog(fate)) this.needsFate = true;
+    const mayBeRedriven = wantsEnd && fate.state === 'dead-letter' && this.open.size > 1;
+    const mayHaveSucceeded = checked.state === 'skipped' || checked.state === 'gap';
+    if (status.isCut || mayBeOtherEvent || mayBeRedriven || mayHaveSucceeded || awaitsLog(fate))
+      this.needsFate = true;
     this.fates.set(target, fate);
     this.open.get(target)!();
     this.open.delete(target);

@@ -162,12 +162,11 @@ export class GetFate {
     return async (chosen: ChosenEvent, claimedId: string | undefined): Promise<FoundEvent> => {
       if (claimedId === undefined) requireScope(principal, 'manage');
       const stored = await read(chosen);
-      const isPublisher = () =>
-        hasScope(principal, 'publish') &&
-        mayPublishTo(principal, topic) &&
-        stored.event !== null &&
-        messageId(topic, stored.event) === claimedId;
-      if (!hasScope(principal, 'manage') && !isPublisher()) throw new EventNotFound();
+      const id = stored.event && messageId(topic, stored.event);
+      // Another event can take the offset, after a truncation or in a new topic of the same name.
+      if (id !== null && id !== (claimedId ?? id)) throw new EventNotFound();
+      const isPublisher = id && hasScope(principal, 'publish') && mayPublishTo(principal, topic);
+      if (!hasScope(principal, 'manage') && !isPublisher) throw new EventNotFound();
       return { uid, stored };
     };
   }

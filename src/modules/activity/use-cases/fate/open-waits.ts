@@ -1,5 +1,6 @@
-import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
+import type { Holder } from '#common/quota/quota.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
@@ -22,8 +23,6 @@ import { isWanted } from '../../domain/fate/publisher-view.js';
 import { EventWait } from './event-wait.js';
 import { GetFate, type FoundEvent } from './get-fate.js';
 
-/** A waiting request checks its key and its subscriptions this often, in memory. */
-export const REVIEW_EVERY_MS = 1_000;
 /** The pause after a fate that did not end the wait. */
 export const ASK_AGAIN_MS = 250;
 /** So many pauses give the attempt log time to show a success, or a removed dead letter's error. */
@@ -31,13 +30,7 @@ export const PAUSES_FOR_LOG = 8;
 
 /** Opens waits within their quota, and checks that they may go on. */
 @Injectable()
-export class OpenWaits implements OnModuleDestroy {
-  private isEnding = false;
-  private readonly definitions = new WeakMap<
-    EventWait,
-    readonly (SubscriptionState | undefined)[]
-  >();
-
+export class OpenWaits {
   constructor(
     @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
@@ -46,18 +39,6 @@ export class OpenWaits implements OnModuleDestroy {
     private readonly waiter: StatusWaiter,
     private readonly quotas: Quotas,
   ) {}
-
-  /** Ends all waiting requests. They store nothing, so their callers can ask any other process. */
-  onModuleDestroy(): void {
-    this.isEnding = true;
-  }
-
-  /** @returns a function that gives a request's remaining milliseconds */
-  countdown(seconds: number, gone: AbortSignal): () => number {
-    const until = performance.now() + seconds * 1_000;
-    return () =>
-      this.isEnding || gone.aborted ? 0 : Math.max(0, Math.ceil(until - performance.now()));
-  }
 
   /**
    * Begins to wait for the selected subscriptions. A misspelt name must not count as finished.
@@ -79,33 +60,27 @@ export class OpenWaits implements OnModuleDestroy {
     const [areNamed, showsValues] = [scope.ids.length > 0, hasScope(principal, 'consume')];
     const targets = matchPage(visible, stored, all)
       .data.map((each) => ({ subscription: each, match: explainMatch(each, stored, showsValues) }))
-      .filter((each) => areNamed || isWanted(each));
+      .filter((each) => areNamed || isWanted(each))
+      .map((each) => ({ ...each, source: this.table.get(each.subscription.uid) }));
     const { position, isEncoded, leaderEpoch } = stored;
     const located = { position, isEncoded, leaderEpoch, event: null };
-    const wait = new EventWait(
-      located,
-      targets,
-      areNamed,
-      this.hold(principal, targets.length || 1),
-    );
-    this.definitions.set(
-      wait,
-      targets.map(({ subscription }) => this.table.get(subscription.uid)),
-    );
-    wait.start(this.waiter, wantsEnd);
+    // A look has its own share, because it follows a timeout whose wait may still be counted.
+    const holder = holderOf(principal).map((name) => (wantsEnd ? name : `looks of ${name}`));
+    const wait = new EventWait(located, targets, areNamed, this.hold(holder, targets.length || 1));
+    wait.start(this.waiter, holder, wantsEnd);
     return wait;
   }
 
   /** Counts waits in the quota. @returns a function that gives them back @throws ShareUsedUp */
-  hold(principal: Principal, amount: number): () => void {
-    const release = this.quotas.of('fate_waits').take(holderOf(principal), amount);
+  hold(holder: Holder, amount: number): () => void {
+    const release = this.quotas.of('fate_waits').take(holder, amount);
     if (release === undefined) throw new ShareUsedUp('fate_waits');
     return release;
   }
 
   /** Whether a subscription was changed or deleted. The event must then be matched again. */
   isOutdated(wait: EventWait): boolean {
-    return this.definitions.get(wait)!.some((each) => !each || each !== this.table.get(each.uid));
+    return wait.targets.some(({ source }) => !source || source !== this.table.get(source.uid));
   }
 
   /** @throws KeyInvalid, KeyExpired */

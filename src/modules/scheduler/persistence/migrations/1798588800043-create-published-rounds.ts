@@ -1,6 +1,6 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** Says where scheduled events were stored. A row for each event would slow down large rounds. */
+/** Says where scheduled events were stored. A round has a row for each block of 256 `seq`. */
 export class CreatePublishedRounds1798588800043 implements MigrationInterface {
   readonly name = 'CreatePublishedRounds1798588800043';
 
@@ -12,6 +12,7 @@ export class CreatePublishedRounds1798588800043 implements MigrationInterface {
         partitions integer[] NOT NULL,
         offsets bigint[] NOT NULL
       );
+      CREATE INDEX published_rounds_by_block ON published_rounds ((seqs[1] / 256), at);
       CREATE INDEX published_rounds_by_time ON published_rounds (at)`);
   }
 
