@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 42bafc7d1daa76354de7daf767cee5dc9e2d496251084da84190ccb6dc92f28d
+ * Source: b71800cdb4e6a4ab27062431f402e5e298df8f3ab129e6679f76d24bfa5678f3
  */
 export interface paths {
     "/livez": {
@@ -3594,7 +3594,7 @@ export interface components {
             }[];
             /** @description Their ids. Default: all that match the event. */
             subscriptions?: string[];
-            /** @description With 0, the response also lists unfinished events. */
+            /** @description With 0, the response also lists unfinished events. Ask again for any that it omits. */
             waitSeconds: number;
         };
         RedriveInput: {

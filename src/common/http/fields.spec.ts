@@ -36,6 +36,13 @@ describe('a bulk body', () => {
   const outcome = (metatype: new () => object, body: unknown) =>
     check(metatype, body).then(JSON.stringify, (error: Error) => [error.message, { ...error }]);
 
+  it('has the objects in its lists checked', async () => {
+    class Nested extends bulkBodyOf({ items: s.array(s.closed({ id: s.string() })) }) {}
+    await expect(check(Nested, { items: [{ id: 1 }] })).rejects.toThrow(
+      '/items/0/id must be string',
+    );
+  });
+
   it('is not copied', async () => {
     const body = { ids: ['a'] };
     expect(await check(Bulk, body)).toBe(body);

@@ -41,10 +41,14 @@ export function validationFailure(
 
 /** Passes a body that fits the schema of its class: see `bulkBodyOf`. */
 class SchemaFirstPipe extends ValidationPipe {
-  override transform(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
+  override async transform(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
     const schema = (metadata.metatype as { acceptedSchema?: object } | undefined)?.acceptedSchema;
-    if (schema !== undefined && validatorOf(schema)(value)) return Promise.resolve(value);
-    return super.transform(value, metadata);
+    const fits = schema && validatorOf(schema);
+    if (fits?.(value)) return value;
+    const body: unknown = await super.transform(value, metadata);
+    // class-validator does not look into the objects of a list.
+    if (!fits || fits(body)) return body;
+    throw new RequestInvalid(`${fits.errors![0]!.instancePath} ${fits.errors![0]!.message}.`);
   }
 }
 
