@@ -47,7 +47,9 @@ describe('the uses of keys', () => {
   });
 
   it('are cut into requests of limited size', async () => {
-    const uses = Array.from({ length: 1_001 }, (_, n) => [`key-${n}`, 0] as const);
-    expect((await sentAfter(uses)).map(({ length }) => length)).toEqual([500, 500, 1]);
+    const uses = Array.from({ length: 5_000 }, (_, n) => [`key-${n}`, 0] as const);
+    const requests = await sentAfter(uses);
+    expect(requests.flat()).toHaveLength(uses.length);
+    for (const each of requests) expect(JSON.stringify(each).length).toBeLessThan(90_000);
   });
 });
