@@ -112,7 +112,7 @@ export class Worker<Data> {
     requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
     requireThat(
       Number.isInteger(prefetch) && prefetch >= 0 && prefetch <= MAX_MESSAGES,
-      `Set prefetch from 0 to ${MAX_MESSAGES}.`,
+      `Set prefetch to an integer from 0 to ${MAX_MESSAGES}.`,
     );
     // Millrace accepts 0, but every worker would then run the same message.
     requireThat(this.#options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
