@@ -10,6 +10,7 @@ const respond = (body: object, status = 200) =>
 
 let stop: () => Promise<void>;
 let blockedMs: number;
+let warnings: string[];
 
 /** Starts a worker on an endless backlog of numbers. */
 function start(
@@ -68,6 +69,8 @@ describe('prefetch', () => {
   beforeEach(() => {
     jest.useFakeTimers({ now: 0 });
     blockedMs = 0;
+    warnings = [];
+    jest.spyOn(console, 'warn').mockImplementation((text) => void warnings.push(text));
     jest.spyOn(performance, 'now').mockImplementation(() => jest.now() + blockedMs);
   });
   afterEach(() =>
@@ -139,6 +142,7 @@ describe('prefetch', () => {
     queue.mostLeased = 0;
     await pass(500);
     expect(queue.mostLeased).toBe(1);
+    expect(warnings).toEqual([expect.stringMatching(/queue queue .* prefetch pauses/)]);
     blockedMs += 200_000;
     await pass(200);
     expect(queue.mostLeased).toBe(101);

@@ -16,11 +16,14 @@ const LONGEST_PAUSE_MS = 3_600_000;
  */
 export class Prefetch {
   readonly #most: number;
+  readonly #onPause: (lateMs: number) => void;
   /** When quick handlers have finished, ascending. */
   #ends: number[] = [];
   #pausedUntil = 0;
 
-  constructor(most = MOST) {
+  /** @param onPause called when a pause begins, with the delay that has caused it */
+  constructor(onPause: (lateMs: number) => void, most = MOST) {
+    this.#onPause = onPause;
     this.#most = most;
   }
 
@@ -43,6 +46,7 @@ export class Prefetch {
   /** No release or ack can leave while the event loop is blocked, and it may happen again. */
   pauseIfLate(dueAt: number, now: number): void {
     if (now - dueAt <= BLOCKED_MS) return;
+    if (this.#most > 0 && now >= this.#pausedUntil) this.#onPause(now - dueAt);
     this.#ends = [];
     this.#pausedUntil = now + Math.min((now - dueAt) * PAUSE_FACTOR, LONGEST_PAUSE_MS);
   }

@@ -1,5 +1,5 @@
 import type { Connection } from '../connection.js';
-import type { MillraceError } from '../errors.js';
+import { type MillraceError, warn } from '../errors.js';
 import { hostAndPid } from '../runtime.js';
 import { Alarm } from './alarm.js';
 import type { QueueMessage, QueueStall, WorkOptions } from './handler.js';
@@ -69,7 +69,11 @@ export class Receiver<Data> {
     this.#connection = connection;
     this.settler = settler;
     this.queue = queue;
-    this.prefetch = new Prefetch(prefetch);
+    const onPause = (lateMs: number): void =>
+      warn(
+        `A blocked event loop has held up jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal here, set prefetch to 0.`,
+      );
+    this.prefetch = new Prefetch(onPause, prefetch);
     this.#leaseSeconds = leaseSeconds;
     this.#workerName = workerName;
   }
