@@ -47,7 +47,7 @@ export interface DeliveryStatus {
   readonly seen?: { readonly filterRevision?: number; readonly leaderEpoch?: number };
   /** The error of the last failed attempt, or that of the destination. */
   readonly error?: Omit<AttemptFault, 'answer'>;
-  /** For `leased`: the newest progress that its worker has reported. */
+  /** For a message with a pending record: the newest progress that a worker has reported. */
   readonly progress?: unknown;
   /** For `delivered`: the result of its ack, if the queue keeps results. */
   readonly result?: unknown;

@@ -135,12 +135,14 @@ export type Settlement =
       readonly delayMs: number | null;
       readonly reason?: string | undefined;
       readonly stack?: string | undefined;
+      readonly progress?: string;
     }
   | { readonly verb: 'extend'; readonly leaseMs: number | null; readonly progress?: string }
   | {
       readonly verb: 'reject';
       readonly reason: string;
       readonly stack?: string | undefined;
+      readonly progress?: string;
       /** The error code, if the owner itself rejects a message that no worker has seen. */
       readonly ownCode?: string;
     };

@@ -136,6 +136,8 @@ const messageSchema = s.object({
   receipt: s.string('Names this delivery in `ack`, `nack` and the others.'),
   deliveryCount: s.integer('With this one. After a crash, it may be lower.'),
   firstDeliveredAt: s.optional(s.time('The time of the first delivery, from the second one on.')),
+  lastDelivery: s.optional(s.confirmed('If this delivery fails, the message is a dead letter.')),
+  progress: s.optional(s.anyValue('The newest progress that an earlier delivery has saved.')),
   leaseExpiresAt: s.time(),
   leaseSeconds: s.integer('The length of the lease, for a worker whose clock may differ.'),
   alone: s.optional(
@@ -218,7 +220,7 @@ export const receiveMessages = defineCommand<ReceiveRequest & { readonly id: str
 /** The fields of a settlement, beside its verb. */
 export const settleFields = {
   receipts: s.array(s.string(), { minItems: 1, maxItems: queueLimits.messages.maximum }),
-  progress: s.optional(s.anyValue('For `extend`: how far the work is, as up to 1 KiB of JSON.')),
+  progress: s.optional(s.anyValue('For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON.')),
   result: s.optional(
     s.anyValue(
       'For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`.',

@@ -8,6 +8,10 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
   readonly deliveryCount: number;
   /** RFC 3339. The first delivery does not have it. */
   readonly firstDeliveredAt?: string;
+  /** If this delivery fails, the message is a dead letter. */
+  readonly lastDelivery?: true;
+  /** The newest progress that an earlier delivery has saved. */
+  readonly progress?: unknown;
   readonly receipt: string;
   readonly leaseSeconds: number;
   /** Its leases have expired, so it may crash workers. No other handler runs beside it. */

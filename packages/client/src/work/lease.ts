@@ -57,6 +57,8 @@ export class Lease {
   #extension: Pending | undefined;
   /** The newest progress, until an extension carries it. */
   #progress: unknown;
+  /** The newest valid progress. The extension that carries it may still be unsent. */
+  #lastProgress: unknown;
   #hasDroppedProgress = false;
   #state: 'running' | 'ended' | 'lost' = 'running';
 
@@ -108,6 +110,12 @@ export class Lease {
     if (!isPlanned) this.#holder.onChange(this);
   }
 
+  /** The progress to save with a failure; undefined: the handler has reported none. */
+  finalProgress(): unknown {
+    this.#takeProgress();
+    return this.#lastProgress;
+  }
+
   /** Stops extending. */
   end(): void {
     if (this.#state === 'running') this.#state = 'ended';
@@ -154,7 +162,8 @@ export class Lease {
     const progress = this.#progress;
     this.#progress = undefined;
     try {
-      return progress === undefined ? undefined : JSON.parse(jsonOf(progress, MAX_PROGRESS_BYTES));
+      if (progress === undefined) return undefined;
+      return (this.#lastProgress = JSON.parse(jsonOf(progress, MAX_PROGRESS_BYTES)));
     } catch (error) {
       return this.#dropProgress(error);
     }

@@ -11,9 +11,9 @@ const MAX_RESULTS_LENGTH = 250_000;
 /** A route for receipts, with the other fields of its body. */
 export type Settlement =
   | { verb: 'ack' | 'release' }
-  | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number }
+  | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number; progress?: unknown }
   | { verb: 'extend'; leaseSeconds: number; progress?: unknown }
-  | { verb: 'reject'; reason: string; stack?: string };
+  | { verb: 'reject'; reason: string; stack?: string; progress?: unknown };
 
 /** A receipt that waits for its result. */
 export interface Pending {
@@ -39,7 +39,7 @@ type Failure = Extract<Settlement, { reason: string }>;
 
 /** A failure that Millrace has refused comes again without `stack`, and then goes by itself. */
 const isFailure = (settlement: Settlement): settlement is Failure =>
-  'stack' in settlement && !('delaySeconds' in settlement);
+  'stack' in settlement && !('delaySeconds' in settlement) && settlement.progress === undefined;
 
 /** One body for the settlements of a kind. Errors mostly differ, because they name their jobs. */
 function joined(

@@ -378,6 +378,7 @@ export class Worker<Data> {
     // After the end of a lease, only an ack can still count.
     if (isLost && settlement.verb !== 'ack') return this.#remove(job);
     if (this.#isStopping) this.#limitSaving(job);
+    if ('stack' in settlement) settlement.progress = job.lease.finalProgress();
     this.#settle(job, settlement, entry);
   }
 
@@ -393,6 +394,8 @@ export class Worker<Data> {
       reject: (error) => {
         this.#notify(error, job.message);
         const status = (error as MillraceError | undefined)?.status;
+        if (status === 400 && 'stack' in settlement && settlement.progress !== undefined)
+          return this.#settle(job, { ...settlement, progress: undefined });
         // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
         if (status === 400 && 'stack' in settlement)
           this.#settle(job, { verb: settlement.verb, reason: settlement.reason });

@@ -82,7 +82,7 @@ const subscriptionFate = s.object({
   isOnlyWatched: s.optional(s.confirmed('Only watchers read this stream, so it commits nothing.')),
   error: s.optional(attemptFaultSchema),
   progress: s.optional(
-    s.anyValue("A leased message's newest progress. It and `result` need the scope `consume`."),
+    s.anyValue("An unfinished or dead message's newest progress. It and `result` need the scope `consume`."),
   ),
   result: s.optional(
     s.anyValue("The result of a delivered message, for the queue's `resultSeconds`."),

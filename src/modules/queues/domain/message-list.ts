@@ -174,9 +174,12 @@ function writeRuns(
   return count;
 }
 
-function leaseMembers({ endsAt, leaseMs, deliveryCount, alone }: LeasedRun): string {
+function leaseMembers(run: LeasedRun): string {
+  const { endsAt, leaseMs, deliveryCount, isLast, progress, alone } = run;
   const until = new Date(endsAt).toISOString();
-  const members = `"deliveryCount":${deliveryCount},"leaseExpiresAt":"${until}","leaseSeconds":${leaseMs / 1_000},`;
+  let members = `"deliveryCount":${deliveryCount},"leaseExpiresAt":"${until}","leaseSeconds":${leaseMs / 1_000},`;
+  if (isLast) members += '"lastDelivery":true,';
+  if (progress !== undefined) members += `"progress":${progress},`;
   return alone ? `${members}"alone":true,` : members;
 }
 

@@ -17,7 +17,7 @@ export const messageStateSchema = s.named('MessageState', {
     "As in an event's fate. `leased`: it runs. `delivered`: it has succeeded. `dead-letter`: it has failed for good.",
   ),
   finished: s.boolean('Nothing more happens to the message unless a user asks for it.'),
-  progress: s.optional(s.anyValue('The newest progress, while the message is leased.')),
+  progress: s.optional(s.anyValue('The newest progress of an unfinished message or a dead letter.')),
   result: s.optional(s.anyValue("The result of its ack, for the queue's `resultSeconds`.")),
   resultError: s.optional(s.string('Why the result of a success is missing.')),
   supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),

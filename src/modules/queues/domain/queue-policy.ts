@@ -113,17 +113,13 @@ export function settlementOf({
   reason,
   stack,
 }: SettleRequest): Settlement {
+  const report = { stack: keptStack(stack), progress: progressOf(progress) };
   if (verb === 'nack')
-    return {
-      verb,
-      delayMs: millisecondsOf(delaySeconds),
-      reason: reason ?? undefined,
-      stack: keptStack(stack),
-    };
+    return { verb, delayMs: millisecondsOf(delaySeconds), reason: reason ?? undefined, ...report };
   if (verb === 'extend')
-    return { verb, leaseMs: millisecondsOf(leaseSeconds), progress: progressOf(progress) };
+    return { verb, leaseMs: millisecondsOf(leaseSeconds), progress: report.progress };
   if (verb === 'reject')
-    return { verb, reason: reason ?? 'The worker rejected the message.', stack: keptStack(stack) };
+    return { verb, reason: reason ?? 'The worker rejected the message.', ...report };
   return { verb };
 }
 

@@ -33,7 +33,7 @@ function encode(name: string, value: unknown, maxBytes: number): AckResult {
   return { error: `The ${name} has ${bytes} bytes of JSON, and the limit is ${maxBytes}.` };
 }
 
-/** The progress of an `extend` as JSON. @throws RequestInvalid */
+/** A worker's progress as JSON. @throws RequestInvalid */
 export function progressOf(value: unknown): string | undefined {
   if (value === undefined) return undefined;
   const { json, error } = encode('progress', value, queueLimits.progressBytes);

@@ -64,7 +64,7 @@ export interface PendingName {
 
 /** Identifies a lease in a lane. The events that are leased together share it. */
 export interface LeaseId {
-  /** JSON: the newest progress that the worker has reported for one event. */
+  /** Only in a row of 0.1.0: see `PendingFields.progress`. */
   readonly progress?: string;
   /** The lane's `LaneRow.seek` when the lease began. A later seek voids the lease. */
   readonly seek: number;
@@ -135,6 +135,8 @@ interface PendingFields extends PendingName {
   readonly firstDeliveredAt?: number | undefined;
   readonly endedLease?: EndedLease | undefined;
   readonly burst?: Burst | undefined;
+  /** JSON: the newest progress that any worker has reported. */
+  readonly progress?: string | undefined;
   readonly operationId: string | null;
 }
 

@@ -11,6 +11,7 @@ import { DeferRetries1798588800037 } from './migrations/1798588800037-defer-retr
 import { CreatePendingTotals1798588800038 } from './migrations/1798588800038-create-pending-totals.js';
 import { GroupFailures1798588800040 } from './migrations/1798588800040-group-failures.js';
 import { WorkInParts1798588800039 } from './migrations/1798588800039-work-in-parts.js';
+import { KeepProgress1798588800049 } from './migrations/1798588800049-keep-progress.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -25,4 +26,5 @@ export const deliveryMigrations = [
   CreatePendingTotals1798588800038,
   WorkInParts1798588800039,
   GroupFailures1798588800040,
+  KeepProgress1798588800049,
 ];

@@ -63,7 +63,7 @@ const SHOWN_STATE = `CASE WHEN e.blocked AND e.due <= now() THEN 'parked' ELSE e
 const PENDING = `(
   SELECT coalesce(json_agg(json_build_object(
     'id', e.id::text, 'state', ${SHOWN_STATE}, 'attempts', e.attempts, 'error', e.error,
-    'burst', e.burst,
+    'burst', e.burst, 'progress', e.progress,
     'isSetAside', e.topic_id <> asked.topic_id, 'isLeased', e.lease IS NOT NULL,
     'lease', e.lease, 'due', ${milliseconds(postponed('due'))}, 'heldUntil', ${heldUntilOf('asked.uid')},
     'pause', CASE WHEN e.waits_since IS NOT NULL THEN json_build_object(

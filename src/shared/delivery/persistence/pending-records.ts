@@ -52,7 +52,7 @@ export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topi
   e.partition, e."offset"::float8 AS "offset", e.state, e.order_key AS "orderKey", e.attempts, e.due,
   e.waits_since, e.not_before, e.lease, e.operation_id AS "operationId",
   e.expired_leases AS "expiredLeases", e.first_delivered_at, e.ended_lease AS "endedLease",
-  e.key_slot AS "keySlot", e.tenant, e.burst`;
+  e.key_slot AS "keySlot", e.tenant, e.burst, e.progress`;
 
 const fromFloor = (state: string): string => `(
   SELECT * FROM pending_records WHERE topic = p.topic AND partition = p.partition
@@ -231,6 +231,7 @@ export const pendingRecordOf = ({
   tenant: row.tenant?.toString(),
   keySlot: row.keySlot ?? undefined,
   burst: row.burst ?? undefined,
+  progress: row.progress ?? row.lease?.progress,
   lease: row.lease ?? undefined,
   expiredLeases: row.expiredLeases ?? undefined,
   firstDeliveredAt: first_delivered_at?.getTime(),
@@ -308,6 +309,7 @@ function storeParameters(writes: readonly PartitionWrite[]): unknown[] {
     tenantsOf(writes),
     writes.map(({ debug }) => jsonOf(debug ?? null)),
     writes.map(({ burst }) => jsonOf(burst ?? null)),
+    writes.map(({ progress }) => progress ?? null),
   ];
 }
 
@@ -358,22 +360,22 @@ const storeIf = (condition: string): string => `
     (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
      record_timestamp, record_value, lease, expired_leases, first_delivered_at, ended_lease,
-     key_slot, tenant, debug, burst, blocked, paused_ms, dead_at)
+     key_slot, tenant, debug, burst, progress, blocked, paused_ms, dead_at)
   SELECT topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
     record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease, expired_leases,
-    first_delivered_at, ended_lease, key_slot, tenant, debug, burst, key_slot IS NOT NULL,
+    first_delivered_at, ended_lease, key_slot, tenant, debug, burst, progress, key_slot IS NOT NULL,
     CASE WHEN state = 'delayed' AND waits_since IS NOT NULL THEN coalesce(${pausedMsOfLane('w')}, 0) END,
     CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
   FROM unnest($1::text[], $2::int[], $3::uuid[], $4::text[], $5::bigint[], $6::text[], $7::bytea[],
       $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
       $13::timestamptz[], $14::timestamptz[], $15::bytea[], $16::json[], $17::bigint[], $18::int[],
       $19::int[], $21::json[], $22::int[], $23::timestamptz[], $24::json[], $25::int[],
-      $26::bytea[], $27::json[], $28::json[])
+      $26::bytea[], $27::json[], $28::json[], $29::text[])
     AS w (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
       summary, error, operation_id, waits_since, not_before, record_key, record_headers,
       record_timestamp, value_start, value_size, lease, expired_leases, first_delivered_at,
-      ended_lease, key_slot, tenant, debug, burst)
+      ended_lease, key_slot, tenant, debug, burst, progress)
   WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
   SET state = excluded.state, order_key = excluded.order_key, attempts = excluded.attempts,
@@ -384,7 +386,7 @@ const storeIf = (condition: string): string => `
     first_delivered_at = excluded.first_delivered_at, ended_lease = excluded.ended_lease,
     key_slot = excluded.key_slot, blocked = excluded.blocked, move_error = NULL,
     tenant = excluded.tenant, debug = excluded.debug, burst = excluded.burst,
-    paused_ms = excluded.paused_ms,
+    paused_ms = excluded.paused_ms, progress = excluded.progress,
     dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END,
     ${KEPT_UNLESS_GIVEN}
   WHERE ${NOT_TO_BE_TAKEN}`;
@@ -394,7 +396,7 @@ const STORE = storeIf('true');
 export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_since = NULL,
   lease = NULL, not_before = NULL, record_key = NULL, record_value = NULL, record_headers = NULL,
   record_timestamp = NULL, summary = NULL, error = NULL, move_error = NULL,
-  key_slot = NULL, blocked = false, tenant = NULL, debug = NULL, burst = NULL,
+  key_slot = NULL, blocked = false, tenant = NULL, debug = NULL, burst = NULL, progress = NULL,
   operation_id = NULL, taken = true, dead_at = NULL, updated_at = clock_timestamp()`;
 
 type PartitionEnd = PendingEnd & PartitionName;

@@ -23,6 +23,7 @@ export interface EventPendingRecord extends ScheduledRecord {
   readonly isSetAside: boolean;
   readonly isLeased: boolean;
   readonly lease?: LeaseId | null;
+  readonly progress?: string | null;
   readonly waitsForOffset: number | null;
 }
 
@@ -88,9 +89,10 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   const facts = { deadLetterId: dead?.id, error: error ? briefError(error) : undefined };
   if (waiting !== undefined) {
     const heldBy = row.lane?.reason === 'breaker' ? 'breaker' : undefined;
-    return { ...facts, heldBy, ...waitingStatus(question, waiting) };
+    const progress = parsed(waiting.progress ?? waiting.lease?.progress);
+    return { ...facts, heldBy, progress, ...waitingStatus(question, waiting) };
   }
-  if (dead?.isSetAside === false) return { ...facts, state: 'dead-letter' };
+  if (dead?.isSetAside === false) return { ...facts, state: 'dead-letter', progress: parsed(dead.progress) };
   const status = { ...facts, ...offsetStatus(question, row) };
   if (status.state === 'dead-letter-removed' && row.result?.failed)
     return { ...status, error: parsed(row.result.json) as DeliveryStatus['error'] };
@@ -109,7 +111,7 @@ function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecor
   const until = nextAttemptOf(policy, waiting);
   if (until === null) return { state: 'due' };
   if (waiting.isLeased)
-    return { state: 'leased', until, progress: parsed(waiting.lease?.progress) };
+    return { state: 'leased', until };
   if (waiting.attempts > 0 || waiting.pause !== null) return { state: 'retrying', until };
   return Date.parse(until) > now ? { state: 'delayed', until } : { state: 'due' };
 }

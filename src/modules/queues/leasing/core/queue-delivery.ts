@@ -33,6 +33,8 @@ export class QueueDelivery extends Delivery {
   expiredLeases = 0;
   /** When the lease of the first attempt began, in Unix milliseconds; null: unknown. */
   firstDeliveredAt: number | null = null;
+  /** JSON: the newest progress of any attempt. The next one can continue from there. */
+  progress: string | undefined = undefined;
   /** The worker and the stack of the attempt that made it a dead letter. */
   debug: DebugInfo | undefined = undefined;
   /** The lease's entry in `LeaseEnds`. */
@@ -51,6 +53,7 @@ export class QueueDelivery extends Delivery {
       expiredLeases: this.expiredLeases || undefined,
       firstDeliveredAt: this.firstDeliveredAt ?? undefined,
       endedLease: this.endedLease ?? undefined,
+      progress: this.progress,
       debug: this.state === 'dead-lettering' ? this.debug : undefined,
     };
   }
@@ -60,6 +63,7 @@ export class QueueDelivery extends Delivery {
     if (stored.state !== 'redrive' || stored.attempts > 0)
       this.expiredLeases = stored.expiredLeases ?? 0;
     this.firstDeliveredAt = stored.firstDeliveredAt ?? null;
+    this.progress = stored.progress;
     this.endedLease = stored.endedLease ?? null;
     if (stored.state === 'delayed') this.lastLease = this.endedLease?.id ?? null;
   }
@@ -93,9 +97,8 @@ export class QueueDelivery extends Delivery {
     this.due = until;
   }
 
-  /** Stores progress with the running lease only, so that the next lease starts without it. */
   setProgress(progress: string): void {
-    this.lease &&= { ...this.lease, progress };
+    this.progress = progress;
   }
 
   endLease(): void {

@@ -29,6 +29,10 @@ export interface LeasedRun {
   readonly events: readonly LoggedEvent[];
   /** How often each event was delivered, including this delivery. */
   readonly deliveryCount: number;
+  /** Whether a failure makes the events dead letters. */
+  readonly isLast?: boolean;
+  /** JSON: the progress of their earlier deliveries. */
+  readonly progress?: string | undefined;
   /** For each event, when its first delivery began, in Unix milliseconds. */
   readonly firstDeliveredAt: readonly number[];
   /** Unix milliseconds. */
@@ -56,6 +60,7 @@ function nextNumber(owner: SubscriberLane['owner']): number {
 
 const fitOneRun = (one: QueueDelivery, other: QueueDelivery): boolean =>
   one.attempts === other.attempts &&
+  one.progress === other.progress &&
   one.rowHasRecord === other.rowHasRecord &&
   one.topicId === other.topicId;
 
@@ -293,6 +298,8 @@ export class LaneLeases {
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const policy = this.policy();
     const care = {
+      isLast: attempts + 1 >= policy.maxDeliveries,
+      progress: first.progress,
       alone: comesAlone(first, policy),
       mayPrefetch: deliveries.every((delivery) => mayPrefetch(delivery, policy)),
     };

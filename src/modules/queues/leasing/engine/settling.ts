@@ -253,6 +253,8 @@ function change(
   isLogged = false,
 ): Verdict | Promise<Verdict> {
   if (id.cancelled && settlement.verb !== 'extend') return leases.endCancelled(delivery, moment);
+  if ('progress' in settlement && settlement.progress !== undefined)
+    leases.lane.setProgress(delivery, settlement.progress);
   leases.lane.withdraw(delivery);
   switch (settlement.verb) {
     case 'nack':
@@ -262,7 +264,6 @@ function change(
       return leases.deadLetter(delivery, failureOf(settlement));
     case 'extend':
       leases.lane.lease(delivery, id, moment.now + (settlement.leaseMs ?? leases.policy().leaseMs));
-      if (settlement.progress !== undefined) leases.lane.setProgress(delivery, settlement.progress);
       return id.cancelled ? 'cancelled' : 'done';
     case 'release':
       leases.release(delivery, moment);

@@ -294,6 +294,7 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   pause: row.pause,
   lease: row.lease,
   burst: row.burst,
+  progress: row.progress,
   expiredLeases: row.expiredLeases,
   endedLease: row.endedLease,
   firstDeliveredAt: row.firstDeliveredAt,

@@ -352,7 +352,7 @@ export class QueueRun {
       const isDone = verdicts[index] === 'done';
       if (isDone && settlement.verb === 'extend' && settlement.progress !== undefined)
         promise(
-          stored.row(TOPIC_ID, offset)?.lease?.progress === settlement.progress,
+          stored.row(TOPIC_ID, offset)?.progress === settlement.progress,
           `the progress of ${offset} is not stored`,
         );
       if (!hasResults || verdicts[index] === 'not-saved') continue;
