@@ -54,6 +54,30 @@ describe('waiting for a result', () => {
     await expect(client.waitFor({ ...first, messageId })).rejects.toMatchObject({ status: 404 });
   });
 
+  it.each([1, 9_000])(
+    'gives all callers of a unique job the result of the one that ran: %i bytes',
+    async (bytes) => {
+      const { client, topic, working } = await setUp();
+      const publisher = millrace().as(await millrace().createKey({ scopes: ['publish'] }));
+      const publish = (letter: string) =>
+        client.publish(topic, { id: letter, uniqueKey: 'u', data: letter.repeat(bytes) });
+      const first = await publish('a');
+      const waits = [client.waitFor(first)];
+      for (const letter of 'bcd') {
+        waits.push(client.waitFor(await publish(letter)));
+        await millrace().must('GET', `/v1/queues/${topic}/stats`);
+      }
+      await expect(client.waitFor(first, AT_ONCE)).rejects.toThrow(/it is (due|pending)/);
+      for (const finished of [...(await working(waits)), await client.waitFor(first)])
+        expect(finished).toMatchObject({ handled: true, result: 'd'.repeat(bytes) });
+
+      expect((await publisher.library().waitFor(first)).outcomes[0]!.state).toBe('superseded');
+      expect(await client.job(topic, 'a')).not.toHaveProperty('result');
+      const [next] = await working([client.waitFor(await publish('e'))]);
+      expect(next!.result).toBe('e'.repeat(bytes));
+    },
+  );
+
   it('blames the caller for garbage', async () => {
     const { client, topic } = await setUp();
     const { partition, offset, messageId } = await client.publish(topic, {});

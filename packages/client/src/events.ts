@@ -10,6 +10,11 @@ export interface NewEvent<Data = unknown> {
   readonly key?: string;
   /** Replaces `key` if the key is not text. */
   readonly keyBase64?: string;
+  /**
+   * A queue merges waiting jobs with the same tenant, type and `uniqueKey` into the newest, and
+   * never runs two of them at once. It is also the event's `key`.
+   */
+  readonly uniqueKey?: string;
   /** Says that the key is deleted. Such an event has no data. */
   readonly tombstone?: boolean;
   /** Default: a random UUID. The same topic, tenant, source and id give the same message id. */
@@ -108,6 +113,7 @@ const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>([
   'data',
   'key',
   'keyBase64',
+  'uniqueKey',
   'tombstone',
   'subject',
   'time',
@@ -135,7 +141,17 @@ export function encodeEvent(
   id: string | undefined,
   options?: EventOptions,
 ): string {
-  const { type, source, data, key, subject, time, tenant, extensions } = event;
+  const {
+    type,
+    source,
+    data,
+    uniqueKey,
+    key = uniqueKey,
+    subject,
+    time,
+    tenant,
+    extensions,
+  } = event;
   const unknown =
     Object.keys(event).find((name) => !FIELDS.has(name)) ??
     (extensions && Object.keys(extensions).find(isOption));
@@ -145,6 +161,14 @@ export function encodeEvent(
         ? `"${unknown}" is an option of ${unknown === 'idempotencyKey' ? 'publish' : 'schedule'}(topic, event, options)`
         : `"${unknown}" is unknown. Put it into "data", or into "extensions" as "${unknown.toLowerCase()}"`,
     );
+  if (uniqueKey !== undefined) {
+    if (typeof uniqueKey !== 'string' || !uniqueKey)
+      throw eventInvalid('"uniqueKey" must be a non-empty string');
+    if (key !== uniqueKey || event.keyBase64 !== undefined)
+      throw eventInvalid('"uniqueKey" is also its key. Set no other key');
+    if (extensions?.['delayseconds'] !== undefined)
+      throw eventInvalid('"uniqueKey" allows no delayseconds. Use schedule() with `replace`');
+  }
   if (typeof (key ?? '') !== 'string') throw eventInvalid('"key" must be a string');
   try {
     const own: Record<string, unknown> = {
@@ -164,6 +188,7 @@ export function encodeEvent(
     const taken = Object.keys(extensions ?? {}).find((name) => Object.hasOwn(own, name));
     if (taken) throw new Error(`"${taken}" has its own field and cannot be an extension`);
     own['partitionkeybase64'] = event.keyBase64;
+    own['uniquekey'] = uniqueKey;
     own['millracetombstone'] = event.tombstone || undefined;
     return JSON.stringify(Object.assign(own, extensions, options));
   } catch (error) {

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: b71800cdb4e6a4ab27062431f402e5e298df8f3ab129e6679f76d24bfa5678f3
+ * Source: 64b060847faacd46dbad4109ccfaf409ed66588b21107413f566c693efac73c5
  */
 export interface paths {
     "/livez": {
@@ -3646,6 +3646,8 @@ export interface components {
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
+            /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
+            progress?: Record<string, unknown>;
             /** @description Instead of `reason`: one for each receipt. */
             reasons?: string[];
             /** @description Instead of `stack`: one for each receipt, which may be empty. */
@@ -3658,7 +3660,7 @@ export interface components {
             receipts: string[];
             /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
             leaseSeconds?: number;
-            /** @description For `extend`: how far the work is, as up to 1 KiB of JSON. */
+            /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
             progress?: Record<string, unknown>;
         };
         RejectBody: {
@@ -3667,6 +3669,8 @@ export interface components {
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
+            /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
+            progress?: Record<string, unknown>;
             /** @description Instead of `reason`: one for each receipt. */
             reasons?: string[];
             /** @description Instead of `stack`: one for each receipt, which may be empty. */
@@ -5476,7 +5480,7 @@ export interface components {
             state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed";
             /** @description Nothing more happens to the message unless a user asks for it. */
             finished: boolean;
-            /** @description The newest progress, while the message is leased. */
+            /** @description The newest progress of an unfinished message or a dead letter. */
             progress?: unknown;
             /** @description The result of its ack, for the queue's `resultSeconds`. */
             result?: unknown;
@@ -13994,7 +13998,7 @@ export interface operations {
                              */
                             isOnlyWatched?: true;
                             error?: components["schemas"]["AttemptFaultView"];
-                            /** @description A leased message's newest progress. It and `result` need the scope `consume`. */
+                            /** @description An unfinished or dead message's newest progress. It and `result` need the scope `consume`. */
                             progress?: unknown;
                             /** @description The result of a delivered message, for the queue's `resultSeconds`. */
                             result?: unknown;
@@ -14154,7 +14158,7 @@ export interface operations {
                                  */
                                 isOnlyWatched?: true;
                                 error?: components["schemas"]["AttemptFaultView"];
-                                /** @description A leased message's newest progress. It and `result` need the scope `consume`. */
+                                /** @description An unfinished or dead message's newest progress. It and `result` need the scope `consume`. */
                                 progress?: unknown;
                                 /** @description The result of a delivered message, for the queue's `resultSeconds`. */
                                 result?: unknown;
@@ -15712,6 +15716,13 @@ export interface operations {
                              * @description The time of the first delivery, from the second one on.
                              */
                             firstDeliveredAt?: string;
+                            /**
+                             * @description If this delivery fails, the message is a dead letter.
+                             * @enum {boolean}
+                             */
+                            lastDelivery?: true;
+                            /** @description The newest progress that an earlier delivery has saved. */
+                            progress?: unknown;
                             /** Format: date-time */
                             leaseExpiresAt: string;
                             /** @description The length of the lease, for a worker whose clock may differ. */

@@ -4,7 +4,7 @@
  */
 import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
 import { ByteRange } from './byte-range.js';
-import { noExtensions, type CloudEvent } from './cloud-event.js';
+import { noExtensions, plainEvent, type CloudEvent } from './cloud-event.js';
 import { indexOf, storedAt, storedExtensionsOf } from './codec/event-view.js';
 import { isBase64 } from './codec/json-format.js';
 import { isValidText } from './codec/read-headers.js';
@@ -15,6 +15,15 @@ import { AttributeInvalid } from './event.errors.js';
 export const KEY_BASE64 = 'partitionkeybase64';
 /** The extension that is true for a tombstone. */
 export const TOMBSTONE = 'millracetombstone';
+
+/** The extension that makes an event a unique job. Its value is also the event's key (ADR 274). */
+export const UNIQUE_KEY = 'uniquekey';
+
+/** Whether a queue merges this event with waiting ones of the same tenant, type and key. */
+export function hasUniqueKey(event: CloudEvent): boolean {
+  const unique = storedExtensionsOf(event)[UNIQUE_KEY];
+  return unique !== undefined && unique.toString() === event.partitionkey;
+}
 
 /** Whether a key can be a `partitionkey`: UTF-8 without control characters, and not empty. */
 export const isTextKey = (key: ByteRange): boolean => isValidText('partitionkey', key);
@@ -79,6 +88,25 @@ export function hasKey(key: Buffer): (event: CloudEvent) => boolean {
 
 const invalid = (attribute: string, rule: string): AttributeInvalid =>
   new AttributeInvalid(`Attribute "${attribute}" ${rule}.`, { attribute });
+
+/**
+ * Gives a unique job its key, so that its duplicates meet it in one partition.
+ * @throws AttributeInvalid
+ */
+export function keyedIfUnique(event: CloudEvent): CloudEvent {
+  const { [UNIQUE_KEY]: key, [KEY_BASE64]: base64, delayseconds } = event.extensions;
+  if (key === undefined) return event;
+  if (typeof key !== 'string' || key === '')
+    throw invalid(UNIQUE_KEY, 'must be a non-empty string');
+  if (base64 !== undefined || (event.partitionkey ?? key) !== key)
+    throw invalid(UNIQUE_KEY, "is also the event's key. Send no other key");
+  if (delayseconds !== undefined)
+    throw invalid(
+      UNIQUE_KEY,
+      'allows no "delayseconds". Schedule the event with `replace` instead',
+    );
+  return { ...plainEvent(event), partitionkey: key };
+}
 
 /**
  * Checks that a record can say what an event to publish says about its key.

@@ -65,7 +65,7 @@ export interface DeliveryStatus {
   readonly truncatedAt?: string;
   /** For `pending`: the stream has had read tokens, but has no reader and no commit. */
   readonly isOnlyWatched?: true;
-  /** The status was too large for a note, which has only its state. */
+  /** The status was too large for a note, which has only its state and `truncatedAt`. */
   readonly isCut?: true;
 }
 

@@ -1,27 +1,15 @@
 import * as s from '#common/json/schema.js';
 import type { AuditEntry } from './audit.contracts.js';
 import { defineCommand, defineQuery, defineRequest } from './contract.js';
-import {
-  deliveryRequests,
-  kindRequests,
-  shownStats,
-  type Counted,
-  type AboutSubscription,
-} from './delivery-requests.js';
+import { deliveryRequests, kindRequests, shownStats, type Counted, type AboutSubscription } from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
-import type {
-  Cancellation,
-  Demand,
-  LeasedOffsets,
-  OwnerStatus,
-  Settlement,
-} from './lease-shapes.js';
+import type { Cancellation, Demand, LeasedOffsets, OwnerStatus, Settlement } from './lease-shapes.js';
 import { limitStatsFields } from './limit-stats.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
 import { stallReasons } from './stall.js';
-import * as sample from './samples.js';
 import { statusNoteRequest } from './status-waits.js';
+import * as sample from './samples.js';
 
 const optionalInteger = (range: object, description: string, usual?: number) =>
   s.optional(s.integer({ ...range, description, default: usual }));
@@ -220,7 +208,9 @@ export const receiveMessages = defineCommand<ReceiveRequest & { readonly id: str
 /** The fields of a settlement, beside its verb. */
 export const settleFields = {
   receipts: s.array(s.string(), { minItems: 1, maxItems: queueLimits.messages.maximum }),
-  progress: s.optional(s.anyValue('For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON.')),
+  progress: s.optional(
+    s.anyValue('For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON.'),
+  ),
   result: s.optional(
     s.anyValue(
       'For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`.',

@@ -2,12 +2,7 @@
 import { EventData } from '#common/events/event-data.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
-import {
-  receiveMessages,
-  settleMessages,
-  type QueueMessage,
-  type Received,
-} from '#kafka/contracts/queues.contracts.js';
+import { receiveMessages, settleMessages, type QueueMessage, type Received } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
@@ -75,7 +70,7 @@ describe('progress and results', () => {
     return (await other.app.get(InspectSubscriptions).deliveryStatuses(request)).statuses[uid]!;
   }
 
-  it('show the newest progress of the running lease only', async () => {
+  it('keep the newest progress, but none of an ended lease', async () => {
     const queue = await create();
     await owner.publish(queue, 'a');
     const first = await other.receive(queue, 1);
@@ -91,7 +86,7 @@ describe('progress and results', () => {
     ]);
     expect(await statusOf(queue, first[0]!)).toMatchObject({
       state: 'leased',
-      progress: undefined,
+      progress: { step: '\0' },
     });
     const { body } = await other.ask(queue, 'ack', { receipts: [second[0]!.receipt], result: 1 });
     expect(body['results']).toMatchObject([

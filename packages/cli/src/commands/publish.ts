@@ -28,6 +28,10 @@ export function addPublish(program: Command, session: () => Session): void {
     .option('--type <type>', "what happened, such as order.placed (default: the topic's name)")
     .option('--key <key>', 'events with the same key share a partition and stay in order')
     .option('--key-base64 <bytes>', 'replaces --key for a key that is not text')
+    .option(
+      '--unique-key <key>',
+      'a queue merges waiting jobs with this key and type into the newest',
+    )
     .option('--id <id>', 'the same id and source give the same message id (default: random)')
     .option('--source <uri>', 'who publishes it')
     .option('--subject <subject>', 'what it is about')

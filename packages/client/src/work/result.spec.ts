@@ -99,6 +99,17 @@ describe('progress', () => {
     expect([sent.length, sent.at(-1)]).toEqual([4, 100]);
   });
 
+  it.each([false, true])("goes with each job's failure; Millrace is too old: %s", async (isOld) => {
+    const handler: WorkHandler = ({ receipt }, { progress }) => {
+      progress(receipt);
+      throw new Error('No.');
+    };
+    const { bodies } = await work(2, handler, undefined, (body) => isOld && 'progress' in body);
+    const sent = bodies.flatMap(({ receipts, progress }) => receipts.map(() => progress));
+    expect(sent).toEqual(isOld ? [undefined, undefined] : ['0', '1']);
+    expect(bodies[0]).toHaveProperty('stack');
+  });
+
   it.each([1n, 'refused'])('%s is reported once, and does not end the lease', async (value) => {
     const handler: WorkHandler = async (_, { progress }) => {
       for (const ms of [500, 500]) await sleep(ms).then(() => progress(value));

@@ -388,6 +388,13 @@ export interface components {
                          * @description The time of the first delivery, from the second one on.
                          */
                         readonly firstDeliveredAt?: string;
+                        /**
+                         * @description If this delivery fails, the message is a dead letter.
+                         * @enum {boolean}
+                         */
+                        readonly lastDelivery?: true;
+                        /** @description The newest progress that an earlier delivery has saved. */
+                        readonly progress?: unknown;
                         /** Format: date-time */
                         readonly leaseExpiresAt: string;
                         /** @description The length of the lease, for a worker whose clock may differ. */
@@ -468,7 +475,7 @@ export interface components {
                     /** @enum {string} */
                     readonly verb: "ack" | "nack" | "release" | "extend" | "reject";
                     readonly receipts: readonly string[];
-                    /** @description For `extend`: how far the work is, as up to 1 KiB of JSON. */
+                    /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
                     readonly progress?: unknown;
                     /** @description For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`. */
                     readonly result?: unknown;

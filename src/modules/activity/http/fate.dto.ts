@@ -2,23 +2,15 @@ import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
 import { dataTests } from '#common/events/filter/filter-node.js';
 import { bulkBodyOf, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
 import { problemSchema } from '#common/openapi/problem-schema.js';
-import {
-  attemptFaultSchema,
-  eventSummaryFields,
-  keyFields,
-  positionFields,
-} from '#kafka/contracts/delivery-shapes.js';
+import { attemptFaultSchema, eventSummaryFields, keyFields, positionFields } from '#kafka/contracts/delivery-shapes.js';
 import { holds, MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
-import {
-  subscriptionKinds,
-  subscriptionStatuses,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionKinds, subscriptionStatuses } from '#kafka/contracts/subscriptions.contracts.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
 import { matchResults, unreadReasons, type MatchResult } from '../domain/fate/match.js';
 import { fateStates, nextSteps } from '../domain/fate/outcome.js';
 import { SHOWN_ATTEMPTS } from '../domain/fate/subscription-fate.js';
+import * as s from '#common/json/schema.js';
 
 const MAX_TEXT = 16 * 1024;
 
@@ -82,7 +74,9 @@ const subscriptionFate = s.object({
   isOnlyWatched: s.optional(s.confirmed('Only watchers read this stream, so it commits nothing.')),
   error: s.optional(attemptFaultSchema),
   progress: s.optional(
-    s.anyValue("An unfinished or dead message's newest progress. It and `result` need the scope `consume`."),
+    s.anyValue(
+      "An unfinished or dead message's newest progress. It and `result` need the scope `consume`.",
+    ),
   ),
   result: s.optional(
     s.anyValue("The result of a delivered message, for the queue's `resultSeconds`."),

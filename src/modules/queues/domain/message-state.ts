@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
-import * as s from '#common/json/schema.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import {
   isUnfinished,
@@ -9,6 +8,7 @@ import {
   pendingRecordStates,
   type DeliveryStatus,
 } from '#kafka/contracts/delivery-status.js';
+import * as s from '#common/json/schema.js';
 
 /** The state of one message of a queue. */
 export const messageStateSchema = s.named('MessageState', {
@@ -17,7 +17,9 @@ export const messageStateSchema = s.named('MessageState', {
     "As in an event's fate. `leased`: it runs. `delivered`: it has succeeded. `dead-letter`: it has failed for good.",
   ),
   finished: s.boolean('Nothing more happens to the message unless a user asks for it.'),
-  progress: s.optional(s.anyValue('The newest progress of an unfinished message or a dead letter.')),
+  progress: s.optional(
+    s.anyValue('The newest progress of an unfinished message or a dead letter.'),
+  ),
   result: s.optional(s.anyValue("The result of its ack, for the queue's `resultSeconds`.")),
   resultError: s.optional(s.string('Why the result of a success is missing.')),
   supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),

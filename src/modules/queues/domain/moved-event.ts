@@ -1,6 +1,7 @@
 /** The rules for moving a dead letter to a topic. See docs/design/engine.md. */
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
+import { UNIQUE_KEY } from '#common/events/event-key.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
@@ -11,6 +12,7 @@ export function movedEvent(event: CloudEvent, queueId: string, deliveries: numbe
   const extensions = { ...event.extensions };
   const earlier = String(extensions[DEAD_LETTER_DELIVERIES]);
   delete extensions['delayseconds'];
+  delete extensions[UNIQUE_KEY];
   extensions[DEAD_LETTER_SOURCE] = queueId;
   extensions[DEAD_LETTER_DELIVERIES] = deliveries + (COUNT.test(earlier) ? Number(earlier) : 0);
   return { ...plainEvent(event), extensions };

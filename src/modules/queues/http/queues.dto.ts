@@ -38,7 +38,13 @@ export const settleResults: ApiResponseOptions = {
 
 const { receipts, delaySeconds, leaseSeconds, reason, stack, progress, result, results } =
   settleFields;
-const failure = { reason, stack, progress, reasons: settleFields.reasons, stacks: settleFields.stacks };
+const failure = {
+  reason,
+  stack,
+  progress,
+  reasons: settleFields.reasons,
+  stacks: settleFields.stacks,
+};
 
 /** Body of POST /v1/queues/{id}/receive. */
 export class ReceiveBody extends bulkBodyOf(receiveFields) {}

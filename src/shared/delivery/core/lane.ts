@@ -318,10 +318,10 @@ export class Lane {
     this.reading.review(readBefore, liveOffset);
   }
 
-  private admit(offer: Offer, readAt: number): void {
+  protected admit(offer: Offer, readAt: number): void {
     const { offset, recordKey, due = null, fault } = offer;
     const { delays, contents } = this;
-    const mayFollow = delays.keys.mayHave(recordKey) && this.options.ordered();
+    const mayFollow = delays.keys.mayHave(recordKey) && contents.isOrdered(recordKey);
     const mayLeave =
       (mayFollow || due !== null || fault !== undefined) && !contents.deliveries.at(offset);
     // A due time keeps the delivery out of the ready list, from which a removal is slow.

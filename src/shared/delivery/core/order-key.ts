@@ -15,6 +15,17 @@ export function orderKeyOf(key: Buffer | null, tenant: string | undefined): stri
   return tenant === undefined ? text : MARK + Buffer.from(tenant).toString('latin1') + END + text;
 }
 
+/** Follows the type in the order key of a unique job. */
+const UNIQUE = `${END}unique${MARK}`;
+
+/** The order key of a unique job, which waits only for the jobs of its own type. */
+export const uniqueOrderKey = (orderKey: string, type: string): string =>
+  orderKey + END + Buffer.from(type).toString('latin1') + UNIQUE;
+
+/** Whether an order key comes from `uniqueOrderKey`. */
+export const isUnique = (orderKey: string | null): boolean =>
+  orderKey !== null && orderKey.endsWith(UNIQUE);
+
 /** An order key as a row stores it. */
 export const storedOrderKey = (orderKey: string | null): Buffer | null =>
   orderKey === null ? null : Buffer.from(orderKey, 'latin1');
@@ -26,8 +37,10 @@ export function tenantOf(orderKey: string | null): string | undefined {
 }
 
 /** The record's key in an order key, as latin1. */
-export const keyOf = (orderKey: string): string =>
-  orderKey.startsWith(MARK) ? orderKey.slice(orderKey.indexOf(END) + 1) : orderKey;
+export function keyOf(orderKey: string): string {
+  const key = orderKey.startsWith(MARK) ? orderKey.slice(orderKey.indexOf(END) + 1) : orderKey;
+  return isUnique(key) ? key.slice(0, key.indexOf(END)) : key;
+}
 
 const SLOTS = 65_536;
 const SLOTS_OF_A_TENANT = 2_048;

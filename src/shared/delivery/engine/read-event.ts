@@ -1,12 +1,12 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
-import { keyFieldsOf } from '#common/events/event-key.js';
+import { hasUniqueKey, keyFieldsOf } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
 import type { LogRecord, RecordHeader } from '#kafka/client/event-log.js';
 import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { EventToMatch } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { KeptRecord } from '../core/checkpoint.js';
-import { type GroupedEvent, orderKeyOf } from '../core/order-key.js';
+import { type GroupedEvent, orderKeyOf, uniqueOrderKey } from '../core/order-key.js';
 import type { Decoder, DeliverableEvent } from './ports.js';
 
 type PositionedRecord = Omit<LogRecord, 'detach'> & Partial<Pick<LogRecord, 'detach'>> & ReadRecord;
@@ -91,7 +91,10 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   /** The event's tenant and key; null: the record has no key. */
   get orderKey(): string | null {
     const { key } = this.record;
-    return key === null ? null : orderKeyOf(key, this.event.tenant);
+    if (key === null) return null;
+    const { event } = this;
+    const orderKey = orderKeyOf(key, event.tenant)!;
+    return hasUniqueKey(event) ? uniqueOrderKey(orderKey, event.type) : orderKey;
   }
 
   /** The fields that decide whether the event belongs to a flood. */

@@ -92,7 +92,8 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
     const progress = parsed(waiting.progress ?? waiting.lease?.progress);
     return { ...facts, heldBy, progress, ...waitingStatus(question, waiting) };
   }
-  if (dead?.isSetAside === false) return { ...facts, state: 'dead-letter', progress: parsed(dead.progress) };
+  if (dead?.isSetAside === false)
+    return { ...facts, state: 'dead-letter', progress: parsed(dead.progress) };
   const status = { ...facts, ...offsetStatus(question, row) };
   if (status.state === 'dead-letter-removed' && row.result?.failed)
     return { ...status, error: parsed(row.result.json) as DeliveryStatus['error'] };
@@ -103,15 +104,19 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
 const parsed = (json: string | null | undefined): unknown =>
   json ? parseKeepingDigits(json) : undefined;
 
-function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecord): DeliveryStatus {
-  // Beside a flood, an event is parked although its key is free.
-  const isFree = waiting.waitsForOffset === null && (policy.perTenant ?? policy.perKey);
+function waitingStatus(
+  { subscription: { kind, settings }, policy, now }: LaneQuestion,
+  waiting: EventPendingRecord,
+): DeliveryStatus {
+  // Beside a flood, an event is parked although its key is free. So is a unique job's successor.
+  const isUnordered = kind === 'queue' && settings.ordering === 'none';
+  const isFree =
+    waiting.waitsForOffset === null && (policy.perTenant ?? policy.perKey ?? isUnordered);
   if (waiting.state === 'parked' && !isFree)
     return { state: 'parked', waitsForOffset: waiting.waitsForOffset ?? undefined };
   const until = nextAttemptOf(policy, waiting);
   if (until === null) return { state: 'due' };
-  if (waiting.isLeased)
-    return { state: 'leased', until };
+  if (waiting.isLeased) return { state: 'leased', until };
   if (waiting.attempts > 0 || waiting.pause !== null) return { state: 'retrying', until };
   return Date.parse(until) > now ? { state: 'delayed', until } : { state: 'due' };
 }

@@ -1,14 +1,14 @@
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
 import { ownDelayOf } from '#common/events/delay.js';
-import { checkKey } from '#common/events/event-key.js';
+import { checkKey, keyedIfUnique } from '#common/events/event-key.js';
 import { mapBatch } from '#common/events/event.errors.js';
 import { needsOpaque, OPAQUE } from '#common/events/registry/opaque.js';
 import { requireUnreserved } from '#common/events/reserved-sources.js';
 import { TenantRequired } from '#common/events/tenant-rule.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
-import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
 import { BatchTooLarge, DelayInvalid, EventTooLarge, TenantMismatch } from './admission.errors.js';
+import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
 
 /** The rules for events that are published to a topic. */
 export interface Admission {
@@ -64,7 +64,7 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
  */
 export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEvent => {
   const { schemas, maxEventBytes } = admission;
-  const accepted = completed(event, admission);
+  const accepted = completed(keyedIfUnique(event), admission);
   if (admission.requireTenant && !accepted.tenant)
     throw new TenantRequired('The topic requires a tenant, and the event has none.');
   if (accepted.tenant !== undefined && admission.isDeleted?.(accepted.tenant))

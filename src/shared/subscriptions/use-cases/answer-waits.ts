@@ -24,7 +24,8 @@ const MAX_NOTED_BYTES = 4_096;
 function jsonOf(status: DeliveryStatus): string {
   const json = stringifyKeepingDigits(status);
   if (Buffer.byteLength(json) <= MAX_NOTED_BYTES) return json;
-  return JSON.stringify({ state: status.state, isCut: true } satisfies DeliveryStatus);
+  const { state, truncatedAt } = status;
+  return JSON.stringify({ state, truncatedAt, isCut: true } satisfies DeliveryStatus);
 }
 
 /** Reads a status when its wait arrives and after each hint, and sends it to the waiting process. */

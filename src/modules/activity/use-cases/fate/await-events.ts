@@ -13,11 +13,7 @@ import { RemoteError } from '#kafka/transport/transport.errors.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { hasScope, requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import {
-  checkPeriodMs,
-  REVIEW_EVERY_MS,
-  StatusWaiter,
-} from '#shared/subscriptions/waits/status-waiter.js';
+import { checkPeriodMs, REVIEW_EVERY_MS, StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import type { SubscriptionFate } from '../../domain/fate/subscription-fate.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { awaitsLog, type EventWait } from './event-wait.js';
@@ -221,7 +217,8 @@ export class AwaitEvents {
         await alone(entry, async () => {
           const found = await find(entry.at!, entry.asked.messageId);
           entry.close?.();
-          entry.wait = this.waits.open(principal, found, { subscription }, waitSeconds > 0);
+          const how = { wantsEnd: waitSeconds > 0, followsUnique: true };
+          entry.wait = this.waits.open(principal, found, { subscription }, how);
           entry.close = entry.wait.close.bind(entry.wait);
         });
     });
@@ -251,10 +248,12 @@ export class AwaitEvents {
   private wholeFate({ principal, topic, gone }: WaitsRequest, { asked, at, wait }: Entry) {
     return this.quotas.scan(holderOf(principal), gone, async () => {
       const { stored } = await this.getFate.locate(principal, topic, at!, asked);
-      const subscriptions = wait!.targets.map(({ subscription }) => subscription);
       const fates: SubscriptionFate[] = [];
-      for (const part of chunksOf(subscriptions, MAX_STATUSES))
-        fates.push(...(await this.getFate.fatesOf(principal, part, stored)));
+      for (const [located, targets] of wait!.byEvent(stored)) {
+        const subscriptions = targets.map(({ subscription }) => subscription);
+        for (const part of chunksOf(subscriptions, MAX_STATUSES))
+          fates.push(...(await this.getFate.fatesOf(principal, part, located)));
+      }
       return fates;
     });
   }

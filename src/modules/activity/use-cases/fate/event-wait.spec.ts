@@ -1,6 +1,7 @@
 import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 import type { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { EventWait } from './event-wait.js';
+import { sharingWaits, type Waiter } from './shared-waits.js';
 
 it.each<[DeliveryStatus['state'][], boolean]>([
   [['dead-letter'], false],
@@ -24,4 +25,35 @@ it.each<[DeliveryStatus['state'][], boolean]>([
   wait.start(waiter as StatusWaiter, ['key'], true);
   for (const [index, state] of states.entries()) takers[index]!({ state });
   expect([wait.isReady, wait.needsFate]).toEqual([true, needsFate]);
+});
+
+it.each([
+  [undefined, 'cancelled'],
+  ['2020-01-01T00:00:00Z', 'superseded'],
+])('callers share the wait for a successor; its offset was cut at %s: %s', (truncatedAt, state) => {
+  const open = new Map<(status: DeliveryStatus) => void, number>();
+  const waiter: Waiter = {
+    wait(_holder, _subscription, { offset }, take) {
+      open.set(take, offset);
+      return () => open.delete(take);
+    },
+  };
+  const answer = (status: DeliveryStatus) => [...open.keys()].forEach((take) => take(status));
+  const follower = sharingWaits(waiter);
+  const target = { subscription: { kind: 'queue', filters: [] }, match: { result: 'matched' } };
+  const waits = [0, 1].map(
+    (offset) =>
+      new EventWait({ position: { offset } } as never, [target as never], false, () => {}),
+  );
+  for (const wait of waits) wait.start(waiter, ['key'], true, follower);
+  for (const supersededByOffset of [2, 3]) {
+    answer({ state: 'superseded', supersededByOffset });
+    expect([...open.values()]).toEqual([supersededByOffset]);
+  }
+  answer({ state: 'cancelled', truncatedAt });
+  expect([open.size, ...waits.map(({ outcomes }) => outcomes[0]!.state)]).toEqual([
+    0,
+    state,
+    state,
+  ]);
 });

@@ -1,11 +1,12 @@
+import { groupBy } from '#common/collections/group-by.js';
 import type { Holder } from '#common/quota/quota.js';
 import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import type { LocatedEvent, Match } from '../../domain/fate/match.js';
 import { isWanted } from '../../domain/fate/publisher-view.js';
 import { subscriptionFate, type SubscriptionFate } from '../../domain/fate/subscription-fate.js';
+import type { Waiter } from './shared-waits.js';
 
 /** Only the attempt log may know more about these ends. */
 export const awaitsLog = ({ state, error }: SubscriptionFate): boolean =>
@@ -30,6 +31,8 @@ export class EventWait {
   onReady: (() => void) | undefined;
   private readonly began = Date.now();
   private readonly fates = new Map<Target, SubscriptionFate>();
+  /** For a superseded unique job: the position of the job that stands for it. */
+  private readonly successors = new Map<Target, LocatedEvent>();
   private readonly open = new Map<Target, () => void>();
 
   /** @param release gives the wait's quota back */
@@ -56,14 +59,41 @@ export class EventWait {
     return this.areNamed || !isOnlyWatched;
   }
 
-  /** @param wantsEnd false: the present statuses are enough */
-  start(waiter: StatusWaiter, holder: Holder, wantsEnd: boolean): void {
-    const asked = { ...this.located.position, wants: wantsEnd ? 'end' : 'changes' } as const;
+  /** The subscriptions, by the event whose fate they must give: this one, or a successor. */
+  byEvent(own: LocatedEvent): ReadonlyMap<LocatedEvent, readonly Target[]> {
+    return groupBy(this.targets, (target) => {
+      const position = this.successors.get(target)?.position;
+      return position ? { ...own, position } : own;
+    });
+  }
+
+  /**
+   * @param wantsEnd false: the present statuses are enough
+   * @param follower if given, it follows a superseded job in a queue to the one that runs
+   */
+  start(waiter: Waiter, holder: Holder, wantsEnd: boolean, follower?: Waiter): void {
+    const ask = (through: Waiter, target: Target, last?: DeliveryStatus): void => {
+      const { position } = this.successors.get(target) ?? this.located;
+      const take = (status: DeliveryStatus): void => {
+        if (last && status.truncatedAt !== last.truncatedAt) {
+          // Another event may have taken the successor's offset.
+          this.successors.delete(target);
+          return this.take(target, last, wantsEnd);
+        }
+        const offset = status.supersededByOffset;
+        if (!follower || offset === undefined || target.subscription.kind !== 'queue')
+          return this.take(target, status, wantsEnd);
+        this.open.get(target)!();
+        this.successors.set(target, { ...this.located, position: { ...position, offset } });
+        ask(follower, target, status);
+      };
+      const asked = { ...position, wants: wantsEnd ? 'end' : 'changes' } as const;
+      this.open.set(target, through.wait(holder, target.subscription, asked, take));
+    };
     for (const target of this.targets) {
-      const take = (status: DeliveryStatus) => this.take(target, status, wantsEnd);
       // Only a resend delivers an event that the filter excludes.
-      if (!isWanted(target)) this.needsFate = true;
-      else this.open.set(target, waiter.wait(holder, target.subscription, asked, take));
+      if (isWanted(target)) ask(waiter, target);
+      else this.needsFate = true;
     }
   }
 
@@ -74,7 +104,8 @@ export class EventWait {
   }
 
   private take(target: Target, status: DeliveryStatus, wantsEnd: boolean): void {
-    const checked = checkedStatus(target.subscription, this.located, target.match, status);
+    const located = this.successors.get(target) ?? this.located;
+    const checked = checkedStatus(target.subscription, located, target.match, status);
     const fate = subscriptionFate(target, checked, []);
     if (wantsEnd && !fate.finished && this.counts(fate)) return;
     const mayBeOtherEvent = Date.parse(status.truncatedAt ?? '') > this.began - CLOCK_SKEW_MS;

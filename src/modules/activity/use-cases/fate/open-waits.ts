@@ -1,13 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { hasUniqueKey } from '#common/events/event-key.js';
 import type { Holder } from '#common/quota/quota.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
-import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { subscriptionsState, type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { KeyInvalid } from '#shared/auth/auth.errors.js';
@@ -22,6 +20,7 @@ import { explainMatch } from '../../domain/fate/match.js';
 import { isWanted } from '../../domain/fate/publisher-view.js';
 import { EventWait } from './event-wait.js';
 import { GetFate, type FoundEvent } from './get-fate.js';
+import { sharingWaits, type Waiter } from './shared-waits.js';
 
 /** The pause after a fate that did not end the wait. */
 export const ASK_AGAIN_MS = 250;
@@ -31,6 +30,8 @@ export const PAUSES_FOR_LOG = 8;
 /** Opens waits within their quota, and checks that they may go on. */
 @Injectable()
 export class OpenWaits {
+  private readonly follower: Waiter;
+
   constructor(
     @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
@@ -38,18 +39,20 @@ export class OpenWaits {
     private readonly getFate: GetFate,
     private readonly waiter: StatusWaiter,
     private readonly quotas: Quotas,
-  ) {}
+  ) {
+    this.follower = sharingWaits(waiter);
+  }
 
   /**
    * Begins to wait for the selected subscriptions. A misspelt name must not count as finished.
-   * @param wantsEnd see `EventWait.start`
+   * `EventWait.start` explains the options.
    * @throws SubscriptionNotFound, ShareUsedUp, CursorInvalid
    */
   open(
     principal: Principal,
     { uid, stored }: FoundEvent,
     query: Omit<MatchQuery, 'limit'>,
-    wantsEnd = true,
+    { wantsEnd = true, followsUnique = false } = {},
   ): EventWait {
     const all = { ...query, limit: Infinity };
     // Any tenant may wait for an event that the log no longer has.
@@ -67,7 +70,9 @@ export class OpenWaits {
     // A look has its own share, because it follows a timeout whose wait may still be counted.
     const holder = holderOf(principal).map((name) => (wantsEnd ? name : `looks of ${name}`));
     const wait = new EventWait(located, targets, areNamed, this.hold(holder, targets.length || 1));
-    wait.start(this.waiter, holder, wantsEnd);
+    // The successor may be another publisher's job, which only a consumer could receive anyway.
+    const follows = followsUnique && showsValues && stored.event && hasUniqueKey(stored.event);
+    wait.start(this.waiter, holder, wantsEnd, follows ? this.follower : undefined);
     return wait;
   }
 

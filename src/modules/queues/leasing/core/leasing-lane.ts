@@ -10,10 +10,11 @@ import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { Lane, type LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
 import type { LaneKind, Offer } from '#shared/delivery/core/lane/lane-options.js';
-import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
+import { type GroupedEvent, isUnique } from '#shared/delivery/core/order-key.js';
 import { LeaseEnds } from './lease-ends.js';
 import type { MessageState } from './message-counts.js';
 import { ofQueue, QueueDelivery } from './queue-delivery.js';
+import { UniqueJobs } from './unique-jobs.js';
 import { YoungLeases } from './young-leases.js';
 
 /** Larger records do not stay in memory while they are leased or delayed. */
@@ -25,6 +26,7 @@ const queueKind: LaneKind = {
   reliesOnLog: true,
   hasDelays: true,
   mayCancel: true,
+  isAlwaysOrdered: isUnique,
   redrivesFollowPolicy: true,
   keysWaitForCheckpoint: true,
   // A worker may have chosen the pause with its nack, so a new schedule must not change it.
@@ -44,6 +46,7 @@ type Position = Pick<QueueDelivery, 'topicId' | 'offset'>;
 export class LeasingLane extends Lane {
   readonly leases = new LeaseEnds();
   private readonly young: YoungLeases;
+  private readonly unique: UniqueJobs;
   /** Events that were acknowledged or cancelled unread, until their `done` rows are stored. */
   private readonly acknowledged = new Set<QueueDelivery>();
   private reviewedBefore = -Infinity;
@@ -61,7 +64,8 @@ export class LeasingLane extends Lane {
   ) {
     super(options, queueKind);
     this.young = new YoungLeases(this.parts, options);
-    this.rules.all.push({
+    this.unique = new UniqueJobs(this.parts, options);
+    this.rules.all.push(this.unique, {
       collect: (changes) => this.collectLeases(changes),
       stored: (changes) => this.stored(changes),
     });
@@ -110,6 +114,7 @@ export class LeasingLane extends Lane {
 
   /** The waiting and leased deliveries with the states that users see, in any order. */
   *messageStates(now: number): IterableIterator<readonly [Delivery, MessageState]> {
+    this.unique.collapse();
     for (const delivery of this.contents.deliveries) {
       const { state, due, pause } = delivery;
       const isDue = (due ?? 0) <= (pause === null ? now : this.retryClock(now));
@@ -176,7 +181,7 @@ export class LeasingLane extends Lane {
     const delivery = this.leases.take(now);
     if (delivery === undefined) return undefined;
     delivery.endLease();
-    this.young.ended();
+    this.young.ended(delivery);
     return delivery;
   }
 
@@ -193,7 +198,7 @@ export class LeasingLane extends Lane {
   /** Ends the lease or the wait of a delivery. The caller decides what becomes of it. */
   withdraw(delivery: QueueDelivery): void {
     this.leases.delete(delivery);
-    this.young.ended();
+    this.young.ended(delivery);
     if (delivery.lease === null) this.delays.dismiss(delivery);
     delivery.endLease();
     this.order.withdraw(delivery);
@@ -245,6 +250,7 @@ export class LeasingLane extends Lane {
     delivery.pause = null;
     this.limits.stop(delivery, true);
     this.outcomes.putBack(delivery, due);
+    this.unique.entered(delivery);
     this.rows.update(delivery);
   }
 
@@ -339,6 +345,21 @@ export class LeasingLane extends Lane {
     this.young.applySettings();
   }
 
+  override advance(now: number): void {
+    super.advance(now);
+    this.unique.collapse();
+  }
+
+  override review(readBefore: number, liveOffset: number): void {
+    this.unique.collapse();
+    super.review(readBefore, liveOffset);
+  }
+
+  protected override admit(offer: Offer, readAt: number): void {
+    super.admit(offer, readAt);
+    this.unique.offered();
+  }
+
   protected override add(offer: Offer, readAt: number): void {
     this.young.readAgain(offer);
     const { offset, record, due, fault } = offer;
@@ -361,6 +382,7 @@ export class LeasingLane extends Lane {
     if (state === 'redrive' && delivery?.lease === null) delivery.voidReceipts();
     // A resend's row has no lease. Write the running one, or a new owner would not continue it.
     if (state === 'redrive' && delivery?.lease) this.rows.keep(delivery);
+    if (state === 'parked' && delivery && isUnique(delivery.orderKey)) this.rows.pin(delivery);
     if (state !== 'retry' || delivery === undefined || lease === undefined) return;
     if (stored.wasPacked) this.young.unpacked(delivery);
     const waits = delivery.state === 'retrying' || delivery.state === 'blocked';

@@ -3,6 +3,7 @@ import type { LaneSetup } from '#shared/delivery/core/lane.js';
 import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
 import type { Offer } from '#shared/delivery/core/lane/lane-options.js';
 import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
+import { isUnique } from '#shared/delivery/core/order-key.js';
 import type { LeaseEnds } from './lease-ends.js';
 import type { QueueDelivery } from './queue-delivery.js';
 
@@ -27,12 +28,14 @@ function packLeases(deliveries: Iterable<QueueDelivery>): PackedLeases[] {
 
 /**
  * Stores young leases, which have no pending record yet, in the lane's row. A queue with limits or
- * debounce needs this, so that a new owner knows every running lease. Pure.
+ * debounce needs this, so that a new owner knows every running lease. So does a unique job. Pure.
  */
 export class YoungLeases {
   /** The offsets of a former owner's young leases, whose new rows have no summary. */
   private readonly withoutSummary = new Set<number>();
   private isOn: boolean;
+  /** False spares a plain queue the search for leases to store. */
+  private hasStored = false;
 
   constructor(
     private readonly parts: LaneParts,
@@ -49,20 +52,24 @@ export class YoungLeases {
 
   /** A lease has begun, or was extended. */
   started(delivery: QueueDelivery): void {
-    if (!this.isOn) return;
+    if (!this.stores(delivery)) return;
+    this.hasStored = true;
     this.parts.journal.rowMoved();
     const name = delivery.recordKey ?? delivery.tenant ?? '';
     if (name.length > LONGEST_KEY) this.parts.rows.keep(delivery);
   }
 
-  ended(): void {
-    if (this.isOn) this.parts.journal.rowMoved();
+  ended(delivery: QueueDelivery): void {
+    if (this.stores(delivery)) this.parts.journal.rowMoved();
   }
 
   /** Adds the young leases to the lane's row, if the checkpoint writes that row. */
   collect(changes: LaneChanges, running: LeaseEnds): LaneChanges {
-    if (changes.row === undefined || !this.isOn) return changes;
-    const leases = packLeases(running.filter(({ rowState }) => rowState === 'none'));
+    if (changes.row === undefined || !(this.isOn || this.hasStored)) return changes;
+    const leases = packLeases(
+      running.filter((each) => each.rowState === 'none' && this.stores(each)),
+    );
+    this.hasStored = leases.length > 0;
     return { ...changes, row: { ...changes.row, leases } };
   }
 
@@ -78,5 +85,9 @@ export class YoungLeases {
     delivery.load(record);
     delivery.unload(this.options.summarise(delivery));
     this.parts.rows.keep(delivery);
+  }
+
+  private stores({ orderKey }: QueueDelivery): boolean {
+    return this.isOn || isUnique(orderKey);
   }
 }

@@ -404,6 +404,28 @@ describe('a queue', () => {
     ).resolves.toBeUndefined();
   });
 
+  it('skips a unique job only for a later duplicate, and never runs two at once', async () => {
+    const options = fc.record({
+      ordered: fc.constantFrom(false, false, true),
+      maxOutstanding: fc.constantFrom(1_000, 1_000, 3),
+      maxPending: fc.constantFrom(4, 100),
+      floodWindow: fc.constantFrom(2, 6, 256),
+      debounce: fc.constantFrom(null, null, null, { seconds: 1, maxSeconds: 6 }),
+      perTenant: fc.constantFrom(null, null, { concurrency: 1, maxPerSecond: null }),
+    });
+    const job = event.map((each) => ({ ...each, key: each.key ?? 'k', isUnique: true }));
+    const jobs = fc.array(job, { minLength: 1, maxLength: 3 }).map((some) => [...some, ...some]);
+    const steps = [...crowdedCommands, ...command(14, 'publish', fc.tuple(jobs))];
+    const scripts = fc.commands(steps, { maxCommands: 60, size: 'max' });
+    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
+      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
+    );
+    const numRuns = Number(process.env['RUNS'] ?? cases(100));
+    await expect(
+      fc.assert(property, { numRuns, includeErrorInReport: true }),
+    ).resolves.toBeUndefined();
+  });
+
   it('loses, repeats and reorders nothing while tenants and keys have floods', async () => {
     const limit = fc.constantFrom(
       { concurrency: 1, maxPerSecond: null },

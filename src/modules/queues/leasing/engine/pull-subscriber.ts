@@ -13,6 +13,7 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Lane, LaneSetup } from '#shared/delivery/core/lane.js';
+import { isUnique } from '#shared/delivery/core/order-key.js';
 import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 import type { DeliverableEvent, DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
@@ -559,9 +560,12 @@ export class PullSubscriber extends Subscriber {
   ): Promise<readonly LeasedRun[]> {
     const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
     const isBulk = count >= BULK_EVENTS;
-    // With flow control, `whenStored` waits for `BulkPace` instead. Waiting here would make the
+    const mustStore =
+      this.hasFlowControl ||
+      taken.some(({ deliveries }) => deliveries.some(({ orderKey }) => isUnique(orderKey)));
+    // For stored leases, `whenStored` waits for `BulkPace` instead. Waiting here would make the
     // leases miss the checkpoint that stores the same request's acks.
-    if (isBulk && !this.hasFlowControl) await this.services.bulk.turn();
+    if (isBulk && !mustStore) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
     const tokens = this.takeShared(count);
     let allowed = tokens ? await tokens : count;
@@ -585,7 +589,7 @@ export class PullSubscriber extends Subscriber {
     for (const { leases } of taken) leases.owned.deliveryEnded();
     this.pump();
     if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
-    if (!this.hasFlowControl || given.length === 0) return given;
+    if (!(mustStore || this.hasFlowControl) || given.length === 0) return given;
     return this.all.keepAwake(() => this.whenStored(given, isBulk));
   }
 

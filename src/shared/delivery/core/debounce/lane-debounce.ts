@@ -5,6 +5,7 @@ import type { Offer } from '../lane/lane-options.js';
 import type { LaneParts } from '../lane/lane-parts.js';
 import type { LaneRule } from '../lane/lane-rules.js';
 import { Bursts, quietAt, type DebounceOptions } from './bursts.js';
+import { supersede } from './supersede.js';
 
 /** How often a due key checks the readers' progress. Events that do not match wake no lane. */
 const CHECK_AGAIN_MS = 50;
@@ -141,10 +142,7 @@ export class LaneDebounce implements LaneRule {
     // The lane has sent this event before, and now reads it again, for example for a new filter.
     // Older events of the key are superseded, or they would arrive after the newer one.
     const older = [...order.lastFirst(recordKey)].filter((each) => each.offset < offset);
-    for (const each of older.filter((one) => this.isUntried(one))) {
-      order.withdraw(each);
-      this.end(each, offset);
-    }
+    for (const each of older.filter((one) => this.isUntried(one))) this.end(each, offset);
   }
 
   /** Makes the deliveries of quiet keys ready. Call it before a delivery is chosen. */
@@ -252,7 +250,7 @@ export class LaneDebounce implements LaneRule {
     const outdated = notQuiet.flatMap(({ older }) => older);
     order.keepBack(outdated.filter((each) => each.state === 'ready' && this.bursts.of(each)));
     for (const { newest, older } of lines) {
-      for (const delivery of older) this.supersede(delivery, newest);
+      for (const delivery of older) this.end(delivery, newest.offset, newest);
       this.store(newest);
     }
   }
@@ -286,20 +284,8 @@ export class LaneDebounce implements LaneRule {
     return isUntouched && (due === null || this.bursts.all.has(delivery));
   }
 
-  private supersede(delivery: Delivery, newest: Delivery): void {
-    const { order } = this.parts;
-    // The successor takes over the turn. Otherwise a key that keeps changing would never be sent.
-    const isNext = order.before(newest) === delivery && newest.tenant === delivery.tenant;
-    if (delivery.state === 'ready' && this.bursts.of(delivery) && isNext)
-      order.replace(delivery, newest);
-    else order.withdraw(delivery);
-    this.end(delivery, newest.offset);
-  }
-
-  private end(delivery: Delivery, successorOffset: number): void {
-    this.parts.outcomes.endEarly(delivery, successorOffset);
-    // The superseded event was never handed out, so its key need not wait for a checkpoint.
-    this.parts.contents.leave(delivery);
+  private end(delivery: Delivery, successorOffset: number, heir?: Delivery): void {
+    supersede(this.parts, delivery, successorOffset, this.bursts.of(delivery) && heir);
     this.options.debounce!.onSuperseded();
   }
 

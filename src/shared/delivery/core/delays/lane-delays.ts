@@ -146,7 +146,7 @@ export class LaneDelays implements LaneRule {
    * @param readBefore deliveries that were read earlier have waited long for their key
    */
   reviewKeys(readBefore: number): void {
-    const { budget, limits, ordered } = this.options;
+    const { budget, limits } = this.options;
     const nearUntil = this.keeper.now + NEAR_MS;
     const isCrowded = !budget.mayPark || this.distant.size > limits.catchUpWaiting / 2;
     const candidates: Delivery[] = [];
@@ -154,7 +154,7 @@ export class LaneDelays implements LaneRule {
       if ((delivery.due ?? 0) <= nearUntil) this.distant.delete(delivery);
       else if (delivery.state === 'retrying' && isCrowded) candidates.push(delivery);
     }
-    for (const delivery of ordered() && !budget.mayPark ? this.parts.contents.withoutRow : []) {
+    for (const delivery of budget.mayPark ? [] : this.parts.contents.withoutRow) {
       if (delivery.readAt > readBefore) break;
       if (delivery.state === 'blocked' && !this.parts.rules.schedules(delivery))
         candidates.push(delivery);

@@ -43,6 +43,11 @@ export class LaneContents {
     return this.withoutRow.size > maxWaiting || this.order.bytes > maxWaitingBytes;
   }
 
+  /** Whether the events of this key go one after the other. */
+  isOrdered(recordKey: string | null): boolean {
+    return this.options.ordered() || this.kind.isAlwaysOrdered(recordKey);
+  }
+
   /** Takes an event from a reader, unless the lane already knows it. */
   offer(offer: Offer, readAt: number): void {
     const { offset, recordKey, tenant, record, due = null, isFed = false } = offer;
@@ -54,7 +59,7 @@ export class LaneContents {
       this.position.read(offset);
     }
     const { topicId } = this.options;
-    const ordered = this.options.ordered();
+    const ordered = this.isOrdered(recordKey);
     const origin = { topicId, offset, recordKey, tenant, ordered, readAt, record };
     const delivery = this.kind.createDelivery(origin);
     if (tenant !== undefined) this.hasTenants = true;
@@ -96,7 +101,7 @@ export class LaneContents {
     const { topicId, offset, operationId, orderKey } = stored;
     const redriven = stored.state === 'redrive' || operationId !== null;
     const recordKey = orderKey?.toString('latin1') ?? null;
-    const wantsOrder = this.options.ordered() || (redriven && !this.kind.redrivesFollowPolicy);
+    const wantsOrder = this.isOrdered(recordKey) || (redriven && !this.kind.redrivesFollowPolicy);
     const ordered = (stored.state !== 'delayed' || stored.keySlot !== undefined) && wantsOrder;
     const ofFormerTopic = topicId !== this.options.topicId;
     const tenant = this.options.takesTurns?.() ? (stored.tenant ?? tenantOf(recordKey)) : undefined;

@@ -105,6 +105,8 @@ export interface LaneKind {
   readonly hasDelays: boolean;
   /** Whether users can cancel events, so that one may end without an attempt or a successor. */
   readonly mayCancel: boolean;
+  /** Whether this key keeps its order even if the subscription is not ordered. */
+  isAlwaysOrdered(recordKey: string | null): boolean;
   createDelivery(origin: DeliveryOrigin): Delivery;
   /** Whether a delivery's record leaves memory now that its row is stored. */
   mayUnload(delivery: Delivery): boolean;
@@ -118,6 +120,7 @@ export const pushKind: LaneKind = {
   keepsDueTimes: false,
   hasDelays: false,
   mayCancel: false,
+  isAlwaysOrdered: () => false,
   createDelivery: (origin) => new Delivery(origin),
   // A delivery may fail while a checkpoint stores it as `parked`. Its next row needs the record.
   mayUnload: ({ state, due, rowHasRecord }) =>

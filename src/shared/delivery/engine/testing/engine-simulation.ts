@@ -30,6 +30,8 @@ const offsetsAt = (offset: number) => ({ topicId: TOPIC_ID, offsets: new Map([[0
 
 /** An event to publish. */
 export interface SimulatedEvent {
+  /** Whether `key` is a unique key. */
+  readonly isUnique?: boolean;
   readonly key: string | undefined;
   readonly tenant?: string | undefined;
   readonly type: string;
@@ -93,13 +95,13 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
 
   protected abstract createSubscriber(state: SubscriptionState, services: SubscriberServices): Kind;
 
-  publish({ key, tenant, type, delayMs, bytes, schema = 0 }: SimulatedEvent): void {
+  publish({ key, tenant, type, delayMs, bytes, schema = 0, isUnique }: SimulatedEvent): void {
     const offset = this.records.length;
     const attributes = { id: String(offset), source: '/', type, partitionkey: key, tenant };
     const record = toRecord({
       specversion: '1.0',
       ...attributes,
-      extensions: { delay: delayMs, schema },
+      extensions: { delay: delayMs, schema, ...(isUnique && { uniquekey: key! }) },
     });
     this.records.push(recordAt(offset, { ...record, ...PARTITION, timestamp: this.now, bytes }));
     this.appends.emit('append');

@@ -8,7 +8,7 @@ export const MAX_DELIVERIES = 3;
 /** `unsure`: an ack got no `ok`, so it may count or not. */
 type Fate = 'open' | 'unsure' | 'finished' | 'dead';
 
-interface Message extends Pick<SimulatedEvent, 'key' | 'tenant'> {
+interface Message extends Pick<SimulatedEvent, 'key' | 'tenant' | 'isUnique'> {
   /** Whether the filter that is valid at its offset lets it through. */
   readonly isWanted: boolean;
   /** Whether an outdated filter was applied to it, so that it comes late, or although unwanted. */
@@ -55,7 +55,10 @@ export class QueueModel {
   }
 
   publish(
-    message: Pick<Message, 'key' | 'tenant' | 'isWanted' | 'hasStaleFilter' | 'firstDue'>,
+    message: Pick<
+      Message,
+      'key' | 'tenant' | 'isUnique' | 'isWanted' | 'hasStaleFilter' | 'firstDue'
+    >,
   ): void {
     this.messages.push({ ...message, fate: 'open', due: message.firstDue, count: 0, expired: 0 });
   }
@@ -77,7 +80,7 @@ export class QueueModel {
       `${offset} has a wrong mark "alone" after ${message.expired} expired leases`,
     );
     for (const [at, other] of this.messages.entries()) {
-      if (!this.ordered || key === undefined || other.key !== key) continue;
+      if (!(this.ordered || message.isUnique) || key === undefined || other.key !== key) continue;
       if (other.tenant !== tenant) continue;
       promise(other.lease === undefined, `workers have ${at} and ${offset}, of one key`);
       const isOwed =
@@ -182,6 +185,7 @@ export class QueueModel {
     for (const [offset, message] of this.messages.entries()) {
       if (message.lease === undefined || isStored(message.lease.of)) continue;
       promise(!message.isCancelling, `the cancelled lease of ${offset} was not stored`);
+      promise(!message.isUnique, `the lease of the unique job ${offset} was not stored`);
       promise(message.lease.since > storedBefore, `the old lease of ${offset} was not stored`);
       message.lease = undefined;
     }
@@ -234,7 +238,7 @@ export class QueueModel {
     if (ended?.of !== leased || lease !== undefined || fate === 'dead') return;
     const hasKey = (other: Message) => other.lease && other.key === key && other.tenant === tenant;
     promise(
-      !this.ordered || key === undefined || !this.messages.some(hasKey),
+      !(this.ordered || message.isUnique) || key === undefined || !this.messages.some(hasKey),
       `two workers have the key of ${leased.offset}`,
     );
     Object.assign(message, { fate: 'open', count: ended.count, expired: ended.expired, due: now });

@@ -57,10 +57,11 @@ export class QueueRun {
 
   async publish(events: readonly SimulatedEvent[]): Promise<void> {
     for (const event of events) {
-      const { key, tenant, type, delayMs } = event;
+      const { key, tenant, type, delayMs, isUnique } = event;
       const isWanted = (this.wantedType ?? type) === type;
       this.model.publish({
-        key,
+        key: isUnique ? `${key} of ${type}` : key,
+        isUnique,
         tenant,
         isWanted,
         hasStaleFilter: !this.knowsFilter,
@@ -135,9 +136,9 @@ export class QueueRun {
     const acking = this.send([leased], ACK);
     await turn();
     // The ack has freed its slot among the outstanding messages.
-    // With limits, a lease would wait for the store too.
-    if (this.options.maxOutstanding > 100 && !owner.subscriber.hasFlowControl)
-      await this.receive(1, AbortSignal.timeout(2));
+    // With limits or unique jobs, a lease would wait for the store too.
+    const stores = owner.subscriber.hasFlowControl || this.model.messages.some((m) => m.isUnique);
+    if (this.options.maxOutstanding > 100 && !stores) await this.receive(1, AbortSignal.timeout(2));
     respond(outcome);
     const [result] = await acking;
     store.outcome = 'stored';

@@ -1,0 +1,22 @@
+import type { Delivery } from '../delivery.js';
+import type { LaneParts } from '../lane/lane-parts.js';
+
+/**
+ * Ends a waiting delivery in favour of a later event of its key. The caller must give that event a
+ * row in the same checkpoint, unless it has been sent already. Pure.
+ * @param heir the successor, if it may take over the turn of a ready delivery. Otherwise a key that
+ *   keeps changing would never be sent.
+ */
+export function supersede(
+  { order, outcomes, contents }: LaneParts,
+  delivery: Delivery,
+  successorOffset: number,
+  heir?: Delivery,
+): void {
+  const isNext = heir && order.before(heir) === delivery && heir.tenant === delivery.tenant;
+  if (delivery.state === 'ready' && isNext) order.replace(delivery, heir);
+  else order.withdraw(delivery);
+  outcomes.endEarly(delivery, successorOffset);
+  // No attempt of the superseded event runs, so its key need not wait for a checkpoint.
+  contents.leave(delivery);
+}
