@@ -59,6 +59,7 @@ const WRITERS = {
     'lane-order',
     'lane-outcomes',
     'leasing-lane',
+    'unique-jobs',
   ],
   holdsFloor: ['lane-contents'],
   operationId: ['lane-contents'],

@@ -11,6 +11,8 @@ const wait = s.object({
   id: s.integer(),
   ...statusAddressFields,
   wants: s.choice(['end', 'changes', 'nothing']),
+  /** The caller follows superseded events, so it wants their latest known successor. */
+  follows: s.optional(s.confirmed()),
 });
 /** A process's interest in one delivery status. `nothing` withdraws it. */
 export type StatusWait = s.Infer<typeof wait>;

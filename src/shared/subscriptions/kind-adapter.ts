@@ -28,6 +28,8 @@ export interface KindTables {
    * topic_id, partition and "offset".
    */
   readonly status: { readonly columns: string; readonly joins: string };
+  /** For each address, the offset that its chain of successors leads to; without one, its own. */
+  successors?(manager: EntityManager, addresses: readonly StatusAddress[]): Promise<number[]>;
   /** Reads positions and failures, for each topic. Subscriptions without rows may be missing. */
   backlogs(manager: EntityManager, uids: readonly string[]): Promise<readonly BacklogFacts[]>;
   /**

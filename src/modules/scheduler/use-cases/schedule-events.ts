@@ -5,6 +5,7 @@ import { translateDatabaseError } from '#common/database/database.errors.js';
 import { newUid } from '#common/entities/ids.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
+import { keyedIfUnique } from '#common/events/event-key.js';
 import { EventError } from '#common/events/event.errors.js';
 import { requireUnreserved } from '#common/events/reserved-sources.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
@@ -17,23 +18,12 @@ import { acceptEvent, requireBatchSize } from '#shared/publishing/domain/accept-
 import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idempotency-key.js';
 import { TopicCreator } from '#shared/publishing/topic-creator.js';
 import { TopicRules } from '#shared/publishing/topic-rules.js';
-import {
-  asPublished,
-  dueListOf,
-  isReplacing,
-  requireUsableNames,
-} from '../domain/scheduled-event.js';
+import { asPublished, dueListOf, isReplacing, requireUsableNames } from '../domain/scheduled-event.js';
 import { TenantFull } from '../domain/scheduler.errors.js';
 import { timingOf, type RequestedTime } from '../domain/timing.js';
 import type { NewScheduledEvent } from '../persistence/insert-events.js';
 import { DispatchEvents, LOOK_EVERY_MS } from './dispatch-events.js';
-import {
-  isAccepted,
-  StoreScheduledEvents,
-  type Answers,
-  type Entry,
-  type Outcome,
-} from './store-scheduled-events.js';
+import { isAccepted, StoreScheduledEvents, type Answers, type Entry, type Outcome } from './store-scheduled-events.js';
 
 /** Events to publish later. */
 export interface Scheduling {
@@ -152,8 +142,9 @@ export class ScheduleEvents {
     await this.topicCreator?.ensure(topic);
     const state = await this.rules.topicFor(topic, events);
     const admission = this.rules.admission(state, principal.tenant);
-    const entries = events.map((given, index) => {
+    const entries = events.map((sent, index) => {
       try {
+        const given = keyedIfUnique(sent);
         const timing = times[index] || !usual ? timingOf(times[index] ?? {}, now) : usual;
         requireUsableNames(given);
         requireUnreserved(given);

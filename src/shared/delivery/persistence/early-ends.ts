@@ -21,6 +21,7 @@ import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
 const BLOCK = 64;
 const REMOVED_AT_ONCE = 5_000;
 const BLOCKS_AT_ONCE = 1_000;
+const SUCCESSORS_AT_ONCE = 200;
 const NAME = ['subscriptionUid', 'topicId', 'partition', 'offset'] as const;
 
 /** SQL: the `EarlyCause` of the event `asked`, with its lane `l` and its `history`; null: none. */
@@ -39,6 +40,27 @@ export const EARLY_ENDS_OF_FLOOR = `early_ends x
 const blockOf = (offset: number): number => Math.floor(offset / BLOCK);
 
 type StoredEnd = PendingName & PartitionName & { readonly cause: EarlyCause };
+
+/** See `KindTables.successors`. A long chain takes several calls. */
+export async function successors(
+  manager: EntityManager,
+  addresses: readonly (PendingName & PartitionName)[],
+): Promise<number[]> {
+  const rows = await manager.query<{ offset: number }[]>(
+    `WITH RECURSIVE chain (uid, topic_id, partition, "offset", place, steps) AS (
+       SELECT *, 0 FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[]) WITH ORDINALITY
+       UNION ALL
+       SELECT uid, topic_id, partition, cause::bigint, place, steps + 1 FROM chain c, LATERAL (
+         SELECT causes ->> c."offset"::text AS cause FROM early_ends
+         WHERE (subscription_uid, topic_id, partition, block)
+           = (c.uid, c.topic_id, c.partition, c."offset" / ${BLOCK})
+         ORDER BY seek DESC LIMIT 1) AS x
+       WHERE cause <> 'cancelled' AND steps < ${SUCCESSORS_AT_ONCE})
+     SELECT max("offset")::float8 AS "offset" FROM chain GROUP BY place ORDER BY place`,
+    columnsOf(addresses, ...NAME),
+  );
+  return rows.map(({ offset }) => offset);
+}
 
 /** Applies checkpoints. Call it after their lanes are stored, and before their rows end. */
 export async function storeEarlyEnds(

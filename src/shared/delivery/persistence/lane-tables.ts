@@ -3,15 +3,15 @@ import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { columnWithoutSeek, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
 import { removePending } from './delayed.store.js';
-import { EARLY_END, removeEarlyEnds } from './early-ends.js';
+import { EARLY_END, removeEarlyEnds, successors } from './early-ends.js';
 import { FLOOR_POSITIONS, LANE_POSITIONS, OFF_THE_FLOOR } from './lane-positions.js';
 import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
 import { containsOffset } from './packed-offsets.js';
 import { pendingFacts } from './pending-facts.js';
+import { firstOfKey, postponed } from './pending-records.js';
 import { CLASS, countOf, type PendingClass } from './pending-totals.js';
 import { removeResults } from './results.js';
 import { heldUntilOf, retryingBeside } from './waiting.store.js';
-import { firstOfKey, postponed } from './pending-records.js';
 
 const REMOVED_PARTS = 5;
 const SMALL_TABLES = [
@@ -197,6 +197,8 @@ export const laneTables: KindTables = {
     columns: `${LANE}, ${AWAITED_LIMIT}, ${PENDING}, ${RESULT}, ${EARLY_END} AS "earlyEnd"`,
     joins: JOINS,
   },
+
+  successors,
 
   backlogs: (manager, uids) => manager.query(BACKLOGS, [uids]),
 

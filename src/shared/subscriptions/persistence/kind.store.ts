@@ -119,6 +119,12 @@ export class KindStore {
     });
   }
 
+  /** See `KindTables.successors`. */
+  async successors(addresses: readonly StatusAddress[]): Promise<readonly number[]> {
+    if (addresses.length === 0) return [];
+    return this.tables.successors?.(this.dataSource.manager, addresses) ?? [];
+  }
+
   /** See `KindTables.pending`. The result is empty for a kind without pending records. */
   async pending(subscriptions: readonly SubscriptionState[]): Promise<readonly PendingFacts[]> {
     if (subscriptions.length === 0) return [];

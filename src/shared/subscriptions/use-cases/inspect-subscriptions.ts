@@ -4,11 +4,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import {
-  type DeliveryStatus,
-  type DeliveryStatuses,
-  type DeliveryStatusRequest,
-  type StatusAddress,
+import type {
+  DeliveryStatus,
+  DeliveryStatuses,
+  DeliveryStatusRequest,
+  StatusAddress,
 } from '#kafka/contracts/delivery-status.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import { ownStats } from '../domain/own-stats.js';
@@ -86,7 +86,7 @@ export class InspectSubscriptions {
    * @returns one for each address; undefined: it is put off, or its subscription does not exist
    * @throws DatabaseUnavailable
    */
-  async statusesAt<Address extends StatusAddress>(
+  async statusesAt<Address extends StatusAddress & { readonly follows?: true }>(
     addresses: readonly Address[],
     putOff?: (address: Address) => void,
   ): Promise<(DeliveryStatus | undefined)[]> {
@@ -105,6 +105,12 @@ export class InspectSubscriptions {
       const status = subscription && (await this.adapter.statusOf(subscription, address, row));
       statuses.push(status && { truncatedAt: row.truncatedAt?.toISOString(), ...status });
     }
+    const followed = addresses.flatMap((address, index) => {
+      const offset = address.follows && statuses[index]?.supersededByOffset;
+      return offset ? { ...address, offset, index } : [];
+    });
+    for (const [at, supersededByOffset] of (await this.store.successors(followed)).entries())
+      Object.assign(statuses[followed[at]!.index]!, { supersededByOffset });
     return statuses;
   }
 

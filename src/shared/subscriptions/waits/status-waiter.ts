@@ -88,7 +88,7 @@ export class StatusWaiter implements OnModuleDestroy {
   wait(
     holder: Holder,
     { kind, uid: subscriptionUid }: SubscriptionState,
-    asked: EventPosition & { readonly wants: 'end' | 'changes' },
+    asked: EventPosition & { readonly wants: 'end' | 'changes'; readonly follows?: true },
     onStatus: (status: DeliveryStatus) => void,
   ): () => void {
     const wait = { id: (this.lastId += 1), subscriptionUid, ...asked };

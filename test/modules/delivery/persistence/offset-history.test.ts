@@ -6,26 +6,11 @@ import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.
 import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { SeekStore } from '#shared/delivery/persistence/seeks.js';
-import {
-  laneStatus,
-  type LaneQuestion,
-  type LaneStatusRow,
-} from '#shared/delivery/status/lane-status.js';
+import { laneStatus, type LaneQuestion, type LaneStatusRow } from '#shared/delivery/status/lane-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { KEPT_RANGES } from '#shared/subscriptions/persistence/offset-history.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
-import {
-  acquireOne,
-  checkpoint,
-  dead,
-  end,
-  freshPartitions,
-  lane,
-  openDeliverySchema,
-  retry,
-  TOPIC_ID,
-  type DeliverySchema,
-} from './delivery-schema.js';
+import { acquireOne, checkpoint, dead, end, freshPartitions, lane, openDeliverySchema, retry, TOPIC_ID, type DeliverySchema } from './delivery-schema.js';
 
 let schema: DeliverySchema;
 beforeAll(async () => {
@@ -170,6 +155,15 @@ describe('the outcome of a passed event', () => {
     expect(await skippedAfter(3, 80_000)).toEqual([]);
     expect(await skippedAfter(80_000, 1)).toEqual(['done 2', 'done 3', 'done 6', 'done 70000']);
     expect(await states(2, 4, 6, 7, 70_000)).toBe('superseded pending cancelled pending cancelled');
+  });
+
+  it('leads through a chain of successors in large steps', async () => {
+    const { uid, at, reach } = await subscribe();
+    const named = (offset: number) => ({ ...at, subscriptionUid: uid, offset });
+    const chain = Array.from({ length: 300 }, (_, n) => ({ ...named(n), cause: n + 1 }));
+    await reach(400, { earlyEnds: [...chain, { ...named(300), cause: 'cancelled' }] });
+    const store = new KindStore(schema.dataSource, laneTables);
+    expect(await store.successors([350, 1, 201].map(named))).toEqual([350, 201, 300]);
   });
 
   it('does not pass to the new events of a truncated log', async () => {

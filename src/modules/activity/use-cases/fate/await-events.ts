@@ -235,7 +235,7 @@ export class AwaitEvents {
         const fates = (
           wait.needsFate ? await this.wholeFate(request, entry) : wait.outcomes
         ).filter((fate) => wait.counts(fate) && (subscription || fate.state !== 'not-matched'));
-        const finished = fates.every((fate) => fate.finished);
+        const finished = wait.isReady && fates.every((fate) => fate.finished);
         const isEarly = (entry.pauses += 1) <= PAUSES_FOR_LOG;
         entry.dueAt = performance.now() + ASK_AGAIN_MS * (isEarly ? 1 : entry.pauses);
         if (waitSeconds > 0 && (!finished || (isEarly && fates.some(awaitsLog)))) return;
@@ -249,10 +249,10 @@ export class AwaitEvents {
     return this.quotas.scan(holderOf(principal), gone, async () => {
       const { stored } = await this.getFate.locate(principal, topic, at!, asked);
       const fates: SubscriptionFate[] = [];
-      for (const [located, targets] of wait!.byEvent(stored)) {
+      for (const [{ position }, targets] of wait!.byEvent) {
         const subscriptions = targets.map(({ subscription }) => subscription);
         for (const part of chunksOf(subscriptions, MAX_STATUSES))
-          fates.push(...(await this.getFate.fatesOf(principal, part, located)));
+          fates.push(...(await this.getFate.fatesOf(principal, part, stored, position)));
       }
       return fates;
     });

@@ -60,11 +60,8 @@ export class EventWait {
   }
 
   /** The subscriptions, by the event whose fate they must give: this one, or a successor. */
-  byEvent(own: LocatedEvent): ReadonlyMap<LocatedEvent, readonly Target[]> {
-    return groupBy(this.targets, (target) => {
-      const position = this.successors.get(target)?.position;
-      return position ? { ...own, position } : own;
-    });
+  get byEvent(): ReadonlyMap<LocatedEvent, readonly Target[]> {
+    return groupBy(this.targets, (target) => this.successors.get(target) ?? this.located);
   }
 
   /**

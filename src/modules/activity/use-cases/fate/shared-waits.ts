@@ -5,7 +5,7 @@ import type { StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js'
 export type Waiter = Pick<StatusWaiter, 'wait'>;
 
 /**
- * Lets equal waits share their reads. All callers of a unique job follow it from successor to
+ * Waits for successors, and lets equal waits share their reads. All callers of a unique job follow it from successor to
  * successor, so each new duplicate would otherwise cost a read for each of them.
  */
 export function sharingWaits(waiter: Waiter): Waiter {
@@ -16,7 +16,10 @@ export function sharingWaits(waiter: Waiter): Waiter {
       const takers = open.get(key)?.takers ?? new Set();
       if (takers.size === 0) {
         const share = (status: DeliveryStatus) => takers.forEach((each) => each(status));
-        open.set(key, { takers, stop: waiter.wait(holder, subscription, asked, share) });
+        open.set(key, {
+          takers,
+          stop: waiter.wait(holder, subscription, { ...asked, follows: true }, share),
+        });
       }
       takers.add(take);
       return () => {

@@ -144,7 +144,8 @@ export class LeasingLane extends Lane {
 
   /** Whether a delivery that is due by this time waits for an earlier one of its key. */
   hasBlocked(dueBy: number): boolean {
-    if (!this.options.ordered()) return false;
+    // A unique job behind its duplicate is worth a report only if the lane cannot read further.
+    if (!this.options.ordered() && dueBy < Infinity) return false;
     for (const each of this.deliveries)
       if (each.state === 'blocked' && (each.due ?? 0) <= dueBy && !this.rules.schedules(each))
         return true;

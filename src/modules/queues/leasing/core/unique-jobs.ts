@@ -6,6 +6,7 @@ import type { LaneChanges } from '#shared/delivery/core/lane/lane-journal.js';
 import type { LaneParts } from '#shared/delivery/core/lane/lane-parts.js';
 import type { LaneRule } from '#shared/delivery/core/lane/lane-rules.js';
 import { isUnique } from '#shared/delivery/core/order-key.js';
+import { ofQueue } from './queue-delivery.js';
 
 /**
  * Debounces jobs that have a unique key, with 0 seconds (ADR 274). Every queue lines such jobs up
@@ -71,6 +72,9 @@ export class UniqueJobs implements LaneRule {
     const newest = untried.find(({ due }) => (due ?? 0) <= now);
     const older = new Set(untried.filter(({ offset }) => newest && offset < newest.offset));
     if (newest === undefined || older.size === 0) return;
+    // Jobs that have waited for a time go in the order of these times.
+    const first = order.firstOf(newest);
+    if (older.has(first) && first.state === 'retrying') newest.due = Math.min(first.due!, now);
     // With a row, the successor keeps its turn, and a changed filter cannot exclude it.
     rows.pin(newest);
     for (const each of line) if (each.isActive && !older.has(each)) rows.ensure(each);
@@ -80,10 +84,10 @@ export class UniqueJobs implements LaneRule {
     }
   }
 
-  /** A released job has not run. The queue's own debounce decides about the jobs that it schedules. */
+  /** A released job has not run, but one whose lease has expired in an outage may still run. */
   private isUntried(job: Delivery): boolean {
-    return (
-      job.isWaiting && job.keepsOrder && job.attempts === 0 && !this.parts.rules.schedules(job)
-    );
+    const { isWaiting, keepsOrder, attempts, endedLease } = ofQueue(job);
+    const isDebounced = this.parts.rules.schedules(job);
+    return isWaiting && keepsOrder && attempts === 0 && endedLease === null && !isDebounced;
   }
 }

@@ -91,6 +91,28 @@ describe('unique jobs', () => {
     expect(await receive()).toEqual([1]);
   });
 
+  it('keep their turn after a delay', async () => {
+    await start();
+    for (const event of [JOB, PLAIN, JOB]) {
+      await run.publish([{ ...event, delayMs: 200 }]);
+      await run.wait(200, null);
+    }
+    expect(await receive()).toEqual([2, 1]);
+  });
+
+  it('may continue a lease that has expired in an outage', async () => {
+    await start();
+    await run.publish([JOB]);
+    await receive();
+    await run.publish([JOB]);
+    run.simulation.store.outcome = 'failed';
+    for (const ms of [100, 4_000]) await run.wait(ms, null);
+    run.simulation.store.outcome = 'stored';
+    await run.wait(100, null);
+    await run.settle(0, { verb: 'extend', leaseMs: 5_000 });
+    expect(await receive()).toEqual([]);
+  });
+
   it('end together when the newest is cancelled, and the key stays usable', async () => {
     await start();
     await run.publish([JOB, JOB]);

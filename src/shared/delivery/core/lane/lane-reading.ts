@@ -37,7 +37,7 @@ export class LaneReading {
 
   /** The memory that looking ahead takes beyond that of `catchUpWaiting` deliveries. */
   get lookAheadBytes(): number {
-    if (!this.contents.looksAhead || this.position.followsLive) return 0;
+    if (this.position.followsLive || !(this.contents.looksAhead || this.rules.readsAhead)) return 0;
     const { size, summaryBytes } = this.contents.withoutRow;
     const beyond = Math.max(size, this.rows.pinned) - this.options.limits.catchUpWaiting;
     return Math.max(0, beyond * DELIVERY_BYTES + summaryBytes);
