@@ -90,6 +90,69 @@ describe("the client's management", () => {
     }
   });
 
+  it('compares topic and filter, also with only the scope consume', async () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    for (const { subscriptions } of [client, await withKey({ scopes: ['consume'] })]) {
+      warn.mockClear();
+      for (const filter of [{ exact: { type: 'a' } }, { exact: { type: 'b' } }, undefined])
+        await subscriptions.ensureQueue(id, { topic, filter });
+      expect(warn.mock.calls.flat().filter((text) => text.includes('keeps filter'))).toEqual([
+        expect.stringContaining('not {"exact":{"type":"b"}}'),
+        expect.stringContaining('{"filter":null}'),
+      ]);
+      await expect(subscriptions.ensureQueue(id, { topic: 'other' })).rejects.toMatchObject({
+        code: 'CLIENT.QUEUE_CONFLICT',
+      });
+    }
+  });
+
+  it('makes a type without a handler a dead letter that says why', async () => {
+    jest.spyOn(console, 'warn').mockImplementation(() => {});
+    const stop = new AbortController();
+    await client.subscriptions.ensureQueue(id, { topic: id });
+    const job = await client.publish(id, { type: 'b' });
+    const working = client.work(id, { a: () => {} }, { unhandledSeconds: 1, signal: stop.signal });
+    const { error } = await client.waitFor(job).finally(() => stop.abort());
+    await working;
+    expect(error).toMatchObject({
+      code: 'QUEUES.NO_HANDLER',
+      message: expect.stringContaining('"b"'),
+    });
+  });
+
+  it.each([undefined, 'acme'])(
+    'waits for new, delayed and retried jobs of the tenant %s',
+    async (tenant) => {
+      await client.subscriptions.ensureQueue(id, {
+        topic: id,
+        tenant,
+        queue: { backoffSeconds: [1] },
+      });
+      const waiter = await withKey({ scopes: ['consume'], topics: [id], tenant });
+      const stop = new AbortController();
+      let isDone = false;
+      const working = client.work(
+        id,
+        {
+          first: () => client.publish(id, { type: 'second', tenant, extensions: { delayseconds: 1 } }),
+          second: ({ deliveryCount }) => {
+            if (deliveryCount === 1) throw new Error('Not yet.');
+            isDone = true;
+          },
+        },
+        { signal: stop.signal, onError: () => {} },
+      );
+      await waiter.waitUntilEmpty(id);
+      await client.publish(id, { type: 'first', tenant });
+      await waiter.waitUntilEmpty(id).finally(() => stop.abort());
+      expect(isDone).toBe(true);
+      await working;
+      await expect(waiter.waitUntilEmpty(id, { signal: stop.signal })).rejects.toBe(
+        stop.signal.reason,
+      );
+    },
+  );
+
   it('warns of events that lack the tenant or the key for a limit', async () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
     const stop = new AbortController();

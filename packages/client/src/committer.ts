@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js';
-import { messageOf, MillraceError, warn } from './errors.js';
+import { messageOf, MillraceError } from './errors.js';
 import { sleep, within } from './signals.js';
 
 const COMMIT_EVERY_MS = 500;
@@ -48,7 +48,7 @@ export class Committer {
     this.#leaving.abort();
     if (this.#running) await within(LAST_COMMIT_MS, this.#limit, this.#running);
     if (this.failure)
-      warn(
+      this.#connection.logger.warn(
         `The last commit of "${this.#id}" failed, so events may come again: ${messageOf(this.failure)}`,
       );
   }

@@ -1,11 +1,12 @@
 import { findDevServer } from './dev-server.js';
 import {
   connectionFailed,
+  consoleLogger,
   errorOf,
   isShuttingDown,
   MillraceError,
   unexpectedResponse,
-  warn,
+  type Logger,
 } from './errors.js';
 import { onAbort, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';
@@ -26,6 +27,8 @@ export interface ConnectionOptions {
   readonly apiKey?: string;
   /** Called before each retry; throw to give up. Default: a warning, at most every 10 s. */
   readonly onRetry?: (retry: Retry) => void;
+  /** Gets the warnings and errors that have no callback. Default: the console. */
+  readonly logger?: Logger;
   /** Sends all requests. Default: `node:http` in Node; the global `fetch` for streams and elsewhere. */
   readonly fetch?: Fetch;
 }
@@ -74,18 +77,19 @@ function addressOf({ path, params, query, token }: Call): string {
   return `${filled}?${search}`.replace(/\?$/, '');
 }
 
-function retryWarning(): (retry: Retry) => void {
+function retryWarning(logger: Logger): (retry: Retry) => void {
   let last = -Infinity;
   return ({ error, attempt }) => {
     if (performance.now() - last < WARN_EVERY_MS) return;
     last = performance.now();
-    warn(`${error.message} Retrying after attempt ${attempt} (${error.code}).`);
+    logger.warn(`${error.message} Retrying after attempt ${attempt} (${error.code}).`);
   };
 }
 
 /** Sends requests to one Millrace, and holds the rules for repeating them. */
 export class Connection {
   url: string;
+  readonly logger: Logger;
   readonly #givenUrl: string | undefined;
   #usesDev = false;
   /** Private at run time, so that logging a client does not show it. */
@@ -108,7 +112,9 @@ export class Connection {
     if (new URL(this.url).pathname === '/v1') throw invalid('Give the address without /v1.');
     this.#apiKey = (options.apiKey ?? (env['MILLRACE_API_KEY'] || undefined))?.trim();
     if (/[^!-~]/.test(this.#apiKey ?? '')) throw invalid('The API key has invalid characters.');
-    this.#onRetry = options.onRetry ?? retryWarning();
+    this.logger = options.logger ?? consoleLogger;
+    if (!this.logger.warn || !this.logger.error) throw invalid('The logger needs warn and error.');
+    this.#onRetry = options.onRetry ?? retryWarning(this.logger);
     this.#fetch = options.fetch;
   }
 

@@ -1,4 +1,4 @@
-import { MillraceError, warn } from './errors.js';
+import { MillraceError, type Logger } from './errors.js';
 import type { Gap, Message } from './events.js';
 
 /** Options of every loop over events. */
@@ -23,13 +23,18 @@ export type Line<Data> = Control | (Message<Data> & { control?: undefined; curso
  * Reports a gap or a wait, and detects an end that a new connection cannot cure.
  * @throws MillraceError CLIENT.STREAM_ENDED, or the error of `onGap`
  */
-export async function obey(line: Control, name: string, { onGap }: ReadOptions): Promise<void> {
+export async function obey(
+  line: Control,
+  name: string,
+  { onGap }: ReadOptions,
+  logger: Logger,
+): Promise<void> {
   const { control, cursor: _, ...facts } = line;
   if (control === 'gap') {
     if (onGap) await onGap(facts as Gap);
-    else warn(`"${name}" has missed events: ${JSON.stringify(facts)}`);
+    else logger.warn(`"${name}" has missed events: ${JSON.stringify(facts)}`);
   }
-  if (control === 'waiting') warn(`"${name}" waits for the schema registry.`);
+  if (control === 'waiting') logger.warn(`"${name}" waits for the schema registry.`);
   if (control === 'end' && ['deleted', 'broken', 'revoked'].includes(line.reason!)) {
     const subject = line.reason === 'revoked' ? 'the key' : 'it';
     const message = `"${name}" has ended, because ${subject} is ${line.reason}.`;

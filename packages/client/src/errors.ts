@@ -45,9 +45,11 @@ export const isShuttingDown = (error: unknown): boolean =>
 export const messageOf = (error: unknown): string =>
   (error as Error | undefined)?.message ?? String(error);
 
-/** Reports a problem for which the application gave no callback. */
-// oxlint-disable-next-line no-console
-export const warn = (text: string): void => console.warn(`Millrace: ${text}`);
+/** Gets the problems for which the application gave no callback. */
+export interface Logger {
+  warn(text: string): void;
+  error(error: unknown): void;
+}
 
 /** The error for a request without a complete response. */
 export function connectionFailed(url: string, cause: unknown): MillraceError {
@@ -113,6 +115,13 @@ function delayOf(retryAfter: string): number | undefined {
 /** The default of `onError`. It keeps the stack, because the error may be the application's. */
 // oxlint-disable-next-line no-console
 export const logError = (error: unknown): void => console.error('Millrace:', error);
+
+/** The default of `logger`. */
+export const consoleLogger: Logger = {
+  // oxlint-disable-next-line no-console
+  warn: (text) => console.warn(`Millrace: ${text}`),
+  error: logError,
+};
 
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID, unless the condition holds */
 export function requireThat(condition: unknown, message: string): asserts condition {

@@ -1,7 +1,7 @@
 /** Types for a map from event types to payloads, such as `{ 'order.placed': { total: number } }`. */
 import type { CloudEvent, Message, NewEvent } from './events.js';
 import type { StoredMessage } from './tail.js';
-import type { QueueMessage } from './work/handler.js';
+import type { QueueMessage, WorkContext, WorkHandler } from './work/handler.js';
 
 /** Stands for no map. It is `any`, so that clients with and without a map fit each other's types. */
 // oxlint-disable-next-line no-explicit-any
@@ -50,6 +50,15 @@ export type QueueMessageOf<Events, Type extends Expected<Events> = Expected<Even
   QueueMessage<Type>,
   Events,
   Type
+>;
+
+type HandlerOf<Given> = (message: Given, lease: WorkContext) => unknown;
+
+/** A queue's handlers by event type. Without a map, each handler may declare its own payload. */
+export type HandlersOf<Events> = IfMapped<
+  Events,
+  { readonly [Type in keyof Events]?: HandlerOf<WithEvent<QueueMessage, Events, Type>> },
+  Readonly<Record<string, WorkHandler<AnyEvents>>>
 >;
 
 /** Like `MessageOf`, for `tail`. */

@@ -1,8 +1,15 @@
 export type { Retry } from './connection.js';
 export type { ReadOptions } from './control.js';
 export { findDevServer, type DevServer } from './dev-server.js';
-export { MillraceError } from './errors.js';
-export type { AnyEvents, EventOf, MessageOf, NewEventOf, QueueMessageOf } from './event-map.js';
+export { MillraceError, type Logger } from './errors.js';
+export type {
+  AnyEvents,
+  EventOf,
+  HandlersOf,
+  MessageOf,
+  NewEventOf,
+  QueueMessageOf,
+} from './event-map.js';
 export type { CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from './events.js';
 export type { FollowOptions, JobRef, JobState } from './jobs.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
@@ -24,6 +31,8 @@ export {
   RetryMessage,
   type QueueMessage,
   type QueueStall,
+  type RunningWorker,
+  type WorkContext,
   type WorkHandler,
   type WorkOptions,
 } from './work/handler.js';

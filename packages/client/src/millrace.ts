@@ -3,6 +3,7 @@ import type { ReadOptions } from './control.js';
 import type {
   AnyEvents,
   Expected,
+  HandlersOf,
   MessageOf,
   NewEventOf,
   QueueMessageOf,
@@ -36,9 +37,10 @@ import {
 import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
 import { tail, tailBytes, tailLines, type TailOptions } from './tail.js';
 import { waitFor, type Finished, type StoredAt, type WaitOptions } from './wait-for.js';
+import { waitUntilEmpty } from './wait-until-empty.js';
 import { watch, type WatchOptions } from './watch.js';
 import { DEFINITION } from './work/ensure-queue.js';
-import type { WorkHandler, WorkOptions } from './work/handler.js';
+import type { RunningWorker, WorkContext, WorkHandler, WorkOptions } from './work/handler.js';
 import type { WorkQueues } from './work/queue-list.js';
 import { Worker } from './work/worker.js';
 
@@ -65,6 +67,7 @@ const WORK = [
   'onStall',
   'workerName',
   'prefetch',
+  'unhandledSeconds',
 ] as const;
 const READ = ['signal', 'onGap'] as const;
 const TAIL = [
@@ -101,7 +104,7 @@ export class Millrace<Events = AnyEvents> {
 
   /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
   constructor(options: MillraceOptions = {}) {
-    known(options, 'url', 'apiKey', 'onRetry', 'fetch', 'maxPendingBytes');
+    known(options, 'url', 'apiKey', 'onRetry', 'logger', 'fetch', 'maxPendingBytes');
     this.connection = new Connection(options);
     this.publisher = new Publisher(this.connection, options.maxPendingBytes);
     Object.assign(this, managementOf(this.connection));
@@ -176,15 +179,29 @@ export class Millrace<Events = AnyEvents> {
    * the handler throws or takes too long. With `topic`, it first creates the queue and the topic if
    * they are missing.
    * @param queues a queue's id, or a list of queues that share `concurrency`, the most urgent first
+   * @param handler one for all messages, or an object with one for each event type
    * @throws MillraceError that a retry cannot cure
    */
   work<Type extends Expected<Events> = Expected<Events>>(
     queues: WorkQueues,
-    handler: (message: QueueMessageOf<Events, Type>, lease: Parameters<WorkHandler>[1]) => unknown,
+    handler:
+      | ((message: QueueMessageOf<Events, Type>, lease: WorkContext) => unknown)
+      | HandlersOf<Events>,
     options: WorkOptions = {},
-  ): Promise<void> {
+  ): RunningWorker {
     known(options, ...WORK, ...DEFINITION);
-    return new Worker(this.connection, queues, handler as WorkHandler, options).run();
+    const worker = new Worker(this.connection, queues, options);
+    const setConcurrency = (concurrency: number) => worker.setConcurrency(concurrency);
+    return Object.assign(worker.run(handler as WorkHandler), { setConcurrency });
+  }
+
+  /**
+   * Resolves when a queue has no waiting, running, retrying or delayed job. Dead letters do not
+   * count, nor do scheduled events before their time. Only the signal limits the wait.
+   * @throws MillraceError that a retry cannot cure, or the signal's reason
+   */
+  waitUntilEmpty(queue: string, options: Pick<WaitOptions, 'signal'> = {}): Promise<void> {
+    return waitUntilEmpty(this.connection, queue, known(options, 'signal').signal);
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js';
-import { messageOf, MillraceError, requireThat, warn } from './errors.js';
+import { messageOf, MillraceError, requireThat } from './errors.js';
 import {
   encodeEvent,
   refuseList,
@@ -176,7 +176,7 @@ export class Publisher {
   #warnOnce({ warning }: Scheduled): void {
     if (!warning || this.#hasWarned) return;
     this.#hasWarned = true;
-    warn(warning);
+    this.#connection.logger.warn(warning);
   }
 
   /**

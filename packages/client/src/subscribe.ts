@@ -59,7 +59,7 @@ export async function* subscribe<Data>(
           inHand = true;
           yield line;
           inHand = false;
-        } else await obey(line, id, options);
+        } else await obey(line, id, options, connection.logger);
         if (line.control === 'assigned') commits.assigned();
         commits.advance((cursor = line.cursor));
         if (commits.failure) throw commits.failure;

@@ -110,7 +110,7 @@ export async function* tailBytes(
       }
       if (part.control === 'range') options.onRange?.(part.partitions);
       if (part.reason === 'complete' || signal?.aborted) return;
-      await obey(part, topic, options);
+      await obey(part, topic, options, connection.logger);
     }
   }
 }

@@ -49,7 +49,7 @@ export async function* watch<Data>(
         const line = JSON.parse(text) as Line<Data>;
         cursor = line.cursor;
         if (line.control === undefined) yield line;
-        else await obey(line, id, options);
+        else await obey(line, id, options, connection.logger);
         expired = line.control === 'end' && line.reason === 'expired';
       }
       // The end of a token is no failure, so it needs neither a warning nor a pause.

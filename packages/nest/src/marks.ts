@@ -1,4 +1,11 @@
-import { INQUIRER, REQUEST, type DiscoveryService, type ModulesContainer } from '@nestjs/core';
+import {
+  ContextIdFactory,
+  INQUIRER,
+  ModuleRef,
+  REQUEST,
+  type DiscoveryService,
+  type ModulesContainer,
+} from '@nestjs/core';
 
 /** A decorated method of a provider or controller. */
 export interface Marked<Mark> {
@@ -6,8 +13,8 @@ export interface Marked<Mark> {
   readonly method: string | symbol;
   /** `Class.method` */
   readonly name: string;
-  /** Whether the application has exactly one instance. */
-  readonly isSingleton: boolean;
+  /** Creates the instance in a new scope with this `REQUEST`; undefined: there is only one. */
+  readonly resolve: ((request: unknown) => Promise<object>) | undefined;
   readonly mark: Mark;
 }
 
@@ -36,6 +43,14 @@ const instanceOf = (wrapper: Wrapper): object =>
     ? Object.create(wrapper.token.prototype ?? null)
     : wrapper.instance;
 
+/** It asks the provider's own module, because others may use the same token. */
+function resolve({ host, token }: Wrapper, request: unknown): Promise<object> {
+  const moduleRef = host!.getProviderByKey<ModuleRef>(ModuleRef).instance;
+  const contextId = ContextIdFactory.create();
+  moduleRef.registerRequestByContextId(request, contextId);
+  return moduleRef.resolve(token, contextId, { strict: true });
+}
+
 /**
  * Remembers the methods that have one decorator. It marks the class, because another decorator may
  * replace the function. A subclass inherits a method's marks unless it gives that method its own.
@@ -56,11 +71,11 @@ export class Marks<Mark> {
     return [...byInstance].flatMap(([instance, wrapper]) =>
       [...this.of(instance)].flatMap(([method, marks]) => {
         const name = `${instance.constructor.name}.${String(method)}`;
-        return marks.map((mark) => ({
+        return marks.map((mark): Marked<Mark> => ({
           instance,
           method,
           name,
-          isSingleton: isSingleton(wrapper),
+          resolve: isSingleton(wrapper) ? undefined : (request) => resolve(wrapper, request),
           mark,
         }));
       }),

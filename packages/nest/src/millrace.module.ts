@@ -1,29 +1,25 @@
-import { Millrace, type Retry } from '@millrace/client';
+import { Millrace, type Logger as ClientLogger } from '@millrace/client';
 import { Global, Inject, Logger, Module, type DynamicModule } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 
-import { explain } from './errors.js';
+import { explain, stackOf } from './errors.js';
 import { DISTANCES, startLastAndStopFirst } from './hook-order.js';
 import { ConfigurableModuleClass, OPTIONS, type MillraceModuleOptions } from './options.js';
 import { WebhookSetup } from './webhooks/webhook-setup.js';
 import { QueueWorkers } from './workers/queue-workers.js';
 
-const WARN_EVERY_MS = 10_000;
-
-function retryWarning(): (retry: Retry) => void {
+function nestLogger(): ClientLogger {
   const logger = new Logger('Millrace');
-  let last = -Infinity;
-  return ({ error, attempt }) => {
-    if (performance.now() - last < WARN_EVERY_MS) return;
-    last = performance.now();
-    logger.warn(`Retrying after attempt ${attempt}: ${explain(error)}`);
+  return {
+    warn: (text) => logger.warn(text),
+    error: (error) => logger.error(explain(error), ...stackOf(error)),
   };
 }
 
 /** The client refuses the options that neither it nor the module knows. */
 function createClient(options: MillraceModuleOptions): Millrace {
   const { workers: _workers, startCheckSeconds: _seconds, webhooks: _webhooks, ...rest } = options;
-  return new Millrace({ ...rest, onRetry: rest.onRetry ?? retryWarning() });
+  return new Millrace({ ...rest, logger: rest.logger ?? nestLogger() });
 }
 
 /**

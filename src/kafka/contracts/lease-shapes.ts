@@ -132,6 +132,8 @@ export type Settlement =
   | { readonly verb: 'release' }
   | {
       readonly verb: 'nack';
+      /** Set if the worker has no handler: the event waits this long for one, without an attempt. */
+      readonly unhandledMs?: number;
       readonly delayMs: number | null;
       readonly reason?: string | undefined;
       readonly stack?: string | undefined;

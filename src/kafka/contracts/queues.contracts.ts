@@ -237,11 +237,15 @@ export const settleFields = {
     queueLimits.leaseSeconds,
     "For `extend`: how long the leases last from now on. Default: the queue's setting.",
   ),
+  unhandledSeconds: optionalInteger(
+    queueLimits.delaySeconds,
+    'For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`.',
+  ),
   reason: s.optional(
     s.string({
       maxLength: queueLimits.reasonLength,
       description:
-        'For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it.',
+        'For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it.',
     }),
   ),
   stack: s.optional(
@@ -272,6 +276,7 @@ export interface SettleRequest {
   readonly results?: s.Infer<typeof settleFields.results>;
   readonly delaySeconds?: number | null;
   readonly leaseSeconds?: number | null;
+  readonly unhandledSeconds?: number | null;
   readonly reason?: string | null;
   readonly stack?: string | null;
   readonly reasons?: readonly string[];

@@ -1,5 +1,5 @@
 import type { Connection } from '../connection.js';
-import { MillraceError, requireThat, warn } from '../errors.js';
+import { MillraceError, requireThat, type Logger } from '../errors.js';
 import type { components } from '../openapi.generated.js';
 import { known } from '../options.js';
 import { routesOf } from '../routes.js';
@@ -66,27 +66,26 @@ const differences = (has: Fields, wanted: object, path = ''): string =>
     .filter(Boolean)
     .join(', and ');
 
-/** An operator may have changed the filter or the settings, so a difference is no error. */
-function warnIfKept(id: string, has: Fields, wanted: Partial<QueueDefinition>): void {
-  const { filter, transform, queue } = wanted;
-  const kept = differences(has, { filter, transform, ...queue });
-  const patch = JSON.stringify({ filter, transform, queue });
-  if (kept)
-    warn(
-      `The queue "${id}" keeps ${kept}. Change it with subscriptions.update("${id}", ${patch}).`,
-    );
-}
-
-/** Other events than the handler expects are an error. */
-function compare(found: Schemas['SubscriptionView'], wanted: QueueDefinition): void {
-  const { topic, tenant } = wanted;
-  const conflict = differences(found, { kind: 'queue', topic, tenant });
+/**
+ * Another kind, topic or tenant is an error. An operator may have changed the filter or the
+ * settings, so that is only a warning.
+ */
+function compare(id: string, has: Fields, wanted: Partial<QueueDefinition>, logger: Logger): void {
+  const { topic, tenant, filter, transform, queue } = wanted;
+  const conflict = differences(has, { kind: 'queue', topic, tenant });
   if (conflict)
     throw new MillraceError(
       'CLIENT.QUEUE_CONFLICT',
-      `The subscription "${found.id}" exists with ${conflict}. Choose another id.`,
+      `The subscription "${id}" exists with ${conflict}. Choose another id.`,
     );
-  warnIfKept(found.id, { ...found, ...found.queue }, wanted);
+  const warn = (kept: string, patch: object): void =>
+    logger.warn(
+      `The queue "${id}" keeps ${kept}. Change it with subscriptions.update("${id}", ${JSON.stringify(patch)}).`,
+    );
+  const kept = differences(has, { filter, transform, ...queue });
+  if (kept) warn(kept, { filter, transform, queue });
+  // A filter that the code has dropped would keep events from its handlers.
+  if (has['filter'] && !filter) warn(`filter ${JSON.stringify(has['filter'])}`, { filter: null });
 }
 
 /** It uses POST, because PUT would replace a queue that somebody has just created. */
@@ -150,10 +149,14 @@ export async function ensureQueue(
     const found = await route('GET', '/v1/subscriptions/{id}')(id, { signal })
       .catch(allow(NO_SUBSCRIPTION, ready && 'AUTH.SCOPE_MISSING'))
       .catch(explain);
-    if (found && (ready || found.kind !== 'queue')) compare(found, definition);
+    if (found && (ready || found.kind !== 'queue'))
+      compare(id, { ...found, ...found.queue }, definition, connection.logger);
     else if (ready) {
       const { perTenant, perKey, debounce, resultSeconds } = definition.queue ?? {};
-      warnIfKept(id, ready, { queue: { perTenant, perKey, debounce, resultSeconds } });
+      // An older Millrace shows neither topic nor filter here.
+      const shown = ready.topic && { topic: definition.topic, filter: definition.filter };
+      const wanted = { ...shown, queue: { perTenant, perKey, debounce, resultSeconds } };
+      compare(id, { ...ready, kind: 'queue' }, wanted, connection.logger);
     }
     if (ready) return;
     if (!found) await create(connection, id, definition, signal).catch(explain);

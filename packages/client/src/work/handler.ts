@@ -33,6 +33,18 @@ export type WorkHandler<Data = unknown> = (
   },
 ) => unknown;
 
+/** The second argument of a handler. */
+export type WorkContext = Parameters<WorkHandler>[1];
+
+/** A running worker. The promise settles when it has stopped. */
+export interface RunningWorker extends Promise<void> {
+  /**
+   * Changes `concurrency`. A lower one interrupts no handler.
+   * @throws MillraceError CLIENT.ARGUMENT_INVALID
+   */
+  setConcurrency(concurrency: number): void;
+}
+
 /** Options of `work`. */
 export interface WorkOptions extends Partial<QueueDefinition> {
   /** The number of messages in work at one time. Default: 1. */
@@ -49,11 +61,16 @@ export interface WorkOptions extends Partial<QueueDefinition> {
    * longer. Infinity: no limit.
    */
   readonly timeoutSeconds?: number;
+  /**
+   * How long a message whose type has no handler waits for another worker. Then it becomes a dead
+   * letter. Default: 3600.
+   */
+  readonly unhandledSeconds?: number;
   /** Attempts and dead letters show it to the operator. Default: `host:pid`. */
   readonly workerName?: string;
   /** Stops the worker after its running handlers. */
   readonly signal?: AbortSignal;
-  /** Gets the errors of handlers, leases and results; throw to stop. Default: `console.error`. */
+  /** Gets the errors of handlers, leases and results; throw to stop. Default: the client's `logger`. */
   readonly onError?: (error: unknown, message: QueueMessage) => void;
   /** Called when the queue has stalled, or its reason changes; throw to stop. Default: a warning. */
   readonly onStall?: (stall: QueueStall, queue: string) => void;

@@ -1,4 +1,4 @@
-import { warn } from '../errors.js';
+import type { Logger } from '../errors.js';
 import type { QueueMessage } from './handler.js';
 
 /** A message without a key can only meet its own next delivery. */
@@ -17,11 +17,11 @@ export class OverdueHandlers {
   }
 
   /** Warns if the message starts beside such a handler of its key. */
-  check(queue: string, message: QueueMessage): void {
+  check(queue: string, message: QueueMessage, logger: Logger): void {
     if (this.#counts.size === 0 || !this.#counts.has(keyOf(queue, message))) return;
     const key = message.key ?? message.keyBase64;
     const same = key === undefined ? 'the same message' : `the key ${JSON.stringify(key)}`;
-    warn(
+    logger.warn(
       `${message.messageId} of the queue ${queue} starts while a handler of ${same} still runs after its timeout or lease. Make the handler stop when its signal aborts.`,
     );
   }

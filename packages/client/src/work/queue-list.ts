@@ -1,4 +1,4 @@
-import { requireThat, warn } from '../errors.js';
+import { requireThat, type Logger } from '../errors.js';
 import { known } from '../options.js';
 import { DEFINITION, type QueueDefinition } from './ensure-queue.js';
 import type { QueueMessage } from './handler.js';
@@ -44,11 +44,12 @@ export function warnIfUngrouped(
   { id, queue }: WorkQueue,
   { event, key, keyBase64 }: QueueMessage,
   warned: Set<string>,
+  logger: Logger,
 ): void {
   if (!queue) return;
   const lacks = (setting: string, what: string): void => {
     const text = `The queue "${id}" cannot apply ${setting} to events without a ${what}. Publish them with the field ${what}.`;
-    if (!warned.has(text)) warn(text);
+    if (!warned.has(text)) logger.warn(text);
     warned.add(text);
   };
   if (queue.perTenant && event.tenant === undefined) lacks('perTenant', 'tenant');

@@ -1,5 +1,5 @@
 import type { Connection } from '../connection.js';
-import { type MillraceError, warn } from '../errors.js';
+import type { MillraceError } from '../errors.js';
 import { hostAndPid } from '../runtime.js';
 import { Alarm } from './alarm.js';
 import type { QueueMessage, QueueStall, WorkOptions } from './handler.js';
@@ -70,7 +70,7 @@ export class Receiver<Data> {
     this.settler = settler;
     this.queue = queue;
     const onPause = (lateMs: number): void =>
-      warn(
+      connection.logger.warn(
         `A blocked event loop has held up jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal here, set prefetch to 0.`,
       );
     this.prefetch = new Prefetch(onPause, prefetch);

@@ -12,6 +12,7 @@ const MAX_RESULTS_LENGTH = 250_000;
 export type Settlement =
   | { verb: 'ack' | 'release' }
   | { verb: 'nack'; reason: string; stack?: string; delaySeconds?: number; progress?: unknown }
+  | { verb: 'release'; reason: string; unhandledSeconds: number }
   | { verb: 'extend'; leaseSeconds: number; progress?: unknown }
   | { verb: 'reject'; reason: string; stack?: string; progress?: unknown };
 
@@ -35,7 +36,7 @@ export interface Result {
   readonly problem?: { status: number; code: string; detail?: string };
 }
 
-type Failure = Extract<Settlement, { reason: string }>;
+type Failure = Extract<Settlement, { verb: 'nack' | 'reject' }>;
 
 /** A failure that Millrace has refused comes again without `stack`, and then goes by itself. */
 const isFailure = (settlement: Settlement): settlement is Failure =>

@@ -1,11 +1,11 @@
 import type { Connection } from '../connection.js';
-import { logError, MillraceError, requireThat, warn } from '../errors.js';
+import { MillraceError, requireThat } from '../errors.js';
 import { nextTurn, onAbort } from '../signals.js';
 import { inTraceOf } from '../trace.js';
 import { Alarm } from './alarm.js';
 import { ensureQueue } from './ensure-queue.js';
 import { settlementFor } from './failure.js';
-import type { QueueMessage, WorkHandler, WorkOptions } from './handler.js';
+import type { QueueMessage, WorkOptions } from './handler.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
 import { OverdueHandlers } from './overdue-handlers.js';
 import { START_WITHIN_MS } from './prefetch.js';
@@ -19,6 +19,7 @@ import {
 } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
+import { Router, type Handlers } from './router.js';
 import { MAX_MESSAGES, Settler, type Pending, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
@@ -69,9 +70,7 @@ function handlerEnded(job: Job<unknown>): void {
 export class Worker<Data> {
   readonly #connection: Connection;
   readonly #queues: WorkQueues;
-  readonly #handler: WorkHandler<Data>;
   readonly #options: WorkOptions;
-  readonly #concurrency: number;
   readonly #jobs = new Set<Job<Data>>();
   /** The jobs that came without `mayPrefetch`. */
   readonly #withoutPrefetch = new Set<Job<Data>>();
@@ -87,29 +86,32 @@ export class Worker<Data> {
   /** Only with several queues. */
   #priorities: Priorities<Data> | undefined;
   /** The places of `concurrency` that no handler takes. */
-  #places: number;
+  #places = 0;
+  #concurrency = 0;
+  #router!: Router<Data>;
   #isStopping = false;
   /** Lets `until` check its condition again. */
   #wake = (): void => {};
 
-  constructor(
-    connection: Connection,
-    queues: WorkQueues,
-    handler: WorkHandler<Data>,
-    options: WorkOptions,
-  ) {
+  constructor(connection: Connection, queues: WorkQueues, options: WorkOptions) {
     this.#connection = connection;
     this.#queues = queues;
-    this.#handler = handler;
     this.#options = options;
-    this.#places = this.#concurrency = options.concurrency ?? 1;
+  }
+
+  /** After a decrease, the places are below 0 until enough handlers have ended. */
+  setConcurrency(concurrency: number): void {
+    requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
+    this.#places += concurrency - this.#concurrency;
+    this.#concurrency = concurrency;
+    this.#wake();
   }
 
   /** Works until the signal or a lasting error, and then finishes its messages. */
-  async run(): Promise<void> {
+  async run(handlers: Handlers<Data>): Promise<void> {
     const { concurrency = 1, prefetch = 0, timeoutSeconds = Infinity, signal } = this.#options;
-    requireThat(typeof this.#handler === 'function', 'Pass a handler as the second argument.');
-    requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
+    this.#router = new Router(handlers, this.#connection.logger, this.#options.unhandledSeconds);
+    this.setConcurrency(concurrency);
     requireThat(
       Number.isInteger(prefetch) && prefetch >= 0 && prefetch <= MAX_MESSAGES,
       `Set prefetch to an integer from 0 to ${MAX_MESSAGES}.`,
@@ -285,7 +287,18 @@ export class Worker<Data> {
     this.#notify(reason, message);
   };
 
-  #startAll(jobs: Job<Data>[]): Promise<void> {
+  /** It needs no place. It counts as a quick job, so that prefetch gets past many of them. */
+  #decline(job: Job<Data>): void {
+    const now = performance.now();
+    job.receiver.prefetch.finished(now, now);
+    this.#finish(job, this.#router.decline(job.receiver.queue.id, job.message));
+  }
+
+  #startAll(received: Job<Data>[]): Promise<void> {
+    const jobs: Job<Data>[] = [];
+    for (const job of received)
+      if (this.#router.handlerOf(job.message)) jobs.push(job);
+      else this.#decline(job);
     return jobs[0]?.message.alone ? this.#startAlone(jobs) : this.#startInTurn(jobs);
   }
 
@@ -302,12 +315,12 @@ export class Worker<Data> {
    * synchronous handler lets no extension out, so the next one may have to wait for that.
    */
   async #startInTurn(jobs: Job<Data>[]): Promise<void> {
-    const prefetched = jobs.slice(this.#places);
+    const prefetched = jobs.slice(Math.max(0, this.#places));
     for (const job of prefetched) this.#giveUpAfter(job, START_WITHIN_MS / 1000);
     prefetched[0]?.receiver.stopKeeping();
     let turnEndsAt = prefetched.length > 0 ? performance.now() + TURN_MS : Infinity;
     for (const job of jobs) {
-      while (this.#places === 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
+      while (this.#places <= 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
       let now = performance.now();
       if (now > turnEndsAt) {
         await nextTurn();
@@ -335,8 +348,8 @@ export class Worker<Data> {
     this.#places -= 1;
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
     const queue = job.receiver.queue.id;
-    this.#overdue.check(queue, message);
-    warnIfUngrouped(job.receiver.queue, message, this.#warned);
+    this.#overdue.check(queue, message, this.#connection.logger);
+    warnIfUngrouped(job.receiver.queue, message, this.#warned, this.#connection.logger);
     job.isRunning = true;
     const failed = (error: unknown): void => {
       handlerEnded(job);
@@ -347,9 +360,10 @@ export class Worker<Data> {
       if (!isAbort) this.#notify(error, message);
       this.#finish(job, settlementFor(error));
     };
+    const handler = this.#router.handlerOf(message)!;
     const context = new HandlerContext(lease, queue);
     try {
-      const work = Promise.resolve(inTraceOf(message, () => this.#handler(message, context)));
+      const work = Promise.resolve(inTraceOf(message, () => handler(message, context)));
       work.then((value) => {
         handlerEnded(job);
         const max = value === undefined ? undefined : job.maxResultBytes;
@@ -399,6 +413,9 @@ export class Worker<Data> {
         // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
         if (status === 400 && 'stack' in settlement)
           this.#settle(job, { verb: settlement.verb, reason: settlement.reason });
+        // An older Millrace can only pause a message with a nack, which counts.
+        else if (status === 400 && 'unhandledSeconds' in settlement)
+          this.#settle(job, { verb: 'nack', reason: settlement.reason });
         // A proxy or an older Millrace refuses the body. The ack goes on with the reason, then alone.
         else if (entry && [400, 403, 413].includes(status!))
           this.#settle(
@@ -474,16 +491,17 @@ export class Worker<Data> {
     const { reason, message } = stall;
     try {
       if (this.#options.onStall) this.#options.onStall({ reason, message }, queue);
-      else warn(`The queue ${queue} is stalled. ${message}`);
+      else this.#connection.logger.warn(`The queue ${queue} is stalled. ${message}`);
     } catch (thrown) {
       this.#fail(thrown);
     }
   }
 
   #notify(error: unknown, message: QueueMessage): void {
-    const { onError = logError } = this.#options;
+    const { onError } = this.#options;
     try {
-      onError(error, message);
+      if (onError) onError(error, message);
+      else this.#connection.logger.error(error);
     } catch (thrown) {
       this.#fail(thrown);
     }

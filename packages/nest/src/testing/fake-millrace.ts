@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Plays the routes of queues for a client. */
 export class FakeMillrace {
-  /** The ids of the messages that wait, in any queue. */
+  /** The ids of the messages that wait, in any queue. The part before a colon is the type. */
   readonly waiting: string[] = [];
   /** `queue verb` of each request. */
   readonly requests: string[] = [];
@@ -26,7 +26,12 @@ export class FakeMillrace {
     if (body.max === 0) return Response.json({ messages: [], ready: this.waiting.length > 0 });
     const messages = this.waiting
       .splice(0, body.max)
-      .map((messageId) => ({ messageId, receipt: messageId, leaseSeconds: 600, event: {} }));
+      .map((messageId) => ({
+        messageId,
+        receipt: messageId,
+        leaseSeconds: 600,
+        event: { type: messageId.split(':')[0] },
+      }));
     return Response.json({ messages, results });
   };
 }

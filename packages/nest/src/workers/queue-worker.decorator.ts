@@ -3,7 +3,10 @@ import type { WorkOptions, WorkQueues } from '@millrace/client';
 import { Marks } from '../marks.js';
 
 /** The options of the client's `work`. Nest's logger is the default of `onError` and `onStall`. */
-export type QueueWorkerOptions = Omit<WorkOptions, 'signal'>;
+export interface QueueWorkerOptions extends Omit<WorkOptions, 'signal'> {
+  /** The event types that the method handles. Default: all. */
+  readonly type?: string | readonly string[];
+}
 
 /** The arguments of one `@QueueWorker`. */
 export interface WorkerMark {
@@ -17,6 +20,8 @@ export const workerMarks = new Marks<WorkerMark>();
  * Makes a method of a provider the worker of a queue. The method gets a `QueueMessage` and
  * `{ signal, queue, progress }`. Returning acknowledges the message, and throwing returns it to the
  * queue. A queue with `resultSeconds` keeps the return value.
+ * With `type`, several methods share one worker and its options. A request-scoped provider gets a
+ * scope for each delivery, in which `REQUEST` is the message.
  * The worker starts after all modules, and finishes its messages before any module closes.
  * @param queues a queue's id, or a list of queues that share `concurrency`, the most urgent first
  * @param options with `topic`, the start creates the queue and the topic if they are missing

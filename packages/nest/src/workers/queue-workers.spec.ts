@@ -1,5 +1,12 @@
 import { Millrace, type QueueMessage } from '@millrace/client';
-import { Injectable, Module, Scope, type ModuleMetadata, type Provider } from '@nestjs/common';
+import {
+  Inject,
+  Injectable,
+  Module,
+  Scope,
+  type ModuleMetadata,
+  type Provider,
+} from '@nestjs/common';
 import { REQUEST } from '@nestjs/core';
 import { Test, type TestingModule } from '@nestjs/testing';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -11,6 +18,7 @@ import {
   QueueWorker,
   QueueWorkers,
   type MillraceModuleOptions,
+  type QueueWorkerOptions,
 } from '../index.js';
 import { FakeMillrace, LogLines, refusal, until } from '../testing/fake-millrace.js';
 
@@ -176,13 +184,136 @@ describe('@QueueWorker', () => {
     expect(log.lines.join()).toContain('The workers of Payments do not run');
   });
 
+  it.each([
+    perRequest,
+    { ...perRequest, scope: Scope.TRANSIENT },
+    { ...factory, scope: Scope.REQUEST },
+    { ...factory, scope: Scope.TRANSIENT },
+    { ...factory, inject: [REQUEST] },
+  ])('runs the scoped provider %#', async (provider) => {
+    server.waiting.push('1');
+    await start([provider]);
+    await until(() => server.acked.length + log.lines.join().split('error').length > 1);
+    expect(steps).toEqual(['Payments 1']);
+  });
+
+  it('gives each job a scope, with the message as its request', async () => {
+    @Injectable({ scope: Scope.REQUEST })
+    class Job {
+      constructor(@Inject(REQUEST) readonly message: QueueMessage) {}
+    }
+    @Injectable()
+    class Audit {
+      constructor(readonly job: Job) {}
+    }
+    @Injectable()
+    class Scoped {
+      constructor(
+        private readonly job: Job,
+        private readonly audit: Audit,
+      ) {}
+      @QueueWorker('payments', { concurrency: 2 })
+      async pay({ messageId }: QueueMessage) {
+        await nextTurn();
+        steps.push(`${messageId} ${this.job.message.messageId} ${this.audit.job === this.job}`);
+      }
+    }
+    server.waiting.push('1', '2');
+    await start([Job, Audit, Scoped]);
+    await until(() => steps.length === 2);
+    expect(steps.sort()).toEqual(['1 1 true', '2 2 true']);
+  });
+
+  function mail(
+    first: QueueWorkerOptions,
+    second: QueueWorkerOptions,
+    queues: string | string[] = 'mail',
+  ) {
+    class Welcome {
+      @QueueWorker('mail', first)
+      send({ messageId }: QueueMessage) {
+        steps.push(`Welcome ${messageId}`);
+      }
+    }
+    class Goodbye {
+      @QueueWorker(queues, second)
+      send({ messageId }: QueueMessage) {
+        steps.push(`Goodbye ${messageId}`);
+      }
+    }
+    return [Welcome, Goodbye];
+  }
+  const [a, b] = [{ type: 'a' }, { type: 'b' }];
+  const only = (exact: typeof a) => ({ topic: 'mail', filter: { exact } });
+
+  it("routes by type, and warns of other types in Nest's log", async () => {
+    server.waiting.push('b', 'x', 'a', 'c');
+    await start(mail(a, { type: ['b', 'c'] }));
+    await until(() => server.acked.includes('c'));
+    expect(steps).toEqual(['Goodbye b', 'Welcome a', 'Goodbye c']);
+    expect(server.acked).not.toContain('x');
+    expect(log.lines).toContainEqual(expect.stringMatching(/^warn .*no handler for the type "x"/));
+  });
+
+  it.each<[string, Parameters<typeof mail>]>([
+    ['its own `type`', [only(a), only(b)]],
+    ['its own `type`', [a, a]],
+    ['its own `type`', [a, {}]],
+    ['its own `type`', [{}, {}, ['mail', 'bulk']]],
+    ['the same list of queues', [a, b, ['mail', 'bulk']]],
+    ['differ in `filter`', [{ ...a, ...only(a) }, b]],
+    ['differ in `timeoutSeconds`', [a, { ...b, timeoutSeconds: 1 }]],
+    [
+      'differ in `topic`',
+      [
+        { ...a, topic: 'x' },
+        { ...b, topic: 'y' },
+      ],
+    ],
+    [
+      'differ in `concurrency`',
+      [
+        { ...a, concurrency: 1 },
+        { ...b, concurrency: 2 },
+      ],
+    ],
+    ['Set the type of Goodbye.send', [a, { type: undefined }]],
+  ])('fails the start of contradicting decorators with "%s"', async (message, args) => {
+    await expect(start(mail(...args))).rejects.toThrow(message);
+    expect(server.requests).toEqual([]);
+  });
+
+  it('lets one method have a second worker for its urgent queue', async () => {
+    class Twice {
+      @QueueWorker(['urgent', 'bulk'], { concurrency: 4 })
+      @QueueWorker('urgent', { concurrency: 1 })
+      send(): void {}
+    }
+    await start([Twice]);
+    expect(server.requests.filter((each) => each === 'urgent peek')).toHaveLength(2);
+  });
+
+  it('changes its concurrency before and after the start', async () => {
+    @Injectable()
+    class Slow {
+      constructor(private readonly workers: QueueWorkers) {}
+      onModuleInit = () => this.workers.setConcurrency('payments', 2);
+      @QueueWorker('payments')
+      async pay() {
+        steps.push('began');
+        await until(() => steps.length === 3);
+      }
+    }
+    server.waiting.push(...'123');
+    const workers = (await start([Slow])).get(QueueWorkers);
+    await until(() => steps.length === 2);
+    expect(() => workers.setConcurrency('other', 3)).toThrow('no worker');
+    workers.setConcurrency('payments', 3);
+    await until(() => server.acked.length === 3);
+  });
+
   it.each<[string, Parameters<typeof start>]>([
     ['Set concurrency to 1', [[Idle]]],
-    ['must have the default scope', [[perRequest]]],
-    ['must have the default scope', [[{ ...perRequest, scope: Scope.TRANSIENT }]]],
-    ['must have the default scope', [[{ ...factory, scope: Scope.REQUEST }]]],
-    ['must have the default scope', [[{ ...factory, scope: Scope.TRANSIENT }]]],
-    ['must have the default scope', [[{ ...factory, inject: [REQUEST] }]]],
     ['"apikey" is unknown', [[], { apikey: 'a' } as never]],
     ['Set workers to true or false', [[], { workers: 'false' as never }]],
     ['Import MillraceModule once', [[], {}, [MillraceModule.forRoot()]]],

@@ -1,7 +1,7 @@
 import {
   Millrace,
   MillraceError,
-  type QueueDefinition,
+  type RunningWorker,
   type WorkHandler,
   type WorkQueue,
 } from '@millrace/client';
@@ -17,15 +17,13 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { explain, misconfigured, stackOf } from '../errors.js';
-import type { Marked } from '../marks.js';
 import { OPTIONS, type MillraceModuleOptions } from '../options.js';
-import { workerMarks, type WorkerMark } from './queue-worker.decorator.js';
-
-type Worker = Marked<WorkerMark>;
+import { planWorkers, split, type Method, type Worker } from './plan-workers.js';
+import { workerMarks } from './queue-worker.decorator.js';
 
 /** A worker that Millrace refuses at present. */
 export interface WorkerFailure {
-  /** `Class.method` */
+  /** `Class.method`. Commas separate several. */
   readonly worker: string;
   /** The queue's id. Commas separate several. */
   readonly queue: string;
@@ -34,26 +32,17 @@ export interface WorkerFailure {
 
 const MAX_PAUSE_SECONDS = 30;
 
-/** Separates the fields that define a queue from the others. */
-function split<Fields extends Partial<QueueDefinition>>(fields: Fields) {
-  const { topic, start, filter, transform, queue, tenant, allTenants, ...working } = fields;
-  return {
-    definition: topic && { topic, start, filter, transform, queue, tenant, allTenants },
-    working,
+const titleOf = ({ name, ids }: Pick<Worker, 'name' | 'ids'>): string =>
+  `The worker ${name} of "${ids}"`;
+
+/** It looks the method up for each message, so a test can spy on it. */
+const handlerOf =
+  ({ instance, method, resolve }: Method): WorkHandler =>
+  (message, context) => {
+    const call = (target: object): unknown =>
+      Reflect.get(target, method).call(target, message, context);
+    return resolve ? resolve(message).then(call) : call(instance);
   };
-}
-
-const queuesOf = ({ mark: { queues, options } }: Worker): WorkQueue[] =>
-  Array.isArray(queues)
-    ? queues.map((each) => (typeof each === 'string' ? { id: each } : each))
-    : [{ id: queues as string, ...split(options).definition }];
-
-const idsOf = (worker: Worker): string =>
-  queuesOf(worker)
-    .map(({ id }) => id)
-    .join(', ');
-
-const titleOf = (worker: Worker): string => `The worker ${worker.name} of "${idsOf(worker)}"`;
 
 /** Starts and drains the application's `@QueueWorker` methods. */
 @Injectable()
@@ -64,6 +53,9 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   /** The workers whose queue has existed. */
   private readonly prepared = new Set<Worker>();
   private readonly running: Promise<void>[] = [];
+  private readonly started = new Map<Worker, RunningWorker>();
+  private readonly concurrencies = new Map<Worker, number>();
+  private planned: Worker[] | undefined;
 
   constructor(
     @Inject(Millrace) private readonly millrace: Millrace,
@@ -78,9 +70,24 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   failures(): WorkerFailure[] {
     return [...this.failed].map(([worker, error]) => ({
       worker: worker.name,
-      queue: idsOf(worker),
+      queue: worker.ids,
       error,
     }));
+  }
+
+  /**
+   * Changes a worker's concurrency in this process, also before its start. It interrupts no handler.
+   * @param queues the id or the ids, as in its decorator
+   * @throws MillraceError CLIENT.ARGUMENT_INVALID, also if this process has no such worker
+   */
+  setConcurrency(queues: string | readonly string[], concurrency: number): void {
+    const ids = [queues].flat().join(', ');
+    const worker = this.workers().find((each) => each.ids === ids);
+    if (!worker) throw misconfigured(`This process has no worker of exactly "${ids}".`);
+    if (!Number.isInteger(concurrency) || concurrency < 1)
+      throw misconfigured('Set concurrency to 1 or more.');
+    this.concurrencies.set(worker, concurrency);
+    this.started.get(worker)?.setConcurrency(concurrency);
   }
 
   /** @throws MillraceError if any worker cannot work. Then none starts. */
@@ -91,10 +98,10 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     // The text "false" of an environment variable would count as true.
     if (typeof enabled !== 'boolean') throw misconfigured('Set workers to true or false.');
     if (!(startCheckSeconds > 0)) throw misconfigured('Set startCheckSeconds above 0.');
-    const workers = enabled ? workerMarks.findIn(this.modules) : [];
+    const workers = this.workers();
     for (const name of enabled ? workerMarks.perhapsHiddenIn(this.modules) : [])
       this.logger.warn(
-        `The workers of ${name} do not run. They need a provider with the default scope.`,
+        `The workers of ${name} do not run. A scoped factory must have the class as its token.`,
       );
     await Promise.all(workers.map((worker) => this.check(worker, startCheckSeconds)));
     this.running.push(...workers.map((worker) => this.keepWorking(worker)));
@@ -106,14 +113,17 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     await Promise.all(this.running.splice(0));
   }
 
+  private workers(): Worker[] {
+    if (this.options.workers === false) return [];
+    return (this.planned ??= planWorkers(workerMarks.findIn(this.modules)));
+  }
+
   /** An outage of Millrace is no reason to keep the rest of the application down. */
   private async check(worker: Worker, seconds: number): Promise<void> {
     const limit = AbortSignal.timeout(Math.ceil(seconds * 1000));
     try {
-      if (!worker.isSingleton)
-        throw misconfigured('Its class and all that it injects must have the default scope.');
       // A worker that is stopped from the start only checks its options.
-      await this.work(worker, worker.mark, AbortSignal.abort());
+      await this.work(worker, worker.queues, AbortSignal.abort());
       await this.prepare(worker, limit);
     } catch (error) {
       if (error instanceof MillraceError) {
@@ -133,8 +143,10 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
         if (failures > 0 || !this.prepared.has(worker)) await this.prepare(worker, signal);
         this.failed.delete(worker);
         this.logger.log(`${titleOf(worker)} has started.`);
-        const queues = queuesOf(worker).map((queue) => split(queue).working);
-        await this.work(worker, { queues, options: split(worker.mark.options).working }, signal);
+        const queues = worker.queues.map((queue) => split(queue).working);
+        const running = this.work(worker, queues, signal);
+        this.started.set(worker, running);
+        await running;
       } catch (error) {
         if (signal.aborted && error === signal.reason) return;
         this.failed.set(worker, error);
@@ -148,10 +160,10 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
 
   /** It creates a queue only once: one that came back after its deletion would repeat every event. */
   private async prepare(worker: Worker, signal: AbortSignal): Promise<void> {
-    const preparing = queuesOf(worker).map((queue) => {
-      const { definition } = split(queue);
-      return definition && !this.prepared.has(worker)
-        ? this.millrace.subscriptions.ensureQueue(queue.id, { ...definition, signal })
+    const preparing = worker.queues.map((queue) => {
+      const { topic, ...definition } = split(queue).definition;
+      return topic && !this.prepared.has(worker)
+        ? this.millrace.subscriptions.ensureQueue(queue.id, { ...definition, topic, signal })
         : this.peek(queue.id, signal);
     });
     await Promise.all(preparing);
@@ -164,23 +176,22 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     await this.millrace.request('GET', '/v1/queues/{id}/peek', request);
   }
 
-  private work(
-    worker: Worker,
-    { queues, options }: WorkerMark,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { instance, method } = worker;
-    // It looks the method up for each message, so a test can spy on it.
-    const handler: WorkHandler = (...args) => Reflect.get(instance, method).apply(instance, args);
-    return this.millrace.work(queues, handler, {
-      onError: (error, { messageId }) =>
-        this.logger.error(
-          `${titleOf(worker)} failed at ${messageId}: ${explain(error)}`,
-          ...stackOf(error),
-        ),
+  private work(worker: Worker, queues: readonly WorkQueue[], signal: AbortSignal): RunningWorker {
+    const { methods, options, ids } = worker;
+    const forAll = methods.get(undefined);
+    const handlers = forAll
+      ? handlerOf(forAll)
+      : Object.fromEntries([...methods].map(([type, method]) => [type, handlerOf(method)]));
+    return this.millrace.work(queues, handlers, {
+      onError: (error, { messageId, event }) => {
+        const { name } = methods.get(event.type) ?? worker;
+        const text = `${titleOf({ name, ids })} failed at ${messageId}: ${explain(error)}`;
+        this.logger.error(text, ...stackOf(error));
+      },
       onStall: ({ message }, queue) =>
         this.logger.warn(`The queue "${queue}" is stalled. ${message}`),
       ...options,
+      concurrency: this.concurrencies.get(worker) ?? options.concurrency,
       signal,
     });
   }

@@ -143,7 +143,8 @@ export function peekedList(queue: SubscriptionState, messages: readonly string[]
     (each, at) => (bytes += Buffer.byteLength(each) + 1) <= MAX_RESPONSE_BYTES || at === 0,
   );
   list.text(fitting.join(','));
-  return endList(list, workerSettings(queue)).toString();
+  const filter = queue.filters.at(-1)?.filter ?? undefined;
+  return endList(list, { topic: queue.topic, filter, ...workerSettings(queue) }).toString();
 }
 
 /** @returns how many messages fit */

@@ -112,7 +112,14 @@ export function settlementOf({
   leaseSeconds,
   reason,
   stack,
+  unhandledSeconds,
 }: SettleRequest): Settlement {
+  if (unhandledSeconds != null) {
+    if (verb !== 'release') throw new RequestInvalid('Only `release` takes `unhandledSeconds`.');
+    // As a nack, it also pauses at an older owner, which ignores the new field.
+    const unhandledMs = unhandledSeconds * 1_000;
+    return { verb: 'nack', delayMs: null, reason: reason ?? undefined, unhandledMs };
+  }
   const report = { stack: keptStack(stack), progress: progressOf(progress) };
   if (verb === 'nack')
     return { verb, delayMs: millisecondsOf(delaySeconds), reason: reason ?? undefined, ...report };

@@ -129,7 +129,8 @@ export class QueuesController {
   @RequireScope('consume')
   @Explain({
     summary: 'Return untouched messages',
-    description: 'The messages return at once, and the delivery does not count.',
+    description:
+      'The delivery does not count. The messages return at once, or with `unhandledSeconds` after a pause.',
     request: { receipts },
     response,
   })

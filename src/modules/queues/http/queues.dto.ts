@@ -23,6 +23,8 @@ export const seenMessages: ApiResponseOptions = {
   status: 200,
   schema: s.object({
     messages: s.array(s.object(envelopeFields)),
+    topic: s.optional(s.string()),
+    filter: s.optional(s.anyObject()),
     ...flowFields,
     resultSeconds: queueSettingsSchema.properties.resultSeconds,
   }),
@@ -53,7 +55,11 @@ export class ReceiveBody extends bulkBodyOf(receiveFields) {}
 export class AckBody extends bulkBodyOf({ receipts, result, results }) {}
 
 /** Body of POST /v1/queues/{id}/release. */
-export class ReceiptsBody extends bulkBodyOf({ receipts }) {}
+export class ReceiptsBody extends bulkBodyOf({
+  receipts,
+  reason,
+  unhandledSeconds: settleFields.unhandledSeconds,
+}) {}
 
 /** Body of POST /v1/queues/{id}/nack. */
 export class NackBody extends bulkBodyOf({ receipts, delaySeconds, ...failure }) {}

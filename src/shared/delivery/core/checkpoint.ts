@@ -75,6 +75,8 @@ export interface LeaseId {
   readonly worker?: string | undefined;
   /** A user has cancelled the event. It ends with this lease. */
   readonly cancelled?: true;
+  /** Only in a row: since when the event's workers have had no handler for it. */
+  readonly unhandledSince?: number | undefined;
 }
 
 /** The newest lease of an event that waits again. Its worker may still extend it, or nack. */

@@ -183,6 +183,11 @@ export class Delivery extends ListLinks<Delivery> {
     return this.orderKey !== null && this.operationId === null && !this.ofFormerTopic;
   }
 
+  /** Whether it has come back from an attempt, and so waits like a retry. */
+  get isRetry(): boolean {
+    return this.attempts > 0;
+  }
+
   protected get hasFailed(): boolean {
     return this.attempts > 0;
   }

@@ -27,8 +27,8 @@ export class FailureBrake {
     return this.isOn ? this.takenUntil : -Infinity;
   }
 
-  taken({ attempts }: Delivery, now: number): void {
-    if (this.isOn && attempts === 0) this.takenUntil = now + 1_000 / BRAKED_PER_SECOND;
+  taken({ isRetry }: Delivery, now: number): void {
+    if (this.isOn && !isRetry) this.takenUntil = now + 1_000 / BRAKED_PER_SECOND;
   }
 
   /** Call it before the failure is counted in `attempts`. */

@@ -19,6 +19,11 @@ export const NO_LEASE: AttemptFault = {
   ...EXPIRED,
   message: 'The worker asked for a lease of 0 seconds.',
 };
+/** The worker has released a message that it cannot handle. */
+export const NO_HANDLER: AttemptFault = {
+  code: 'QUEUES.NO_HANDLER',
+  message: 'The worker has no handler for the message.',
+};
 const RETURNED: AttemptFault = {
   code: 'QUEUES.RETURNED',
   message: 'The worker returned the message.',
@@ -37,5 +42,6 @@ export const failureOf = (settlement: Settlement & { verb: 'nack' | 'reject' }):
     const error = { code: 'QUEUES.REJECTED', message: settlement.reason };
     return { error: { ...error, code: settlement.ownCode ?? error.code }, stack };
   }
-  return { error: reason ? { ...RETURNED, message: reason } : RETURNED, stack };
+  const fault = settlement.unhandledMs === undefined ? RETURNED : NO_HANDLER;
+  return { error: reason ? { ...fault, message: reason } : fault, stack };
 };

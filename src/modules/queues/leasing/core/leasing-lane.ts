@@ -255,10 +255,17 @@ export class LeasingLane extends Lane {
     this.rows.update(delivery);
   }
 
-  /** Counts a failed attempt, and lets the event wait for `pauseMs`. */
-  retryAfter(delivery: QueueDelivery, pauseMs: number, now: number, error: AttemptFault): void {
+  /** Lets the event wait for `pauseMs`. @param counts whether it uses up an attempt and tokens */
+  retryAfter(
+    delivery: QueueDelivery,
+    pauseMs: number,
+    now: number,
+    error: AttemptFault,
+    counts = true,
+  ): void {
+    if (!counts) this.limits.stop(delivery, true);
     const since = this.retryClock(now);
-    this.outcomes.retry(delivery, { since, notBefore: null, due: since + pauseMs }, error);
+    this.outcomes.retry(delivery, { since, notBefore: null, due: since + pauseMs }, error, counts);
   }
 
   /**

@@ -37,6 +37,8 @@ export class QueueDelivery extends Delivery {
   progress: string | undefined = undefined;
   /** The worker and the stack of the attempt that made it a dead letter. */
   debug: DebugInfo | undefined = undefined;
+  /** Since when its workers have had no handler for it, in Unix milliseconds. */
+  unhandledSince: number | undefined = undefined;
   /** The lease's entry in `LeaseEnds`. */
   leaseGroup: LeaseGroup | undefined = undefined;
   indexInGroup = 0;
@@ -46,16 +48,26 @@ export class QueueDelivery extends Delivery {
     return (this.lastLease ?? this.endedLease) === null ? 'never' : 'before';
   }
 
+  override get isRetry(): boolean {
+    return this.attempts > 0 || this.unhandledSince !== undefined;
+  }
+
   /** The fields about leases for the delivery's pending record. */
   get storedLeases(): Partial<PendingWrite> {
+    const { lease, endedLease: ended } = this;
     return {
-      lease: this.lease ?? undefined,
+      lease: lease ? this.toStore(lease) : undefined,
       expiredLeases: this.expiredLeases || undefined,
       firstDeliveredAt: this.firstDeliveredAt ?? undefined,
-      endedLease: this.endedLease ?? undefined,
+      endedLease: ended ? { ...ended, id: this.toStore(ended.id) } : undefined,
       progress: this.progress,
       debug: this.state === 'dead-lettering' ? this.debug : undefined,
     };
+  }
+
+  private toStore(id: LeaseId): LeaseId {
+    const { unhandledSince } = this;
+    return id.unhandledSince === unhandledSince ? id : { ...id, unhandledSince };
   }
 
   override restore(stored: PendingRecord, rowHasRecord: boolean): void {
@@ -65,12 +77,15 @@ export class QueueDelivery extends Delivery {
     this.firstDeliveredAt = stored.firstDeliveredAt ?? null;
     this.progress = stored.progress;
     this.endedLease = stored.endedLease ?? null;
+    if (stored.state !== 'redrive')
+      this.unhandledSince = (stored.lease ?? stored.endedLease?.id)?.unhandledSince;
     if (stored.state === 'delayed') this.lastLease = this.endedLease?.id ?? null;
   }
 
   override resetAttempts(): void {
     super.resetAttempts();
     this.expiredLeases = 0;
+    this.unhandledSince = undefined;
   }
 
   acknowledge(): void {

@@ -13,10 +13,10 @@ import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-count
 import type { ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import type { FailureBrake } from '../core/failure-brake.js';
-import { EXPIRED, EXPIRED_ALONE, NO_LEASE, type Failure } from '../core/failures.js';
+import { EXPIRED, EXPIRED_ALONE, NO_HANDLER, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
-import { backoffAfter, comesAlone, mayPrefetch } from '../core/redelivery.js';
+import { backoffAfter, comesAlone, mayPrefetch, unhandledPause } from '../core/redelivery.js';
 import { LaneResults } from './lane-results.js';
 
 /**
@@ -225,6 +225,7 @@ export class LaneLeases {
     moment: Moment,
     isLogged = false,
   ): SettleResult | Promise<SettleResult> {
+    delivery.unhandledSince = undefined;
     const pauseMs = backoffAfter(this.policy(), delivery.attempts + 1, Math.random());
     if (pauseMs === undefined) return this.deadLetter(delivery, failure);
     if (!isLogged) {
@@ -236,9 +237,26 @@ export class LaneLeases {
     return 'done';
   }
 
+  /** Lets a message wait for a worker that has a handler, for up to `limitMs`. That is no attempt. */
+  awaitHandler(
+    delivery: QueueDelivery,
+    failure: Failure,
+    limitMs: number,
+    moment: Moment,
+  ): SettleResult | Promise<SettleResult> {
+    delivery.unhandledSince ??= moment.now;
+    const pauseMs = unhandledPause(moment.now - delivery.unhandledSince, limitMs, Math.random());
+    if (pauseMs === undefined) return this.deadLetter(delivery, failure);
+    this.entryOf(delivery, moment)?.record('released');
+    this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);
+    return 'done';
+  }
+
   /** Makes the event a dead letter, which contains its record. */
   async deadLetter(delivery: QueueDelivery, failure: Failure): Promise<SettleResult> {
-    this.brake.failed(delivery);
+    // The brake would slow the types that have handlers.
+    if (failure.error.code !== NO_HANDLER.code) this.brake.failed(delivery);
+    delivery.unhandledSince = undefined;
     this.deadLettering.add(delivery);
     const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
     this.deadLettering.delete(delivery);

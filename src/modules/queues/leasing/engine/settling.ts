@@ -259,6 +259,8 @@ function change(
   switch (settlement.verb) {
     case 'nack':
       delivery.noteEnd('nack');
+      if (settlement.unhandledMs !== undefined)
+        return leases.awaitHandler(delivery, failureOf(settlement), settlement.unhandledMs, moment);
       return leases.fail(delivery, failureOf(settlement), settlement.delayMs, moment, isLogged);
     case 'reject':
       return leases.deadLetter(delivery, failureOf(settlement));

@@ -90,14 +90,14 @@ export class LaneDelays implements LaneRule {
   /** Whether a delivery waits for a retry or a long delay, or behind one that does. */
   holdsUp(delivery: Delivery): boolean {
     const first = this.parts.order.firstOf(delivery);
-    return first.attempts > 0 || this.distant.has(delivery) || this.distant.has(first);
+    return first.isRetry || this.distant.has(delivery) || this.distant.has(first);
   }
 
   /** Looks at a delivery that was read, restored or recalled. */
   admit(delivery: Delivery): void {
-    const { state, orderKey, attempts, operationId, due } = delivery;
-    if (attempts > 0) this.retries.add(delivery);
-    if (attempts > 0 || operationId !== null || !this.parts.kind.hasDelays) return;
+    const { state, orderKey, isRetry, operationId, due } = delivery;
+    if (isRetry) this.retries.add(delivery);
+    if (isRetry || operationId !== null || !this.parts.kind.hasDelays) return;
     // Debounce needs its deliveries in memory, so that a newer event can supersede them.
     if (this.parts.rules.schedules(delivery) || (due ?? 0) <= this.keeper.now + NEAR_MS) return;
     if (orderKey !== null) this.distant.add(delivery);
@@ -133,7 +133,7 @@ export class LaneDelays implements LaneRule {
       if (!isCrowded && (inMs <= NEAR_MS || (places -= 1) >= 0)) continue;
       const followers = order.followers(delivery);
       // One short pause must not turn the whole backlog of a busy key into rows.
-      const isBrief = delivery.attempts === 1 && inMs <= 2 * NEAR_MS;
+      const isBrief = delivery.attempts <= 1 && inMs <= 2 * NEAR_MS;
       if (isBrief && followers.length > limits.maxWaiting) continue;
       const isNeeded = keeper.keeps(delivery) || (delivery.isEarly(now) && inMs <= NEAR_MS);
       if (!this.recalled.has(delivery) && (!isNeeded || rows.full)) this.deferLine(delivery);
@@ -222,12 +222,12 @@ export class LaneDelays implements LaneRule {
   reenter(delivery: Delivery): void {
     const { order, position, rows, journal } = this.parts;
     const { burst, isHeld = position.isSearching } = this.moving.get(delivery)!;
-    const { attempts, orderKey, due } = delivery;
+    const { isRetry, orderKey, due } = delivery;
     this.moving.delete(delivery);
     this.keys.returned(delivery);
     rows.count(delivery);
     // It has waited only for its key. As a new event, it need not wait for all older retries.
-    if (attempts === 0 && orderKey !== null && due! <= this.keeper.now) delivery.due = null;
+    if (!isRetry && orderKey !== null && due! <= this.keeper.now) delivery.due = null;
     if (burst) this.bursts.put(delivery, burst);
     order.enter(delivery);
     if (isHeld && delivery.keepsOrder) {
@@ -236,7 +236,7 @@ export class LaneDelays implements LaneRule {
       journal.rowMoved();
     }
     if (burst || delivery.state === 'blocked') this.recalled.delete(delivery);
-    if (attempts > 0) this.retries.add(delivery);
+    if (isRetry) this.retries.add(delivery);
   }
 
   /** The lane is about to read settled events again, from this offset on. */
@@ -267,7 +267,7 @@ export class LaneDelays implements LaneRule {
 
   failed(delivery: Delivery): void {
     this.dismiss(delivery);
-    if (delivery.attempts > 0) this.retries.add(delivery);
+    if (delivery.isRetry) this.retries.add(delivery);
   }
 
   left(delivery: Delivery): void {
@@ -328,7 +328,7 @@ export class LaneDelays implements LaneRule {
   private endDeferred(delivery: Delivery): void {
     this.keeper.deferred(delivery.isRequested ? 0 : delivery.due!);
     this.parts.contents.leaveToRow(delivery);
-    if (delivery.attempts > 0) return;
+    if (delivery.isRetry) return;
     this.overtaking.count += 1;
     if (this.overtaking.count > this.options.limits.maxWaiting) this.keepOvertaken(delivery.offset);
   }

@@ -286,7 +286,7 @@ export class LaneFloods implements LaneRule {
   private track(delivery: Delivery | undefined): void {
     if (delivery === undefined) return;
     const { perTenant, perKey } = this.sizes;
-    if (delivery.attempts === 0) perKey.add(delivery);
+    if (!delivery.isRetry) perKey.add(delivery);
     // Long waits do not count for a tenant, or they would keep its due events in the log.
     if (!this.lane.waitsForDelay(delivery)) perTenant.add(delivery);
     if (!this.isEmpty) this.parts.rows.pin(delivery);

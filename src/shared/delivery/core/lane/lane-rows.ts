@@ -49,7 +49,7 @@ export class LaneRows {
   pin(delivery: Delivery): void {
     if (this.budget.pinned.has(delivery) || !delivery.isActive) return;
     this.ensure(delivery);
-    if (delivery.attempts === 0 && delivery.operationId === null) this.budget.pinned.add(delivery);
+    if (!delivery.isRetry && delivery.operationId === null) this.budget.pinned.add(delivery);
   }
 
   private unpin(delivery: Delivery): void {
@@ -109,7 +109,7 @@ export class LaneRows {
    * delivery is dropped, their rows would remain, and they would be sent before it.
    */
   unpark(next: Delivery): void {
-    if (next.rowState !== 'none' || next.attempts > 0 || !this.has(next)) return;
+    if (next.rowState !== 'none' || next.isRetry || !this.has(next)) return;
     for (const delivery of [next, ...this.order.followers(next)]) {
       if (delivery.rowState !== 'none' || !this.has(delivery)) continue;
       this.journal.dropWrite(delivery);

@@ -1,0 +1,30 @@
+import type { Connection } from './connection.js';
+import type { ResponseOf } from './request.js';
+import { routesOf } from './routes.js';
+import { sleep } from './signals.js';
+
+const STATS = '/v1/queues/{id}/stats';
+const PAUSE_STEP_MS = 25;
+const LONGEST_PAUSE_MS = 1_000;
+
+/**
+ * The live counts include an event that was just published. The stored count includes a message
+ * that moves between memory and Postgres. A tenant's key gets `isCaughtUp` instead of `unread`.
+ */
+function isEmpty(stats: ResponseOf<'GET', typeof STATS>): boolean {
+  const { ready, unread, leased, delayed, blocked, undelivered, isCaughtUp = true } = stats;
+  const unfinished = ready + unread + leased + delayed + blocked + undelivered.events;
+  return unfinished === 0 && undelivered.isExact && isCaughtUp;
+}
+
+/** See `Millrace.waitUntilEmpty`. */
+export async function waitUntilEmpty(
+  connection: Connection,
+  queue: string,
+  signal?: AbortSignal,
+): Promise<void> {
+  const count = () => routesOf(connection).route('GET', STATS)(queue, { signal });
+  // During one count, the last handler can publish another job and end. The second count finds it.
+  for (let round = 1; !(isEmpty(await count()) && isEmpty(await count())); round += 1)
+    await sleep(Math.min(round * PAUSE_STEP_MS, LONGEST_PAUSE_MS), signal);
+}

@@ -1,0 +1,78 @@
+import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
+import { eventually } from '../../../../../test/support/eventually.js';
+import { eventsOf, runsOf } from './testing/leased-event.js';
+import { QueueSimulation } from './testing/queue-simulation.js';
+
+const HOUR_MS = 3_600_000;
+const NACK = { verb: 'nack', delayMs: null } as const;
+const UNHANDLED = { ...NACK, unhandledMs: HOUR_MS };
+
+describe.each([false, true])('a message without a handler (ordered: %s)', (ordered) => {
+  let queue: QueueSimulation;
+  afterEach(() => queue.kill());
+
+  async function start(count: number) {
+    const schedule = { pausesMs: [0], jitter: 0 };
+    const limits = { maxDeliveries: 2, maxOutstanding: 5, maxPerSecond: null };
+    queue = new QueueSimulation({ ordered, schedule, leaseMs: 3_000, ...limits }, 10);
+    queue.brakeAfter = 3;
+    for (let at = 0; at < count; at += 1)
+      queue.publish({ key: `${at}`, type: 'a', delayMs: 0, bytes: 10 });
+    queue.now += 5 * HOUR_MS;
+    await queue.takeOver();
+  }
+  async function receive() {
+    queue.owner.subscriber.pump();
+    await queue.owner.save();
+    const demand = { maxEvents: 1, maxBytes: 9_000, waitMs: 0, leaseMs: null };
+    return eventsOf(await queue.owner.subscriber.receive(demand));
+  }
+  const next = () => eventually(receive, ({ length }) => length > 0);
+  async function settleNext(settlement: Settlement) {
+    const leased = await next();
+    expect(await queue.owner.subscriber.settle(runsOf(leased), settlement)).toEqual(['done']);
+    return leased[0]!;
+  }
+  async function restartAfter(ms: number) {
+    await queue.owner.save();
+    await queue.kill();
+    queue.now += ms;
+    await queue.takeOver();
+  }
+  const stateOf = (offset: number) => queue.store.model.row(TOPIC_ID, offset)?.state;
+
+  it('pauses uncounted, and dies an hour after its first release, through restarts', async () => {
+    await start(1);
+    for (let round = 0; round < 3; round += 1) {
+      expect(await settleNext(UNHANDLED)).toMatchObject({ deliveryCount: 1 });
+      expect(stateOf(0)).not.toBe('dead');
+      expect(await receive()).toEqual([]);
+      await restartAfter(HOUR_MS / 4);
+    }
+    await next();
+    await restartAfter(HOUR_MS / 4);
+    await settleNext(UNHANDLED);
+    expect(stateOf(0)).toBe('dead');
+  });
+
+  it('gets its whole time again after a handler has had it', async () => {
+    await start(1);
+    await settleNext(UNHANDLED);
+    await restartAfter(HOUR_MS);
+    await settleNext(NACK);
+    await restartAfter(0);
+    await settleNext(UNHANDLED);
+    expect(stateOf(0)).not.toBe('dead');
+  });
+
+  it.each([HOUR_MS, 0])(
+    'neither fills memory nor applies the brake, with %d ms',
+    async (unhandledMs) => {
+      await start(40);
+      for (let offset = 0; offset < 40; offset += 1)
+        expect(await settleNext({ ...NACK, unhandledMs })).toMatchObject({ offset });
+      expect(queue.owner.subscriber.budget.held).toBeLessThan(10);
+    },
+  );
+});
