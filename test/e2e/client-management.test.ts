@@ -106,6 +106,15 @@ describe("the client's management", () => {
     }
   });
 
+  it('counts a job without a handler among the retries of retryNow', async () => {
+    const stop = new AbortController();
+    jest.spyOn(console, 'warn').mockImplementation((text) => {
+      if (text.includes('no handler')) stop.abort();
+    });
+    await client.work(id, { a: () => {} }, { topic, signal: stop.signal });
+    expect((await client.subscriptions.retryNow(id)).total).toBeGreaterThan(0);
+  });
+
   it('makes a type without a handler a dead letter that says why', async () => {
     jest.spyOn(console, 'warn').mockImplementation(() => {});
     const stop = new AbortController();
@@ -134,7 +143,8 @@ describe("the client's management", () => {
       const working = client.work(
         id,
         {
-          first: () => client.publish(id, { type: 'second', tenant, extensions: { delayseconds: 1 } }),
+          first: () =>
+            client.publish(id, { type: 'second', tenant, extensions: { delayseconds: 1 } }),
           second: ({ deliveryCount }) => {
             if (deliveryCount === 1) throw new Error('Not yet.');
             isDone = true;

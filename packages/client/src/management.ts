@@ -57,6 +57,9 @@ export function managementOf(connection: Connection) {
       stats: route('GET', `${SUBSCRIPTION}/stats`),
       /** Starts an operation that replays or skips events. It never acts twice. */
       seek: withBody('POST', `${SUBSCRIPTION}/seek`, NO_QUERY),
+      /** Starts an operation that drops a queue's unfinished messages. It never acts twice. */
+      purge: (id: string, options?: CommonOptions) =>
+        route('POST', '/v1/queues/{id}/purge', NO_QUERY)(id, { retry: false, ...options }),
       /** Lists retries and dead letters by their cause, the largest group first. */
       failureGroups: list(`${SUBSCRIPTION}/failure-groups`),
       /** Starts an operation that retries waiting events: `retryNow(id, { group })`. */

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 64b060847faacd46dbad4109ccfaf409ed66588b21107413f566c693efac73c5
+ * Source: 1f891408ae9f15ee6af6d560f87969c7b7c2bdd013ade513d7d34e00c55cf8db
  */
 export interface paths {
     "/livez": {
@@ -2186,7 +2186,7 @@ export interface paths {
         put?: never;
         /**
          * Return untouched messages
-         * @description The messages return at once, and the delivery does not count.
+         * @description The delivery does not count. The messages return at once, or with `unhandledSeconds` after a pause.
          */
         post: operations["QueuesController_release"];
         delete?: never;
@@ -3642,7 +3642,7 @@ export interface components {
             receipts: string[];
             /** @description For `nack`: how long the messages wait. Default: the queue's `backoffSeconds`. */
             delaySeconds?: number;
-            /** @description For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it. */
+            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it. */
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
@@ -3655,6 +3655,10 @@ export interface components {
         };
         ReceiptsBody: {
             receipts: string[];
+            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it. */
+            reason?: string;
+            /** @description For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`. */
+            unhandledSeconds?: number;
         };
         ExtendBody: {
             receipts: string[];
@@ -3665,7 +3669,7 @@ export interface components {
         };
         RejectBody: {
             receipts: string[];
-            /** @description For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it. */
+            /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it. */
             reason?: string;
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
@@ -16221,6 +16225,10 @@ export interface operations {
                                 [key: string]: unknown;
                             };
                         }[];
+                        topic?: string;
+                        filter?: {
+                            [key: string]: unknown;
+                        };
                         /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                         perTenant?: components["schemas"]["GroupLimitView"] | null;
                         /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */

@@ -287,18 +287,11 @@ export class Worker<Data> {
     this.#notify(reason, message);
   };
 
-  /** It needs no place. It counts as a quick job, so that prefetch gets past many of them. */
-  #decline(job: Job<Data>): void {
-    const now = performance.now();
-    job.receiver.prefetch.finished(now, now);
-    this.#finish(job, this.#router.decline(job.receiver.queue.id, job.message));
-  }
-
   #startAll(received: Job<Data>[]): Promise<void> {
     const jobs: Job<Data>[] = [];
     for (const job of received)
       if (this.#router.handlerOf(job.message)) jobs.push(job);
-      else this.#decline(job);
+      else this.#finish(job, this.#router.decline(job.receiver.queue.id, job.message));
     return jobs[0]?.message.alone ? this.#startAlone(jobs) : this.#startInTurn(jobs);
   }
 
@@ -403,6 +396,9 @@ export class Worker<Data> {
       entry,
       resolve: (_, { resultError }) => {
         if (resultError) this.#notify(valueDropped(resultError), job.message);
+        // It counts as a quick job, so that prefetch gets past many of them.
+        if ('unhandledSeconds' in settlement)
+          job.receiver.prefetch.finished(performance.now(), performance.now());
         this.#remove(job);
       },
       reject: (error) => {

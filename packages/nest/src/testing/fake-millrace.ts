@@ -24,14 +24,12 @@ export class FakeMillrace {
     if (verb !== 'receive') return Response.json({ results });
     if (this.waiting.length === 0 && results === undefined) await sleep(5);
     if (body.max === 0) return Response.json({ messages: [], ready: this.waiting.length > 0 });
-    const messages = this.waiting
-      .splice(0, body.max)
-      .map((messageId) => ({
-        messageId,
-        receipt: messageId,
-        leaseSeconds: 600,
-        event: { type: messageId.split(':')[0] },
-      }));
+    const messages = this.waiting.splice(0, body.max).map((messageId) => ({
+      messageId,
+      receipt: messageId,
+      leaseSeconds: 600,
+      event: { type: messageId.split(':')[0] },
+    }));
     return Response.json({ messages, results });
   };
 }

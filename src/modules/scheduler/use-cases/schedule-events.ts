@@ -18,12 +18,23 @@ import { acceptEvent, requireBatchSize } from '#shared/publishing/domain/accept-
 import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idempotency-key.js';
 import { TopicCreator } from '#shared/publishing/topic-creator.js';
 import { TopicRules } from '#shared/publishing/topic-rules.js';
-import { asPublished, dueListOf, isReplacing, requireUsableNames } from '../domain/scheduled-event.js';
+import {
+  asPublished,
+  dueListOf,
+  isReplacing,
+  requireUsableNames,
+} from '../domain/scheduled-event.js';
 import { TenantFull } from '../domain/scheduler.errors.js';
 import { timingOf, type RequestedTime } from '../domain/timing.js';
 import type { NewScheduledEvent } from '../persistence/insert-events.js';
 import { DispatchEvents, LOOK_EVERY_MS } from './dispatch-events.js';
-import { isAccepted, StoreScheduledEvents, type Answers, type Entry, type Outcome } from './store-scheduled-events.js';
+import {
+  isAccepted,
+  StoreScheduledEvents,
+  type Answers,
+  type Entry,
+  type Outcome,
+} from './store-scheduled-events.js';
 
 /** Events to publish later. */
 export interface Scheduling {

@@ -165,6 +165,9 @@ export function stepsOf(rows: readonly EndedRetry[]): readonly OperationStep[] {
   });
 }
 
+/** A message that has found no handler has a pause, but no attempt. */
+const IS_RETRY = '(attempts > 0 OR waits_since IS NOT NULL)';
+
 /** Stores requests for retries outside the schedule. The partitions' owners carry them out. */
 export class RequestedRetryStore {
   constructor(private readonly dataSource: DataSource) {}
@@ -228,7 +231,7 @@ export class RequestedRetryStore {
   ): Promise<readonly string[]> {
     const parameters = [operation.subscriptionUid, onlyFailed, group];
     const rows = `SELECT id, partition, "offset", updated_at AS version FROM pending_records
-      WHERE subscription_uid = $1 AND (NOT $2 OR attempts > 0)
+      WHERE subscription_uid = $1 AND (NOT $2 OR ${IS_RETRY})
         AND ($3::text IS NULL OR failure_group = $3)`;
     const loaded = await this.dataSource.query<{ id: string }[]>(
       `${rows} AND state = 'retry'`,
@@ -283,7 +286,7 @@ const ASK_FOR_EVENTS = `
         AND ($6::text IS NULL OR (failure_group = $6 AND state = 'retry'))
       UNION ALL TABLE named
       UNION ALL SELECT first.* FROM named, LATERAL (${firstOfKey('named')}) AS first) AS e
-    WHERE NOT $4 OR attempts > 0 OR id = ANY ($3::bigint[])
+    WHERE NOT $4 OR ${IS_RETRY} OR id = ANY ($3::bigint[])
   ), chosen AS MATERIALIZED (
     SELECT * FROM waiting WHERE id = ANY ($3::bigint[])
   ) ${requesting(`waiting w WHERE ($4 OR NOT blocked) AND ($3::bigint[] IS NULL OR EXISTS (

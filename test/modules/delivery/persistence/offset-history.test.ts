@@ -6,11 +6,26 @@ import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.
 import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { SeekStore } from '#shared/delivery/persistence/seeks.js';
-import { laneStatus, type LaneQuestion, type LaneStatusRow } from '#shared/delivery/status/lane-status.js';
+import {
+  laneStatus,
+  type LaneQuestion,
+  type LaneStatusRow,
+} from '#shared/delivery/status/lane-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { KEPT_RANGES } from '#shared/subscriptions/persistence/offset-history.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
-import { acquireOne, checkpoint, dead, end, freshPartitions, lane, openDeliverySchema, retry, TOPIC_ID, type DeliverySchema } from './delivery-schema.js';
+import {
+  acquireOne,
+  checkpoint,
+  dead,
+  end,
+  freshPartitions,
+  lane,
+  openDeliverySchema,
+  retry,
+  TOPIC_ID,
+  type DeliverySchema,
+} from './delivery-schema.js';
 
 let schema: DeliverySchema;
 beforeAll(async () => {

@@ -7,18 +7,36 @@ import { recordTime } from '#common/events/record-time.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import { topicViews } from '#kafka/contracts/subscription-topics.js';
-import { subscriptionsState, type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { hasScope, mayPublishTo, requireScope, withVisibleDebugInfo } from '#shared/auth/permissions.js';
+import {
+  hasScope,
+  mayPublishTo,
+  requireScope,
+  withVisibleDebugInfo,
+} from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { AttemptLog } from '../../domain/attempts/attempt.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
-import { matchPage, scopeOf, type MatchPage, type MatchQuery, type MatchScope } from '../../domain/fate/match-page.js';
+import {
+  matchPage,
+  scopeOf,
+  type MatchPage,
+  type MatchQuery,
+  type MatchScope,
+} from '../../domain/fate/match-page.js';
 import { explainMatch, type LocatedEvent } from '../../domain/fate/match.js';
 import { NEEDS_CONSUME, publisherView } from '../../domain/fate/publisher-view.js';
-import { mayGetEvent, subscriptionFate, type SubscriptionFate } from '../../domain/fate/subscription-fate.js';
+import {
+  mayGetEvent,
+  subscriptionFate,
+  type SubscriptionFate,
+} from '../../domain/fate/subscription-fate.js';
 import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { StoredEvents, type StoredEvent } from '../../reading/stored-events.js';

@@ -30,24 +30,6 @@ export function backoffAfter(
   return Math.round(pauseMs * (1 + jitter * random));
 }
 
-const UNHANDLED_PAUSE_MS = { shortest: 10_000, longest: 300_000 };
-
-/**
- * The pause of a message that has found no handler for `waitedMs`; undefined: its time is up. The
- * pauses grow, so that many such messages cause little work.
- * @param random 0 to 1
- */
-export function unhandledPause(
-  waitedMs: number,
-  limitMs: number,
-  random: number,
-): number | undefined {
-  if (waitedMs >= limitMs) return undefined;
-  const { shortest, longest } = UNHANDLED_PAUSE_MS;
-  const pauseMs = Math.min(Math.max(waitedMs, shortest), longest) * (1 - random / 5);
-  return Math.min(Math.round(pauseMs), limitMs - waitedMs);
-}
-
 /**
  * Whether a message is suspected of crashing workers, and so gets a response to itself. On its last
  * delivery one expiry is enough, because a second crash would make it a dead letter.

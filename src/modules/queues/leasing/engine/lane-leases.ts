@@ -16,7 +16,8 @@ import type { FailureBrake } from '../core/failure-brake.js';
 import { EXPIRED, EXPIRED_ALONE, NO_HANDLER, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
-import { backoffAfter, comesAlone, mayPrefetch, unhandledPause } from '../core/redelivery.js';
+import { backoffAfter, comesAlone, mayPrefetch } from '../core/redelivery.js';
+import type { UnhandledPauses } from '../core/unhandled-pauses.js';
 import { LaneResults } from './lane-results.js';
 
 /**
@@ -99,6 +100,7 @@ export class LaneLeases {
     readonly policy: () => PullPolicy,
     private readonly subscription: ReportedSubscription,
     private readonly brake: FailureBrake,
+    private readonly unhandled: UnhandledPauses,
   ) {
     if (!(owned.lane instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
     this.lane = owned.lane;
@@ -245,7 +247,7 @@ export class LaneLeases {
     moment: Moment,
   ): SettleResult | Promise<SettleResult> {
     delivery.unhandledSince ??= moment.now;
-    const pauseMs = unhandledPause(moment.now - delivery.unhandledSince, limitMs, Math.random());
+    const pauseMs = this.unhandled.next(moment.now - delivery.unhandledSince, limitMs, moment.mono);
     if (pauseMs === undefined) return this.deadLetter(delivery, failure);
     this.entryOf(delivery, moment)?.record('released');
     this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);

@@ -25,6 +25,7 @@ import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import { holdOf } from '../core/queue-hold.js';
 import { comesAlone, mayPrefetch } from '../core/redelivery.js';
+import { UnhandledPauses } from '../core/unhandled-pauses.js';
 import { Cancellations } from './cancellations.js';
 import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
@@ -88,6 +89,7 @@ export class PullSubscriber extends Subscriber {
   /** Calls that wait until lanes have read as far ahead as they may. */
   private readingAhead = 0;
   private readonly brake: FailureBrake;
+  private readonly unhandled = new UnhandledPauses();
   private readonly settling: Settling;
   private readonly topicEnd: TopicEnd;
   /** Divides `maxOutstanding` among partitions; undefined: no division is needed at present. */
@@ -194,7 +196,8 @@ export class PullSubscriber extends Subscriber {
 
   override attach(owned: SubscriberLane): void {
     super.attach(owned);
-    const leases = new LaneLeases(owned, this.services, () => this.policy, this.state, this.brake);
+    const { services, state, brake, unhandled } = this;
+    const leases = new LaneLeases(owned, services, () => this.policy, state, brake, unhandled);
     this.awake.set(owned.owner.name.partition, leases);
   }
 
