@@ -169,7 +169,11 @@ export default {
     }),
     project(
       'e2e-http',
-      [...e2e(...ABOUT_HTTP), 'test/console/*.test.ts', 'examples/shop/payments/test/*.test.ts'],
+      [
+        ...e2e(...ABOUT_HTTP),
+        'test/console/*.test.ts',
+        'examples/{shop/payments,gallery}/test/*.test.ts',
+      ],
       { ...withServers, ...without('*.long') },
     ),
     // For `npm test -- PATH`. The suites run these files through their groups.
