@@ -16,7 +16,7 @@ export class Admin {
   pause = () => this.millrace.subscriptions.pause('photos');
   resume = () => this.millrace.subscriptions.resume('photos');
   purge = () => this.millrace.subscriptions.purge('photos');
-  clearFailed = () => this.millrace.subscriptions.deleteDeadLetters('photos');
+  clearFailed = () => this.millrace.subscriptions.deleteDeadLetters('photos', { all: true });
   untilEmpty = () => this.millrace.waitUntilEmpty('photos');
 
   async setConcurrency(inThisProcess: number, overall: number) {

@@ -264,8 +264,10 @@ export class LeasingLane extends Lane {
     counts = true,
   ): void {
     if (!counts) this.limits.stop(delivery, true);
-    const since = this.retryClock(now);
-    this.outcomes.retry(delivery, { since, notBefore: null, due: since + pauseMs }, error, counts);
+    const due = this.retryClock(now) + pauseMs;
+    // The store recalls a row without attempts from `since` on, so an earlier time would spin.
+    const since = counts ? due - pauseMs : due;
+    this.outcomes.retry(delivery, { since, notBefore: null, due }, error, counts);
   }
 
   /**

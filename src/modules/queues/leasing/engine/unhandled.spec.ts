@@ -56,6 +56,13 @@ describe.each([false, true])('a message without a handler (ordered: %s)', (order
     expect(stateOf(0)).toBe('dead');
   });
 
+  it('has a row that the search for untried events leaves alone until it is due', async () => {
+    await start(1);
+    await settleNext(UNHANDLED);
+    const { pause, due } = queue.store.model.row(TOPIC_ID, 0)!;
+    expect(pause?.since).toBe(due);
+  });
+
   it('gets its whole time again after a handler has had it', async () => {
     await start(1);
     await settleNext(UNHANDLED);
