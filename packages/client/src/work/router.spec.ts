@@ -55,7 +55,7 @@ describe('handlers by type', () => {
 
   it('return another type to an older Millrace with a nack', async () => {
     const { client, settled } = queueWith(['b'], true);
-    void client.work('queue', { a: (_: QueueMessage<number>) => {} }, { signal });
+    void client.work('queue', { a: (_message: QueueMessage<number>) => {} }, { signal });
     await jest.advanceTimersByTimeAsync(1_000);
     expect(settled).toEqual(['nack b']);
   });

@@ -6,6 +6,7 @@ import { Alarm } from './alarm.js';
 import { ensureQueue } from './ensure-queue.js';
 import { settlementFor } from './failure.js';
 import type { QueueMessage, WorkOptions } from './handler.js';
+import { handlerEnded, type Job } from './job.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
 import { OverdueHandlers } from './overdue-handlers.js';
 import { START_WITHIN_MS } from './prefetch.js';
@@ -20,7 +21,7 @@ import {
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
 import { Router, type Handlers } from './router.js';
-import { MAX_MESSAGES, Settler, type Pending, type Settlement } from './settler.js';
+import { MAX_MESSAGES, Settler, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
 const GIVE_UP_SECONDS = 30;
@@ -39,32 +40,6 @@ const timedOut = (seconds: number): MillraceError =>
     'CLIENT.HANDLER_TIMEOUT',
     `The handler did not finish within ${seconds} s. For long work, raise timeoutSeconds.`,
   );
-
-/** A message from its arrival until its result is saved. */
-interface Job<Data> {
-  readonly message: QueueMessage<Data>;
-  readonly receiver: Receiver<Data>;
-  readonly lease: Lease;
-  /** Undefined: its queue keeps no return values. */
-  readonly maxResultBytes: number | undefined;
-  /** When its handler began. From then on it takes a place, until it has a result. */
-  startedAt: number | undefined;
-  /** Whether its handler has started, and has not ended. */
-  isRunning: boolean;
-  /** Set if its handler has outlived its lease or its time. */
-  endOverdue?: () => void;
-  /** Set if its place is reserved while its result is saved. */
-  freePlace?: () => void;
-  /** When the worker gives up its start, then its handler, and then its result. */
-  giveUpAt: number;
-  /** Its result, once it has one. */
-  result?: Pending;
-}
-
-function handlerEnded(job: Job<unknown>): void {
-  job.isRunning = false;
-  job.endOverdue?.();
-}
 
 /** One call of `Millrace.work`. */
 export class Worker<Data> {

@@ -1,0 +1,31 @@
+import type { QueueMessage } from './handler.js';
+import type { Lease } from './lease.js';
+import type { Receiver } from './receiver.js';
+import type { Pending } from './settler.js';
+
+/** A message from its arrival until its result is saved. */
+export interface Job<Data> {
+  readonly message: QueueMessage<Data>;
+  readonly receiver: Receiver<Data>;
+  readonly lease: Lease;
+  /** Undefined: its queue keeps no return values. */
+  readonly maxResultBytes: number | undefined;
+  /** When its handler began. From then on it takes a place, until it has a result. */
+  startedAt: number | undefined;
+  /** Whether its handler has started, and has not ended. */
+  isRunning: boolean;
+  /** Set if its handler has outlived its lease or its time. */
+  endOverdue?: () => void;
+  /** Set if its place is reserved while its result is saved. */
+  freePlace?: () => void;
+  /** When the worker gives up its start, then its handler, and then its result. */
+  giveUpAt: number;
+  /** Its result, once it has one. */
+  result?: Pending;
+}
+
+/** Notes that the handler has returned or thrown. */
+export function handlerEnded(job: Job<unknown>): void {
+  job.isRunning = false;
+  job.endOverdue?.();
+}
