@@ -298,6 +298,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'POST /v1/queues/{id}/extend': settle,
   'POST /v1/queues/{id}/reject': settle,
   'POST /v1/queues/{id}/purge': { scope: consume, limit: 'subscription' },
+  'GET /v1/queues/{id}/messages': { scope: consume, orManage: true, limit: 'subscription' },
   'GET /v1/queues/{id}/messages/{eventId}': { scope: consume, limit: 'subscription' },
   'POST /v1/queues/{id}/messages/{eventId}/cancel': { scope: consume, limit: 'subscription' },
   'POST /v1/queues/{id}/messages/{eventId}/tokens': { scope: consume, limit: 'subscription' },

@@ -4,7 +4,14 @@ export { findDevServer, type DevServer } from './dev-server.js';
 export { MillraceError } from './errors.js';
 export type { AnyEvents, EventOf, MessageOf, NewEventOf, QueueMessageOf } from './event-map.js';
 export type { CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from './events.js';
-export type { FollowOptions, JobRef, JobState } from './jobs.js';
+export type {
+  FollowOptions,
+  JobPage,
+  JobRef,
+  JobState,
+  ListedJob,
+  ListJobsOptions,
+} from './jobs.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
 export {

@@ -24,6 +24,26 @@ export type JobRef =
 /** The state of a job in a queue. */
 export type JobState = ResponseOf<'GET', typeof JOB>;
 
+/** A page of `listJobs`. */
+export type JobPage = ResponseOf<'GET', '/v1/queues/{id}/messages'>;
+
+/** A job in a list. It is a `JobRef` too. */
+export type ListedJob = JobPage['data'][number];
+
+/** Options of `listJobs`. `type`, `tenant` and `key` must match exactly. */
+export interface ListJobsOptions {
+  /** Default: `waiting`. */
+  readonly state?: ListedJob['state'];
+  readonly type?: string;
+  readonly tenant?: string;
+  readonly key?: string;
+  /** `nextCursor` of the previous page. */
+  readonly cursor?: string;
+  /** 1 to 500. Default: 50. */
+  readonly limit?: number;
+  readonly signal?: AbortSignal;
+}
+
 /** Options of `followJob`. */
 export interface FollowOptions {
   /** For browsers: a token from `jobToken`. A function is called again when its token expires. */

@@ -16,6 +16,8 @@ import {
   type FollowOptions,
   type JobRef,
   type JobState,
+  type JobPage,
+  type ListJobsOptions,
 } from './jobs.js';
 import { managementOf, type Management } from './management.js';
 import type { components } from './openapi.generated.js';
@@ -205,6 +207,20 @@ export class Millrace<Events = AnyEvents> {
     options: FollowOptions = {},
   ): AsyncGenerator<JobState, void> {
     return followJob(this.connection, addressOf(queue, job), known(options, 'token', 'signal'));
+  }
+
+  /**
+   * Lists a queue's jobs in one state, without leasing them. It searches until it has found a job,
+   * so only the last page can be empty.
+   * @throws MillraceError, or the signal's reason
+   */
+  async listJobs(queue: string, { signal, ...query }: ListJobsOptions = {}): Promise<JobPage> {
+    for (;;) {
+      const call = { params: { id: queue }, query, signal };
+      const page = await this.request('GET', '/v1/queues/{id}/messages', call);
+      if (page.data.length > 0 || !page.nextCursor) return page;
+      query.cursor = page.nextCursor;
+    }
   }
 
   /**

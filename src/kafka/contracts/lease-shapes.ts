@@ -73,10 +73,32 @@ export interface QueueCounts extends MessageCounts {
   readonly available: number;
   /** Ready messages that wait for `perTenant` or `perKey`; missing: the queue has neither. */
   readonly limited?: number;
+  /** The delayed messages in memory that have failed. An owner of 0.1.0 does not count them. */
+  readonly retrying?: number;
   /** Partitions whose unread messages workers cannot get at present. */
   readonly stopped: readonly number[];
   /** Since when the oldest message has been due, Unix milliseconds; null: none is due. */
   readonly oldestAt: number | null;
+}
+
+/** The lists of a queue's messages. Each message is in one of them. */
+export const listStates = [
+  'waiting',
+  'delayed',
+  'running',
+  'retrying',
+  'dead',
+  'finished',
+] as const;
+export type ListState = (typeof listStates)[number];
+
+/** Asks for the next messages of a list. */
+export interface ListQuestion {
+  readonly state: ListState;
+  /** By partition: the last offset of the earlier pages. */
+  readonly after: readonly number[];
+  /** The most messages of one partition. */
+  readonly count: number;
 }
 
 /** Why a queue hands out nothing although messages wait. */

@@ -3,7 +3,14 @@ import type { AuditEntry } from './audit.contracts.js';
 import { defineCommand, defineQuery, defineRequest } from './contract.js';
 import { deliveryRequests, kindRequests, shownStats, type Counted, type AboutSubscription } from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
-import type { Cancellation, Demand, LeasedOffsets, OwnerStatus, Settlement } from './lease-shapes.js';
+import type {
+  Cancellation,
+  Demand,
+  LeasedOffsets,
+  ListQuestion,
+  OwnerStatus,
+  Settlement,
+} from './lease-shapes.js';
 import { limitStatsFields } from './limit-stats.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
@@ -20,6 +27,7 @@ export const queueStatsFields = {
   unread: s.integer("Offsets of the topic that the filter has not seen yet; 0 for a tenant's key."),
   leased: s.integer('Messages that workers have.'),
   delayed: s.integer('Messages that wait for a time.'),
+  retrying: s.optional(s.integer('Those of `delayed` that have failed.')),
   blocked: s.integer('Messages that wait for an earlier one of their key.'),
   backlog: s.integer('Messages that workers have or can get: the figure to scale workers by.'),
   deadLetters: s.integer('Messages that were rejected, or have used up their deliveries.'),
@@ -49,6 +57,7 @@ export const queueStatsExample: Counted<QueueStats> = {
   unread: 0,
   leased: 3,
   delayed: 0,
+  retrying: 0,
   blocked: 0,
   backlog: 12,
   undelivered: { events: 12, isExact: true },
@@ -329,6 +338,7 @@ export type OwnerCall =
       readonly leases: readonly LeasedOffsets[];
       readonly settlement: Settlement;
     }
+  | { readonly name: 'list'; readonly question: ListQuestion }
   | { readonly name: 'peek'; readonly limit: number }
   | { readonly name: 'cancel'; readonly message: Cancellation }
   // For another module, which has checked its caller's rights.

@@ -29,6 +29,8 @@ import { QueuesHandlers } from './kafka/queues.handlers.js';
 import { PullDelivery, pullLimits } from './leasing/engine/pull-delivery.js';
 import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
+import { ListingStore } from './persistence/listing.store.js';
+import { IndexMessageLists1798588800046 } from './persistence/migrations/1798588800046-index-message-lists.js';
 import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
 import { CancelMessage } from './use-cases/cancel-message.js';
@@ -37,6 +39,7 @@ import { FindMessage } from './use-cases/find-message.js';
 import { FollowMessage } from './use-cases/follow-message.js';
 import { IssueMessageToken } from './use-cases/issue-message-token.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
+import { ListMessages } from './use-cases/list-messages.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
@@ -78,6 +81,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       awaitsSeeks: true,
       reportsStalls: true,
       hasDelays: true,
+      migrations: [IndexMessageLists1798588800046],
       controllers: [
         QueuesController,
         MessagesController,
@@ -94,6 +98,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
           inject: [keysConfig.KEY],
         },
         ...ingestClientFor('queues'),
+        storeOf(ListingStore, 'queues'),
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         statusWaiterFor('queues'),
@@ -102,6 +107,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         FollowMessage,
         IssueMessageToken,
         LeaseForModule,
+        ListMessages,
         MoveDeadLetters,
         PullDelivery,
         PurgeQueue,

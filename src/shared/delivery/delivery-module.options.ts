@@ -39,6 +39,8 @@ export interface DeliveryModuleOptions extends Pick<
   /** Both are among `providers`. */
   readonly mode: Type<DeliveryMode>;
   readonly policies: Type<DeliveryPolicies>;
+  /** Migrations that only this kind needs. */
+  readonly migrations?: KindOptions['migrations'];
   readonly limits?: DeliveryLimits;
   /**
    * Whether a seek waits up to 3 s for the owners, so that the next request finds the new position.

@@ -74,7 +74,7 @@ export class DeliveryModule {
       healthReported: options.healthReported,
       adapter: LaneAdapter,
       tables: laneTables,
-      migrations: deliveryMigrations,
+      migrations: [...deliveryMigrations, ...(options.migrations ?? [])],
       sendsRequests: options.sendsRequests,
       imports: [SchemaRegistryModule],
       controllers: [deliveryHandlers(requests), ...controllers],

@@ -3,13 +3,14 @@ import type { Hold, QueueCounts } from '#kafka/contracts/lease-shapes.js';
 
 /** The counts of the whole queue. */
 export function sumCounts(parts: readonly QueueCounts[]): QueueCounts {
-  const sum = (name: 'ready' | 'leased' | 'delayed' | 'blocked' | 'available' | 'limited') =>
+  const sum = (name: Exclude<keyof QueueCounts, 'stopped' | 'unreadFrom' | 'oldestAt'>) =>
     parts.reduce((total, part) => total + (part[name] ?? 0), 0);
   const times = parts.flatMap(({ oldestAt }) => oldestAt ?? []);
   return {
     ready: sum('ready'),
     leased: sum('leased'),
     delayed: sum('delayed'),
+    retrying: sum('retrying'),
     blocked: sum('blocked'),
     available: sum('available'),
     ...(parts.some(({ limited }) => limited !== undefined) && { limited: sum('limited') }),

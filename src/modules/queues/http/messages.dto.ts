@@ -1,8 +1,31 @@
 import { ApiHideProperty } from '@nestjs/swagger';
 import { Allow } from 'class-validator';
 
-import { OptionalText, QueryInteger } from '#common/http/fields.js';
+import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#common/collections/paging.js';
+import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
+import { listStates, type ListState } from '#kafka/contracts/lease-shapes.js';
+
+/** Query of GET /v1/queues/{id}/messages. Its cursor grows with the number of partitions. */
+export class ListQuery {
+  @OptionalField(s.choice(listStates, { default: 'waiting' }))
+  readonly state: ListState = 'waiting';
+
+  @OptionalText(4_096, 'Only events of this type.')
+  readonly type?: string;
+
+  @OptionalText(4_096, 'Only events of this tenant.')
+  readonly tenant?: string;
+
+  @OptionalText(4_096, 'Only events with this key.')
+  readonly key?: string;
+
+  @QueryInteger({ minimum: 1, maximum: MAX_PAGE_LIMIT, default: DEFAULT_PAGE_LIMIT })
+  readonly limit: number = DEFAULT_PAGE_LIMIT;
+
+  @OptionalText(16_384, '`nextCursor` of the previous page.')
+  readonly cursor?: string;
+}
 
 /** Completes an event's id, which is unique only within its source and tenant. */
 export class MessageQuery {

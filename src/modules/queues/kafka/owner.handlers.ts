@@ -69,6 +69,8 @@ export class OwnerHandlers {
         return owner.cancel(call.message);
       case 'peek':
         return owner.peek(call.limit);
+      case 'list':
+        return owner.list(call.question);
       case 'counts':
         return owner.counts();
       case 'lease':

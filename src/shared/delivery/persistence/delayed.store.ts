@@ -95,7 +95,7 @@ export async function unblockFirstRows(
   );
 }
 
-const MOST_COUNTED = 20_000;
+export const MOST_COUNTED = 20_000;
 
 const countUpTo = (condition: string): string => `(
   SELECT count(*)::int FROM (SELECT FROM pending_records

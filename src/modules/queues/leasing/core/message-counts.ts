@@ -9,6 +9,8 @@ export type MessageState = 'ready' | 'leased' | 'delayed' | 'blocked';
 export interface LaneCounts extends MessageCounts {
   /** Ready and blocked messages that workers can get without waiting for a time or a limit. */
   readonly available: number;
+  /** The delayed messages that have failed. */
+  readonly retrying: number;
   /** The candidates for the oldest due message. The caller compares the times of their events. */
   readonly oldest: readonly Delivery[];
 }
@@ -37,14 +39,18 @@ function delayedFrom(messages: Messages): ReadonlyMap<string | null, number> {
   return from;
 }
 
+/** Whether a delayed message waits for a retry. Rows have the same rule. */
+export const hasFailed = ({ attempts, error }: Delivery): boolean => attempts > 0 || error !== null;
+
 /** Counts the messages of a lane. Pure. */
 export function countMessages(messages: Messages, room: QueueRoom): LaneCounts {
-  const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
+  const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0, retrying: 0 };
   const heldFrom = delayedFrom(messages);
   // A low offset may have been delayed until just now, so each state has its own oldest message.
   const oldest = new Map<string, Delivery>();
   for (const [delivery, state] of messages) {
     counts[state] += 1;
+    if (state === 'delayed' && hasFailed(delivery)) counts.retrying += 1;
     if (state === 'delayed') continue;
     const known = oldest.get(delivery.state);
     if (known === undefined || delivery.offset < known.offset) oldest.set(delivery.state, delivery);

@@ -8,6 +8,7 @@ import type {
   Demand,
   Hold,
   LeasedOffsets,
+  ListQuestion,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
@@ -21,6 +22,7 @@ import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/en
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import { FailureBrake } from '../core/failure-brake.js';
+import type { LaneListing } from '../core/lane-listing.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import { holdOf } from '../core/queue-hold.js';
@@ -29,7 +31,7 @@ import { Cancellations } from './cancellations.js';
 import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
 import { MissedEvents } from './missed-events.js';
-import { countsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
+import { countsOf, listingsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
 import { QueueLanes, type Sleeper } from './queue-lanes.js';
 import { Settling, type SettlingServices } from './settling.js';
 import { TopicEnd, type TopicEndServices } from './topic-end.js';
@@ -340,6 +342,13 @@ export class PullSubscriber extends Subscriber {
     await this.readToEnd();
     await this.readAhead();
     yield* readyEventsOf([...this.awake.values()], this.services.records, this.now);
+  }
+
+  /** The part of a list that the lanes know, with an entry for each partition. */
+  async list(question: ListQuestion): Promise<LaneListing[]> {
+    await this.readToEnd();
+    await this.readAhead();
+    return listingsOf(this.all, question, this.now);
   }
 
   pump(): boolean {

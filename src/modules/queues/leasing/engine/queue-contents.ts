@@ -1,10 +1,11 @@
 /** Counts and lists the messages of a queue, without leasing them. */
-import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
+import type { ListQuestion, QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import { limitWaitsOf } from '#shared/delivery/status/limit-waits.js';
+import { listLane, type LaneListing } from '../core/lane-listing.js';
 import { countMessages } from '../core/message-counts.js';
 import type { QueueFacts } from '../core/queue-hold.js';
 import type { LaneLeases } from './lane-leases.js';
@@ -21,7 +22,7 @@ export async function countsOf(
   now: number,
   isFull: boolean,
 ): Promise<QueueCounts> {
-  const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
+  const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0, retrying: 0 };
   const unreadFrom: Record<number, number> = {};
   let allLimited = 0;
   const stopped: number[] = [];
@@ -74,6 +75,21 @@ export async function countsOf(
     oldestAt: oldestAt === Infinity ? null : oldestAt,
   };
 }
+
+/** The listings of all lanes. A sleeping one has nothing in memory. */
+export const listingsOf = (
+  { awake, sleepers }: QueueLanes,
+  question: ListQuestion,
+  now: number,
+): LaneListing[] => [
+  ...Array.from(awake, ([partition, leases]) => listLane(leases, partition, question, now)),
+  ...sleepers.map(({ owner, unreadFrom: edge }) => ({
+    ...owner.name,
+    edge,
+    known: [],
+    others: [],
+  })),
+];
 
 /**
  * The events that wait for a worker: the first of each partition, then the second, and so on.

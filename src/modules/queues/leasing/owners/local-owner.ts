@@ -11,6 +11,7 @@ import type {
   Hold,
   LeasedMessage,
   LeasedOffsets,
+  ListQuestion,
   OwnerStatus,
   Settlement,
   SettleResult,
@@ -33,6 +34,7 @@ import {
 } from '../../domain/message-list.js';
 import { ResultsNotSaved } from '../../domain/queues.errors.js';
 import type { Receipts } from '../../domain/receipt.js';
+import type { LaneListing } from '../core/lane-listing.js';
 import type { LeasedRun } from '../engine/lane-leases.js';
 import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import type { FreshDefinitions } from './fresh-definitions.js';
@@ -179,6 +181,13 @@ export class LocalOwner implements Owner {
     if (String(Object.keys(counts.unreadFrom)) !== String(this.partitions))
       throw new OwnerUnavailable();
     return counts;
+  }
+
+  /** @throws OwnerUnavailable also while a partition has no lane yet, because it would look empty */
+  async list(question: ListQuestion): Promise<LaneListing[]> {
+    const lanes = await this.unlessMoved(() => this.subscriber.list(question));
+    if (lanes.length !== this.partitions.length) throw new OwnerUnavailable();
+    return lanes;
   }
 
   /** Applies the transform. If it fails, the event becomes a dead letter: an ack would lose it. */

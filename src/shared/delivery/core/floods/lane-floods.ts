@@ -250,7 +250,7 @@ export class LaneFloods implements LaneRule {
   }
 
   /** The floods for the lane's row; undefined: there are none. */
-  private toStored(): StoredFloods | undefined {
+  toStored(): StoredFloods | undefined {
     if (this.isEmpty) return undefined;
     const { all } = this;
     const { from } = rangeOf(all);

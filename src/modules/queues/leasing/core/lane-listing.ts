@@ -1,0 +1,90 @@
+/** The part of a queue's list that only a lane's memory knows. Pure. */
+import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
+import type { DebugInfo } from '#kafka/contracts/delivery-shapes.js';
+import { spans, type StoredFloods } from '#shared/delivery/core/floods/flood.js';
+import type { LeasingLane } from './leasing-lane.js';
+import { hasFailed } from './message-counts.js';
+import { ofQueue, type QueueDelivery } from './queue-delivery.js';
+
+/** The offsets in `others` of all lanes together. They must fit into one reply. */
+const MOST_OTHERS = 80_000;
+
+/** A message whose state is known from memory or from its row. */
+export interface KnownMessage {
+  readonly topicId: string;
+  readonly offset: number;
+  readonly rowHasRecord: boolean;
+  readonly attempts: number;
+  /** Unix milliseconds. */
+  readonly due: number | null;
+  readonly isBlocked: boolean;
+  readonly debug: DebugInfo | null;
+  readonly cancelling?: true;
+  readonly rowId?: string;
+  readonly error: { readonly code: string; readonly message: string } | null;
+}
+
+/** An owner's answer about one partition. */
+export interface LaneListing {
+  readonly partition: number;
+  /** The first messages in the wanted state, ascending. */
+  readonly known: readonly KnownMessage[];
+  /** Offsets in other states, which a row or the log could suggest for this one. */
+  readonly others: readonly number[];
+  /** For `finished`, the log is read back from here. For `waiting`, the unread part starts here. */
+  readonly edge: number;
+  readonly floods?: StoredFloods;
+}
+
+function knownOf(delivery: QueueDelivery): KnownMessage {
+  const { topicId, offset, rowHasRecord, attempts, due, state, lease, endedLease } = delivery;
+  const debug = { worker: (lease ?? endedLease?.id)?.worker };
+  const facts = { isBlocked: state === 'blocked', cancelling: lease?.cancelled, error: null };
+  return { topicId, offset, rowHasRecord, attempts, due, debug, ...facts };
+}
+
+/** Moves an offset down, past unfinished messages and floods that fill their whole range. */
+function passUnfinished(edge: number, descending: readonly number[], floods?: StoredFloods) {
+  const full = floods?.all.filter(
+    (each) => each.count >= each.until - each.from && !floods.except.some((at) => spans(each, at)),
+  );
+  for (let at = 0; ;) {
+    for (; at < descending.length && descending[at]! >= edge - 1; at += 1)
+      edge = Math.min(edge, descending[at]!);
+    const flood = full?.find((each) => spans(each, edge - 1));
+    if (flood === undefined) return edge;
+    edge = flood.from;
+  }
+}
+
+/** Lists a lane's messages in one state, by the rules of its counts. */
+export function listLane(
+  { lane, unreadFrom }: { readonly lane: LeasingLane; readonly unreadFrom: number },
+  partition: number,
+  { state, after, count }: ListQuestion,
+  now: number,
+): LaneListing {
+  const last = after[partition] ?? -1;
+  const wanted: QueueDelivery[] = [];
+  let others: number[] = [];
+  for (const [delivery, counted] of lane.messageStates(now)) {
+    const { offset, rowState } = delivery;
+    let own: ListState = counted === 'leased' ? 'running' : 'waiting';
+    if (counted === 'delayed') own = hasFailed(delivery) ? 'retrying' : 'delayed';
+    if (state === 'finished') others.push(offset);
+    else if (offset <= last) continue;
+    else if (own === state) wanted.push(ofQueue(delivery));
+    else if (rowState !== 'none' || offset >= unreadFrom) others.push(offset);
+  }
+  const floods = state === 'waiting' || state === 'finished' ? lane.floods.toStored() : undefined;
+  let edge = unreadFrom;
+  if (state === 'finished') {
+    others.sort((one, other) => other - one);
+    const end = Math.min(last, Math.max(edge, lane.position.matchedUntil));
+    edge = passUnfinished(end, others, floods);
+    others = others.filter((offset) => offset < edge);
+  }
+  wanted.sort((one, other) => one.offset - other.offset);
+  const known = wanted.slice(0, count).map(knownOf);
+  return { partition, known, others: others.slice(0, MOST_OTHERS / after.length), edge, floods };
+}

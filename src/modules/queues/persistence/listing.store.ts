@@ -1,0 +1,99 @@
+import type { DataSource } from 'typeorm';
+
+import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
+import { MOST_COUNTED } from '#shared/delivery/persistence/delayed.store.js';
+import { keptRecords } from '#shared/delivery/persistence/kept-records.js';
+import { FOLLOW_INDEXES, postponed } from '#shared/delivery/persistence/pending-records.js';
+import { countOf } from '#shared/delivery/persistence/pending-totals.js';
+import { isNewestFirst } from '../domain/listed-message.js';
+import type { KnownMessage } from '../leasing/core/lane-listing.js';
+
+/** As the index `pending_records_listed` has it. */
+const FAILED = `(attempts > 0 OR error IS NOT NULL)`;
+
+/** The first `delayed` rows of the queue $1 on one side of the time $2, by the index of due times. */
+const firstRows = (due: string, limit: number): string => `
+  unnest('{false,true}'::boolean[]) AS wanted, LATERAL (
+    SELECT attempts, error FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed'
+      AND blocked = wanted AND due ${due} $2 ORDER BY due LIMIT ${limit}) AS first`;
+
+/** The probe spares a walk through any number of rows on the other side of the time. */
+const deferred = (failed: boolean, due: '<=' | '>'): string => `state = 'delayed'
+  AND ${FAILED} = ${failed} AND due ${due} $2 AND EXISTS (SELECT FROM ${firstRows(due, 1)})`;
+
+/** The owner may have recalled a row since it has answered. */
+const loaded = (condition: string): string[] =>
+  ['retry', 'parked'].map((state) => `state = '${state}' AND lease IS NULL AND ${condition}`);
+
+/** The rows of each list. An index has those of each condition in the order of their offsets. */
+const CONDITIONS: Record<Exclude<ListState, 'running'>, readonly string[]> = {
+  waiting: [
+    deferred(false, '<='),
+    deferred(true, '<='),
+    `state = 'redrive' AND lease IS NULL`,
+    ...loaded(`coalesce(due <= $2, true)`),
+  ],
+  delayed: [deferred(false, '>'), ...loaded(`due > $2 AND NOT ${FAILED}`)],
+  retrying: [deferred(true, '>'), ...loaded(`due > $2 AND ${FAILED}`)],
+  dead: [`state = 'dead'`],
+  finished: [`state = 'done'`],
+};
+
+/** Reads the pending records for the lists of a queue's messages. */
+export class ListingStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /** At least the first `count` rows of each partition, in no order. Owners know all leases. */
+  async rows(uid: string, { state, after, count }: ListQuestion, now: Date) {
+    if (state === 'running') return [];
+    const [beyond, order] = isNewestFirst(state) ? ['<', 'DESC'] : ['>', 'ASC'];
+    const parts = CONDITIONS[state].map(
+      (condition) => `(SELECT * FROM pending_records WHERE subscription_uid = $1 AND ${condition}
+        AND partition = place::int - 1 AND "offset" ${beyond} last
+        ORDER BY "offset" ${order} FETCH FIRST $4 ROWS WITH TIES)`,
+    );
+    return this.byIndexes<KnownMessage & { partition: number }>(
+      `SELECT partition, topic_id AS "topicId", "offset"::float8, id::text AS "rowId", attempts, error,
+         record_headers IS NOT NULL AS "rowHasRecord", blocked AS "isBlocked",
+         round(extract(epoch FROM coalesce(${postponed('due')}, $2)) * 1000)::float8 AS due,
+         CASE WHEN state = 'dead' THEN debug ELSE ended_lease -> 'id' END AS debug
+       FROM unnest($3::bigint[]) WITH ORDINALITY AS asked (last, place),
+         LATERAL (${parts.join(' UNION ALL ')}) AS e`,
+      [uid, now, after, count],
+    );
+  }
+
+  /** See `keptRecords`. */
+  records(subscriptionUid: string, partition: number, messages: readonly KnownMessage[]) {
+    const names = messages.map((each) => ({ ...each, subscriptionUid }));
+    return keptRecords(this.dataSource.manager, partition, names);
+  }
+
+  /** By partition: where the newest seek has put the queue. */
+  async soughtOffsets(uid: string, topicId: string): Promise<ReadonlyMap<number, number>> {
+    const rows = await this.dataSource.query<{ partition: number; sought: number }[]>(
+      `SELECT partition, sought_offset::float8 AS sought FROM offset_history
+       WHERE subscription_uid = $1 AND topic_id = $2 AND sought_offset IS NOT NULL`,
+      [uid, topicId],
+    );
+    return new Map(rows.map(({ partition, sought }) => [partition, sought]));
+  }
+
+  /** The retries outside memory that are not due. Due ones beyond `MOST_COUNTED` count too. */
+  async countRetries(uid: string, now: Date): Promise<number> {
+    const [row] = await this.byIndexes<{ count: number }>(
+      `SELECT CASE WHEN total = 0 THEN 0 ELSE total -
+         (SELECT count(*)::int FROM ${firstRows('<=', MOST_COUNTED)} WHERE ${FAILED}) END AS count
+       FROM (SELECT ${countOf('retry')} AS total FROM pending_counts WHERE subscription_uid = $1) t`,
+      [uid, now],
+    );
+    return row!.count;
+  }
+
+  private byIndexes<Row>(sql: string, parameters: unknown[]): Promise<Row[]> {
+    return this.dataSource.transaction(async (manager) => {
+      await manager.query(FOLLOW_INDEXES);
+      return manager.query(sql, parameters);
+    });
+  }
+}

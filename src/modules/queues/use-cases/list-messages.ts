@@ -1,0 +1,222 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { Quotas } from '#common/quota/quotas.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { holderOf } from '#shared/auth/holder.js';
+import { tenantFor } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { waitsIn } from '#shared/delivery/core/floods/flood.js';
+import { withoutSeek } from '#shared/delivery/core/stored-states.js';
+import { DELIVERY_POLICIES } from '#shared/delivery/delivery-module.options.js';
+import { asDelivered } from '#shared/delivery/engine/decoding.js';
+import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
+import { unpackFloods } from '#shared/delivery/persistence/lanes.js';
+import { laneStatus, type LaneStatusRow } from '#shared/delivery/status/lane-status.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
+import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
+import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
+import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
+import { boundsOf } from '#shared/subscriptions/positions/topic-ends.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
+import { decodeListCursor, encodeListCursor, isNewestFirst } from '../domain/listed-message.js';
+import type { LaneListing } from '../leasing/core/lane-listing.js';
+import { nextWalk, PartitionWalk, type Step } from '../leasing/listing/partition-walk.js';
+import { belongsIn, showMessage } from '../leasing/listing/show-message.js';
+import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
+import { ListingStore } from '../persistence/listing.store.js';
+
+/** Limits of one request. The known messages of all partitions must fit into an owner's reply. */
+const MOST = { ms: 1_000, pageBytes: 2_000_000, known: 2_000 };
+/** Deliveries share the thread, so it is free after this many steps. */
+const STEPS_PER_TURN = 500;
+/** One statement reads the statuses of at least this many candidates, also for a small page. */
+const FEWEST_STATUSES = 50;
+
+/** Selects a page of a queue's messages. */
+export interface ListRequest {
+  readonly state: ListState;
+  readonly type?: string;
+  readonly tenant?: string;
+  readonly key?: string;
+  readonly limit: number;
+  readonly cursor?: string;
+}
+
+/** Lists a queue's messages in one state, without leasing them (ADR 276). */
+@Injectable()
+export class ListMessages {
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
+    private readonly access: QueueAccess,
+    private readonly owners: QueueOwners,
+    private readonly store: ListingStore,
+    private readonly kind: KindStore,
+    private readonly decoder: RecordDecoder,
+    private readonly quotas: Quotas,
+  ) {}
+
+  /**
+   * @returns the JSON of a page
+   * @throws CursorInvalid, TenantForbidden, ShareUsedUp, OwnerUnavailable, LogUnavailable,
+   *   RegistryUnavailable, DatabaseUnavailable, and the errors of `QueueAccess.require`
+   */
+  async execute(principal: Principal, id: string, request: ListRequest, gone: AbortSignal) {
+    const queue = await this.access.require(principal, id);
+    tenantFor(principal, request.tenant);
+    return this.quotas.scan(holderOf(principal), gone, async () => {
+      const { walks, after } = await this.open(queue, request);
+      try {
+        // No walk may open a reader after the others are closed.
+        const starting = walks.map((walk) => walk.advance());
+        await Promise.allSettled(starting);
+        await Promise.all(starting);
+        const { data, hasMore } = await this.fill(principal, queue, request, walks, after);
+        const cursor = hasMore ? encodeListCursor(request.state, after) : null;
+        return `{"data":[${data.join()}],"nextCursor":${JSON.stringify(cursor)}}`;
+      } finally {
+        await Promise.all(walks.map((walk) => walk.close()));
+      }
+    });
+  }
+
+  private async open(queue: SubscriptionState, { state, cursor, limit, ...only }: ListRequest) {
+    const { uid, topic } = queue;
+    const { starts, ends } = await boundsOf(this.log, topic, 'latest');
+    if (!starts || !ends) return { walks: [], after: [] };
+    const { topicId, offsets } = ends;
+    const after = decodeListCursor(state, offsets.size, cursor);
+    const isFiltered = (only.type ?? only.tenant ?? only.key) !== undefined;
+    const count = Math.min(Math.ceil(MOST.known / after.length), isFiltered ? Infinity : limit + 1);
+    const question = { state, after, count };
+    // The rows come second, because a message leaves memory only when its row is stored.
+    const lanes = state === 'dead' ? [] : await this.askOwners(uid, question);
+    const rows = await this.store.rows(uid, question, this.clock.now());
+    const sought = state === 'finished' && (await this.store.soughtOffsets(uid, topicId));
+    const walks = Array.from(offsets, ([partition, to]) => {
+      const address = { topic, topicId, partition };
+      const start = startOffsetOf(queue, address);
+      const first = sought ? Math.min(start, sought.get(partition) ?? start) : 0;
+      return new PartitionWalk(
+        this.log,
+        {
+          address,
+          lane: lanes.find((each) => each.partition === partition),
+          rows: rows.filter((each) => each.partition === partition),
+          bounds: { from: Math.max(first, starts.offsets.get(partition) ?? 0), to },
+          keptRecords: (known) => this.store.records(uid, partition, known),
+        },
+        question,
+      );
+    });
+    return { walks, after };
+  }
+
+  private async askOwners(uid: string, question: ListQuestion): Promise<LaneListing[]> {
+    const lists = await this.owners
+      .of(uid)
+      .withAll<LaneListing[]>((owner) =>
+        'send' in owner ? owner.send({ name: 'list', question }) : owner.list(question),
+      );
+    // During a rolling upgrade, an owner of 0.1.0 answers with nothing.
+    if (!lists.every(Array.isArray)) throw new OwnerUnavailable();
+    return lists.flat();
+  }
+
+  /** Fills a page, and moves `after` past the offsets that it has dealt with. */
+  private async fill(
+    principal: Principal,
+    queue: SubscriptionState,
+    request: ListRequest,
+    walks: readonly PartitionWalk[],
+    after: number[],
+  ) {
+    const { state, limit } = request;
+    const data: string[] = [];
+    let bytes = 0;
+    for await (const steps of this.batches(queue, request, walks)) {
+      const statuses = await this.statusesOf(queue, steps);
+      for (const step of steps) {
+        const status = statuses.get(step);
+        if (status && belongsIn(state, step, status)) {
+          // After a replay, two dead letters can have one offset. No cursor lies between them.
+          const isTwin = after[step.partition] === step.offset;
+          if (!isTwin && (data.length >= limit || bytes > MOST.pageBytes))
+            return { data, hasMore: true };
+          data.push(showMessage(principal, queue, state, step, status));
+          bytes += data.at(-1)!.length;
+        }
+        after[step.partition] = step.offset;
+      }
+      if (data.length >= limit) break;
+    }
+    return { data, hasMore: walks.some(({ head, isCut }) => isCut || head) };
+  }
+
+  /** The steps of all partitions, until the time is up. Only those that match keep their event. */
+  private async *batches(
+    queue: SubscriptionState,
+    request: ListRequest,
+    walks: readonly PartitionWalk[],
+  ): AsyncGenerator<Step[]> {
+    const endsAt = this.clock.monotonicMs() + MOST.ms;
+    const select = this.selector(queue, request);
+    const wanted = Math.max(request.limit + 1, FEWEST_STATUSES);
+    let [steps, found, bytes]: [Step[], number, number] = [[], 0, 0];
+    for (let walk; (walk = nextWalk(walks, isNewestFirst(request.state)));) {
+      for (const { offset } = walk.head!; walk.head?.offset === offset; await walk.advance()) {
+        const read = await select(walk.head);
+        steps.push({ ...walk.head, read });
+        if (read) [found, bytes] = [found + 1, bytes + read.bytes];
+      }
+      if (this.clock.monotonicMs() > endsAt) break;
+      if (found < wanted && bytes <= MOST.pageBytes && steps.length <= STEPS_PER_TURN) continue;
+      yield steps;
+      [steps, found, bytes] = [[], 0, 0];
+      await nextTurn();
+    }
+    yield steps;
+  }
+
+  private selector(queue: SubscriptionState, { type, tenant, key }: ListRequest) {
+    const matcher = new SubscriptionMatcher(queue);
+    const fits = (wanted?: string | null, value?: string) => wanted == null || wanted === value;
+    return async ({ read: raw, known }: Step) => {
+      // After a truncation of the log, even a known offset can have another tenant's event.
+      if (!raw || !fits(queue.tenant, raw.event.tenant) || !fits(tenant, raw.event.tenant))
+        return undefined;
+      const read = await asDelivered(this.decoder, queue, raw);
+      const isWanted = fits(type, read.event.type) && fits(key, read.event.partitionkey);
+      // A resent message need not match the filter.
+      return isWanted && (known || matcher.matches(read.record.topicId, read)) ? read : undefined;
+    };
+  }
+
+  /** Unlike `InspectSubscriptions`, it has the events, and need not read those of floods again. */
+  private async statusesOf(subscription: SubscriptionState, steps: readonly Step[]) {
+    const { uid: subscriptionUid, topic } = subscription;
+    const asked = steps.flatMap((step) => {
+      const topicId = step.read && withoutSeek(step.read.record.topicId);
+      return topicId === undefined ? [] : { ...step, step, subscriptionUid, topic, topicId };
+    });
+    const rows = (asked.length > 0 ? await this.kind.statusRows(asked) : []) as LaneStatusRow[];
+    const policy = this.policies.policyOf(subscription);
+    const now = this.clock.now().getTime();
+    return new Map(
+      asked.map((position, at) => {
+        const row = rows[at]!;
+        const { grouped, offset, leaderEpoch } = position.read!;
+        const isInFlood = !!row.floods && waitsIn(unpackFloods(row.floods), offset, grouped);
+        const status = laneStatus({ subscription, policy, position, isInFlood, now }, row);
+        return [position.step, provenStatus(subscription, { position, leaderEpoch }, status)];
+      }),
+    );
+  }
+}
