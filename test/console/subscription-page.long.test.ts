@@ -262,7 +262,7 @@ describe('subscription page: deliveries', () => {
       return page;
     };
     await openFirst('dead-letters', 'Dead letters');
-    const page = await openFirst('waiting', 'Waiting events');
+    const page = await openFirst('waiting', 'Messages');
     await press(page, 'Cancel the message');
     await press(page, 'End 1 message');
     await expectText(page, 'The message is cancelled.');

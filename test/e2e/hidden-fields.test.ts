@@ -248,6 +248,7 @@ describe("a topic's hidden fields", () => {
         'GET /v1/subscriptions/{id}/deliveries/{partition}/{offset}',
         'GET /v1/subscriptions/{id}/dead-letters/{deadLetterId}',
         'GET /v1/queues/{id}/peek',
+        'GET /v1/queues/{id}/messages',
       ]),
     );
   });

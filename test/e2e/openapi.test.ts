@@ -74,6 +74,7 @@ const ROUTES = [
   'POST /v1/queues/{id}/messages/{eventId}/cancel',
   'POST /v1/queues/{id}/messages/{eventId}/tokens',
   'GET /v1/queues/{id}/peek',
+  'GET /v1/queues/{id}/messages',
   'GET /v1/queues/{id}/stats',
   ...['', '/topics', '/partitions', '/groups', '/groups/{group}', '/groups/{group}/partitions'].map(
     (part) => `GET /v1/cluster${part}`,

@@ -11,3 +11,4 @@ import '../hidden-fields.test.js';
 import '../failure-groups.test.js';
 import '../progress.test.js';
 import '../waits.test.js';
+import '../message-list.test.js';

@@ -1,6 +1,8 @@
-import { MillraceError } from '@millrace/client';
+import { MillraceError, type ListJobsOptions } from '@millrace/client';
 import type { Command } from 'commander';
 
+import { atLeast } from '../values.js';
+import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples, facts, printableLines } from '../text.js';
 
@@ -10,9 +12,18 @@ const PATH = '/v1/queues/{id}/messages/{eventId}';
 export function addJobs(program: Command, session: () => Session): void {
   const jobs = program
     .command('jobs')
-    .summary('find or cancel a job of a queue by its id')
+    .summary('list the jobs of a queue, or find or cancel one')
     .description('A job is a message of a queue. It has the id that its event was published with.')
     .addHelpText('after', examples('jobs show exports export-7 --tenant acme'));
+  jobs
+    .command('list <queue>')
+    .description('list the jobs in one state, without leasing them')
+    .option('--state <state>', 'waiting, delayed, running, retrying, dead or finished', 'waiting')
+    .option('--type <type>', 'only this event type')
+    .option('--tenant <tenant>', 'only this tenant')
+    .option('--key <key>', 'only this key')
+    .option('--limit <count>', 'at most so many', atLeast(1), 50)
+    .action((id, options) => list(session(), id, options));
   const add = (name: string, description: string, run: typeof show) =>
     jobs
       .command(`${name} <queue> <id>`)
@@ -22,6 +33,29 @@ export function addJobs(program: Command, session: () => Session): void {
       .action((id, eventId, query) => run(session(), { id, eventId }, query));
   add('show', 'show its state, progress, and result or last error', show);
   add('cancel', 'end it if it waits, or tell its worker to stop', cancel);
+}
+
+function list(session: Session, queue: string, options: ListJobsOptions & { limit: number }) {
+  let left = options.limit;
+  return session.list(
+    async ({ cursor, limit }) => {
+      const asked = { ...options, cursor, limit: Math.min(limit, left), signal: session.signal };
+      const { data, nextCursor } = await session.client.listJobs(queue, asked);
+      left -= data.length;
+      if (left <= 0 && nextCursor) session.note('There may be more. Raise --limit to see them.');
+      return { data, nextCursor: left > 0 ? nextCursor : null };
+    },
+    ({ id, type, tenant, until, ...job }) => ({
+      id,
+      type,
+      tenant,
+      key: keyCellOf(job),
+      state: job.outcome ?? job.state,
+      until,
+      worker: job.debug?.worker,
+      detail: job.error?.message ?? JSON.stringify(job.result ?? job.progress)?.slice(0, 80),
+    }),
+  );
 }
 
 async function show(session: Session, params: { id: string; eventId: string }, query: object) {

@@ -22,6 +22,7 @@ export const listedMessageSchema = s.named('ListedMessageView', {
     s.choice(offsetStates, 'For `finished`: its fate. `delivered` is a success.'),
   ),
   publishedAt: s.optional(s.time()),
+  startedAt: s.optional(s.time('For `running`: when its first delivery began.')),
   attempts: s.optional(s.integer('Failed deliveries. A finished message has no count.')),
   until: s.optional(s.time('When its delay, its pause or its lease ends.')),
   heldBy: s.optional(s.choice([...holds, 'key'], '`key`: an earlier message of its key.')),

@@ -95,6 +95,7 @@ export async function unblockFirstRows(
   );
 }
 
+/** A count reads at most this many rows. */
 export const MOST_COUNTED = 20_000;
 
 const countUpTo = (condition: string): string => `(

@@ -11,6 +11,19 @@ const RESULTS = {
   cancelling: 'The message is cancelled. It ends when its worker stops.',
 };
 
+/** The words of the question before a cancellation. */
+export const cancelQuestion = (queue: string) => ({
+  danger: true,
+  title: `Cancel this message in ${queue}?`,
+  action: 'End 1 message',
+  children: (
+    <p>
+      No worker gets it from now on, and a worker that has it is told to stop. Other subscriptions
+      still get the event.
+    </p>
+  ),
+});
+
 /** Cancels a queue's unfinished message, after a question. It needs the scope `consume`. */
 export function CancelButton({
   row,
@@ -40,19 +53,12 @@ export function CancelButton({
       <output className="muted small">{cancel.data && RESULTS[cancel.data.state]}</output>
       {asks && (
         <Confirm
-          danger
-          title={`Cancel this message in ${id}?`}
-          action="End 1 message"
+          {...cancelQuestion(id)}
           onConfirm={cancel.mutate}
           onClose={() => setAsks(false)}
           busy={cancel.isPending}
           error={cancel.error}
-        >
-          <p>
-            No worker gets it from now on, and a worker that has it is told to stop. Other
-            subscriptions still get the event.
-          </p>
-        </Confirm>
+        />
       )}
     </>
   );

@@ -8,6 +8,7 @@ import { SubscriptionTitle } from '../subscriptions/title';
 import { CancelButton } from './cancel-button';
 import { EventDetails, StoredPayload, titleOf, useStoredEvent } from './event-content';
 import { EventName, PanelLink, placeText, readPlace, usePanel, type Place } from './event-name';
+import { WorkerValue } from './fate-row';
 import { isMatch, meaningOf, STATES, summaryOf } from './fate-words';
 import { MatchReason } from './match-reason';
 import { fateQuery, type EventPosition, type Fate, type SubscriptionFate } from './queries';
@@ -60,6 +61,8 @@ export function Deliveries({ position, subscription }: Pick<Props, 'position' | 
             fate.data.map((row) => (
               <div key={row.subscription.id} className="stack">
                 <Steps row={row} />
+                <WorkerValue label="Progress" value={row.progress} />
+                <WorkerValue label="Result" value={row.result} />
                 {row.subscription.kind === 'queue' && (
                   <div className="row">
                     <CancelButton row={row} position={position} />

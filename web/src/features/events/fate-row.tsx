@@ -75,7 +75,7 @@ function Causes({ row, position }: { row: SubscriptionFate; position: EventPosit
   );
 }
 
-function WorkerValue({ label, value }: { label: string; value: unknown }) {
+export function WorkerValue({ label, value }: { label: string; value: unknown }) {
   if (value === undefined) return null;
   const json = JSON.stringify(value);
   return (

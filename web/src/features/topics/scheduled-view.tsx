@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { useState, type ReactNode } from 'react';
 import { api, type Schemas } from '../../api/client';
 import {
   Button,
@@ -130,8 +130,7 @@ const COLUMNS: Column<Scheduled>[] = [
 ];
 
 /** The events that wait for their time, after those that could not be published. */
-export function ScheduledView() {
-  const topic = useTopicName();
+export function ScheduledEvents({ topic, empty }: { topic: string; empty: ReactNode }) {
   const [cursor] = useParam('cursor');
   const [status] = useParam('status');
   const query = { cursor, status: status as 'waiting' | 'failed' | undefined, limit: 50 };
@@ -159,19 +158,21 @@ export function ScheduledView() {
             columns={COLUMNS}
             rows={data}
             rowKey={({ tenant, source, id }) => JSON.stringify([tenant, source, id])}
-            empty={
-              status ? (
-                <Empty icon="search" title="There are no such events." />
-              ) : (
-                <NoEvents title="No event waits for its time." delaySeconds={3600}>
-                  Millrace can keep an event, and publish it later.
-                </NoEvents>
-              )
-            }
+            empty={status ? <Empty icon="search" title="There are no such events." /> : empty}
           />
         )}
       </Loaded>
       <Pager nextCursor={events.data?.nextCursor} />
     </>
   );
+}
+
+/** The scheduled events on a topic's page. */
+export function ScheduledView() {
+  const empty = (
+    <NoEvents title="No event waits for its time." delaySeconds={3600}>
+      Millrace can keep an event, and publish it later.
+    </NoEvents>
+  );
+  return <ScheduledEvents topic={useTopicName()} empty={empty} />;
 }

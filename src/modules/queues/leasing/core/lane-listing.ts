@@ -17,6 +17,7 @@ export interface KnownMessage {
   readonly attempts: number;
   /** Unix milliseconds. */
   readonly due: number | null;
+  readonly startedAt?: number | null;
   readonly isBlocked: boolean;
   readonly debug: DebugInfo | null;
   readonly cancelling?: true;
@@ -38,9 +39,10 @@ export interface LaneListing {
 
 function knownOf(delivery: QueueDelivery): KnownMessage {
   const { topicId, offset, rowHasRecord, attempts, due, state, lease, endedLease } = delivery;
+  const startedAt = lease && delivery.firstDeliveredAt;
   const debug = { worker: (lease ?? endedLease?.id)?.worker };
   const facts = { isBlocked: state === 'blocked', cancelling: lease?.cancelled, error: null };
-  return { topicId, offset, rowHasRecord, attempts, due, debug, ...facts };
+  return { topicId, offset, rowHasRecord, attempts, due, debug, startedAt, ...facts };
 }
 
 /** Moves an offset down, past unfinished messages and floods that fill their whole range. */

@@ -49,6 +49,7 @@ export function showMessage(
     ...(state === 'dead' && { deadLetterId: rowId }),
     ...(seesData && { progress, result, resultError }),
     until: hasEnd && due ? new Date(due).toISOString() : undefined,
+    startedAt: recordTime(step.known?.startedAt ?? -1),
     cancelling,
     error: error ? briefError(error) : status.error,
     debug: debug && principal.tenant === null ? debugInfoOf(debug) : undefined,

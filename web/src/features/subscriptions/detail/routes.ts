@@ -35,6 +35,12 @@ export const subscriptionDetailRoutes = [
     }),
     createRoute({
       getParentRoute,
+      path: 'messages',
+      validateSearch: textParams('state', 'type', 'tenant', 'key', 'status', 'event', 'letter'),
+      component: lazyRouteComponent(() => import('./messages/messages-tab'), 'MessagesTab'),
+    }),
+    createRoute({
+      getParentRoute,
       path: 'waiting',
       validateSearch: textParams('event'),
       component: lazyRouteComponent(() => import('./lists/waiting-tab'), 'WaitingTab'),

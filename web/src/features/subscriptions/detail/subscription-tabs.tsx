@@ -22,8 +22,8 @@ export function SubscriptionTabs({ operation }: { operation?: string }) {
       )}
       {(kind === 'webhook' || kind === 'queue') && (
         <>
-          <Link to="/subscriptions/$id/waiting" {...link}>
-            Waiting
+          <Link to={`/subscriptions/$id/${kind === 'queue' ? 'messages' : 'waiting'}`} {...link}>
+            {kind === 'queue' ? 'Messages' : 'Waiting'}
           </Link>
           <Link to="/subscriptions/$id/dead-letters" {...link}>
             Dead letters {dead > 0 && <Badge tone="bad">{formatCount(dead)}</Badge>}

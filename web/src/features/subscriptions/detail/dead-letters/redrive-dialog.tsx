@@ -10,7 +10,7 @@ import {
   Notice,
   type Closable,
 } from '../../../../components';
-import { useParam } from '../../../../hooks/use-param';
+import { useParam, useSetParams } from '../../../../hooks/use-param';
 import { plural } from '../../../../lib/format';
 import { readJson } from '../../../../lib/json';
 import { isOutdated } from '../actions/use-operation';
@@ -44,6 +44,8 @@ export function RedriveDialog({
   const { id, status } = useSubscription();
   const navigate = useNavigate();
   const [cursor] = useParam('cursor');
+  const [state] = useParam('state');
+  const setParams = useSetParams();
   const [text, setText] = useState('');
   const filter = readJson(text);
   const count = useQuery({
@@ -70,6 +72,8 @@ export function RedriveDialog({
   }
   function onSuccess({ id: operation }: { id: string }) {
     onClose();
+    // A queue's list of messages stays open.
+    if (state) return setParams({ operation, cursor, letter: undefined });
     void navigate({
       to: '/subscriptions/$id/dead-letters',
       params: { id },

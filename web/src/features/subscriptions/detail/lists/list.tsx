@@ -58,7 +58,8 @@ interface ListProps<Row> {
 
 /** The table and the pager of `useList`. */
 export function List<Row>({ list, label, columns, empty }: ListProps<Row>) {
-  const nothing = list.cursor ? <Empty title="Nothing is left on this page." /> : empty;
+  let nothing = list.cursor ? <Empty title="Nothing is left on this page." /> : empty;
+  if (list.nextCursor) nothing = <Empty title="None so far. The next page searches further." />;
   return (
     <>
       <Loaded query={list.query} what={`the ${label.toLowerCase()}`}>

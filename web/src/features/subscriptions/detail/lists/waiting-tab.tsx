@@ -1,3 +1,4 @@
+import { Navigate } from '@tanstack/react-router';
 import { api, type Schemas } from '../../../../api/client';
 import {
   Button,
@@ -28,14 +29,15 @@ import { List, useList } from './list';
 
 type Waiting = Schemas['WaitingEventView'];
 
+const asRetries = (search: object) => ({ ...search, state: 'retrying' });
 const keyOf = (event: Waiting) => `${placeText(event)}.${event.messageId}`;
 
 function NextAttempt({ event }: { event: Waiting }) {
-  const { status, kind } = useSubscription();
+  const { status } = useSubscription();
   if (status !== 'active') return `None while ${status}`;
   if (event.waitsFor) return 'After an earlier event';
   if (event.nextAttemptAt) return <Time relative planned value={event.nextAttemptAt} />;
-  return kind === 'queue' ? 'Ready or leased' : 'Being sent';
+  return 'Being sent';
 }
 
 /** The event that the URL names. It may have left the list. */
@@ -71,9 +73,15 @@ function OpenedWaiting({ rows }: { rows: readonly Waiting[] }) {
   );
 }
 
-/** The events that wait for another attempt. */
+/** The events that wait for another attempt. A queue has them among its messages. */
 export function WaitingTab() {
-  const { id, status, kind, topics } = useSubscription();
+  const { id, kind } = useSubscription();
+  if (kind !== 'queue') return <WaitingEvents />;
+  return <Navigate replace to="/subscriptions/$id/messages" params={{ id }} search={asRetries} />;
+}
+
+function WaitingEvents() {
+  const { id, status, topics } = useSubscription();
   const list = useList(
     ['waiting'],
     (request) => api('GET', '/v1/subscriptions/{id}/waiting', request),
@@ -111,12 +119,11 @@ export function WaitingTab() {
     },
   ];
   const undelivered = useStats().data?.undelivered;
-  const isIdle =
-    list.rows.length === 0 && (kind === 'queue' || !undelivered || isNone(undelivered));
+  const isIdle = list.rows.length === 0 && (!undelivered || isNone(undelivered));
   return (
     <Panel
       title="Waiting events"
-      description={`${undelivered ? waitingText(undelivered) : ''} The list has those that wait for another attempt, or behind an earlier event of their key.${kind === 'queue' ? ' Retrying all leaves delayed messages that have never failed alone.' : ''}`}
+      description={`${undelivered ? waitingText(undelivered) : ''} The list has those that wait for another attempt, or behind an earlier event of their key.`}
       actions={retryButton('Retry all now', isIdle)}
     >
       <Failure error={retry.error} title="Could not start the retry." />

@@ -50,7 +50,7 @@ function Count({
   count: number;
   isExact?: boolean;
   hint?: string | false;
-  tab?: 'waiting' | 'dead-letters';
+  tab?: 'messages' | 'waiting' | 'dead-letters';
 }) {
   const { id } = useSubscription();
   const text = formatUndelivered({ events: count, isExact });
@@ -79,6 +79,7 @@ function Waiting({ stats }: { stats: SubscriptionStats }) {
         <Count
           label="Ready"
           count={ready - limited}
+          tab="messages"
           hint={age > 0 && `The oldest is ${formatSeconds(age)} old`}
         />
         <Count label="Leased" count={leased} />
@@ -86,7 +87,7 @@ function Waiting({ stats }: { stats: SubscriptionStats }) {
           label="Held back"
           count={delayed + blocked + limited}
           hint={limited > 0 && `${formatCount(limited)} by a limit`}
-          tab={delayed + blocked > 0 ? 'waiting' : undefined}
+          tab="messages"
         />
         <Count label="Dead letters" count={deadLetters} tab="dead-letters" />
       </>

@@ -12,7 +12,7 @@ export interface Finding {
   title: string;
   advice: string;
   /** The tab that shows the cause. */
-  tab?: 'deliveries' | 'waiting' | 'dead-letters' | 'gaps';
+  tab?: 'deliveries' | 'messages' | 'waiting' | 'dead-letters' | 'gaps';
 }
 
 type StatsWith<Field extends string> = Extract<SubscriptionStats, Record<Field, unknown>>;
@@ -109,7 +109,7 @@ function* ofQueue(
       'info',
       `Millrace holds back ${plural(delayed + blocked, 'message')}.`,
       'They wait for their time, or for an earlier message of their key.',
-      'waiting',
+      'messages',
     );
 }
 

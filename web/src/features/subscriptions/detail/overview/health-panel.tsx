@@ -16,6 +16,7 @@ const ADVICE: Record<string, string> = {
 
 const LINKS = {
   deliveries: 'See the deliveries',
+  messages: 'See the messages',
   waiting: 'See the waiting events',
   'dead-letters': 'See the dead letters',
   gaps: 'See the gaps',
