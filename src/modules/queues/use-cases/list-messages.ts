@@ -72,17 +72,29 @@ export class ListMessages {
     const queue = await this.access.require(principal, id);
     tenantFor(principal, request.tenant);
     return this.quotas.scan(holderOf(principal), gone, async () => {
-      const { walks, after } = await this.open(queue, request);
-      try {
-        // No walk may open a reader after the others are closed.
-        const starting = walks.map((walk) => walk.advance());
-        await Promise.allSettled(starting);
-        await Promise.all(starting);
-        const { data, hasMore } = await this.fill(principal, queue, request, walks, after);
-        const cursor = hasMore ? encodeListCursor(request.state, after) : null;
-        return `{"data":[${data.join()}],"nextCursor":${JSON.stringify(cursor)}}`;
-      } finally {
-        await Promise.all(walks.map((walk) => walk.close()));
+      const endsAt = this.clock.monotonicMs() + MOST.ms;
+      for (let { cursor } = request; ;) {
+        const { walks, after } = await this.open(queue, { ...request, cursor });
+        try {
+          // No walk may open a reader after the others are closed.
+          const starting = walks.map((walk) => walk.advance());
+          await Promise.allSettled(starting);
+          await Promise.all(starting);
+          const { data, hasMore } = await this.fill(
+            principal,
+            queue,
+            request,
+            walks,
+            after,
+            endsAt,
+          );
+          cursor = hasMore ? encodeListCursor(request.state, after) : undefined;
+          // A filter may have rejected all known messages of this round.
+          if (hasMore && data.length === 0 && this.clock.monotonicMs() < endsAt) continue;
+          return `{"data":[${data.join()}],"nextCursor":${JSON.stringify(cursor ?? null)}}`;
+        } finally {
+          await Promise.all(walks.map((walk) => walk.close()));
+        }
       }
     });
   }
@@ -137,11 +149,12 @@ export class ListMessages {
     request: ListRequest,
     walks: readonly PartitionWalk[],
     after: number[],
+    endsAt: number,
   ) {
     const { state, limit } = request;
     const data: string[] = [];
     let bytes = 0;
-    for await (const steps of this.batches(queue, request, walks)) {
+    for await (const steps of this.batches(queue, request, walks, endsAt)) {
       const statuses = await this.statusesOf(queue, steps);
       for (const step of steps) {
         const status = statuses.get(step);
@@ -165,8 +178,8 @@ export class ListMessages {
     queue: SubscriptionState,
     request: ListRequest,
     walks: readonly PartitionWalk[],
+    endsAt: number,
   ): AsyncGenerator<Step[]> {
-    const endsAt = this.clock.monotonicMs() + MOST.ms;
     const select = this.selector(queue, request);
     const wanted = Math.max(request.limit + 1, FEWEST_STATUSES);
     let [steps, found, bytes]: [Step[], number, number] = [[], 0, 0];
@@ -176,8 +189,9 @@ export class ListMessages {
         steps.push({ ...walk.head, read });
         if (read) [found, bytes] = [found + 1, bytes + read.bytes];
       }
-      if (this.clock.monotonicMs() > endsAt) break;
       if (found < wanted && bytes <= MOST.pageBytes && steps.length <= STEPS_PER_TURN) continue;
+      // The first batch is always whole, so a slow owner does not shorten a plain page.
+      if (this.clock.monotonicMs() > endsAt) break;
       yield steps;
       [steps, found, bytes] = [[], 0, 0];
       await nextTurn();

@@ -75,6 +75,7 @@ function Causes({ row, position }: { row: SubscriptionFate; position: EventPosit
   );
 }
 
+/** A worker's progress or result, if there is one. */
 export function WorkerValue({ label, value }: { label: string; value: unknown }) {
   if (value === undefined) return null;
   const json = JSON.stringify(value);
