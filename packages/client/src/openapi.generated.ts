@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 64b060847faacd46dbad4109ccfaf409ed66588b21107413f566c693efac73c5
+ * Source: 32b4bd6cbc73579d1afbfa36080f42ce40a577852ed2eef5b223e3de91632f1e
  */
 export interface paths {
     "/livez": {
@@ -2247,6 +2247,26 @@ export interface paths {
          * @description Returns messages that wait for a worker, without leasing them. It also shows those settings of the queue that workers rely on, if they are set.
          */
         get: operations["QueuesController_peek"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/messages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a queue's messages
+         * @description Returns the messages in one state, without leasing them. A page can be short or empty: only a `nextCursor` of null ends the list.
+         */
+        get: operations["QueuesController_list"];
         put?: never;
         post?: never;
         delete?: never;
@@ -5470,6 +5490,75 @@ export interface components {
         };
         DeadLetterPageView: {
             data: components["schemas"]["DeadLetterView"][];
+            nextCursor: string | null;
+        };
+        ListedMessageView: {
+            /** @description The event's id. */
+            id: string;
+            /** @example msg_… */
+            messageId: string;
+            /** @description The event's key. Null: it has none, or `keyBase64`. */
+            key: string | null;
+            /** @description Replaces `key` if the key is not text, or is empty. */
+            keyBase64?: string;
+            /**
+             * @description The record has a key and a null value: the key is deleted.
+             * @enum {boolean}
+             */
+            tombstone?: true;
+            source: string;
+            type: string;
+            partition: number;
+            offset: number;
+            tenant: string | null;
+            /** @enum {string} */
+            state: "waiting" | "delayed" | "running" | "retrying" | "dead" | "finished";
+            /**
+             * @description For `finished`: its fate. `delivered` is a success.
+             * @enum {string}
+             */
+            outcome?: "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed";
+            /** Format: date-time */
+            publishedAt?: string;
+            /**
+             * Format: date-time
+             * @description For `running`: when its first delivery began.
+             */
+            startedAt?: string;
+            /** @description Failed deliveries. A finished message has no count. */
+            attempts?: number;
+            /**
+             * Format: date-time
+             * @description When its delay, its pause or its lease ends.
+             */
+            until?: string;
+            /**
+             * @description `key`: an earlier message of its key.
+             * @enum {string}
+             */
+            heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond" | "key";
+            /** @description It is cancelled, and its worker has not stopped yet. */
+            cancelling?: boolean;
+            /** @description The newest progress. */
+            progress?: unknown;
+            /** @description The result of its ack, for the queue's `resultSeconds`. */
+            result?: unknown;
+            /** @description Why the result of a success is missing. */
+            resultError?: string;
+            error?: {
+                code: string;
+                message: string;
+            };
+            deadLetterId?: string;
+            /** @description Only for queues, and only for a key without a tenant. */
+            debug?: components["schemas"]["DebugInfoView"];
+            /** @description As a worker gets it. It needs the scope `consume`. */
+            event?: {
+                [key: string]: unknown;
+            };
+        };
+        ListedMessagePageView: {
+            data: components["schemas"]["ListedMessageView"][];
             nextCursor: string | null;
         };
         MessageState: {
@@ -10538,6 +10627,8 @@ export interface operations {
                         leased: number;
                         /** @description Messages that wait for a time. */
                         delayed: number;
+                        /** @description Those of `delayed` that have failed. */
+                        retrying?: number;
                         /** @description Messages that wait for an earlier one of their key. */
                         blocked: number;
                         /** @description Messages that workers have or can get: the figure to scale workers by. */
@@ -16243,6 +16334,54 @@ export interface operations {
             };
         };
     };
+    QueuesController_list: {
+        parameters: {
+            query?: {
+                state?: "waiting" | "delayed" | "running" | "retrying" | "dead" | "finished";
+                /** @description Only events of this type. */
+                type?: string;
+                /** @description Only events of this tenant. */
+                tenant?: string;
+                /** @description Only events with this key. */
+                key?: string;
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ListedMessagePageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     QueuesController_stats: {
         parameters: {
             query?: never;
@@ -16266,6 +16405,7 @@ export interface operations {
                      *       "unread": 0,
                      *       "leased": 3,
                      *       "delayed": 0,
+                     *       "retrying": 0,
                      *       "blocked": 0,
                      *       "backlog": 12,
                      *       "undelivered": {
@@ -16285,6 +16425,8 @@ export interface operations {
                         leased: number;
                         /** @description Messages that wait for a time. */
                         delayed: number;
+                        /** @description Those of `delayed` that have failed. */
+                        retrying?: number;
                         /** @description Messages that wait for an earlier one of their key. */
                         blocked: number;
                         /** @description Messages that workers have or can get: the figure to scale workers by. */

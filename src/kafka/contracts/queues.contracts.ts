@@ -1,7 +1,13 @@
 import * as s from '#common/json/schema.js';
 import type { AuditEntry } from './audit.contracts.js';
 import { defineCommand, defineQuery, defineRequest } from './contract.js';
-import { deliveryRequests, kindRequests, shownStats, type Counted, type AboutSubscription } from './delivery-requests.js';
+import {
+  deliveryRequests,
+  kindRequests,
+  shownStats,
+  type Counted,
+  type AboutSubscription,
+} from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
 import type {
   Cancellation,

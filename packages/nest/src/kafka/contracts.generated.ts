@@ -293,6 +293,8 @@ export interface components {
                     readonly leased: number;
                     /** @description Messages that wait for a time. */
                     readonly delayed: number;
+                    /** @description Those of `delayed` that have failed. */
+                    readonly retrying?: number;
                     /** @description Messages that wait for an earlier one of their key. */
                     readonly blocked: number;
                     /** @description Messages that workers have or can get: the figure to scale workers by. */
