@@ -35,7 +35,8 @@ describe("a queue's messages", () => {
     await worker.settle('ack', [done!], { result: { sent: true } });
     await worker.settle('reject', [dead!], { reason: 'No address.' });
     await worker.settle('nack', [failed!], { reason: 'The server is busy.', delaySeconds: 600 });
-    const body = { receipts: [running!.receipt], progress: 40, leaseSeconds: 600 };
+    // OpenAPI describes progress as an object, but any JSON works.
+    const body = { receipts: [running!.receipt], progress: 40 as never, leaseSeconds: 600 };
     await client.request('POST', '/v1/queues/{id}/extend', { params: { id: worker.id }, body });
   });
 

@@ -91,7 +91,7 @@ describe("the list of a queue's messages", () => {
     await app.publish(queue, 'z', { tenant: 'big' });
     await finish(queue, 1);
     expect(await all(queue, 'limit=500')).toEqual([...names('m', 5_000).slice(200), 'z']);
-    expect(await all(queue, 'state=finished')).toEqual(['a', ...names('m', 100).reverse()]);
+    expect(await all(queue, 'state=finished')).toEqual(['a', ...names('m', 100).toReversed()]);
   });
 
   it('has the messages behind a retry, and those of a paused queue', async () => {

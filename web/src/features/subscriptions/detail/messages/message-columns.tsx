@@ -65,7 +65,7 @@ export function columnsFor(messages: readonly Message[]): Column<Message>[] {
         state !== 'running' && until && <Time relative planned value={until} />,
     },
   ];
-  return columns.filter(({ cell }) => messages.some((each) => cell(each)));
+  return columns.filter(({ cell }) => messages.map(cell).some(Boolean));
 }
 
 /** Cancels a listed message, after a question. */
