@@ -3,7 +3,7 @@ import { jest } from '@jest/globals';
 import type { Page } from '#common/collections/paging.js';
 import { listStates } from '#kafka/contracts/lease-shapes.js';
 import type { ListedMessage } from '#modules/queues/domain/listed-message.js';
-import { PartitionWalk } from '#modules/queues/leasing/listing/partition-walk.js';
+import { PartitionWalk } from '#modules/queues/leasing/engine/partition-walk.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed, type TestBed } from '../../support/module-app.js';

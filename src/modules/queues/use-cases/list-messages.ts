@@ -9,27 +9,24 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { waitsIn } from '#shared/delivery/core/floods/flood.js';
-import { withoutSeek } from '#shared/delivery/core/stored-states.js';
 import { DELIVERY_POLICIES } from '#shared/delivery/delivery-module.options.js';
-import { asDelivered } from '#shared/delivery/engine/decoding.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { unpackFloods } from '#shared/delivery/persistence/lanes.js';
 import { laneStatus, type LaneStatusRow } from '#shared/delivery/status/lane-status.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
 import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
-import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { boundsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { decodeListCursor, encodeListCursor, isNewestFirst } from '../domain/listed-message.js';
 import type { LaneListing } from '../leasing/core/lane-listing.js';
-import { nextWalk, PartitionWalk, type Step } from '../leasing/listing/partition-walk.js';
-import { belongsIn, showMessage } from '../leasing/listing/show-message.js';
+import { isFlooded, selector, topicIdOf } from '../leasing/engine/list-candidates.js';
+import { nextWalk, PartitionWalk, type Step } from '../leasing/engine/partition-walk.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { ListingStore } from '../persistence/listing.store.js';
+import { belongsIn, showMessage } from './show-message.js';
 
 /** Limits of one request. The known messages of all partitions must fit into an owner's reply. */
 const MOST = { ms: 1_000, pageBytes: 2_000_000, known: 2_000 };
@@ -180,7 +177,7 @@ export class ListMessages {
     walks: readonly PartitionWalk[],
     endsAt: number,
   ): AsyncGenerator<Step[]> {
-    const select = this.selector(queue, request);
+    const select = selector(this.decoder, queue, request);
     const wanted = Math.max(request.limit + 1, FEWEST_STATUSES);
     let [steps, found, bytes]: [Step[], number, number] = [[], 0, 0];
     for (let walk; (walk = nextWalk(walks, isNewestFirst(request.state)));) {
@@ -199,25 +196,11 @@ export class ListMessages {
     yield steps;
   }
 
-  private selector(queue: SubscriptionState, { type, tenant, key }: ListRequest) {
-    const matcher = new SubscriptionMatcher(queue);
-    const fits = (wanted?: string | null, value?: string) => wanted == null || wanted === value;
-    return async ({ read: raw, known }: Step) => {
-      // After a truncation of the log, even a known offset can have another tenant's event.
-      if (!raw || !fits(queue.tenant, raw.event.tenant) || !fits(tenant, raw.event.tenant))
-        return undefined;
-      const read = await asDelivered(this.decoder, queue, raw);
-      const isWanted = fits(type, read.event.type) && fits(key, read.event.partitionkey);
-      // A resent message need not match the filter.
-      return isWanted && (known || matcher.matches(read.record.topicId, read)) ? read : undefined;
-    };
-  }
-
   /** Unlike `InspectSubscriptions`, it has the events, and need not read those of floods again. */
   private async statusesOf(subscription: SubscriptionState, steps: readonly Step[]) {
     const { uid: subscriptionUid, topic } = subscription;
     const asked = steps.flatMap((step) => {
-      const topicId = step.read && withoutSeek(step.read.record.topicId);
+      const topicId = step.read && topicIdOf(step.read);
       return topicId === undefined ? [] : { ...step, step, subscriptionUid, topic, topicId };
     });
     const rows = (asked.length > 0 ? await this.kind.statusRows(asked) : []) as LaneStatusRow[];
@@ -226,8 +209,8 @@ export class ListMessages {
     return new Map(
       asked.map((position, at) => {
         const row = rows[at]!;
-        const { grouped, offset, leaderEpoch } = position.read!;
-        const isInFlood = !!row.floods && waitsIn(unpackFloods(row.floods), offset, grouped);
+        const { leaderEpoch } = position.read!;
+        const isInFlood = !!row.floods && isFlooded(position.read!, unpackFloods(row.floods));
         const status = laneStatus({ subscription, policy, position, isInFlood, now }, row);
         return [position.step, provenStatus(subscription, { position, leaderEpoch }, status)];
       }),

@@ -81,9 +81,11 @@ export function listLane(
   const floods = state === 'waiting' || state === 'finished' ? lane.floods.toStored() : undefined;
   let edge = unreadFrom;
   if (state === 'finished') {
+    // A lane that went behind has dropped waiting messages, which only its position knows.
+    const { until, except } = lane.position.settledOffsets();
+    others = [...new Set([...others.filter((offset) => offset < until), ...except])];
     others.sort((one, other) => other - one);
-    const end = Math.min(last, Math.max(edge, lane.position.matchedUntil));
-    edge = passUnfinished(end, others, floods);
+    edge = passUnfinished(Math.min(last, until), others, floods);
     others = others.filter((offset) => offset < edge);
   }
   wanted.sort((one, other) => one.offset - other.offset);

@@ -1,5 +1,6 @@
 import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { PendingBudget } from '#shared/delivery/core/lane/pending-budget.js';
+import { listLane } from './lane-listing.js';
 import { LeasingLane } from './leasing-lane.js';
 import '#shared/delivery/core/testing/check-transitions.js';
 
@@ -38,6 +39,16 @@ describe("a queue's lane", () => {
     expect([lane.hasNext(0, false), lane.take(0, false)]).toEqual([false, undefined]);
     lane.checkpoints.stored(changes);
     expect([lane.hasNext(0, false), lane.take(0, false)?.offset]).toEqual([true, 0]);
+  });
+
+  it('lists finished messages from the last one, also if it has dropped waiting ones', () => {
+    const lane = laneOf();
+    for (const offset of [1, 2, 3]) lane.offer({ offset, recordKey: null, record }, 0);
+    lane.ack(lane.take(0, false)!);
+    lane.checkpoints.stored(collect(lane));
+    lane.goBehind('full', 9);
+    const question = { state: 'finished', after: [9], count: 1 } as const;
+    expect(listLane({ lane, unreadFrom: 1 }, 0, question, 0).edge).toBe(1);
   });
 
   it.each([

@@ -10,8 +10,8 @@ import { hasScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { briefError } from '#shared/subscriptions/domain/delivery-status.js';
 import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
-import type { ListedMessage } from '../../domain/listed-message.js';
-import type { Step } from './partition-walk.js';
+import type { ListedMessage } from '../domain/listed-message.js';
+import type { Step } from '../leasing/engine/partition-walk.js';
 
 /** Whether a candidate belongs in a list. The state of a known one counts, even if it was short. */
 export function belongsIn(list: ListState, { known }: Step, { state }: DeliveryStatus): boolean {

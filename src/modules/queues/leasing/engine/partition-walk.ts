@@ -7,10 +7,11 @@ import { isLost, readRecords } from '#kafka/client/read-record.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
 import type { ListQuestion } from '#kafka/contracts/lease-shapes.js';
 import type { KeptRecord } from '#shared/delivery/core/checkpoint.js';
-import { rangeOf, waitsIn } from '#shared/delivery/core/floods/flood.js';
+import { rangeOf } from '#shared/delivery/core/floods/flood.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { isNewestFirst } from '../../domain/listed-message.js';
 import type { KnownMessage, LaneListing } from '../core/lane-listing.js';
+import { isFlooded } from './list-candidates.js';
 
 const RECORDS_AT_ONCE = 64;
 /** Each may have a megabyte. */
@@ -128,7 +129,7 @@ export class PartitionWalk {
   private admit(record: LogRecord): ReadEvent | undefined {
     const { edge, floods } = this.sources.lane!;
     const read = ReadEvent.of(record);
-    const waits = read.offset >= edge || (!!floods && waitsIn(floods, read.offset, read.grouped));
+    const waits = read.offset >= edge || isFlooded(read, floods);
     return waits === this.sign > 0 ? read : undefined;
   }
 
