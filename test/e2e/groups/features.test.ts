@@ -10,5 +10,6 @@ import '../tenant-deletion.test.js';
 import '../hidden-fields.test.js';
 import '../failure-groups.test.js';
 import '../progress.test.js';
+import '../unique-jobs.test.js';
 import '../waits.test.js';
 import '../message-list.test.js';
