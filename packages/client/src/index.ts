@@ -11,7 +11,14 @@ export type {
   QueueMessageOf,
 } from './event-map.js';
 export type { CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from './events.js';
-export type { FollowOptions, JobRef, JobState } from './jobs.js';
+export type {
+  FollowOptions,
+  JobPage,
+  JobRef,
+  JobState,
+  ListedJob,
+  ListJobsOptions,
+} from './jobs.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
 export {

@@ -15,6 +15,7 @@ import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
+import { IndexMessageLists1798588800046 } from '#shared/delivery/persistence/migrations/1798588800046-index-message-lists.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { statusNoteHandlers } from '#shared/subscriptions/kafka/status-note.handlers.js';
@@ -29,6 +30,7 @@ import { QueuesHandlers } from './kafka/queues.handlers.js';
 import { PullDelivery, pullLimits } from './leasing/engine/pull-delivery.js';
 import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
+import { ListingStore } from './persistence/listing.store.js';
 import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
 import { CancelMessage } from './use-cases/cancel-message.js';
@@ -37,6 +39,7 @@ import { FindMessage } from './use-cases/find-message.js';
 import { FollowMessage } from './use-cases/follow-message.js';
 import { IssueMessageToken } from './use-cases/issue-message-token.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
+import { ListMessages } from './use-cases/list-messages.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
@@ -78,6 +81,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       awaitsSeeks: true,
       reportsStalls: true,
       hasDelays: true,
+      migrations: [IndexMessageLists1798588800046],
       controllers: [
         QueuesController,
         MessagesController,
@@ -94,6 +98,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
           inject: [keysConfig.KEY],
         },
         ...ingestClientFor('queues'),
+        storeOf(ListingStore, 'queues'),
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         statusWaiterFor('queues'),
@@ -102,6 +107,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         FollowMessage,
         IssueMessageToken,
         LeaseForModule,
+        ListMessages,
         MoveDeadLetters,
         PullDelivery,
         PurgeQueue,

@@ -95,7 +95,8 @@ export async function unblockFirstRows(
   );
 }
 
-const MOST_COUNTED = 20_000;
+/** A count reads at most this many rows. */
+export const MOST_COUNTED = 20_000;
 
 const countUpTo = (condition: string): string => `(
   SELECT count(*)::int FROM (SELECT FROM pending_records
