@@ -98,7 +98,6 @@ describe("the client's management", () => {
         await subscriptions.ensureQueue(id, { topic, filter });
       expect(warn.mock.calls.flat().filter((text) => text.includes('keeps filter'))).toEqual([
         expect.stringContaining('not {"exact":{"type":"b"}}'),
-        expect.stringContaining('{"filter":null}'),
       ]);
       await expect(subscriptions.ensureQueue(id, { topic: 'other' })).rejects.toMatchObject({
         code: 'CLIENT.QUEUE_CONFLICT',
@@ -113,6 +112,22 @@ describe("the client's management", () => {
     });
     await client.work(id, { a: () => {} }, { topic, signal: stop.signal });
     expect((await client.subscriptions.retryNow(id)).total).toBeGreaterThan(0);
+  });
+
+  it('compares a filter that a peek does not show, in any order of fields', async () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    await client.subscriptions.ensureQueue(id, {
+      topic,
+      filter: { exact: { type: 'secret', subject: 'ü' } },
+    });
+    const worker = await withKey({ scopes: ['consume'] });
+    await worker.subscriptions.ensureQueue(id, {
+      topic,
+      filter: { exact: { subject: 'ü', type: 'secret' } },
+    });
+    expect(warn.mock.calls.join()).not.toContain('keeps');
+    const peeked = await worker.request('GET', '/v1/queues/{id}/peek', { params: { id } });
+    expect(JSON.stringify(peeked)).not.toContain('secret');
   });
 
   it('makes a type without a handler a dead letter that says why', async () => {

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 5d0f5f6f4737edbfa425e330528a2322011f813acbf06eea450a559a096e00c7
+ * Source: 8c4dd1dda9c4e46aac6419bf76e60c0ea039788bc63bd76e053d4f21721c4a66
  */
 export interface paths {
     "/livez": {
@@ -16317,9 +16317,8 @@ export interface operations {
                             };
                         }[];
                         topic?: string;
-                        filter?: {
-                            [key: string]: unknown;
-                        };
+                        /** @description A 16-bit checksum of the filter, for the Node client. */
+                        filterDigest?: number;
                         /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                         perTenant?: components["schemas"]["GroupLimitView"] | null;
                         /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */

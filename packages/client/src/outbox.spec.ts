@@ -1,4 +1,4 @@
-import type { Millrace } from './millrace.js';
+import { Millrace } from './millrace.js';
 import { outbox } from './outbox.js';
 import { statementsFor } from './outbox/sql.js';
 
@@ -20,5 +20,17 @@ describe('the outbox', () => {
     const stop = new AbortController();
     await box.relay({ signal: stop.signal, onError: () => stop.abort() });
     expect(sent).toEqual(['first']);
+  });
+
+  it("gives errors to the client's logger", async () => {
+    const [stop, failure] = [new AbortController(), new Error('Away.')];
+    const errors: unknown[] = [];
+    const logger = { warn: () => {}, error: (error: unknown) => errors.push(error) };
+    const query = (): Promise<never> => {
+      stop.abort();
+      return Promise.reject(failure);
+    };
+    await outbox({ query }, new Millrace({ logger })).relay({ signal: stop.signal });
+    expect(errors).toContain(failure);
   });
 });

@@ -10,6 +10,8 @@ import {
 /** A decorated method of a provider or controller. */
 export interface Marked<Mark> {
   readonly instance: object;
+  /** The class if a module lists it, so that two modules count once. Otherwise the instance. */
+  readonly identity: object;
   readonly method: string | symbol;
   /** `Class.method` */
   readonly name: string;
@@ -68,11 +70,13 @@ export class Marks<Mark> {
     const byInstance = new Map(
       wrappersIn(modules).map((wrapper) => [instanceOf(wrapper), wrapper]),
     );
+    const listed = wrappersIn(modules).filter(({ token, metatype }) => token === metatype);
     return [...byInstance].flatMap(([instance, wrapper]) =>
       [...this.of(instance)].flatMap(([method, marks]) => {
         const name = `${instance.constructor.name}.${String(method)}`;
         return marks.map((mark): Marked<Mark> => ({
           instance,
+          identity: listed.find((each) => each.instance === instance)?.metatype ?? instance,
           method,
           name,
           resolve: isSingleton(wrapper) ? undefined : (request) => resolve(wrapper, request),

@@ -1,4 +1,4 @@
-import { logError, messageOf, requireThat } from '../errors.js';
+import { consoleLogger, messageOf, requireThat } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import type { Millrace } from '../millrace.js';
 import { onAbort, sleep, within } from '../signals.js';
@@ -13,7 +13,7 @@ export interface RelayOptions {
   readonly pollSeconds?: number;
   /** How long other relays wait for a dead one. Default: 10. */
   readonly leaseSeconds?: number;
-  /** Gets the errors of Postgres, and those of events with their row. Default: `console.error`. */
+  /** Gets the errors of Postgres, and those of events with their row. Default: the client's `logger`. */
   readonly onError?: (error: unknown, row?: Row) => void;
 }
 
@@ -99,7 +99,9 @@ export async function relay(
   millrace: Target,
   options: RelayOptions,
 ): Promise<void> {
-  const { signal, pollSeconds = 0.2, leaseSeconds = 10, onError = logError } = options;
+  const { signal, pollSeconds = 0.2, leaseSeconds = 10 } = options;
+  const logger = (millrace as Millrace)['connection']?.logger ?? consoleLogger;
+  const onError = options.onError ?? ((error: unknown) => logger.error(error));
   requireThat(pollSeconds > 0 && leaseSeconds > 0, 'Set pollSeconds and leaseSeconds above 0.');
   const name = crypto.randomUUID();
   for (let failures = 0; ;) {

@@ -51,6 +51,12 @@ const canonical = (json: unknown): string =>
       : value,
   );
 
+/** The `filterDigest` of a peek. */
+async function digestOf(filter: object): Promise<number> {
+  const bytes = new TextEncoder().encode(canonical(JSON.parse(JSON.stringify(filter))));
+  return new DataView(await crypto.subtle.digest('SHA-256', bytes)).getUint16(0);
+}
+
 type Fields = Record<string, unknown>;
 
 /** A group of settings, such as `perTenant`, may have more fields than the caller has named. */
@@ -78,14 +84,11 @@ function compare(id: string, has: Fields, wanted: Partial<QueueDefinition>, logg
       'CLIENT.QUEUE_CONFLICT',
       `The subscription "${id}" exists with ${conflict}. Choose another id.`,
     );
-  const warn = (kept: string, patch: object): void =>
-    logger.warn(
-      `The queue "${id}" keeps ${kept}. Change it with subscriptions.update("${id}", ${JSON.stringify(patch)}).`,
-    );
   const kept = differences(has, { filter, transform, ...queue });
-  if (kept) warn(kept, { filter, transform, queue });
-  // A filter that the code has dropped would keep events from its handlers.
-  if (has['filter'] && !filter) warn(`filter ${JSON.stringify(has['filter'])}`, { filter: null });
+  if (kept)
+    logger.warn(
+      `The queue "${id}" keeps ${kept}. Change it with subscriptions.update("${id}", ${JSON.stringify({ filter, transform, queue })}).`,
+    );
 }
 
 /** It uses POST, because PUT would replace a queue that somebody has just created. */
@@ -153,10 +156,13 @@ export async function ensureQueue(
       compare(id, { ...found, ...found.queue }, definition, connection.logger);
     else if (ready) {
       const { perTenant, perKey, debounce, resultSeconds } = definition.queue ?? {};
-      // An older Millrace shows neither topic nor filter here.
-      const shown = ready.topic && { topic: definition.topic, filter: definition.filter };
+      const { topic, filter } = definition;
+      // An older Millrace shows neither topic nor digest, and a page without HTTPS has no `subtle`.
+      const differs = filter && crypto.subtle && (await digestOf(filter)) !== ready.filterDigest;
+      const shown = ready.topic && { topic, filter: differs ? filter : undefined };
       const wanted = { ...shown, queue: { perTenant, perKey, debounce, resultSeconds } };
-      compare(id, { ...ready, kind: 'queue' }, wanted, connection.logger);
+      const hidden = 'filterDigest' in ready ? '(hidden)' : null;
+      compare(id, { ...ready, kind: 'queue', filter: hidden }, wanted, connection.logger);
     }
     if (ready) return;
     if (!found) await create(connection, id, definition, signal).catch(explain);

@@ -9,8 +9,10 @@ const respond = (body: object, status = 200) =>
 /** A client whose queue has a message of each type. */
 function queueWith(types: string[], isOld = false) {
   const [settled, warnings]: [string[], string[]] = [[], []];
+  const requests: { max?: number; prefetch?: number }[] = [];
   async function fetch(url: string, init: RequestInit) {
     const { max, ack, receipts = ack, unhandledSeconds } = JSON.parse(init.body as string);
+    requests.push(JSON.parse(init.body as string));
     if (isOld && unhandledSeconds)
       return respond({ code: 'REQUEST.UNKNOWN_FIELD', detail: '' }, 400);
     const verb = ack ? 'ack' : url.split('/').at(-1);
@@ -25,7 +27,7 @@ function queueWith(types: string[], isOld = false) {
     return respond({ results, messages, ready: types.length > 0 });
   }
   const logger = { warn: (text: string) => warnings.push(text), error: () => {} };
-  return { client: new Millrace({ fetch, logger }), settled, warnings };
+  return { client: new Millrace({ fetch, logger }), settled, warnings, requests };
 }
 
 let stop: AbortController;
@@ -91,4 +93,30 @@ describe('handlers by type', () => {
       expect(() => worker.setConcurrency(0)).toThrow('Set concurrency');
     },
   );
+});
+
+describe('a lower concurrency', () => {
+  it('within a batch holds back neither acks nor the jobs without a place', async () => {
+    const { client, settled } = queueWith([...'abc']);
+    const b = (): Promise<void> => new Promise(() => worker.setConcurrency(1));
+    const worker = client.work(
+      'queue',
+      { a: () => {}, b, c: () => {} },
+      { signal, concurrency: 3 },
+    );
+    await jest.advanceTimersByTimeAsync(1_000);
+    expect(settled).toEqual(['ack a', 'release c']);
+  });
+
+  it('during a watch applies to the next poll', async () => {
+    const types: string[] = [];
+    const { client, requests } = queueWith(types);
+    const worker = client.work('queue', () => {}, { signal, concurrency: 50, prefetch: 0 });
+    await jest.advanceTimersByTimeAsync(1_050);
+    expect(requests.splice(0).at(-1)).toMatchObject({ max: 0 });
+    worker.setConcurrency(1);
+    types.push('a');
+    await jest.advanceTimersByTimeAsync(1_000);
+    expect([requests[0]!.max, requests[0]!.prefetch]).toEqual([1, undefined]);
+  });
 });

@@ -177,7 +177,11 @@ export class Worker<Data> {
   }
 
   async #receive(receiver: Receiver<Data>, room: number): Promise<void> {
-    if (receiver.isIdle && this.#jobs.size === 0 && !(await this.#watch(receiver))) return;
+    if (receiver.isIdle && this.#jobs.size === 0) {
+      if (!(await this.#watch(receiver))) return;
+      // The concurrency may have changed meanwhile.
+      room = this.#concurrency;
+    }
     const askedAt = performance.now();
     const isWorking = this.#jobs.size > receiver.keptAcks;
     const received = await receiver.receive(room, this.#places, isWorking);
@@ -284,10 +288,12 @@ export class Worker<Data> {
    */
   async #startInTurn(jobs: Job<Data>[]): Promise<void> {
     const prefetched = jobs.slice(Math.max(0, this.#places));
-    for (const job of prefetched) this.#giveUpAfter(job, START_WITHIN_MS / 1000);
-    prefetched[0]?.receiver.stopKeeping();
+    this.#limitWaiting(prefetched);
     let turnEndsAt = prefetched.length > 0 ? performance.now() + TURN_MS : Infinity;
     for (const job of jobs) {
+      // A lower concurrency has taken its place.
+      if (this.#places <= 0 && job.giveUpAt === Infinity)
+        this.#limitWaiting(jobs.slice(jobs.indexOf(job)));
       while (this.#places <= 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
       let now = performance.now();
       if (now > turnEndsAt) {
@@ -304,6 +310,13 @@ export class Worker<Data> {
       // In a callback of its own, so that no handler inherits the asynchronous context of another.
       await Promise.resolve().then(() => this.#start(job));
     }
+  }
+
+  #limitWaiting(jobs: Job<Data>[]): void {
+    for (const job of jobs)
+      if (this.#isOpen(job) && job.giveUpAt === Infinity)
+        this.#giveUpAfter(job, START_WITHIN_MS / 1000);
+    jobs[0]?.receiver.stopKeeping();
   }
 
   #start(job: Job<Data>): void {

@@ -44,9 +44,16 @@ const idsOf = (method: Method): string =>
     .map(({ id }) => id)
     .join(', ');
 
-/** A class that two modules provide counts once. */
-const isSame = (one: Method, other: Method | undefined): boolean =>
-  one.instance.constructor === other?.instance.constructor && one.method === other.method;
+const isSame = (one: Method, other: Method): boolean =>
+  one.identity === other.identity && one.method === other.method;
+
+function adviceFor(one: Method, other: Method): string {
+  if (one.instance.constructor === other.instance.constructor && one.mark === other.mark)
+    return `${one.name} has two instances. Provide only one.`;
+  return idsOf(one) === idsOf(other)
+    ? "Give each its own `type`, as in { type: 'welcome' }. A filter applies to the whole queue."
+    : 'For two workers, stack both decorators on one method, with the same `type` or none.';
+}
 
 function typesOf({ name, mark: { options } }: Method): (string | undefined)[] {
   // An undefined constant must not turn the method into the handler of all types.
@@ -63,7 +70,7 @@ function byType(methods: readonly Method[], ids: string): Worker['methods'] {
       for (const [taken, other] of found)
         if (taken === type ? !isSame(method, other) : !taken || !type)
           throw misconfigured(
-            `${other.name} and ${method.name} would take each other's jobs from "${ids}". Give each its own \`type\`, as in { type: 'welcome' }. A filter applies to the whole queue.`,
+            `${other.name} and ${method.name} would take each other's jobs from "${ids}". ${adviceFor(method, other)}`,
           );
       found.set(type, method);
     }

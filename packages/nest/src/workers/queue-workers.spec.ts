@@ -179,6 +179,19 @@ describe('@QueueWorker', () => {
   const perRequest = { provide: Payments, useClass: Payments, scope: Scope.REQUEST };
   const factory = { provide: Payments, useFactory: () => new Payments() };
 
+  it('refuses two instances of one worker', async () => {
+    await expect(start([factory, { ...factory, provide: 'second' }])).rejects.toThrow(
+      'Payments.pay has two instances',
+    );
+  });
+
+  it('counts a class that two modules list once', async () => {
+    @Module({ providers: [Payments] })
+    class Other {}
+    await start([Payments], {}, [Other]);
+    expect(server.requests.filter((each) => each === 'payments peek')).toHaveLength(1);
+  });
+
   it('warns of a worker that a scoped factory hides behind another token', async () => {
     await start([{ ...factory, provide: 'payments', scope: Scope.REQUEST }]);
     expect(log.lines.join()).toContain('The workers of Payments do not run');
@@ -259,7 +272,7 @@ describe('@QueueWorker', () => {
     ['its own `type`', [only(a), only(b)]],
     ['its own `type`', [a, a]],
     ['its own `type`', [a, {}]],
-    ['its own `type`', [{}, {}, ['mail', 'bulk']]],
+    ['stack both decorators', [{}, {}, ['mail', 'bulk']]],
     ['the same list of queues', [a, b, ['mail', 'bulk']]],
     ['differ in `filter`', [{ ...a, ...only(a) }, b]],
     ['differ in `timeoutSeconds`', [a, { ...b, timeoutSeconds: 1 }]],

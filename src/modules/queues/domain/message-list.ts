@@ -1,4 +1,6 @@
 /** The JSON of a response with messages. Payloads keep their exact bytes. */
+import { createHash } from 'node:crypto';
+
 import { writeEnvelope } from '#common/events/event-envelope.js';
 import { markOf } from '#common/events/message-id.js';
 import { headersNamed } from '#common/events/record-headers.js';
@@ -135,6 +137,16 @@ export function peekedMessage(queue: Queue, event: LoggedEvent, partition: numbe
   return out.take().toString();
 }
 
+/** The client computes the same. It has only 16 bits, so that it says little about the literals. */
+function digestOf(filter: object): number {
+  const canonical = JSON.stringify(filter, (_, value) =>
+    value && typeof value === 'object' && !Array.isArray(value)
+      ? Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1))
+      : value,
+  );
+  return createHash('sha256').update(canonical).digest().readUInt16BE();
+}
+
 /** The response with the first of these messages that fit, and at least one. */
 export function peekedList(queue: SubscriptionState, messages: readonly string[]): string {
   const list = startList();
@@ -143,8 +155,9 @@ export function peekedList(queue: SubscriptionState, messages: readonly string[]
     (each, at) => (bytes += Buffer.byteLength(each) + 1) <= MAX_RESPONSE_BYTES || at === 0,
   );
   list.text(fitting.join(','));
-  const filter = queue.filters.at(-1)?.filter ?? undefined;
-  return endList(list, { topic: queue.topic, filter, ...workerSettings(queue) }).toString();
+  const filter = queue.filters.at(-1)?.filter;
+  const filterDigest = filter ? digestOf(filter) : undefined;
+  return endList(list, { topic: queue.topic, filterDigest, ...workerSettings(queue) }).toString();
 }
 
 /** @returns how many messages fit */

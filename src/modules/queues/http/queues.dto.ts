@@ -24,7 +24,7 @@ export const seenMessages: ApiResponseOptions = {
   schema: s.object({
     messages: s.array(s.object(envelopeFields)),
     topic: s.optional(s.string()),
-    filter: s.optional(s.anyObject()),
+    filterDigest: s.optional(s.integer('A 16-bit checksum of the filter, for the Node client.')),
     ...flowFields,
     resultSeconds: queueSettingsSchema.properties.resultSeconds,
   }),

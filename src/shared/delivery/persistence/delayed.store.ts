@@ -271,7 +271,8 @@ export class DelayedStore implements DelayedRows {
     const lost = await this.dataSource.query<PendingName[]>(
       `SELECT ${NAME} FROM pending_records e
        WHERE topic = $1 AND partition = $2 AND ${RELIES_ON_LOG} AND "offset" < $4 AND topic_id = $3
-         AND lease IS NULL AND greatest(updated_at, CASE WHEN attempts > 0 THEN due END)
+         AND lease IS NULL
+         AND greatest(updated_at, CASE WHEN attempts > 0 OR waits_since IS NOT NULL THEN due END)
            < now() - interval '30 seconds'`,
       [topic, partition, topicId, startOffset],
     );

@@ -263,22 +263,29 @@ describe('other waiting rows', () => {
     const { uid, partition, ownerEpoch } = await laneWith(0);
     const later = Date.now() + 3_600_000;
     const writes = [
-      retry(uid, 0, { record: null, attempts: 0, due: later }),
+      retry(uid, 0, { record: null, attempts: 0, due: later, pause: null }),
       retry(uid, 1, { record: null, attempts: 0, due: null, state: 'parked' }),
       retry(uid, 2, { record: null, due: 0 }),
       // Its owner may have it in memory; a worker has it; its row has it; the log has it.
       retry(uid, 3, { record: null, due: later }),
       retry(uid, 4, { record: null, due: 0, lease: { seek: 0, ownerEpoch, number: 1 } }),
       retry(uid, 5, { due: 0 }),
-      retry(uid, 6, { record: null, due: 0 }),
+      retry(uid, 7, { record: null, due: 0 }),
+      // It waits for a handler, perhaps in memory.
+      retry(uid, 6, {
+        record: null,
+        attempts: 0,
+        due: later,
+        pause: { since: later, notBefore: null },
+      }),
     ];
-    await store.write([checkpoint(partition, ownerEpoch, { floor: 7, writes })]);
+    await store.write([checkpoint(partition, ownerEpoch, { floor: 8, writes })]);
     await schema.dataSource.query(
       `UPDATE pending_records SET updated_at = now() - interval '1 minute' WHERE topic = $1`,
       [partition.topic],
     );
     const found = (await delayed.partitions()).find(({ topic }) => topic === partition.topic);
-    const gaps = await delayed.gapsAhead(found!, 6);
+    const gaps = await delayed.gapsAhead(found!, 7);
     expect(gaps.map(({ gap }) => gap.from)).toEqual([0, 1, 2]);
   });
 });

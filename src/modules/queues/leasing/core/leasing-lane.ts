@@ -268,6 +268,7 @@ export class LeasingLane extends Lane {
     // The store recalls a row without attempts from `since` on, so an earlier time would spin.
     const since = counts ? due - pauseMs : due;
     this.outcomes.retry(delivery, { since, notBefore: null, due }, error, counts);
+    if (!counts) this.unique.entered(delivery);
   }
 
   /**

@@ -7,6 +7,11 @@ const SPACING_MS = 10;
 export class UnhandledPauses {
   private nextTurnAt = -Infinity;
 
+  /** Forgets the turns, because their messages may no longer wait. */
+  reset(): void {
+    this.nextTurnAt = -Infinity;
+  }
+
   /**
    * The next pause of a message that has waited for `waitedMs`; undefined: its time is up.
    * @param now monotonic milliseconds

@@ -86,8 +86,9 @@ export class UniqueJobs implements LaneRule {
 
   /** A released job has not run, but one whose lease has expired in an outage may still run. */
   private isUntried(job: Delivery): boolean {
-    const { isWaiting, keepsOrder, attempts, endedLease } = ofQueue(job);
+    const { isWaiting, keepsOrder, attempts, endedLease, unhandledSince } = ofQueue(job);
+    const isIdle = !endedLease || (endedLease.by === 'nack' && unhandledSince !== undefined);
     const isDebounced = this.parts.rules.schedules(job);
-    return isWaiting && keepsOrder && attempts === 0 && endedLease === null && !isDebounced;
+    return isWaiting && keepsOrder && attempts === 0 && isIdle && !isDebounced;
   }
 }

@@ -258,10 +258,10 @@ export class LaneLeases {
   async deadLetter(delivery: QueueDelivery, failure: Failure): Promise<SettleResult> {
     // The brake would slow the types that have handlers.
     if (failure.error.code !== NO_HANDLER.code) this.brake.failed(delivery);
-    delivery.unhandledSince = undefined;
     this.deadLettering.add(delivery);
     const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
     this.deadLettering.delete(delivery);
+    if (isLoaded) delivery.unhandledSince = undefined;
     const { moment } = this;
     const entry = this.entryOf(delivery, moment, failure);
     delivery.debug = debugInfoOf({ worker: delivery.lastLease?.worker, stack: failure.stack });

@@ -205,6 +205,7 @@ export class PullSubscriber extends Subscriber {
 
   override detach(owned: SubscriberLane): void {
     super.detach(owned);
+    this.unhandled.reset();
     // Free the places of running leases too. A seek ends them, or the next lane restores them.
     owned.lane.limits.close(true);
     this.awake.delete(owned.owner.name.partition);
@@ -252,6 +253,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   retryNow(): void {
+    this.unhandled.reset();
     this.delayed.lookAgain();
     this.proceed();
   }

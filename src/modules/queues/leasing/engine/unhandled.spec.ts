@@ -1,5 +1,8 @@
+import { jest } from '@jest/globals';
+
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
+import { RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import { eventually } from '../../../../../test/support/eventually.js';
 import { eventsOf, runsOf } from './testing/leased-event.js';
 import { QueueSimulation } from './testing/queue-simulation.js';
@@ -12,13 +15,13 @@ describe.each([false, true])('a message without a handler (ordered: %s)', (order
   let queue: QueueSimulation;
   afterEach(() => queue.kill());
 
-  async function start(count: number) {
+  async function start(count: number, events: object[] = []) {
     const schedule = { pausesMs: [0], jitter: 0 };
     const limits = { maxDeliveries: 2, maxOutstanding: 5, maxPerSecond: null };
     queue = new QueueSimulation({ ordered, schedule, leaseMs: 3_000, ...limits }, 10);
     queue.brakeAfter = 3;
     for (let at = 0; at < count; at += 1)
-      queue.publish({ key: `${at}`, type: 'a', delayMs: 0, bytes: 10 });
+      queue.publish({ key: `${at}`, type: 'a', delayMs: 0, bytes: 10, ...events[at] });
     queue.now += 5 * HOUR_MS;
     await queue.takeOver();
   }
@@ -82,4 +85,42 @@ describe.each([false, true])('a message without a handler (ordered: %s)', (order
       expect(queue.owner.subscriber.budget.held).toBeLessThan(10);
     },
   );
+
+  it.each(['before', 'after'])('is superseded by a duplicate from %s its release', async (when) => {
+    const job = { key: 'k', type: 'a', delayMs: 0, bytes: 10, isUnique: true };
+    await start(1, [job]);
+    const leased = await next();
+    const release = () => queue.owner.subscriber.settle(runsOf(leased), UNHANDLED);
+    if (when === 'after') await release();
+    queue.publish(job);
+    await eventually(
+      () => queue.owner.subscriber.counts(),
+      ({ ready, blocked }) => ready + blocked > 0,
+    );
+    if (when === 'before') await release();
+    queue.now += 10_000;
+    expect(await next()).toMatchObject([{ offset: 1 }]);
+  });
+
+  it('keeps its time if its dead letter cannot be loaded', async () => {
+    await start(1, [{ bytes: 5_000 }]);
+    await settleNext(UNHANDLED);
+    queue.now += HOUR_MS;
+    const leased = await next();
+    const load = jest
+      .spyOn(RecordLoader.prototype, 'loadToStore')
+      .mockRejectedValueOnce(new Error('Away.'));
+    expect(await queue.owner.subscriber.settle(runsOf(leased), UNHANDLED)).toEqual(['not-saved']);
+    load.mockRestore();
+    await settleNext(UNHANDLED);
+    expect(stateOf(0)).toBe('dead');
+  });
+
+  it('does not wait for the turns that retry-now has ended', async () => {
+    await start(21);
+    for (let round = 0; round < 20; round += 1) await settleNext(UNHANDLED);
+    queue.owner.subscriber.retryNow();
+    await settleNext(UNHANDLED);
+    expect(queue.store.model.row(TOPIC_ID, 20)!.due).toBe(queue.now + 10_000);
+  });
 });
