@@ -18,7 +18,7 @@ describe("the list of a queue's jobs", () => {
     // These leases have no rows yet.
     expect(await list({ state: 'running' })).toHaveLength(4);
     await worker.settle('ack', [a!], { result: { rows: 7 } });
-    await worker.settle('reject', [b!], { reason: 'Bad.', stack: 'at b' });
+    await worker.settle('reject', [b!], { reason: 'Bad.', stack: 'at b', progress: 9 });
     await worker.settle('nack', [c!], { reason: 'Later.', delaySeconds: 600 });
     await worker.settle('extend', [d!], { progress: { row: 4 }, leaseSeconds: 600 });
     const debug = { worker: 'w1' };
@@ -30,7 +30,7 @@ describe("the list of a queue's jobs", () => {
       { id: 'c', attempts: 1, error: { message: 'Later.' }, debug },
     ]);
     expect(await list({ state: 'dead' })).toMatchObject([
-      { event: { data: 'b' }, error: { message: 'Bad.' }, debug: { stack: 'at b' } },
+      { event: { data: 'b' }, progress: 9, error: { message: 'Bad.' }, debug: { stack: 'at b' } },
     ]);
     await client.cancelJob(id, (await list())[0]!);
     expect(await list({ state: 'finished' })).toMatchObject([

@@ -73,7 +73,7 @@ export interface QueueCounts extends MessageCounts {
   readonly available: number;
   /** Ready messages that wait for `perTenant` or `perKey`; missing: the queue has neither. */
   readonly limited?: number;
-  /** The delayed messages in memory that have failed. An owner of 0.1.0 does not count them. */
+  /** The delayed messages that have failed. An owner of 0.1.0 does not count them. */
   readonly retrying?: number;
   /** Partitions whose unread messages workers cannot get at present. */
   readonly stopped: readonly number[];

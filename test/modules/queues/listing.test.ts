@@ -1,9 +1,11 @@
 import { jest } from '@jest/globals';
 
 import type { Page } from '#common/collections/paging.js';
+import { ReverseScan } from '#kafka/client/reverse-scan.js';
 import { listStates } from '#kafka/contracts/lease-shapes.js';
 import type { ListedMessage } from '#modules/queues/domain/listed-message.js';
 import { PartitionWalk } from '#modules/queues/leasing/engine/partition-walk.js';
+import { ListingStore } from '#modules/queues/persistence/listing.store.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed, type TestBed } from '../../support/module-app.js';
@@ -78,6 +80,58 @@ describe("the list of a queue's messages", () => {
     expect((await app.counts(queue, {})).unread).toBeGreaterThan(2);
     expect(await all(queue, 'type=rare')).toEqual(['b']);
     expect(await all(queue, 'state=finished')).toEqual(['a']);
+  });
+
+  it('ends a search at the first rejected message after its time', async () => {
+    const queue = await create();
+    await app.publish(queue, names('m', 100));
+    await app.counts(queue, { ready: 100 });
+    const steps = jest.spyOn(PartitionWalk.prototype, 'advance');
+    const now = performance.now.bind(performance);
+    jest
+      .spyOn(performance, 'now')
+      .mockImplementation(() => now() + (steps.mock.calls.length > 1 ? 1_001 : 0));
+    expect(await page(queue, 'type=rare')).toEqual({ data: [], nextCursor: expect.any(String) });
+    expect(steps).toHaveBeenCalledTimes(2);
+  });
+
+  it('returns a cursor if the time for the log ends after a step', async () => {
+    const queue = await create();
+    await app.publish(queue, 'abc');
+    await finish(queue, 3);
+    const timeUp = new AbortController();
+    jest
+      .spyOn(AbortSignal, 'timeout')
+      .mockImplementation((ms) => (ms === 10_000 ? timeUp : new AbortController()).signal);
+    jest.spyOn(ReverseScan.prototype, 'take').mockImplementation(() => {
+      jest.spyOn(timeUp.signal, 'aborted', 'get').mockReturnValue(true);
+      jest.spyOn(ReverseScan.prototype, 'peek').mockRejectedValue(new Error('Aborted.'));
+    });
+    const { nextCursor } = await page(queue, 'state=finished');
+    jest.restoreAllMocks();
+    expect((await page(queue, `state=finished&cursor=${nextCursor}`)).data).toMatchObject([
+      { id: 'b' },
+      { id: 'a' },
+    ]);
+  });
+
+  it('loads few dead letters at once, however many partitions have some', async () => {
+    const queue = await create({}, 8);
+    await Promise.all(names('m', 40).map((id) => app.publish(queue, [id], { partitionkey: id })));
+    await app.settle(queue, 'reject', await app.receive(queue, 40));
+    let [loading, most] = [0, 0];
+    const records = Reflect.get(ListingStore.prototype, 'records');
+    jest.spyOn(ListingStore.prototype, 'records').mockImplementation(function (
+      this: ListingStore,
+      uid,
+      partition,
+      known,
+    ) {
+      most = Math.max(most, (loading += known.length));
+      return records.call(this, uid, partition, known).finally(() => (loading -= known.length));
+    });
+    expect(await all(queue, 'state=dead')).toHaveLength(40);
+    expect(most).toBe(2);
   });
 
   it('has the messages of a flood, and passes them to reach the finished ones', async () => {

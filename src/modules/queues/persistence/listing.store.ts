@@ -1,42 +1,49 @@
 import type { DataSource } from 'typeorm';
 
 import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
-import { MOST_COUNTED } from '#shared/delivery/persistence/delayed.store.js';
+import { FAILED } from '#shared/delivery/persistence/delayed.store.js';
 import { keptRecords } from '#shared/delivery/persistence/kept-records.js';
 import { FOLLOW_INDEXES, postponed } from '#shared/delivery/persistence/pending-records.js';
-import { countOf } from '#shared/delivery/persistence/pending-totals.js';
 import { isNewestFirst } from '../domain/listed-message.js';
 import type { KnownMessage } from '../leasing/core/lane-listing.js';
 
-/** As the index `pending_records_listed` has it. */
-const FAILED = `(attempts > 0 OR error IS NOT NULL)`;
+/** A list sorts fewer `delayed` rows than this by itself. */
+const FEW = 2_000;
 
 /** The first `delayed` rows of the queue $1 on one side of the time $2, by the index of due times. */
-const firstRows = (due: string, limit: number): string => `
-  unnest('{false,true}'::boolean[]) AS wanted, LATERAL (
-    SELECT attempts, error FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed'
-      AND blocked = wanted AND due ${due} $2 ORDER BY due LIMIT ${limit}) AS first`;
+const side = (due: '<=' | '>'): string => `
+  SELECT first.* FROM unnest('{false,true}'::boolean[]) AS wanted, LATERAL (
+    SELECT * FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed'
+      AND blocked = wanted AND due ${due} $2 ORDER BY due LIMIT ${FEW}) AS first LIMIT ${FEW}`;
 
-/** The probe spares a walk through any number of rows on the other side of the time. */
-const deferred = (failed: boolean, due: '<=' | '>'): string => `state = 'delayed'
-  AND ${FAILED} = ${failed} AND due ${due} $2 AND EXISTS (SELECT FROM ${firstRows(due, 1)})`;
+const stored = (condition: string): string =>
+  `pending_records WHERE subscription_uid = $1 AND ${condition}`;
+
+/** In the order of offsets, a few rows may lie behind a million on the other side of the time. */
+const deferred = (failed: boolean, due: '<=' | '>'): string[] => [
+  `side WHERE ${FAILED} = ${failed} AND (SELECT count(*) FROM side) < ${FEW}`,
+  stored(`state = 'delayed' AND ${FAILED} = ${failed} AND due ${due} $2
+    AND (SELECT count(*) FROM side) = ${FEW}`),
+];
 
 /** The owner may have recalled a row since it has answered. */
 const loaded = (condition: string): string[] =>
-  ['retry', 'parked'].map((state) => `state = '${state}' AND lease IS NULL AND ${condition}`);
+  ['retry', 'parked'].map((state) =>
+    stored(`state = '${state}' AND lease IS NULL AND ${condition}`),
+  );
 
-/** The rows of each list. An index has those of each condition in the order of their offsets. */
-const CONDITIONS: Record<Exclude<ListState, 'running'>, readonly string[]> = {
+/** The rows of each list. An index has those of each stored source in the order of their offsets. */
+const SOURCES: Record<Exclude<ListState, 'running'>, readonly string[]> = {
   waiting: [
-    deferred(false, '<='),
-    deferred(true, '<='),
-    `state = 'redrive' AND lease IS NULL`,
+    ...deferred(false, '<='),
+    ...deferred(true, '<='),
+    stored(`state = 'redrive' AND lease IS NULL`),
     ...loaded(`coalesce(due <= $2, true)`),
   ],
-  delayed: [deferred(false, '>'), ...loaded(`due > $2 AND NOT ${FAILED}`)],
-  retrying: [deferred(true, '>'), ...loaded(`due > $2 AND ${FAILED}`)],
-  dead: [`state = 'dead'`],
-  finished: [`state = 'done'`],
+  delayed: [...deferred(false, '>'), ...loaded(`due > $2 AND NOT ${FAILED}`)],
+  retrying: [...deferred(true, '>'), ...loaded(`due > $2 AND ${FAILED}`)],
+  dead: [stored(`state = 'dead'`)],
+  finished: [stored(`state = 'done'`)],
 };
 
 /** Reads the pending records for the lists of a queue's messages. */
@@ -47,13 +54,14 @@ export class ListingStore {
   async rows(uid: string, { state, after, count }: ListQuestion, now: Date) {
     if (state === 'running') return [];
     const [beyond, order] = isNewestFirst(state) ? ['<', 'DESC'] : ['>', 'ASC'];
-    const parts = CONDITIONS[state].map(
-      (condition) => `(SELECT * FROM pending_records WHERE subscription_uid = $1 AND ${condition}
+    const parts = SOURCES[state].map(
+      (source) => `(SELECT * FROM ${source}
         AND partition = place::int - 1 AND "offset" ${beyond} last
         ORDER BY "offset" ${order} FETCH FIRST $4 ROWS WITH TIES)`,
     );
     return this.byIndexes<KnownMessage & { partition: number }>(
-      `SELECT partition, topic_id AS "topicId", "offset"::float8, id::text AS "rowId", attempts, error,
+      `WITH side AS MATERIALIZED (${side(state === 'waiting' ? '<=' : '>')})
+       SELECT partition, topic_id AS "topicId", "offset"::float8, id::text AS "rowId", attempts, error,
          record_headers IS NOT NULL AS "rowHasRecord", blocked AS "isBlocked",
          round(extract(epoch FROM coalesce(${postponed('due')}, $2)) * 1000)::float8 AS due,
          CASE WHEN state = 'dead' THEN debug ELSE ended_lease -> 'id' END AS debug
@@ -77,17 +85,6 @@ export class ListingStore {
       [uid, topicId],
     );
     return new Map(rows.map(({ partition, sought }) => [partition, sought]));
-  }
-
-  /** The retries outside memory that are not due. Due ones beyond `MOST_COUNTED` count too. */
-  async countRetries(uid: string, now: Date): Promise<number> {
-    const [row] = await this.byIndexes<{ count: number }>(
-      `SELECT CASE WHEN total = 0 THEN 0 ELSE total -
-         (SELECT count(*)::int FROM ${firstRows('<=', MOST_COUNTED)} WHERE ${FAILED}) END AS count
-       FROM (SELECT ${countOf('retry')} AS total FROM pending_counts WHERE subscription_uid = $1) t`,
-      [uid, now],
-    );
-    return row!.count;
   }
 
   private byIndexes<Row>(sql: string, parameters: unknown[]): Promise<Row[]> {

@@ -8,7 +8,6 @@ import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.j
 import { lagFrom, type Progress } from '#shared/subscriptions/domain/progress.js';
 import { sumCounts } from '../domain/whole-queue.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
-import { ListingStore } from '../persistence/listing.store.js';
 
 /** Returns a queue's stats. It counts the messages anew each time. */
 @Injectable()
@@ -16,7 +15,6 @@ export class CountMessages {
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly rows: ProgressQueries,
-    private readonly listing: ListingStore,
     private readonly owners: QueueOwners,
   ) {}
 
@@ -33,8 +31,6 @@ export class CountMessages {
       partitions.length === 0 ? [] : await this.askOwners(queue),
     );
     const { deadLetters } = await this.rows.pending(queue.uid);
-    const stored = counts.delayed && (await this.listing.countRetries(queue.uid, this.clock.now()));
-    counts.retrying = Math.min(counts.delayed, (counts.retrying ?? 0) + stored);
     let unread = 0;
     let obtainable = available;
     for (const { partition, floorOffset, ...bounds } of partitions) {

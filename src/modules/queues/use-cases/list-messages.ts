@@ -69,7 +69,8 @@ export class ListMessages {
     const queue = await this.access.require(principal, id);
     tenantFor(principal, request.tenant);
     return this.quotas.scan(holderOf(principal), gone, async () => {
-      const endsAt = this.clock.monotonicMs() + MOST.ms;
+      let endsAt = Infinity;
+      const isOver = () => gone.aborted || this.clock.monotonicMs() > endsAt;
       for (let { cursor } = request; ;) {
         const { walks, after } = await this.open(queue, { ...request, cursor });
         try {
@@ -77,17 +78,19 @@ export class ListMessages {
           const starting = walks.map((walk) => walk.advance());
           await Promise.allSettled(starting);
           await Promise.all(starting);
+          // The time starts here, or a slow owner would leave none for the search.
+          endsAt = Math.min(endsAt, this.clock.monotonicMs() + MOST.ms);
           const { data, hasMore } = await this.fill(
             principal,
             queue,
             request,
             walks,
             after,
-            endsAt,
+            isOver,
           );
           cursor = hasMore ? encodeListCursor(request.state, after) : undefined;
           // A filter may have rejected all known messages of this round.
-          if (hasMore && data.length === 0 && this.clock.monotonicMs() < endsAt) continue;
+          if (hasMore && data.length === 0 && !isOver()) continue;
           return `{"data":[${data.join()}],"nextCursor":${JSON.stringify(cursor ?? null)}}`;
         } finally {
           await Promise.all(walks.map((walk) => walk.close()));
@@ -109,6 +112,8 @@ export class ListMessages {
     const lanes = state === 'dead' ? [] : await this.askOwners(uid, question);
     const rows = await this.store.rows(uid, question, this.clock.now());
     const sought = state === 'finished' && (await this.store.soughtOffsets(uid, topicId));
+    // The walks start together, but take turns at one connection.
+    let loading: ReturnType<ListingStore['records']> = Promise.resolve([]);
     const walks = Array.from(offsets, ([partition, to]) => {
       const address = { topic, topicId, partition };
       const start = startOffsetOf(queue, address);
@@ -120,7 +125,8 @@ export class ListMessages {
           lane: lanes.find((each) => each.partition === partition),
           rows: rows.filter((each) => each.partition === partition),
           bounds: { from: Math.max(first, starts.offsets.get(partition) ?? 0), to },
-          keptRecords: (known) => this.store.records(uid, partition, known),
+          keptRecords: (known) =>
+            (loading = loading.then(() => this.store.records(uid, partition, known))),
         },
         question,
       );
@@ -146,16 +152,16 @@ export class ListMessages {
     request: ListRequest,
     walks: readonly PartitionWalk[],
     after: number[],
-    endsAt: number,
+    isOver: () => boolean,
   ) {
     const { state, limit } = request;
     const data: string[] = [];
     let bytes = 0;
-    for await (const steps of this.batches(queue, request, walks, endsAt)) {
+    for await (const steps of this.batches(queue, request, walks, isOver)) {
       const statuses = await this.statusesOf(queue, steps);
       for (const step of steps) {
         const status = statuses.get(step);
-        if (status && belongsIn(state, step, status)) {
+        if (status && belongsIn(principal, state, step, status)) {
           // After a replay, two dead letters can have one offset. No cursor lies between them.
           const isTwin = after[step.partition] === step.offset;
           if (!isTwin && (data.length >= limit || bytes > MOST.pageBytes))
@@ -175,7 +181,7 @@ export class ListMessages {
     queue: SubscriptionState,
     request: ListRequest,
     walks: readonly PartitionWalk[],
-    endsAt: number,
+    isOver: () => boolean,
   ): AsyncGenerator<Step[]> {
     const select = selector(this.decoder, queue, request);
     const wanted = Math.max(request.limit + 1, FEWEST_STATUSES);
@@ -186,9 +192,10 @@ export class ListMessages {
         steps.push({ ...walk.head, read });
         if (read) [found, bytes] = [found + 1, bytes + read.bytes];
       }
+      // Matching steps go on to the end of their batch, so a plain page is whole.
+      if (!steps.at(-1)!.read && isOver()) break;
       if (found < wanted && bytes <= MOST.pageBytes && steps.length <= STEPS_PER_TURN) continue;
-      // The first batch is always whole, so a slow owner does not shorten a plain page.
-      if (this.clock.monotonicMs() > endsAt) break;
+      if (isOver()) break;
       yield steps;
       [steps, found, bytes] = [[], 0, 0];
       await nextTurn();

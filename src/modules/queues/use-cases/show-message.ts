@@ -13,10 +13,21 @@ import { shapeFor } from '#shared/subscriptions/domain/shape-for.js';
 import type { ListedMessage } from '../domain/listed-message.js';
 import type { Step } from '../leasing/engine/partition-walk.js';
 
-/** Whether a candidate belongs in a list. The state of a known one counts, even if it was short. */
-export function belongsIn(list: ListState, { known }: Step, { state }: DeliveryStatus): boolean {
+/** Events with these outcomes may never have been meant for the queue's workers. */
+const WITHHELD = new Set(['skipped', 'passed', 'gap']);
+
+/** Whether a candidate belongs in the caller's list. */
+export function belongsIn(
+  principal: Principal,
+  list: ListState,
+  { known }: Step,
+  { state }: DeliveryStatus,
+): boolean {
+  // A short run may be over already, and a dead letter outlasts a replay.
+  if (list === 'running' || list === 'dead') return true;
+  if (WITHHELD.has(state) && !hasScope(principal, 'manage')) return false;
   if (list === 'finished') return !isUnfinished(state) && state !== 'dead-letter';
-  return known !== undefined || ['pending', 'due', 'parked'].includes(state);
+  return known ? isUnfinished(state) : ['pending', 'due', 'parked'].includes(state);
 }
 
 /** The JSON of a `ListedMessage`, with the fields that the caller may see. */
@@ -34,6 +45,10 @@ export function showMessage(
   const limit = status.heldBy === 'backlog' ? undefined : status.heldBy;
   const hasEnd = state === 'running' || state === 'delayed' || state === 'retrying';
   const seesData = hasScope(principal, 'consume');
+  const seesDebug = hasScope(principal, 'manage') && principal.tenant === null;
+  // After a replay, the status describes a later run than the dead letter's.
+  const isOwn =
+    state !== 'dead' || (status.state === 'dead-letter' && status.deadLetterId === rowId);
   const json = stringifyKeepingDigits({
     id,
     ...names,
@@ -47,12 +62,12 @@ export function showMessage(
       : { attempts }),
     ...(state === 'waiting' && { heldBy: isBlocked ? 'key' : limit }),
     ...(state === 'dead' && { deadLetterId: rowId }),
-    ...(seesData && { progress, result, resultError }),
+    ...(seesData && isOwn && { progress, result, resultError }),
     until: hasEnd && due ? new Date(due).toISOString() : undefined,
     startedAt: recordTime(step.known?.startedAt ?? -1),
     cancelling,
     error: error ? briefError(error) : status.error,
-    debug: debug && principal.tenant === null ? debugInfoOf(debug) : undefined,
+    debug: debug && seesDebug ? debugInfoOf(debug) : undefined,
   } satisfies ListedMessage);
   if (!seesData) return json;
   // The payload is copied, because it may be nested too deeply to parse and write again.

@@ -207,7 +207,7 @@ export class DelayedEvents implements DelayKeeper {
   /** Counts the rows of the partitions in this process. @throws an error of the store */
   async count(): Promise<DelayedCounts> {
     const isRedriving = this.now < this.redrivenAt + SEARCH_EVERY_MS;
-    if (!this.hasRows && !isRedriving) return { due: 0, notDue: 0, blocked: 0 };
+    if (!this.hasRows && !isRedriving) return { due: 0, notDue: 0, retrying: 0, blocked: 0 };
     const numbers = this.subscriber.partitions.map(({ partition }) => partition);
     return this.services.delayedRows.count(this.subscriber.state.uid, this.now, numbers);
   }

@@ -81,6 +81,8 @@ export interface DueRows {
 export interface DelayedCounts {
   readonly due: number;
   readonly notDue: number;
+  /** The part of `notDue` that has failed. It can be too high while very many rows are due. */
+  readonly retrying: number;
   /** Rows whose time has come, but which wait for their key. They are no part of `due`. */
   readonly blocked: number;
 }

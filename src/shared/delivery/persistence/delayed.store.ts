@@ -96,19 +96,23 @@ export async function unblockFirstRows(
 }
 
 /** A count reads at most this many rows. */
-export const MOST_COUNTED = 20_000;
+const MOST_COUNTED = 20_000;
 
-const countUpTo = (condition: string): string => `(
-  SELECT count(*)::int FROM (SELECT FROM pending_records
+/** SQL: whether a row waits for a retry, as the index `pending_records_listed` has it. */
+export const FAILED = `(attempts > 0 OR error IS NOT NULL)`;
+
+const countUpTo = (condition: string, counted = 'true'): string => `(
+  SELECT count(*)::int FROM (SELECT ${counted} AS counts FROM pending_records
     WHERE subscription_uid = $1 AND state = 'delayed' AND blocked = t.blocked AND ${condition}
-      AND partition = ANY ($3::int[]) ORDER BY due LIMIT ${MOST_COUNTED}) AS first)`;
+      AND partition = ANY ($3::int[]) ORDER BY due LIMIT ${MOST_COUNTED}) AS first WHERE counts)`;
 
 /** It counts the smaller side of the time $2. If both sides are large, `due` is a lower bound. */
 const COUNTS = `
   SELECT blocked, total, coalesce(redriven + nullif(${countUpTo('due <= $2')}, ${MOST_COUNTED}),
-    total - nullif(${countUpTo('due > $2')}, ${MOST_COUNTED}), ${MOST_COUNTED}) AS due
-  FROM (SELECT blocked, sum(amount)::int AS total, ${countOf('redriven')} AS redriven
-    FROM pending_counts
+    total - nullif(${countUpTo('due > $2')}, ${MOST_COUNTED}), ${MOST_COUNTED}) AS due,
+    CASE WHEN retries = 0 THEN 0 ELSE retries - ${countUpTo('due <= $2', FAILED)} END AS retrying
+  FROM (SELECT blocked, sum(amount)::int AS total, ${countOf('redriven')} AS redriven,
+      ${countOf('retry')} AS retries FROM pending_counts
     WHERE subscription_uid = $1 AND class <> 'dead' AND partition = ANY ($3::int[]) GROUP BY 1) AS t`;
 
 /** A partition that has rows without their events. */
@@ -234,14 +238,14 @@ export class DelayedStore implements DelayedRows {
     now: number,
     partitions: readonly number[],
   ): Promise<DelayedCounts> {
-    const rows = await this.dataSource.query<{ blocked: boolean; total: number; due: number }[]>(
-      COUNTS,
-      [subscriptionUid, new Date(now), partitions],
-    );
-    const counts = { due: 0, blocked: 0, notDue: 0 };
-    for (const { blocked, total, due } of rows) {
+    const rows = await this.dataSource.query<
+      { blocked: boolean; total: number; due: number; retrying: number }[]
+    >(COUNTS, [subscriptionUid, new Date(now), partitions]);
+    const counts = { due: 0, blocked: 0, notDue: 0, retrying: 0 };
+    for (const { blocked, total, due, retrying } of rows) {
       counts[blocked ? 'blocked' : 'due'] = due;
       counts.notDue += total - due;
+      counts.retrying += Math.min(retrying, total - due);
     }
     return counts;
   }

@@ -100,7 +100,12 @@ describe('delayed rows', () => {
     expect(
       await delayed.dueUntil(uid, { partitions: freshPartitions(1), until: DUE, limit: 2 }),
     ).toEqual({ records: [], nextDue: null });
-    expect(await delayed.count(uid, DUE - 2, [0])).toEqual({ due: 3, notDue: 2, blocked: 0 });
+    expect(await delayed.count(uid, DUE - 2, [0])).toEqual({
+      due: 3,
+      notDue: 2,
+      retrying: 0,
+      blocked: 0,
+    });
   });
 
   describe('of retries', () => {
@@ -200,7 +205,12 @@ describe('delayed rows', () => {
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     expect(await foundAfter({ freedKeys })).toEqual([2]);
     expect(await foundAfter({ writes: [rowAt(1)] })).toEqual([1]);
-    expect(await delayed.count(uid, DUE, [0])).toEqual({ due: 1, notDue: 0, blocked: 3 });
+    expect(await delayed.count(uid, DUE, [0])).toEqual({
+      due: 1,
+      notDue: 0,
+      retrying: 0,
+      blocked: 3,
+    });
     const position = { ...partition, topicId: TOPIC_ID, offset: 3 };
     expect(await delayed.find(uid, position)).toMatchObject({ offset: 3, keySlot: 7 });
     expect(await foundAfter({ writes: [retry(uid, 1, { orderKey })] })).toEqual([]);

@@ -1,9 +1,12 @@
 import { randomUUID } from 'node:crypto';
+import type { DataSource } from 'typeorm';
 
+import { ListingStore } from '#modules/queues/persistence/listing.store.js';
 import { DeletedTopicStore } from '#modules/webhooks/persistence/deleted-topic.store.js';
 import type { PartitionCheckpoint, PendingWrite } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
+import { IndexMessageLists1798588800046 } from '#shared/delivery/persistence/migrations/1798588800046-index-message-lists.js';
 import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
 import { SeekStore } from '#shared/delivery/persistence/seeks.js';
@@ -35,6 +38,9 @@ let waiting: WaitingStore;
 
 beforeAll(async () => {
   schema = await openDeliverySchema();
+  await schema.dataSource.transaction(({ queryRunner }) =>
+    new IndexMessageLists1798588800046().up(queryRunner!),
+  );
   store = new PostgresCheckpointStore(schema.dataSource);
   redrives = new RedriveStore(schema.dataSource);
   retries = new RequestedRetryStore(schema.dataSource);
@@ -147,6 +153,44 @@ describe('a large redrive', () => {
 });
 
 describe('deferred retries', () => {
+  it('count as retrying until they are due', async () => {
+    const { uid, write } = await laneWith(3, { state: 'delayed' });
+    const later = { state: 'delayed', due: DUE + 1 } as const;
+    await write({
+      writes: [retry(uid, 3, later), retry(uid, 4, { ...later, attempts: 0, error: null })],
+    });
+    expect(await new DelayedStore(schema.dataSource).count(uid, DUE, [0])).toMatchObject({
+      due: 3,
+      notDue: 2,
+      retrying: 1,
+    });
+  });
+
+  it.each([
+    ['waiting', 'retrying', -2],
+    ['retrying', 'waiting', 2],
+  ] as const)(
+    'list one that is %s without passing those that are %s',
+    async (rare, common, shift) => {
+      const { uid, write } = await laneWith(2_500, { state: 'delayed' });
+      await write({ writes: [retry(uid, 2_500, { state: 'delayed', due: DUE + shift })] });
+      await schema.dataSource.transaction(async (manager) => {
+        const listing = new ListingStore(manager as unknown as DataSource);
+        const list = async (state: typeof rare) =>
+          (await listing.rows(uid, { state, after: [4], count: 2 }, new Date(DUE + shift / 2))).map(
+            ({ offset }) => offset,
+          );
+        const walks = () =>
+          manager.query(`SELECT pg_stat_get_xact_numscans('pending_records_listed'::regclass)`);
+        const before = await walks();
+        expect(await list(rare)).toEqual([2_500]);
+        expect(await walks()).toEqual(before);
+        expect(await list(common)).toEqual([5, 6]);
+        expect(await walks()).not.toEqual(before);
+      });
+    },
+  );
+
   it('are requested only as fast as their requests end', async () => {
     const { uid, at, operation, write } = await laneWith(5_001, { state: 'delayed' });
     const { id, total } = (await retries.ask(operation('retry'), [at.topic], null))!;

@@ -129,6 +129,7 @@ describe('the totals of pending records', () => {
     expect(await new DelayedStore(schema.dataSource).count(uid, 20_002, [0])).toEqual({
       due: 20_003,
       notDue: 2,
+      retrying: 0,
       blocked: 0,
     });
   });

@@ -87,7 +87,7 @@ export function listLane(
     others.sort((one, other) => other - one);
     edge = passUnfinished(Math.min(last, until), others, floods);
     others = others.filter((offset) => offset < edge);
-  }
+  } else others = others.concat(lane.staleRows);
   wanted.sort((one, other) => one.offset - other.offset);
   const known = wanted.slice(0, count).map(knownOf);
   return { partition, known, others: others.slice(0, MOST_OTHERS / after.length), edge, floods };

@@ -49,6 +49,8 @@ export class LeasingLane extends Lane {
   private readonly unique: UniqueJobs;
   /** Events that were acknowledged or cancelled unread, until their `done` rows are stored. */
   private readonly acknowledged = new Set<QueueDelivery>();
+  /** The rows that the running checkpoint ends. */
+  private ending: readonly Position[] = [];
   private reviewedBefore = -Infinity;
 
   /**
@@ -84,6 +86,12 @@ export class LeasingLane extends Lane {
     const enough = Math.max(this.options.limits.catchUpReady, this.wantedReady());
     const readsFar = this.contents.hasTenants || this.rules.readsAhead === 'records';
     return this.readyCount >= enough && !readsFar;
+  }
+
+  /** The offsets of messages that have ended, although their rows may still say that they wait. */
+  get staleRows(): number[] {
+    const rows = [...this.ending, ...this.journal.endingRows];
+    return rows.filter((row) => !this.find(row)).map(({ offset }) => offset);
   }
 
   get readyCount(): number {
@@ -424,12 +432,14 @@ export class LeasingLane extends Lane {
   }
 
   private collectLeases(changes: LaneChanges): LaneChanges {
+    this.ending = changes.ends;
     for (const [index, delivery] of changes.written.entries())
       Object.assign(changes.writes[index]!, ofQueue(delivery).storedLeases);
     return this.young.collect(changes, this.leases);
   }
 
   private stored({ writes, written }: LaneChanges): void {
+    this.ending = [];
     if (writes.some(({ state }) => state === 'dead')) this.onDeadLetters();
     for (const delivery of written) {
       if (delivery.state !== 'acknowledged') continue;

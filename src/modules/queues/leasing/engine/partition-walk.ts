@@ -14,8 +14,8 @@ import type { KnownMessage, LaneListing } from '../core/lane-listing.js';
 import { isFlooded } from './list-candidates.js';
 
 const RECORDS_AT_ONCE = 64;
-/** Each may have a megabyte. */
-const ROWS_AT_ONCE = 10;
+/** All walks share these, but each needs one. A row may have a megabyte. */
+const ROWS_AT_ONCE = 16;
 const READ_MS = 10_000;
 
 /** An examined offset. Without `read`, it only moves the cursor. */
@@ -55,7 +55,7 @@ export class PartitionWalk {
   constructor(
     private readonly log: EventLog,
     private readonly sources: WalkSources,
-    question: ListQuestion,
+    private readonly question: ListQuestion,
   ) {
     const { lane, rows } = sources;
     this.sign = isNewestFirst(question.state) ? -1 : 1;
@@ -116,9 +116,11 @@ export class PartitionWalk {
         const record = await scan.peek(this.timeUp);
         if (record !== undefined) return record;
       } catch (error) {
-        if (this.timeUp.aborted) throw new LogUnavailable('Kafka did not answer in time.');
-        if (!isLost(error)) throw error;
-        // Retention has deleted the range meanwhile. The next request looks up the new bounds.
+        const { aborted } = this.timeUp;
+        // Without a step, the cursor would stay where it is, and a client would ask for ever.
+        if (aborted && !this.head) throw new LogUnavailable('Kafka did not answer in time.');
+        if (!aborted && !isLost(error)) throw error;
+        // The next request has new time, and new bounds if retention has deleted the range.
         this.isCut = true;
       }
     }
@@ -139,7 +141,7 @@ export class PartitionWalk {
     const { topicId, offset } = known;
     if (known.rowHasRecord) {
       if (!this.kept.has(known)) {
-        const next = this.known.slice(0, ROWS_AT_ONCE);
+        const next = this.known.slice(0, Math.ceil(ROWS_AT_ONCE / this.question.after.length));
         const records = await this.sources.keptRecords(next);
         this.kept = new Map(next.map((each, at) => [each, records[at]]));
       }

@@ -304,7 +304,8 @@ export class PullSubscriber extends Subscriber {
       this.now,
       this.isFull || this.brake.isOn,
     );
-    const [counts, { due, notDue, blocked }] = await Promise.all([counting, this.delayed.count()]);
+    const [counts, rows] = await Promise.all([counting, this.delayed.count()]);
+    const { due, notDue, blocked, retrying } = rows;
     // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
     const available = counts.available + (counts.limited ? 0 : due);
     return {
@@ -312,6 +313,7 @@ export class PullSubscriber extends Subscriber {
       ready: counts.ready + due,
       limited: counts.limited && counts.limited + due,
       delayed: counts.delayed + notDue,
+      retrying: (counts.retrying ?? 0) + retrying,
       blocked: counts.blocked + blocked,
       available,
     };

@@ -36,6 +36,21 @@ describe('unique jobs', () => {
     },
   );
 
+  it('leave the list as soon as they are superseded, although their rows remain', async () => {
+    await start();
+    await run.publish([JOB, JOB]);
+    const { owner, store } = run.simulation;
+    const list = () => owner.subscriber.list({ state: 'waiting', after: [-1], count: 9 });
+    await list();
+    await run.wait(5_000, null);
+    await run.publish([JOB]);
+    const listed = list();
+    expect([...store.model.rows.values()]).toContainEqual(expect.objectContaining({ offset: 1 }));
+    expect(await listed).toMatchObject([{ known: [{ offset: 2 }], others: [1] }]);
+    await run.wait(5_000, null);
+    expect(await list()).toMatchObject([{ others: [] }]);
+  });
+
   it('need no row without a duplicate', async () => {
     await start();
     await run.publish([JOB, { ...JOB, key: 'l' }]);

@@ -123,6 +123,11 @@ export class LaneJournal {
     return this.done.size > 0;
   }
 
+  /** The rows that the next checkpoint ends. */
+  get endingRows(): readonly Position[] {
+    return this.ended;
+  }
+
   hasUnsavedEnd(offset: number): boolean {
     return this.unsaved.includes(offset) || this.ended.some((end) => end.offset === offset);
   }

@@ -129,9 +129,12 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     this.model.delayedAt(topicId, offset);
 
   count: DelayedRows['count'] = async (_, now) => {
-    const counts = { due: 0, notDue: 0, blocked: 0 };
-    for (const { state, due, blocked } of this.model.rows.values())
-      if (state === 'delayed') counts[due! > now ? 'notDue' : blocked ? 'blocked' : 'due'] += 1;
+    const counts = { due: 0, notDue: 0, retrying: 0, blocked: 0 };
+    for (const { state, due, blocked, attempts, error } of this.model.rows.values()) {
+      if (state !== 'delayed') continue;
+      counts[due! > now ? 'notDue' : blocked ? 'blocked' : 'due'] += 1;
+      if (due! > now && (attempts > 0 || error)) counts.retrying += 1;
+    }
     return counts;
   };
 
