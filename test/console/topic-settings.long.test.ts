@@ -235,7 +235,7 @@ describe('the ways into a topic', () => {
         Id: id,
         Topic: topic,
         Tenant: 'acme',
-        'Cron expression': '30 9 29 2 *',
+        'Cron expression or seconds': '30 9 29 2 *',
         'Time zone': 'Asia/Tokyo',
       });
       await expectText(page.getByRole('dialog'), /-02-29 09:30:00/);
@@ -250,13 +250,13 @@ describe('the ways into a topic', () => {
     await confirm(page, 'Cancel');
 
     await chooseAction(page, 'Edit', `Actions of ${id}`);
-    await fill(page, { 'Cron expression': '45 9 29 2 *' });
+    await fill(page, { 'Cron expression or seconds': '45 9 29 2 *' });
     await harness.millrace.must('POST', `/v1/schedules/${id}/pause?tenant=acme`);
     await press(page, 'Save the schedule');
     await expectText(page, 'REQUEST.PRECONDITION_FAILED');
     await confirm(page, 'Cancel');
     await chooseAction(page, 'Edit', `Actions of ${id}`);
-    await fill(page, { 'Cron expression': '45 9 29 2 *' });
+    await fill(page, { 'Cron expression or seconds': '45 9 29 2 *' });
     await confirm(page, 'Save the schedule');
     await chooseAction(page, 'Resume', `Actions of ${id}`);
     await confirm(page, 'Resume the schedule');

@@ -81,7 +81,15 @@ export type MissedPolicy = (typeof missedPolicies)[number];
 export const SCHEDULE_DEFAULTS = { timezone: 'UTC', missed: 'latest' } as const;
 
 const definition = {
-  cron: s.string('Minute, hour, day of month, month and day of week. Seconds may stand first.'),
+  cron: s.string(
+    'Minute, hour, day of month, month and day of week. Seconds may stand first. Empty with `everySeconds`.',
+  ),
+  everySeconds: s.optional(
+    s.nullable(
+      s.integer({ minimum: 1, maximum: 31_536_000 }),
+      'Instead of `cron`: a run at each multiple of so many seconds since 1970.',
+    ),
+  ),
   topic: s.string(),
   event: s.anyObject(
     'A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}.',
@@ -97,7 +105,11 @@ const settings = {
 };
 
 /** The fields of a schedule's definition. */
-export const scheduleFields = { ...definition, ...s.settings(settings, SCHEDULE_DEFAULTS) };
+export const scheduleFields = {
+  ...definition,
+  cron: s.optional(definition.cron),
+  ...s.settings(settings, SCHEDULE_DEFAULTS),
+};
 
 const lastRun = s.object({
   id: s.string("The event's id. It also names the run among the topic's scheduled events."),

@@ -89,7 +89,7 @@ const putFields = { id: urlText("The schedule's id."), tenant: tenant(255), ifMa
 export const putSchedule = defineChange({
   name: 'scheduler.schedule.put.v1',
   owner: 'scheduler',
-  description: 'Creates or changes a cron schedule. The key also needs the scope `publish`.',
+  description: 'Creates or changes a schedule. The key also needs the scope `publish`.',
   schema: s.closed({ ...putFields, schedule: s.closed(shapes.scheduleFields) }),
   checkedSchema: s.closed({ ...putFields, schedule: {} }),
   unparsed: 'schedule',

@@ -94,6 +94,24 @@ describe('schedules, in two processes', () => {
     expect((await read(id)).lastRun?.status).toBe('published');
   });
 
+  it('runs at an interval, which can change, pause and give way to cron', async () => {
+    const { id, topic, json } = await create({ cron: undefined, everySeconds: 31_536_000 });
+    const before = await read(id);
+    expect(before).toMatchObject({ cron: '', everySeconds: 31_536_000 });
+    expect((await call('PUT', id, { json })).body).toEqual(before);
+    await call('POST', `${id}/pause`);
+    expect((await call('POST', `${id}/resume`)).body.nextRuns).toEqual(before.nextRuns);
+
+    await call('PUT', id, { json: { ...json, everySeconds: 1 } });
+    const [first, second] = await eventually(
+      () => timesIn(topic.name),
+      ({ length }) => length >= 2,
+    );
+    expect(Date.parse(second!) - Date.parse(first!)).toBe(1_000);
+    const { body } = await call('PUT', id, { json: { ...json, cron, everySeconds: undefined } });
+    expect(body).toMatchObject({ cron, everySeconds: null });
+  });
+
   it('catches up on all runs once and in order, and piles none up while they cannot go out', async () => {
     const { id, topic } = await create({ missed: 'all' });
     const holdDueList = (until: string | null) =>

@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import { unless } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
-import { jsonValue } from '../values.js';
+import { atLeast, jsonValue } from '../values.js';
 
 const PATH = '/v1/schedules/{id}';
 const MISSED = ['skip', 'latest', 'all'] as const;
@@ -20,7 +20,8 @@ interface Target {
 
 interface CreateOptions {
   readonly topic: string;
-  readonly cron: string;
+  readonly cron?: string;
+  readonly everySeconds?: number;
   readonly timezone?: string;
   readonly missed?: (typeof MISSED)[number];
   readonly type?: string;
@@ -34,9 +35,9 @@ interface CreateOptions {
 export function addSchedules(program: Command, session: () => Session): void {
   const schedules = program
     .command('schedules')
-    .summary('publish an event again and again, by a cron expression')
+    .summary('publish an event again and again, by cron or at an interval')
     .description(
-      'A schedule publishes its event at each time that its cron expression names. Each run has an id of its own.',
+      'A schedule publishes its event at each time that its cron expression names, or at an interval. Each run has an id of its own.',
     )
     .addHelpText(
       'after',
@@ -57,7 +58,8 @@ export function addSchedules(program: Command, session: () => Session): void {
     .argument('<id>')
     .argument('[json]', 'the payload of each event', (text) => jsonValue(text))
     .requiredOption('--topic <topic>', 'the topic that gets the events')
-    .requiredOption('--cron <expression>', 'minute, hour, day, month and weekday, in quotes')
+    .option('--cron <expression>', 'minute, hour, day, month and weekday, in quotes')
+    .option('--every-seconds <seconds>', 'an interval, instead of --cron', atLeast(1))
     .option('--timezone <name>', 'such as Europe/Berlin (default: UTC)')
     .addOption(
       new Option(
@@ -93,10 +95,10 @@ export function addSchedules(program: Command, session: () => Session): void {
 const list = (session: Session, only: { topic?: string; tenant?: string }) =>
   session.list(
     (page) => session.request('GET', '/v1/schedules', { query: { ...page, ...only } }),
-    ({ id, topic, cron, timezone, status, nextRuns, lastRun, tenant }) => ({
+    ({ id, topic, cron, everySeconds, timezone, status, nextRuns, lastRun, tenant }) => ({
       id,
       topic,
-      cron,
+      cron: everySeconds ? `every ${everySeconds} s` : cron,
       timezone,
       status,
       nextRun: nextRuns[0],
@@ -106,7 +108,8 @@ const list = (session: Session, only: { topic?: string; tenant?: string }) =>
   );
 
 async function create(session: Session, target: Target, data: unknown, options: CreateOptions) {
-  const { topic, cron, timezone, missed, type, key, source, subject, dryRun } = options;
+  const { topic, cron, everySeconds, timezone, missed, type, key, source, subject, dryRun } =
+    options;
   const event = { type, source, subject, partitionkey: key, data };
   const present = await unless(
     'SCHEDULER.SCHEDULE_NOT_FOUND',
@@ -115,7 +118,7 @@ async function create(session: Session, target: Target, data: unknown, options: 
   const saved = await session.request('PUT', PATH, {
     ...target,
     query: { ...target.query, dryRun },
-    body: { topic, cron, timezone, missed, event },
+    body: { topic, cron, everySeconds, timezone, missed, event },
   });
   const status = `The schedule ${saved.id} on ${topic} ${dryRun ? 'would be' : 'is'} ${saved.status}.`;
   const runs = saved.nextRuns.map((at) => `\n  ${at}`).join('');

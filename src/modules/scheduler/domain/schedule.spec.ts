@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 
 import { cases } from '../../../../test/support/property-cases.js';
 import { eventOfRun, requireTemplate } from './run-event.js';
+import { requireRunRule } from './run-times.js';
 import {
   advance,
   halt,
@@ -23,6 +24,7 @@ const hourly = (more: Partial<Schedule> = {}): Schedule => ({
   topic: 'orders',
   topicUid: 'topic',
   cron: '0 * * * *',
+  everySeconds: null,
   timezone: 'UTC',
   missed: 'latest',
   event: Buffer.from('{ }'),
@@ -153,5 +155,36 @@ describe('the event of a run', () => {
 
   it.each(['id', 'time', 'tenant', 'ten\\u0061nt', 'key'])('cannot have a fixed %s', (name) => {
     expect(() => requireTemplate(Buffer.from(`{"${name}":"x"}`))).toThrow(/^Omit/);
+  });
+});
+
+describe('a schedule that runs every 90 seconds', () => {
+  const interval = hourly({ cron: '', everySeconds: 90 });
+
+  it('keeps its times, however often its event changes', () => {
+    let schedule = started(interval, at('09:00:10'));
+    const runs: Date[] = [];
+    for (const minute of [1, 2, 3, 4, 5]) {
+      const { cron, everySeconds, timezone, topic, missed } = interval;
+      const event = Buffer.from(`{"data":${minute}}`);
+      const definition = { cron, everySeconds, timezone, topic, missed, event };
+      const { step, changed } = redefine(schedule, definition, at(`09:0${minute}:07`));
+      runs.push(...step.runs);
+      schedule = changed;
+    }
+    expect(runs).toEqual(['09:01:30', '09:03', '09:04:30'].map(at));
+  });
+
+  it('starts only the latest run after a downtime', () => {
+    expect(advance(interval, at('12:02')).runs).toEqual([at('12:01:30')]);
+  });
+
+  it.each([
+    [{ cron: '* * * * *' }, 'either'],
+    [{ everySeconds: null }, 'either'],
+    [{ timezone: 'Europe/Berlin' }, 'no time zone'],
+    [{ everySeconds: 59 }, 'one run a minute'],
+  ])('refuses %j from a tenant', (change, text) => {
+    expect(() => requireRunRule({ ...interval, ...change }, at('09:00'), true)).toThrow(text);
   });
 });

@@ -1,5 +1,6 @@
 import type { MissedPolicy } from '#kafka/contracts/scheduler-shapes.js';
-import { CronTimes, isTimezoneName, type Recurrence } from './cron.js';
+import { isTimezoneName } from './cron.js';
+import { timesOf, type RunRule, type RunTimes } from './run-times.js';
 
 /** A run that is later than this is missed. A restart or a takeover takes less. */
 const MISSED_AFTER_MS = 60_000;
@@ -20,7 +21,7 @@ export interface ScheduleName {
 }
 
 /** What a PUT sets. */
-export interface ScheduleDefinition extends Recurrence {
+export interface ScheduleDefinition extends RunRule {
   readonly topic: string;
   readonly missed: MissedPolicy;
   /** The text of a JSON object: see `eventOfRun`. */
@@ -35,7 +36,7 @@ export interface SkippedRuns {
   readonly reason: 'missed' | 'changed';
 }
 
-/** Publishes an event at the times of a cron expression. */
+/** Publishes an event at the times of a cron expression, or at an interval. */
 export interface Schedule extends ScheduleName, ScheduleDefinition {
   readonly uid: string;
   readonly topicUid: string;
@@ -69,7 +70,7 @@ function skipping(step: Step, from: Date, until: Date, reason: SkippedRuns['reas
 const isMissed = (run: Date, now: Date): boolean => now.getTime() - run.getTime() > MISSED_AFTER_MS;
 
 /** The run with which a schedule continues. The time for this does not grow with the downtime. */
-function continuation(times: CronTimes, missed: MissedPolicy, due: Date, now: Date): Date {
+function continuation(times: RunTimes, missed: MissedPolicy, due: Date, now: Date): Date {
   if (missed === 'all' || !isMissed(due, now)) return due;
   const found = times.upTo(now);
   const latest = found !== undefined && found > due ? found : due;
@@ -80,7 +81,7 @@ function continuation(times: CronTimes, missed: MissedPolicy, due: Date, now: Da
  * If the clock jumps forward to where it was, setting it back was the mistake. The runs in between
  * have had their turn, and there may be years of them.
  */
-function firstOpenRun(times: CronTimes, { rewoundFrom }: Schedule, due: Date, now: Date): Date {
+function firstOpenRun(times: RunTimes, { rewoundFrom }: Schedule, due: Date, now: Date): Date {
   if (!rewoundFrom || due >= rewoundFrom || !isMissed(due, now)) return due;
   return times.after(now) < rewoundFrom ? due : times.after(new Date(+rewoundFrom - 1));
 }
@@ -89,7 +90,7 @@ function firstOpenRun(times: CronTimes, { rewoundFrom }: Schedule, due: Date, no
 export function advance(schedule: Schedule, now: Date): Step {
   const due = schedule.nextRunAt;
   if (due === null || due > now) return { schedule, runs: [] };
-  const times = new CronTimes(schedule);
+  const times = timesOf(schedule);
   const first = continuation(times, schedule.missed, firstOpenRun(times, schedule, due, now), now);
   const runs: Date[] = [];
   let nextRunAt = first;
@@ -112,7 +113,7 @@ export function halt(schedule: Schedule, now: Date): Step {
 export function started(schedule: Schedule, now: Date): Schedule {
   const { lastRunAt } = schedule;
   const isJustAhead = lastRunAt !== null && lastRunAt > now && +lastRunAt - +now <= MISSED_AFTER_MS;
-  return { ...schedule, nextRunAt: new CronTimes(schedule).after(isJustAhead ? lastRunAt : now) };
+  return { ...schedule, nextRunAt: timesOf(schedule).after(isJustAhead ? lastRunAt : now) };
 }
 
 /**
@@ -126,9 +127,11 @@ export function rewound(schedule: Schedule, now: Date): Schedule {
   return restarted.nextRunAt! < nextRunAt ? { ...restarted, rewoundFrom: nextRunAt } : schedule;
 }
 
+const TIME_FIELDS = ['cron', 'everySeconds', 'timezone'] as const;
+
 /** The names of the fields that differ. */
 export const changedFields = (one: ScheduleDefinition, other: ScheduleDefinition): string[] => [
-  ...(['cron', 'timezone', 'topic', 'missed'] as const).filter((name) => one[name] !== other[name]),
+  ...([...TIME_FIELDS, 'topic', 'missed'] as const).filter((name) => one[name] !== other[name]),
   ...(one.event.equals(other.event) ? [] : ['event']),
 ];
 
@@ -142,8 +145,7 @@ export function redefine(
   now: Date,
 ): { readonly step: Step; readonly changed: Schedule } {
   const keepsTimes =
-    schedule.nextRunAt === null ||
-    (schedule.cron === definition.cron && schedule.timezone === definition.timezone);
+    schedule.nextRunAt === null || TIME_FIELDS.every((name) => schedule[name] === definition[name]);
   const step = keepsTimes ? advance(schedule, now) : halt(schedule, now);
   const changed = { ...step.schedule, ...definition };
   return { step, changed: keepsTimes ? changed : started(changed, now) };
@@ -152,7 +154,7 @@ export function redefine(
 /** The next runs; none while the schedule is paused, or if this process does not know its zone. */
 export function upcomingRuns(schedule: Schedule, count: number): Date[] {
   if (schedule.nextRunAt === null || !isTimezoneName(schedule.timezone)) return [];
-  const times = new CronTimes(schedule);
+  const times = timesOf(schedule);
   const runs = [schedule.nextRunAt];
   while (runs.length < count) runs.push(times.after(runs.at(-1)!));
   return runs;

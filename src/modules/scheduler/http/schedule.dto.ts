@@ -22,7 +22,8 @@ export class ScheduleBody extends bodyOf(scheduleFields) {}
  * @param text the same body, unparsed. The event comes from it, so long numbers keep their digits.
  */
 export const definitionOf = (body: ScheduleBody, text: Buffer): ScheduleDefinition => ({
-  cron: body.cron,
+  cron: body.cron ?? '',
+  everySeconds: body.everySeconds ?? null,
   timezone: body.timezone ?? SCHEDULE_DEFAULTS.timezone,
   topic: body.topic,
   missed: body.missed ?? SCHEDULE_DEFAULTS.missed,

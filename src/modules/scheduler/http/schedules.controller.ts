@@ -98,7 +98,7 @@ export class SchedulesController {
   @Explain({
     summary: 'Create or change a schedule',
     description:
-      'Publishes an event at every time that the cron expression names. The key also needs the scope `publish`. Omitted fields get their defaults. An unchanged definition changes nothing, and a paused schedule stays paused.',
+      'Publishes an event at every time that the cron expression names, or every `everySeconds`. The key also needs the scope `publish`. Omitted fields get their defaults. An unchanged definition changes nothing, and a paused schedule stays paused.',
     request: scheduleBodyExample,
     response: example,
   })

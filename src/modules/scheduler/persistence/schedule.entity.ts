@@ -16,6 +16,7 @@ export class ScheduleEntity implements Schedule {
   @Column('text') topic!: string;
   @Column('uuid') topicUid!: string;
   @Column('text') cron!: string;
+  @Column('int', { nullable: true }) everySeconds!: number | null;
   @Column('text') timezone!: string;
   @Column('text') missed!: Schedule['missed'];
   @Column('bytea') event!: Buffer;

@@ -20,7 +20,7 @@ import { seesTenant, seesTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import { requireRecurrence } from '../domain/cron.js';
+import { requireRunRule } from '../domain/run-times.js';
 import { eventOfRun, withData } from '../domain/run-event.js';
 import {
   upcomingRuns,
@@ -145,7 +145,7 @@ export class ManageSchedules {
       const { present, now } = await this.lock(transaction, principal, requested);
       if (paused === (present.nextRunAt === null))
         return { steps: [], stored: await this.store.find(present, manager) };
-      if (!paused) requireRecurrence(present, now);
+      if (!paused) requireRunRule(present, now);
       const step = paused ? halt(present, now) : { schedule: started(present, now), runs: [] };
       await this.storeSteps.execute(transaction, [step]);
       await this.store.save(manager, {

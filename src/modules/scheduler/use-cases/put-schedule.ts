@@ -13,8 +13,9 @@ import { requireScope, requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
-import { repeatsWithinMinute, requireRecurrence, requireUnambiguous } from '../domain/cron.js';
+import { requireUnambiguous } from '../domain/cron.js';
 import { eventOfRun, requireTemplate, sourceOfRuns } from '../domain/run-event.js';
+import { requireRunRule } from '../domain/run-times.js';
 import { ScheduleInvalid, TooManySchedules } from '../domain/scheduler.errors.js';
 import {
   changedFields,
@@ -80,7 +81,7 @@ export class PutSchedule {
       await this.fence.pass(manager, [name.tenant]);
       const present = await this.store.lock(manager, name);
       requireIfMatch(ifMatch, present && visible(principal, name.id, present));
-      requireUnambiguous(definition.cron);
+      if (definition.everySeconds === null) requireUnambiguous(definition.cron);
       const steps = await (present === undefined
         ? this.create(transaction, principal, name, { ...definition, topicUid })
         : this.change(transaction, principal, present, { ...definition, topicUid }));
@@ -98,15 +99,13 @@ export class PutSchedule {
   }
 
   private async check(principal: Principal, name: ScheduleName, definition: ScheduleDefinition) {
-    const { topic, cron } = definition;
+    const { topic } = definition;
     const now = this.clock.now();
     // Otherwise a schedule would let a key publish that may only manage.
     requireScope(principal, 'publish');
     requireTopic(principal, topic);
     if (!TOPIC_NAME.test(topic)) throw new ScheduleInvalid('topic', 'No topic can have this name.');
-    requireRecurrence(definition, now);
-    if (principal.tenant !== null && repeatsWithinMinute(cron))
-      throw new ScheduleInvalid('cron', "A tenant's key can schedule at most one run a minute.");
+    requireRunRule(definition, now, principal.tenant !== null);
     requireTemplate(definition.event);
     const event = eventOfRun({ ...name, ...definition }, now);
     requireUsableNames(event);

@@ -29,15 +29,18 @@ const draftOf = (stored?: Schedule) => ({
   id: stored?.id ?? '',
   tenant: stored?.tenant ?? '',
   topic: stored?.topic ?? '',
-  cron: stored?.cron ?? '',
+  cron: String(stored?.everySeconds ?? stored?.cron ?? ''),
   timezone: stored?.timezone ?? Intl.DateTimeFormat().resolvedOptions().timeZone,
   missed: stored?.missed ?? 'latest',
   event: JSON.stringify(stored?.event ?? { data: {} }, null, 2),
 });
 type Draft = ReturnType<typeof draftOf>;
 
-function requestOf({ id, tenant, event, ...settings }: Draft) {
-  const body = { ...settings, event: readJson(event).value } as Schemas['ScheduleBody'];
+const isInterval = (text: string) => /^\s*\d+\s*$/.test(text);
+
+function requestOf({ id, tenant, event, cron, timezone, ...settings }: Draft) {
+  const times = isInterval(cron) ? { everySeconds: Number(cron) } : { cron, timezone };
+  const body = { ...settings, ...times, event: readJson(event).value } as Schemas['ScheduleBody'];
   return { ...addressOf({ id, tenant }), body };
 }
 
@@ -97,18 +100,20 @@ export function ScheduleDialog({
       </div>
       <div className="columns">
         <TextField
-          label="Cron expression"
+          label="Cron expression or seconds"
           required
           placeholder="0 9 * * MON-FRI"
-          hint="Minute, hour, day, month and weekday."
+          hint="Minute, hour, day, month and weekday. Or an interval, such as 90."
           {...field('cron')}
         />
-        <TextField
-          label="Time zone"
-          required
-          hint="Such as Europe/Berlin."
-          {...field('timezone')}
-        />
+        {!isInterval(draft.cron) && (
+          <TextField
+            label="Time zone"
+            required
+            hint="Such as Europe/Berlin."
+            {...field('timezone')}
+          />
+        )}
         <SelectField label="After a downtime" {...field('missed')} options={MISSED} />
       </div>
       <JsonEditor

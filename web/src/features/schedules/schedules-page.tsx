@@ -123,8 +123,12 @@ function LastRun({ lastRun, lastSkipped }: Schedule) {
   );
 }
 
+const When = ({ cron, everySeconds, timezone }: Schedule) => (
+  <Name title={everySeconds ? `Every ${everySeconds} s` : <code>{cron}</code>} detail={timezone} />
+);
+
 function SchedulePanel({ schedule, onClose }: Closable & { schedule: Schedule }) {
-  const { id, topic, tenant, cron, timezone, lastRun, lastSkipped } = schedule;
+  const { id, topic, tenant, lastRun, lastSkipped } = schedule;
   return (
     <SidePanel
       title={id}
@@ -136,7 +140,7 @@ function SchedulePanel({ schedule, onClose }: Closable & { schedule: Schedule })
         facts={{
           Topic: <TopicLink topic={topic} />,
           Tenant: tenant,
-          When: <Name title={<code>{cron}</code>} detail={timezone} />,
+          When: <When {...schedule} />,
           'Last run': <LastRun {...schedule} />,
           Failure: lastRun?.error && (
             <p>
@@ -184,7 +188,7 @@ const COLUMNS: Column<Schedule>[] = [
   { header: 'Topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
   {
     header: 'When',
-    cell: ({ cron, timezone }) => <Name title={<code>{cron}</code>} detail={timezone} />,
+    cell: (schedule) => <When {...schedule} />,
   },
   { header: 'Next run, in its zone', cell: (schedule) => <NextRuns {...schedule} most={1} /> },
   { header: 'Last run', cell: (schedule) => <LastRun {...schedule} /> },
@@ -204,7 +208,7 @@ const NoSchedules = () => (
     icon="clock"
     code={curl('PUT', '/v1/schedules/daily-report', EXAMPLE)}
   >
-    A schedule publishes an event again and again, at the times of a cron expression.
+    A schedule publishes an event again and again, by a cron expression or at an interval.
   </Empty>
 );
 
