@@ -152,6 +152,7 @@ const loads = {
     let stopMs;
     const work = async () => {
       await queue.work(handle, { concurrency, signal: stop.signal });
+      if (options.hasOutcomes) await queue.finishOutcomes();
       stopMs = performance.now() - stoppedAt;
       clearTimeout(timer);
     };

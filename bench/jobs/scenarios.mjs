@@ -54,6 +54,14 @@ async function limitedByKey(entrant, scale) {
   return { ...figures, plain: (await run(entrant, 'backlog', options)).perSecond };
 }
 
+/** A backlog until its topic has all outcomes, and the same backlog in a plain queue. */
+async function withOutcomes(entrant, scale) {
+  const options = { count: thousands(50_000 * scale), concurrency: 64 };
+  const figures = await run(entrant, 'backlog', { ...options, hasOutcomes: true });
+  const { perSecond: plain, cpu: plainCpu } = await run(entrant, 'backlog', options);
+  return { ...figures, plain, plainCpu };
+}
+
 /** Measures a new installation of the entrant's build, right after its start. */
 const afterStart = (measure) => async (entrant, scale) => {
   const server = await startSystem(entrant.system, {
@@ -143,6 +151,12 @@ export const scenarios = {
         own: { plain: 'no limit' },
       },
     ],
+  },
+  outcomes: {
+    systems: ['millrace'],
+    measure: withOutcomes,
+    warmUps: 2,
+    rows: [{ ...rate('a backlog with an outcomeTopic', { plain: 0.5 }), own: { plain: 'plain' } }],
   },
   keyed: {
     systems: [...BUILDS, 'bullmq', 'floor'],

@@ -30,10 +30,12 @@ const fail = (error) => {
 
 const startMillrace = (options) => (options.far ? startFarMillrace : millrace.start)(options);
 
-async function openMillrace({ origin, apiKey, root }, name, { hasKeys, perKey }) {
+async function openMillrace({ origin, apiKey, root }, name, { hasKeys, perKey, hasOutcomes }) {
   const { Millrace } = await import(join(root, 'packages/client/dist/index.js'));
   const client = new Millrace({ url: origin, apiKey, onRetry: ({ error }) => fail(error) });
-  await client.subscriptions.ensureQueue(name, { topic: name, queue: perKey && { perKey } });
+  const queue = hasOutcomes ? { outcomeTopic: `${name}-outcomes` } : perKey && { perKey };
+  await client.subscriptions.ensureQueue(name, { topic: name, queue });
+  const stats = () => client.request('GET', '/v1/queues/{id}/stats', { params: { id: name } });
   const [path, params] = ['/v1/topics/{topic}/scheduled-events', { topic: name }];
   const scheduled = async (query) => (await client.request('GET', path, { params, query })).data;
   return {
@@ -43,6 +45,9 @@ async function openMillrace({ origin, apiKey, root }, name, { hasKeys, perKey })
     schedule: (data, publishAt) => client.schedule(name, eventOf(data), { publishAt }),
     work: (handle, { concurrency, signal }) =>
       client.work(name, ({ event }) => handle(event.data), { concurrency, signal, onError: fail }),
+    async finishOutcomes() {
+      while ((await stats()).unsentOutcomes !== 0) await pause(10);
+    },
     async finishDue() {
       while ((await scheduled({ status: 'waiting', limit: 1 })).length > 0) await pause(50);
       const [failed] = await scheduled({ limit: 1 });

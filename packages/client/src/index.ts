@@ -7,6 +7,7 @@ export type { CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from '
 export type { FollowOptions, JobRef, JobState } from './jobs.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
+export type { JobOutcome, QueueOutcome, SkippedRange } from './outcomes.js';
 export {
   PublishError,
   type PublishOptions,

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 64b060847faacd46dbad4109ccfaf409ed66588b21107413f566c693efac73c5
+ * Source: 5f7946bc53f531935a7ae8dd5944db262c9f7d2d2bcb3991f96d295099d2bf61
  */
 export interface paths {
     "/livez": {
@@ -713,7 +713,7 @@ export interface paths {
         get: operations["SchedulesController_read"];
         /**
          * Create or change a schedule
-         * @description Publishes an event at every time that the cron expression names. The key also needs the scope `publish`. Omitted fields get their defaults. An unchanged definition changes nothing, and a paused schedule stays paused.
+         * @description Publishes an event at every time that the cron expression names, or every `everySeconds`. The key also needs the scope `publish`. Omitted fields get their defaults. An unchanged definition changes nothing, and a paused schedule stays paused.
          */
         put: operations["SchedulesController_put"];
         post?: never;
@@ -2771,8 +2771,10 @@ export interface components {
             delaySeconds?: number;
         };
         ScheduleBody: {
-            /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. */
-            cron: string;
+            /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. Empty with `everySeconds`. */
+            cron?: string;
+            /** @description Instead of `cron`: a run at each multiple of so many seconds since 1970. */
+            everySeconds?: number | null;
             topic: string;
             /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
             event: {
@@ -2974,6 +2976,16 @@ export interface components {
              * @default null
              */
             deadLetterTopic?: string | null;
+            /**
+             * @description This topic gets an event for each message that ends, with its result or error. Setting it needs the right to publish there.
+             * @default null
+             */
+            outcomeTopic?: string | null;
+            /**
+             * @description Allows an `outcomeTopic` with `openToTenants` or `portal`. Tenants then see the results and errors of their messages.
+             * @default false
+             */
+            shareOutcomes?: boolean | null;
             /**
              * @description How long the result of an acknowledged message is kept. Null: results are not kept.
              * @default null
@@ -4236,8 +4248,10 @@ export interface components {
             uid: string;
             /** @description The tenant of the schedule and of its events. */
             tenant: string | null;
-            /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. */
+            /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. Empty with `everySeconds`. */
             cron: string;
+            /** @description Instead of `cron`: a run at each multiple of so many seconds since 1970. */
+            everySeconds?: number | null;
             topic: string;
             /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
             event: {
@@ -4442,6 +4456,10 @@ export interface components {
             maxPerSecond: number | null;
             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
             deadLetterTopic: string | null;
+            /** @description This topic gets an event for each message that ends, with its result or error. Setting it needs the right to publish there. */
+            outcomeTopic?: string | null;
+            /** @description Allows an `outcomeTopic` with `openToTenants` or `portal`. Tenants then see the results and errors of their messages. */
+            shareOutcomes?: boolean;
             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
             resultSeconds?: number | null;
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
@@ -4579,7 +4597,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+            reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -10546,6 +10564,8 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
+                        /** @description With `outcomeTopic`: outcomes that it does not have yet. */
+                        unsentOutcomes?: number;
                         /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
                         limited?: number;
                         /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
@@ -15763,7 +15783,7 @@ export interface operations {
                          * @enum {boolean}
                          */
                         ready?: true;
-                        /** @description With messages of a queue that keeps results: the largest `result` of an ack. */
+                        /** @description With messages of a queue that keeps results or has an `outcomeTopic`: the largest `result` of an ack. */
                         maxResultBytes?: number;
                         /**
                          * @description Why there are none.
@@ -15774,7 +15794,7 @@ export interface operations {
                          * @description Why there are none although messages wait.
                          * @enum {string}
                          */
-                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "rate-limit" | "limited";
+                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "rate-limit" | "limited";
                         /** @description The reason in words, and how to end it. */
                         message?: string;
                         /** @description The result for each receipt in `ack`, in the same order. Each is final. */
@@ -16293,6 +16313,8 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
+                        /** @description With `outcomeTopic`: outcomes that it does not have yet. */
+                        unsentOutcomes?: number;
                         /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
                         limited?: number;
                         /** @description The 20 tenants and keys with the most such events, as of about a second ago. */

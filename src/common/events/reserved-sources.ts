@@ -11,7 +11,7 @@ import { TRANSFORM_ERROR } from './transform/transform.errors.js';
 const RESERVED_SOURCE = /^\/(?:millrace|schedules|sources|sqs)\//;
 
 /** Each says what Millrace has done with an event. */
-const RESERVED_EXTENSIONS = [
+export const RESERVED_EXTENSIONS = [
   DEAD_LETTER_SOURCE,
   DEAD_LETTER_DELIVERIES,
   DECODE_ERROR,

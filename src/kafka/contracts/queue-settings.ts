@@ -87,6 +87,19 @@ export const queueFields = {
     ),
     null,
   ),
+  outcomeTopic: s.defaulted(
+    s.nullable(
+      s.string({ pattern: TOPIC_NAME.source }),
+      'This topic gets an event for each message that ends, with its result or error. Setting it needs the right to publish there.',
+    ),
+    null,
+  ),
+  shareOutcomes: s.defaulted(
+    s.boolean(
+      'Allows an `outcomeTopic` with `openToTenants` or `portal`. Tenants then see the results and errors of their messages.',
+    ),
+    false,
+  ),
   resultSeconds: s.defaulted(
     s.nullable(
       s.integer(queueLimits.resultSeconds),
@@ -96,10 +109,12 @@ export const queueFields = {
   ),
 };
 
-/** The settings of a queue. An older state record lacks the optional ones, which means null. */
+/** The settings of a queue. An older state record lacks the optional ones, which means off. */
 export const queueSettingsSchema = s.named('QueueView', {
   ...queueFields,
   resultSeconds: s.optional(queueFields.resultSeconds),
+  outcomeTopic: s.optional(queueFields.outcomeTopic),
+  shareOutcomes: s.optional(queueFields.shareOutcomes),
   ...flowFields,
 });
 export type QueueSettings = s.Infer<typeof queueSettingsSchema>;

@@ -26,6 +26,7 @@ export const queueStatsFields = {
   oldestAgeSeconds: s.integer(
     'How long the oldest unfinished message has been due; 0 if none is due.',
   ),
+  unsentOutcomes: s.optional(s.integer('With `outcomeTopic`: outcomes that it does not have yet.')),
   ...limitStatsFields,
 };
 export type QueueStats = s.ObjectOf<typeof queueStatsFields>;
@@ -151,7 +152,9 @@ export const receivedSchema = s.object({
     s.confirmed('For `max: 0`: a message is ready. Another worker may take it first.'),
   ),
   maxResultBytes: s.optional(
-    s.integer('With messages of a queue that keeps results: the largest `result` of an ack.'),
+    s.integer(
+      'With messages of a queue that keeps results or has an `outcomeTopic`: the largest `result` of an ack.',
+    ),
   ),
   status: s.optional(s.choice(['paused', 'disabled', 'stalled'], 'Why there are none.')),
   reason: s.optional(

@@ -16,6 +16,7 @@ export const stallReasons = [
   'too-many-waiting',
   'key-blocked',
   'storage-full',
+  'outcomes-unsent',
 ] as const;
 export type StallReason = (typeof stallReasons)[number];
 

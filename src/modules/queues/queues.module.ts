@@ -16,6 +16,7 @@ import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-d
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
+import { WritingModule } from '#shared/publishing/writing/writing.module.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { statusNoteHandlers } from '#shared/subscriptions/kafka/status-note.handlers.js';
 import { statusWaiterFor } from '#shared/subscriptions/waits/status-waiter.js';
@@ -29,6 +30,7 @@ import { QueuesHandlers } from './kafka/queues.handlers.js';
 import { PullDelivery, pullLimits } from './leasing/engine/pull-delivery.js';
 import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
+import { OutcomeStore } from './persistence/outcome.store.js';
 import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
 import { CancelMessage } from './use-cases/cancel-message.js';
@@ -38,8 +40,10 @@ import { FollowMessage } from './use-cases/follow-message.js';
 import { IssueMessageToken } from './use-cases/issue-message-token.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
+import { PublishOutcomes } from './use-cases/publish-outcomes.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
+import { SendOutcomes } from './use-cases/send-outcomes.js';
 import { SettleMessages } from './use-cases/settle-messages.js';
 import { SweepResults } from './use-cases/sweep-results.js';
 
@@ -78,6 +82,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       awaitsSeeks: true,
       reportsStalls: true,
       hasDelays: true,
+      imports: [WritingModule],
       controllers: [
         QueuesController,
         MessagesController,
@@ -94,6 +99,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
           inject: [keysConfig.KEY],
         },
         ...ingestClientFor('queues'),
+        storeOf(OutcomeStore, 'queues'),
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         statusWaiterFor('queues'),
@@ -103,12 +109,14 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         IssueMessageToken,
         LeaseForModule,
         MoveDeadLetters,
+        PublishOutcomes,
         PullDelivery,
         PurgeQueue,
         QueueAccess,
         QueueOwners,
         QueuePolicies,
         ReceiveMessages,
+        SendOutcomes,
         SettleMessages,
         SweepResults,
       ],

@@ -40,6 +40,7 @@ import { DeletedTopics } from './persistence/deleted-topics.js';
 import { CreateSubscriptions1798588800013 } from './persistence/migrations/1798588800013-create-subscriptions.js';
 import { IndexSubscriptionLists1798588800026 } from './persistence/migrations/1798588800026-index-subscription-lists.js';
 import { MarkUnfinishedDeletions1798588800028 } from './persistence/migrations/1798588800028-mark-unfinished-deletions.js';
+import { AddOutcomeSettings1798588800052 } from './persistence/migrations/1798588800052-add-outcome-settings.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
@@ -97,6 +98,7 @@ const fromSettings: Provider[] = [
         CreateSubscriptions1798588800013,
         IndexSubscriptionLists1798588800026,
         MarkUnfinishedDeletions1798588800028,
+        AddOutcomeSettings1798588800052,
         CreateTenantFence1798588800004,
       ],
     }),

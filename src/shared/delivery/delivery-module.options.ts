@@ -45,6 +45,7 @@ export interface DeliveryModuleOptions extends Pick<
    * The seek of a paused or disabled subscription always waits.
    */
   readonly awaitsSeeks?: boolean;
+  readonly imports?: readonly Type[];
   /** Whether the kind stores its own stalls. Otherwise the limit on rows counts as one. */
   readonly reportsStalls?: boolean;
   /** Whether events may have delays. A retry of all waiting events does not end these. */

@@ -76,7 +76,7 @@ export class DeliveryModule {
       tables: laneTables,
       migrations: deliveryMigrations,
       sendsRequests: options.sendsRequests,
-      imports: [SchemaRegistryModule],
+      imports: [SchemaRegistryModule, ...(options.imports ?? [])],
       controllers: [deliveryHandlers(requests), ...controllers],
       providers: [
         { provide: DELIVERY_OPTIONS, useValue: options },

@@ -40,7 +40,7 @@ export interface EventToPublish {
   readonly isRateTaken?: boolean;
   /**
    * Set if the event has a random id, and this is its first try. The module may then write it
-   * without `ingest` and without its key. So never send it again after an error `LOG.…`.
+   * without `ingest` and without its key. Sending it again after an error `LOG.…` may store it twice.
    */
   readonly isUnique?: boolean;
 }

@@ -392,6 +392,19 @@ export const fileSchema: object = {
                 ],
                 "pattern": "^(?!\\.{1,2}$)[A-Za-z0-9._-]{1,249}$"
               },
+              "outcomeTopic": {
+                "type": [
+                  "string",
+                  "null"
+                ],
+                "pattern": "^(?!\\.{1,2}$)[A-Za-z0-9._-]{1,249}$"
+              },
+              "shareOutcomes": {
+                "type": [
+                  "boolean",
+                  "null"
+                ]
+              },
               "resultSeconds": {
                 "type": [
                   "integer",
@@ -998,7 +1011,6 @@ export const fileSchema: object = {
       "additionalProperties": {
         "type": "object",
         "required": [
-          "cron",
           "topic",
           "event"
         ],
@@ -1006,6 +1018,14 @@ export const fileSchema: object = {
         "properties": {
           "cron": {
             "type": "string"
+          },
+          "everySeconds": {
+            "type": [
+              "integer",
+              "null"
+            ],
+            "minimum": 1,
+            "maximum": 31536000
           },
           "topic": {
             "type": "string"

@@ -29,10 +29,12 @@ export const getsTarget = (
   code: string,
   earlier: readonly Step[],
 ) =>
-  code === 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING' &&
   earlier.some(
     ({ kind, name, action }) =>
-      kind === 'topic' && action === 'create' && name === queue?.deadLetterTopic,
+      kind === 'topic' &&
+      action === 'create' &&
+      ((code === 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING' && name === queue?.deadLetterTopic) ||
+        (code === 'SUBSCRIPTIONS.OUTCOME_TOPIC_MISSING' && name === queue?.outcomeTopic)),
   );
 
 /** Whether the plan gives the portal the first topic, without which a webhook was rejected. */

@@ -23,7 +23,7 @@ export interface QueueDefinition extends Pick<
   Schemas['PutSubscriptionBody'],
   (typeof DEFINITION)[number]
 > {
-  /** The queue's topic. The client creates the queue and the topic if they are missing. */
+  /** The queue's topic. The client creates the queue, its topic and its `outcomeTopic` if they are missing. */
   topic: string;
   /** Where a new queue starts. Default: `earliest`. */
   start?: Schemas['PutSubscriptionBody']['start'];
@@ -31,6 +31,8 @@ export interface QueueDefinition extends Pick<
 
 const NO_SUBSCRIPTION = 'SUBSCRIPTIONS.NOT_FOUND';
 const NO_TOPIC = 'CATALOG.TOPIC_NOT_FOUND';
+const NO_OUTCOME_TOPIC = 'SUBSCRIPTIONS.OUTCOME_TOPIC_MISSING';
+const ID_TAKEN = 'SUBSCRIPTIONS.ID_TAKEN';
 /** Millrace's modules learn of a new topic or queue within a moment, which needs no warning. */
 const QUIET_ROUNDS = 10;
 
@@ -97,12 +99,13 @@ async function create(
   signal?: AbortSignal,
 ): Promise<void> {
   const { route, withBody } = routesOf(connection);
-  const { topic, start = 'earliest' } = definition;
+  const { start = 'earliest' } = definition;
   const body = { ...definition, id, kind: 'queue', start } as const;
   await withBody('POST', '/v1/subscriptions')(body, { signal, retry: true }).catch(
     async (error) => {
-      allow(NO_TOPIC, 'SUBSCRIPTIONS.ID_TAKEN')(error);
-      if (error.code === NO_TOPIC) {
+      allow(NO_TOPIC, NO_OUTCOME_TOPIC, ID_TAKEN)(error);
+      if (error.code !== ID_TAKEN) {
+        const topic = error.code === NO_TOPIC ? body.topic : body.queue!.outcomeTopic!;
         const found = await route('GET', '/v1/topics/{topic}')(topic, { signal }).catch(
           allow(NO_TOPIC),
         );

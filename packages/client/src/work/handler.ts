@@ -20,7 +20,7 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
 
 /**
  * Handles one message. The signal aborts when it is cancelled, its lease is lost, or its time is up.
- * A queue with `resultSeconds` keeps the return value: up to 64 KiB of JSON.
+ * A queue with `resultSeconds` or `outcomeTopic` takes the return value: up to 64 KiB of JSON.
  */
 export type WorkHandler<Data = unknown> = (
   message: QueueMessage<Data>,

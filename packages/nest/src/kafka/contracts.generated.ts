@@ -301,6 +301,8 @@ export interface components {
                     readonly deadLetters: number;
                     /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                     readonly oldestAgeSeconds: number;
+                    /** @description With `outcomeTopic`: outcomes that it does not have yet. */
+                    readonly unsentOutcomes?: number;
                     /** @description Events that wait for `perTenant` or `perKey`. In a queue, they are part of `ready`. */
                     readonly limited?: number;
                     /** @description The 20 tenants and keys with the most such events, as of about a second ago. */
@@ -435,7 +437,7 @@ export interface components {
                      * @enum {boolean}
                      */
                     readonly ready?: true;
-                    /** @description With messages of a queue that keeps results: the largest `result` of an ack. */
+                    /** @description With messages of a queue that keeps results or has an `outcomeTopic`: the largest `result` of an ack. */
                     readonly maxResultBytes?: number;
                     /**
                      * @description Why there are none.
@@ -446,7 +448,7 @@ export interface components {
                      * @description Why there are none although messages wait.
                      * @enum {string}
                      */
-                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "rate-limit" | "limited";
+                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "rate-limit" | "limited";
                     /** @description The reason in words, and how to end it. */
                     readonly message?: string;
                     /** @description The result for each receipt in `ack`, in the same order. Each is final. */
@@ -600,7 +602,7 @@ export interface components {
                     }[];
                 };
             };
-            /** @description Creates or changes a cron schedule. The key also needs the scope `publish`. */
+            /** @description Creates or changes a schedule. The key also needs the scope `publish`. */
             readonly "scheduler.schedule.put.v1": {
                 readonly request: {
                     /** @description The schedule's id. */
@@ -612,8 +614,10 @@ export interface components {
                     /** @description Checks the command and returns its result, but stores nothing. */
                     readonly dryRun?: boolean;
                     readonly schedule: {
-                        /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. */
-                        readonly cron: string;
+                        /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. Empty with `everySeconds`. */
+                        readonly cron?: string;
+                        /** @description Instead of `cron`: a run at each multiple of so many seconds since 1970. */
+                        readonly everySeconds?: number | null;
                         readonly topic: string;
                         /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
                         readonly event: {
@@ -638,8 +642,10 @@ export interface components {
                     readonly uid: string;
                     /** @description The tenant of the schedule and of its events. */
                     readonly tenant: string | null;
-                    /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. */
+                    /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. Empty with `everySeconds`. */
                     readonly cron: string;
+                    /** @description Instead of `cron`: a run at each multiple of so many seconds since 1970. */
+                    readonly everySeconds?: number | null;
                     readonly topic: string;
                     /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
                     readonly event: {
@@ -789,6 +795,10 @@ export interface components {
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                             readonly deadLetterTopic?: string | null;
+                            /** @description This topic gets an event for each message that ends, with its result or error. Setting it needs the right to publish there. */
+                            readonly outcomeTopic?: string | null;
+                            /** @description Allows an `outcomeTopic` with `openToTenants` or `portal`. Tenants then see the results and errors of their messages. */
+                            readonly shareOutcomes?: boolean | null;
                             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                             readonly resultSeconds?: number | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
@@ -1033,6 +1043,10 @@ export interface components {
                         readonly maxPerSecond: number | null;
                         /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                         readonly deadLetterTopic: string | null;
+                        /** @description This topic gets an event for each message that ends, with its result or error. Setting it needs the right to publish there. */
+                        readonly outcomeTopic?: string | null;
+                        /** @description Allows an `outcomeTopic` with `openToTenants` or `portal`. Tenants then see the results and errors of their messages. */
+                        readonly shareOutcomes?: boolean;
                         /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                         readonly resultSeconds?: number | null;
                         /**
@@ -1242,7 +1256,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1400,6 +1414,10 @@ export interface components {
                             readonly maxPerSecond: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                             readonly deadLetterTopic: string | null;
+                            /** @description This topic gets an event for each message that ends, with its result or error. Setting it needs the right to publish there. */
+                            readonly outcomeTopic?: string | null;
+                            /** @description Allows an `outcomeTopic` with `openToTenants` or `portal`. Tenants then see the results and errors of their messages. */
+                            readonly shareOutcomes?: boolean;
                             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                             readonly resultSeconds?: number | null;
                             /**
@@ -1609,7 +1627,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1733,6 +1751,10 @@ export interface components {
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                             readonly deadLetterTopic?: string | null;
+                            /** @description This topic gets an event for each message that ends, with its result or error. Setting it needs the right to publish there. */
+                            readonly outcomeTopic?: string | null;
+                            /** @description Allows an `outcomeTopic` with `openToTenants` or `portal`. Tenants then see the results and errors of their messages. */
+                            readonly shareOutcomes?: boolean | null;
                             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                             readonly resultSeconds?: number | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
@@ -2009,6 +2031,10 @@ export interface components {
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
                             readonly deadLetterTopic?: string | null;
+                            /** @description This topic gets an event for each message that ends, with its result or error. Setting it needs the right to publish there. */
+                            readonly outcomeTopic?: string | null;
+                            /** @description Allows an `outcomeTopic` with `openToTenants` or `portal`. Tenants then see the results and errors of their messages. */
+                            readonly shareOutcomes?: boolean | null;
                             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
                             readonly resultSeconds?: number | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
@@ -2310,7 +2336,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2384,7 +2410,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2442,7 +2468,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2623,7 +2649,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**

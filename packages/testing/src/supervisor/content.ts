@@ -79,7 +79,11 @@ export class Content {
 
   /** A worker may have created its own queue and topic, and does so only at its start. */
   private definitionsWith(inUse: readonly Subscription[], present: readonly Topic[]): Definitions {
-    const names = inUse.flatMap(({ topic, queue }) => [topic, queue?.deadLetterTopic]);
+    const names = inUse.flatMap(({ topic, queue }) => [
+      topic,
+      queue?.deadLetterTopic,
+      queue?.outcomeTopic,
+    ]);
     const topics = present
       .filter(({ name }) => names.includes(name))
       .map(({ name, managed: _managed, kafkaTopicId: _id, ...view }) => [

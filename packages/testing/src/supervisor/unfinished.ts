@@ -68,6 +68,10 @@ async function deliveries(session: Session, of: Subscription) {
   }
   // A queue without a worker reads its topic only for a request, such as this count.
   if (queue && found.length > 0) await request('GET', '/v1/queues/{id}/stats', { params });
+  if (queue?.outcomeTopic) {
+    const { unsentOutcomes: count } = await request('GET', '/v1/queues/{id}/stats', { params });
+    if (count) found.push({ text: `${count} outcomes have not reached "${queue.outcomeTopic}".` });
+  }
   if (queue?.deadLetterTopic) {
     const { data } = await request('GET', '/v1/subscriptions/{id}/dead-letters', { params });
     for (const { type, eventId, moveError } of data)

@@ -2,7 +2,7 @@
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
 import { UNIQUE_KEY } from '#common/events/event-key.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { hidingProblem, type Hiding } from '#shared/subscriptions/domain/target-topics.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
 const COUNT = /^\d{1,9}$/;
@@ -18,14 +18,12 @@ export function movedEvent(event: CloudEvent, queueId: string, deliveries: numbe
   return { ...plainEvent(event), extensions };
 }
 
-/** A queue that moves dead letters from its topic to a target. */
+/** A queue that publishes dead letters or outcomes from its topic to a target. */
 export interface Route {
   readonly topic: string;
   readonly target: string;
   readonly tenant: string | null;
 }
-
-type Hiding = Pick<TopicState, 'customerTransform'>;
 
 /**
  * The operator's queue moves whole events, so the target must hide the same fields from their tenants.
@@ -37,11 +35,8 @@ export function disclosureProblem(
   from: Hiding | undefined,
   to: Hiding,
 ): string | undefined {
-  if (route.tenant !== null || event.tenant === undefined || !from?.customerTransform)
-    return undefined;
-  if (JSON.stringify(from.customerTransform) === JSON.stringify(to.customerTransform))
-    return undefined;
-  return `"${route.topic}" hides fields from customers. Give "${route.target}" the same customerTransform.`;
+  if (route.tenant !== null || event.tenant === undefined) return undefined;
+  return hidingProblem(route, from, to);
 }
 
 /**
@@ -53,7 +48,15 @@ export function wouldLoop(
   route: Route,
   routesFrom: (topic: string) => readonly Route[],
 ): boolean {
-  if (extensions[DEAD_LETTER_SOURCE] === undefined) return false;
+  return extensions[DEAD_LETTER_SOURCE] !== undefined && leadsBack(tenant, route, routesFrom);
+}
+
+/** Whether a route is part of a circle for the events of a tenant. */
+export function leadsBack(
+  tenant: string | undefined,
+  route: Route,
+  routesFrom: (topic: string) => readonly Route[],
+): boolean {
   const reached = new Set([route.target]);
   for (const topic of reached)
     for (const next of routesFrom(topic))

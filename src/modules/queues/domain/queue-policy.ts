@@ -21,6 +21,8 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
   readonly maxOutstanding: number;
   /** How long the results of acks are kept; null or undefined: not at all. */
   readonly resultSeconds?: number | null;
+  /** Whether the queue has an `outcomeTopic`. */
+  readonly hasOutcomes?: boolean;
   /** Whether a tenant is deleted. Its events are still delivered, but their results are not kept. */
   readonly isDeleted?: (tenant: string) => boolean;
 }
@@ -63,6 +65,7 @@ export function queuePolicy(
     delayMsOf: (event) => delayMsOf(event, settings, retentionSeconds()),
     maxOutstanding: settings.maxOutstanding,
     resultSeconds: settings.resultSeconds,
+    hasOutcomes: settings.outcomeTopic != null,
   };
 }
 

@@ -81,6 +81,9 @@ export class DeadLetterLoop extends errorClass('QUEUES.DEAD_LETTER_LOOP', 'inval
   }
 }
 
+/** The outcome topic is missing, would disclose an outcome, or leads back to the queue. */
+export class OutcomeTopicInvalid extends errorClass('QUEUES.OUTCOME_TOPIC_INVALID', 'invalid') {}
+
 /** A message has ended before the request to cancel it. */
 export class MessageFinished extends errorClass('QUEUES.MESSAGE_FINISHED', 'conflict') {
   constructor(state: string) {

@@ -10,9 +10,9 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 export const RESULT_ROW_BYTES = 250;
 const MAX_DEPTH = 32;
 
-/** Whether a queue stores the results of acks. */
+/** Whether a queue stores or publishes the results of acks. */
 export const keepsResults = (queue: SubscriptionState): boolean =>
-  queue.kind === 'queue' && queue.settings.resultSeconds != null;
+  queue.kind === 'queue' && (queue.settings.resultSeconds ?? queue.settings.outcomeTopic) != null;
 
 /** The space that a result takes. */
 export const bytesOf = (result: AckResult | null): number =>

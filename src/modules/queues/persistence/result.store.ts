@@ -33,15 +33,20 @@ export class ResultStore {
     await this.remove(`tenant = $1`, [tenant]);
   }
 
-  /** Runs one step of a tenant's deletion. @returns how many results it has deleted */
-  deleteOfTenant({ manager }: UnitOfWorkTransaction, { id }: ClearRequest): Promise<number> {
-    return removeResults(manager, `tenant = $1`, [id]);
+  /** Runs one step of a tenant's deletion. @returns how many rows of results and outcomes it has deleted */
+  async deleteOfTenant({ manager }: UnitOfWorkTransaction, { id }: ClearRequest): Promise<number> {
+    const [, outcomes] = await manager.query<[unknown, number]>(
+      `DELETE FROM outcomes WHERE id IN (
+         SELECT id FROM outcomes WHERE tenant = $1 LIMIT ${RESULTS_AT_ONCE} FOR UPDATE SKIP LOCKED)`,
+      [Buffer.from(id)],
+    );
+    return outcomes + (await removeResults(manager, `tenant = $1`, [id]));
   }
 
-  /** Whether the tenant has no result left. A step skips those that another transaction has locked. */
+  /** Whether the tenant has no row left. A step skips those that another transaction has locked. */
   async confirmDeletion({ id }: ClearRequest): Promise<boolean> {
-    const sql = `SELECT FROM results WHERE tenant = $1 LIMIT 1`;
-    return (await this.dataSource.query<unknown[]>(sql, [id])).length === 0;
+    const sql = `SELECT FROM results WHERE tenant = $1 UNION ALL SELECT FROM outcomes WHERE tenant = $2 LIMIT 1`;
+    return (await this.dataSource.query<unknown[]>(sql, [id, Buffer.from(id)])).length === 0;
   }
 
   /** The space that each holder uses. */

@@ -8,6 +8,7 @@ import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.j
 import { lagFrom, type Progress } from '#shared/subscriptions/domain/progress.js';
 import { sumCounts } from '../domain/whole-queue.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';
+import { OutcomeStore } from '../persistence/outcome.store.js';
 
 /** Returns a queue's stats. It counts the messages anew each time. */
 @Injectable()
@@ -16,6 +17,7 @@ export class CountMessages {
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly rows: ProgressQueries,
     private readonly owners: QueueOwners,
+    private readonly outcomes: OutcomeStore,
   ) {}
 
   /**
@@ -40,7 +42,10 @@ export class CountMessages {
     }
     const ageMs = oldestAt === null ? 0 : Math.max(0, this.clock.now().getTime() - oldestAt);
     const backlog = counts.leased + (queue.status === 'active' ? obtainable : 0);
-    return { ...counts, unread, backlog, deadLetters, oldestAgeSeconds: Math.floor(ageMs / 1_000) };
+    const hasOutcomes = queue.kind === 'queue' && queue.settings.outcomeTopic != null;
+    const unsentOutcomes = hasOutcomes ? await this.outcomes.count(queue.uid) : undefined;
+    const oldestAgeSeconds = Math.floor(ageMs / 1_000);
+    return { ...counts, unread, backlog, deadLetters, oldestAgeSeconds, unsentOutcomes };
   }
 
   private askOwners({ uid }: SubscriptionState): Promise<QueueCounts[]> {

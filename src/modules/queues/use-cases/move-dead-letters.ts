@@ -145,7 +145,8 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
     return event;
   }
 
-  private routesFrom(name: string): readonly Route[] {
+  /** The dead-letter routes of a topic's queues. */
+  routesFrom(name: string): readonly Route[] {
     this.byTopic ??= groupBy([...this.moves.values()], ({ topic }) => topic);
     return this.byTopic.get(name) ?? [];
   }

@@ -75,7 +75,14 @@ describe('a schedule whose next run is at 09:00', () => {
   it('keeps the runs that it has to catch up on if only its event changes', () => {
     const schedule = hourly({ cron: '* * * * *', missed: 'all' });
     const { cron, timezone, topic, missed } = schedule;
-    const definition = { cron, timezone, topic, missed, event: Buffer.from('{"data":1}') };
+    const definition = {
+      cron,
+      everySeconds: null,
+      timezone,
+      topic,
+      missed,
+      event: Buffer.from('{"data":1}'),
+    };
     const { step, changed } = redefine(schedule, definition, at('12:00'));
     expect([step.skipped, changed.nextRunAt]).toEqual([undefined, at('10:40')]);
   });

@@ -159,6 +159,22 @@ export class DeadLetterTopicMissing extends errorClass(
   }
 }
 
+/** A queue's outcome topic is its own, could refuse outcomes, or would disclose them. */
+export class OutcomeTopicUnfit extends errorClass(
+  'SUBSCRIPTIONS.OUTCOME_TOPIC_INVALID',
+  'invalid',
+) {}
+
+/** A queue's outcome topic does not exist. */
+export class OutcomeTopicMissing extends errorClass(
+  'SUBSCRIPTIONS.OUTCOME_TOPIC_MISSING',
+  'invalid',
+) {
+  constructor(topic: string) {
+    super(`The outcome topic "${topic}" does not exist. Create it first.`, { topic });
+  }
+}
+
 /** A limit that closes batches is out of its range. */
 export class BatchLimitInvalid extends errorClass('SUBSCRIPTIONS.BATCH_LIMIT_INVALID', 'invalid') {
   constructor(field: string, minimum: number, maximum: number) {

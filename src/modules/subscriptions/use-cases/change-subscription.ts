@@ -36,7 +36,11 @@ import {
 import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { entriesOf, hasTopic } from '../domain/webhook/webhook-topics.js';
-import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
+import {
+  requireDeadLetterTopic,
+  requireOutcomeTopic,
+  requireRightToMove,
+} from '../kinds/queue-targets.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
 import { SubscriptionTopics } from '../kinds/subscription-topics.js';
 import { SubscriptionViews } from '../kinds/subscription-views.js';
@@ -131,8 +135,8 @@ export class ChangeSubscription {
    * stores nothing, and the version stays.
    * @throws SubscriptionNotFound, PositionInvalid, PreconditionFailed, FieldImmutable,
    * FilterInvalid, RecordHeadersForbidden, QueueDelayInvalid, TenantRequired, AllTenantsConflict,
-   * LogUnavailable, and the errors of SubscriptionSettings, requireRightToMove and
-   * requireDeadLetterTopic
+   * LogUnavailable, and the errors of SubscriptionSettings, requireRightToMove,
+   * requireDeadLetterTopic and requireOutcomeTopic
    */
   async replace(
     principal: Principal,
@@ -222,6 +226,7 @@ export class ChangeSubscription {
     await this.settings.requirePermitted(seen, wanted);
     const target = requireRightToMove(principal, wanted, seen);
     if (target !== undefined) await requireDeadLetterTopic(this.topicsByName, target, seen.topic);
+    await requireOutcomeTopic(principal, this.topicsByName, { ...seen, ...wanted }, seen);
     // The topic of a broken subscription was deleted, so Kafka has no offsets for it.
     return this.startOfNewFilter(seen, input);
   }

@@ -36,7 +36,11 @@ import { requireOptions, type Subscription } from '../domain/subscription.js';
 import { requireTransform } from '../domain/transform-definition.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { entriesOf, parseTopics } from '../domain/webhook/webhook-topics.js';
-import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
+import {
+  requireDeadLetterTopic,
+  requireOutcomeTopic,
+  requireRightToMove,
+} from '../kinds/queue-targets.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
 import { requireRightToTopics, SubscriptionTopics } from '../kinds/subscription-topics.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
@@ -88,7 +92,7 @@ export class CreateSubscription {
    * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid,
    * TopicNotFound, TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid,
    * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, MemoryFull, and the errors of
-   * SubscriptionSettings, SubscriptionTopics, requireRightToMove and requireDeadLetterTopic
+   * SubscriptionSettings, SubscriptionTopics, and the checks in queue-targets.ts
    */
   async execute(
     principal: Principal,
@@ -196,6 +200,7 @@ export class CreateSubscription {
     const definition = { ...input, ...kindAndSettings, tenant };
     const selection = await this.subscriptionTopics.select(definition, requestedStart);
     if (target !== undefined) await requireDeadLetterTopic(this.topics, target, selection.topic);
+    await requireOutcomeTopic(principal, this.topics, { ...definition, topic: selection.topic });
     const now = this.clock.now();
     return {
       uid,

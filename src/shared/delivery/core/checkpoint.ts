@@ -171,6 +171,20 @@ export interface EarlyEnd extends PendingName {
   readonly cause: EarlyCause;
 }
 
+/** How a message has ended. */
+export type MessageEnd = 'delivered' | 'dead' | EarlyCause;
+
+/** An outcome for a queue's `outcomeTopic`. The checkpoint that stores the message's end has it. */
+export interface OutcomeWrite {
+  readonly subscriptionUid: string;
+  /** Whose share of the storage it uses. */
+  readonly tenant: string | undefined;
+  /** One line of JSON. */
+  readonly text: string;
+  /** See `CountedOnce`. The journal sets it. */
+  since?: number | undefined;
+}
+
 /** A proof that the floor is the position of a lane, which then needs no row (ADR 265). */
 export type CoveredLane = Pick<LaneRow, 'subscriptionUid' | 'filterRevision'>;
 
@@ -273,6 +287,7 @@ export interface PartitionCheckpoint extends PartitionName {
   readonly freedKeys?: readonly FreedKey[];
   /** The results of the acks that this checkpoint stores, oldest first. */
   readonly results?: readonly ResultWrite[];
+  readonly outcomes?: readonly OutcomeWrite[];
   /** Delays all retries of these subscriptions in this partition. Applied before `writes`. */
   readonly shifts: readonly (RetryShift & CountedOnce & { readonly subscriptionUid: string })[];
   readonly gaps: readonly LaneGap[];
@@ -311,6 +326,8 @@ export interface LaneMove {
   readonly passed: PassedOffsets;
   readonly seek: StoredSeek;
   readonly ownerEpoch: number;
+  /** Whether the move stores an outcome. */
+  readonly isAnnounced?: boolean;
   /** The lane at its new position. */
   readonly row: LaneRow;
 }

@@ -58,10 +58,11 @@ export class Lane {
     const { subscriptionUid, summarise, budget, row } = options;
     const { rules } = this;
     const { pinned } = budget;
+    const { outcomeOf } = options;
     const keepsRecords = !kind.reliesOnLog;
     this.subscriptionUid = subscriptionUid;
     this.position = positionOf(options);
-    this.journal = new LaneJournal({ subscriptionUid, summarise, keepsRecords, pinned });
+    this.journal = new LaneJournal({ subscriptionUid, summarise, outcomeOf, keepsRecords, pinned });
     this.order = new LaneOrder(budget, this.position, rules, options.groups);
     this.limits = this.order.limits;
     this.rows = new LaneRows(this.journal, this.order, budget);

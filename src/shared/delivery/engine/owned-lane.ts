@@ -80,6 +80,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       groups: subscriber.groups,
       limits: owner.services.laneLimits,
       summarise: (delivery) => this.eventOf(delivery).summary,
+      outcomeOf: subscriber.outcomesOf?.(this),
       keeper: subscriber.delayed,
       row,
       ...startIn(state, owner),

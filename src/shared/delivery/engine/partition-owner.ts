@@ -258,7 +258,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       putAt: offset,
       putEpoch: seek.leaderEpoch ?? undefined,
     };
-    const kept = await store.seek({ seek, ownerEpoch: this.ownerEpoch, row, passed: owned.passed });
+    const { state, passed } = owned;
+    const isAnnounced = state.kind === 'queue' && state.settings.outcomeTopic != null;
+    const kept = await store.seek({ seek, ownerEpoch: this.ownerEpoch, row, passed, isAnnounced });
     if (kept === undefined || this.lanes.ifAwake(subscriptionUid) !== owned) return true;
     this.remove(subscriptionUid);
     this.lanes.open(owned.subscriber, row, kept);
@@ -502,6 +504,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       earlyEnds: changes.flatMap(({ earlyEnds }) => earlyEnds),
       freedKeys: changes.flatMap(({ freedKeys }) => freedKeys ?? []),
       results: changes.flatMap(({ results }) => results),
+      outcomes: changes.flatMap(({ outcomes }) => outcomes),
       shifts: parts.flatMap(([{ lane }, { shifts }]) =>
         shifts.map((shift) => ({ ...shift, subscriptionUid: lane.subscriptionUid })),
       ),

@@ -6,6 +6,7 @@ import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { PartitionName } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import type { FailureShare } from '../core/failure-shares.js';
+import type { OutcomeOf } from '../core/lane/lane-journal.js';
 import { Lane, type LaneSetup } from '../core/lane.js';
 import { PendingBudget } from '../core/lane/pending-budget.js';
 import { GroupLimits } from '../core/limits/group-limits.js';
@@ -259,6 +260,9 @@ export abstract class Subscriber {
   firstDue(_event: DeliverableEvent): number | AttemptFault | null {
     return null;
   }
+
+  /** Describes the ends in a lane that is being built. Only a queue has outcomes. */
+  outcomesOf?(owned: SubscriberLane): OutcomeOf;
 
   countSuperseded(topic: string): void {
     if (this.services.countsOf) this.services.countsOf(topic).superseded += 1;

@@ -34,6 +34,7 @@ import {
 import { keptRecords } from './kept-records.js';
 import { limitRanges, type PageRange } from './lane-pages.js';
 import { lanesOf, lanesWithFloors, storeLanes } from './lanes.js';
+import { outcomesWithFloors } from './outcomes.js';
 import {
   endPending,
   FOLLOW_INDEXES,
@@ -178,7 +179,7 @@ function allWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[]
   const pending = pendingWithFloors(checkpoints);
   const results = pending && resultsWithFloors(checkpoints);
   const lanes = results && lanesWithFloors(checkpoints);
-  return lanes && [...lanes, ...results, ...pending];
+  return lanes && [...lanes, ...results, ...pending, ...outcomesWithFloors(checkpoints)];
 }
 
 async function writeAll(
@@ -187,7 +188,8 @@ async function writeAll(
 ): Promise<StoredBefore> {
   await keepSubscriptions(manager);
   const lanes = lanesWithFloors(checkpoints);
-  const stored = await storeFloors(manager, checkpoints, lanes);
+  const also = [...(lanes ?? []), ...outcomesWithFloors(checkpoints)];
+  const stored = await storeFloors(manager, checkpoints, also);
   const held = checkpoints.flatMap((checkpoint) => {
     const before = stored.get(nameOf(checkpoint));
     return before === undefined ? [] : [onlyUncounted(checkpoint, before)];

@@ -10,6 +10,7 @@ import { CreateRequestPlaces1798588800027 } from './migrations/1798588800027-cre
 import { DeferRetries1798588800037 } from './migrations/1798588800037-defer-retries.js';
 import { CreatePendingTotals1798588800038 } from './migrations/1798588800038-create-pending-totals.js';
 import { GroupFailures1798588800040 } from './migrations/1798588800040-group-failures.js';
+import { CreateOutcomes1798588800048 } from './migrations/1798588800048-create-outcomes.js';
 import { WorkInParts1798588800039 } from './migrations/1798588800039-work-in-parts.js';
 import { KeepProgress1798588800049 } from './migrations/1798588800049-keep-progress.js';
 
@@ -26,5 +27,6 @@ export const deliveryMigrations = [
   CreatePendingTotals1798588800038,
   WorkInParts1798588800039,
   GroupFailures1798588800040,
+  CreateOutcomes1798588800048,
   KeepProgress1798588800049,
 ];

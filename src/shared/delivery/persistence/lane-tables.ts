@@ -93,12 +93,20 @@ const FIRST_DELAYED = `
 /** A stall that its owner does not renew has ended. */
 export const STALL_GOES_ON = isRecent('stalls.seen_at', 120);
 
+/** Outcomes that cannot be published for 10 s count as a stall. */
+const UNSENT_OUTCOMES = `
+  SELECT uid, 'outcomes-unsent', error, stored_at FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
+    SELECT error, stored_at FROM outcomes WHERE subscription_uid = uid AND error IS NOT NULL
+      AND stored_at < now() - interval '10 s' ORDER BY stored_at LIMIT 1) AS oldest`;
+
 /** Rows (uid, stall) of the subscriptions `$1`: the oldest among the owners of each. */
 const PRESENT_STALLS = `
   SELECT DISTINCT ON (uid) subscription_uid AS uid,
     json_build_object('reason', reason, 'message', message,
     'since', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) AS stall
-  FROM stalls WHERE subscription_uid = ANY ($1) AND ${STALL_GOES_ON} ORDER BY uid, since`;
+  FROM (SELECT subscription_uid, reason, message, since FROM stalls
+    WHERE subscription_uid = ANY ($1) AND ${STALL_GOES_ON} UNION ALL ${UNSENT_OUTCOMES}) AS causes
+  ORDER BY uid, since`;
 
 const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
 
@@ -175,19 +183,20 @@ const BACKLOGS = `
   FULL JOIN (${FIRST_DELAYED}) AS delayed USING (uid)
   FULL JOIN (${PRESENT_STALLS}) AS stalled USING (uid)`;
 
-/** The index leads from one subscription to the next, past any number of rows. */
-const WITH_PENDING_RECORDS = `
+/** SQL: the subscriptions with rows in a table. An index leads from one to the next. */
+export const subscriptionsIn = (table: string): string => `
   WITH RECURSIVE found (uid) AS (
-    (SELECT subscription_uid FROM pending_records ORDER BY 1 LIMIT 1)
+    (SELECT subscription_uid FROM ${table} ORDER BY 1 LIMIT 1)
     UNION ALL SELECT (
-      SELECT subscription_uid FROM pending_records WHERE subscription_uid > uid ORDER BY 1 LIMIT 1)
+      SELECT subscription_uid FROM ${table} WHERE subscription_uid > uid ORDER BY 1 LIMIT 1)
     FROM found WHERE uid IS NOT NULL)
   SELECT uid FROM found WHERE uid IS NOT NULL`;
 
 /** It must cover each part of `BACKLOGS` that can show trouble by itself. */
 const BUSY = `
   ${OFF_THE_FLOOR}
-  UNION ALL (${WITH_PENDING_RECORDS})
+  UNION ALL (${subscriptionsIn('pending_records')})
+  UNION ALL (${subscriptionsIn('outcomes')})
   UNION ALL SELECT subscription_uid FROM endpoints WHERE failing_since IS NOT NULL
   UNION ALL SELECT subscription_uid FROM stalls WHERE ${STALL_GOES_ON}`;
 

@@ -19,6 +19,7 @@ import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js'
 import { IS_LOADED, setAsideBy } from '../core/stored-states.js';
 import { namesOf } from './floors.js';
 import { storeLanes } from './lanes.js';
+import { announceSeek } from './outcomes.js';
 import { SAME_EVENT, stepsOf, type EndedRetry } from './requested-retries.js';
 import { FOLLOW_INDEXES, postponed, taking } from './pending-records.js';
 import { lastingEnds, restoreEnds } from './early-ends.js';
@@ -71,6 +72,7 @@ export async function moveLane(manager: EntityManager, move: LaneMove): Promise<
   const ended = await endWaiting(manager, move.seek, purged);
   await manager.query(TAKE_FIRST, laneOf(move.seek));
   await restoreEnds(manager, lasting);
+  if (move.isAnnounced) await announceSeek(manager, move.seek, operationIds);
   const moved = operationIds.map((operationId) => ({ operationId, delivered: 1, failed: 0 }));
   await stepOperations(manager, [...ended, ...moved]);
   return true;

@@ -1,4 +1,5 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type {
   EndedLease,
   KeptRecord,
@@ -18,7 +19,7 @@ import { UniqueJobs } from './unique-jobs.js';
 import { YoungLeases } from './young-leases.js';
 
 /** Larger records do not stay in memory while they are leased or delayed. */
-const SMALL_BYTES = 2_048;
+export const SMALL_BYTES = 2_048;
 /** Reviews are at least this far apart. Otherwise each ack's checkpoint would scan the lane. */
 const REVIEW_EVERY_MS = 50;
 
@@ -55,12 +56,14 @@ export class LeasingLane extends Lane {
    * @param onFault called for each event that becomes a dead letter without an attempt
    * @param wantedReady how many ready deliveries the present requests need
    * @param onDeadLetters called when a checkpoint has stored dead letters
+   * @param onOutcomes the same for outcomes
    */
   constructor(
     options: LaneSetup,
     private readonly onFault: () => void,
     private readonly wantedReady: () => number,
     private readonly onDeadLetters: () => void,
+    private readonly onOutcomes?: () => void,
   ) {
     super(options, queueKind);
     this.young = new YoungLeases(this.parts, options);
@@ -176,6 +179,11 @@ export class LeasingLane extends Lane {
     this.journal.result(write);
   }
 
+  /** Stores the outcome of an ack. `LaneOutcomes` does that for the other ends. */
+  storeSuccess(delivery: Delivery, result: AckResult | null | undefined): void {
+    this.journal.outcome(delivery, 'delivered', result);
+  }
+
   /** Returns a delivery whose lease has run out. The caller decides what becomes of it. */
   takeExpired(now: number): QueueDelivery | undefined {
     const delivery = this.leases.take(now);
@@ -284,7 +292,7 @@ export class LeasingLane extends Lane {
 
   /** Like `settleUnread`, with the fate `cancelled`. */
   cancelUnread(position: Position, event?: GroupedEvent): void {
-    this.settleUnread(position.offset, event);
+    this.journal.outcome(this.settleUnread(position.offset, event), 'cancelled');
     this.journal.endedEarly(position, 'cancelled');
   }
 
@@ -418,7 +426,8 @@ export class LeasingLane extends Lane {
     return this.young.collect(changes, this.leases);
   }
 
-  private stored({ writes, written }: LaneChanges): void {
+  private stored({ writes, written, outcomes }: LaneChanges): void {
+    if (outcomes.length > 0) this.onOutcomes?.();
     if (writes.some(({ state }) => state === 'dead')) this.onDeadLetters();
     for (const delivery of written) {
       if (delivery.state !== 'acknowledged') continue;

@@ -4,16 +4,14 @@ import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
-import type { LeasingLane } from '../core/leasing-lane.js';
+import { SMALL_BYTES, type LeasingLane } from '../core/leasing-lane.js';
+import { jobIn, leasedJobs } from './describe-ends.js';
 
 const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
 const TENANT_GONE = "The event's tenant is deleted, so its result was not kept.";
 
 /** Adds the results of a lane's acks to the checkpoints that store these acks (ADR 241). */
 export class LaneResults {
-  /** The tenants of leased events, because a large record leaves memory during its lease. */
-  private readonly tenants = new WeakMap<Delivery, string | null>();
-
   constructor(
     private readonly owned: SubscriberLane,
     private readonly lane: LeasingLane,
@@ -21,11 +19,29 @@ export class LaneResults {
     private readonly policy: () => PullPolicy,
   ) {}
 
-  /** Notes the tenants of deliveries whose records are still loaded. */
+  /** Notes the jobs of large records, which leave memory during their leases. */
   leased(deliveries: readonly Delivery[]): void {
-    if (this.policy().resultSeconds == null) return;
-    for (const delivery of deliveries)
-      this.tenants.set(delivery, this.owned.eventOf(delivery).event.tenant ?? null);
+    const { resultSeconds, hasOutcomes } = this.policy();
+    if (resultSeconds == null && !hasOutcomes) return;
+    for (const delivery of deliveries) {
+      if (delivery.bytes > SMALL_BYTES) leasedJobs.set(delivery, jobIn(this.owned, delivery)!);
+    }
+  }
+
+  /**
+   * Reads the job of a redriven message that a former owner has leased. Its ack deletes the row,
+   * which may be the only copy. @returns undefined if nothing needs a read
+   */
+  loadJob(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<unknown> | undefined {
+    const delivery = this.lane.find(position);
+    if (!delivery?.rowHasRecord || jobIn(this.owned, delivery)) return undefined;
+    return this.records.read(this.owned, delivery).then(
+      (record) => leasedJobs.set(delivery, jobIn(this.owned, delivery, record)!),
+      (error: unknown) => {
+        // A repeat of this ack has deleted the row meanwhile.
+        if (!(error instanceof RecordMissing)) throw error;
+      },
+    );
   }
 
   /**
@@ -49,7 +65,8 @@ export class LaneResults {
    * turn of the event loop as the ack, so that one checkpoint stores both.
    */
   acked(delivery: Delivery, result: AckResult | null | undefined): void {
-    const { resultSeconds: seconds, isDeleted } = this.policy();
+    const { resultSeconds: seconds, isDeleted, hasOutcomes } = this.policy();
+    if (hasOutcomes) this.lane.storeSuccess(delivery, result);
     if (seconds == null) return;
     const kept = result?.tenant && isDeleted?.(result.tenant) ? { error: TENANT_GONE } : result;
     this.lane.storeResult({ ...delivery.nameFor(this.lane.subscriptionUid), ...kept, seconds });
@@ -58,8 +75,10 @@ export class LaneResults {
   private async tenantAt(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<string | null> {
     const { owned, records } = this;
     const delivery = this.lane.find(position);
-    const known = owned.tenant ?? (delivery && this.tenants.get(delivery));
-    if (known !== undefined) return known;
+    if (owned.tenant !== null) return owned.tenant;
+    const known =
+      delivery && (delivery.record ? owned.eventOf(delivery).event : leasedJobs.get(delivery));
+    if (known !== undefined) return known.tenant ?? null;
     const record = await (delivery
       ? records.read(owned, delivery)
       : records.fromLog(owned, position));

@@ -41,6 +41,8 @@ export const pullLimits: DeliveryLimits = {
 export class PullDelivery implements DeliveryMode {
   /** See `PullServices.onDeadLetters`. The module may set it. */
   onDeadLetters: ((subscriptionUid: string) => void) | undefined;
+  /** The same for `PullServices.onOutcomes`. */
+  onOutcomes: ((subscriptionUid: string) => void) | undefined;
   private engine: DeliveryEngine | undefined;
   private readonly stalls = new StallReporter((stalls) => this.stallStore.put(stalls));
 
@@ -71,6 +73,7 @@ export class PullDelivery implements DeliveryMode {
       ...services,
       countsOf: () => counts,
       ...own,
+      onOutcomes: (uid) => this.onOutcomes?.(uid),
       brakeAfter: BRAKE_AFTER,
       storedLeases: (uid, now) => this.progress.leases(uid, now),
       admin: this.eventLog.admin,

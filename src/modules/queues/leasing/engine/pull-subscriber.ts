@@ -14,6 +14,7 @@ import type {
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Lane, LaneSetup } from '#shared/delivery/core/lane.js';
 import { isUnique } from '#shared/delivery/core/order-key.js';
+import type { OutcomeOf } from '#shared/delivery/core/lane/lane-journal.js';
 import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 import type { DeliverableEvent, DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
@@ -26,6 +27,7 @@ import type { QueueDelivery } from '../core/queue-delivery.js';
 import { holdOf } from '../core/queue-hold.js';
 import { comesAlone, mayPrefetch } from '../core/redelivery.js';
 import { Cancellations } from './cancellations.js';
+import { describeEnds } from './describe-ends.js';
 import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
 import { MissedEvents } from './missed-events.js';
@@ -42,6 +44,8 @@ export interface PullServices extends SettlingServices, TopicEndServices, LeaseC
   readonly brakeAfter: number;
   /** Called when a subscription may have new stored dead letters, also those of a former owner. */
   readonly onDeadLetters?: (subscriptionUid: string) => void;
+  /** Called when a checkpoint has stored outcomes. */
+  readonly onOutcomes?: (subscriptionUid: string) => void;
 }
 
 /** Deliveries that were taken out of one lane for a worker. */
@@ -185,7 +189,13 @@ export class PullSubscriber extends Subscriber {
     const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
-    return new LeasingLane(options, onFault, wantedReady, onDeadLetters);
+    const onOutcomes = (): void => this.services.onOutcomes?.(this.state.uid);
+    return new LeasingLane(options, onFault, wantedReady, onDeadLetters, onOutcomes);
+  }
+
+  override outcomesOf(owned: SubscriberLane): OutcomeOf {
+    const policy = (): PullPolicy => this.policy;
+    return describeEnds(owned, policy, () => this.now);
   }
 
   override findMissed(owned: SubscriberLane & { owner: LaneOwner }, from: number): MissedEvents {

@@ -68,7 +68,13 @@ export class Settling {
   ): Promise<readonly SettleResult[]> {
     const receipts: Receipt[] = [];
     for (const run of runs) receipts.push(...receiptsOf(run, this.laneOf(run, settlement)));
-    if (runs.some(({ results }) => results)) await this.addTenants(receipts);
+    const hasOutcomes =
+      settlement.verb === 'ack' && receipts.some(({ leases }) => leases?.policy().hasOutcomes);
+    const jobs = hasOutcomes
+      ? receipts.flatMap((each) => each.leases?.results.loadJob(each) ?? [])
+      : [];
+    if (jobs.length > 0) await Promise.all(jobs);
+    if (jobs.length > 0 || runs.some(({ results }) => results)) await this.addTenants(receipts);
     const loading = applyAll(receipts, settlement, momentOf(this.services.clock));
     if (loading.length > 0) await Promise.all(loading);
     await this.save(receipts);

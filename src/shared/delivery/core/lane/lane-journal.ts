@@ -1,5 +1,6 @@
 import type { Gap } from '#kafka/client/position.js';
 import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
+import type { AckResult } from '#kafka/contracts/lease-shapes.js';
 import type { OperationStep } from '#shared/subscriptions/domain/operation.js';
 import type {
   CountedOnce,
@@ -9,6 +10,8 @@ import type {
   PendingWrite,
   LaneGap,
   LaneRow,
+  MessageEnd,
+  OutcomeWrite,
   ResultWrite,
   RetryShift,
   FailedRetry,
@@ -25,6 +28,7 @@ export interface LaneChanges {
   readonly earlyEnds: readonly EarlyEnd[];
   readonly freedKeys?: readonly FreedKey[];
   readonly results: readonly ResultWrite[];
+  readonly outcomes: readonly OutcomeWrite[];
   readonly shifts: readonly (RetryShift & CountedOnce)[];
   readonly gaps: readonly LaneGap[];
   readonly operations: readonly (OperationStep & CountedOnce)[];
@@ -57,10 +61,18 @@ type Position = Pick<Delivery, 'offset' | 'topicId'>;
 /** Creates the summary of a delivery's event for lists. The delivery's record is in memory. */
 export type Summarise = (delivery: Delivery) => EventSummary;
 
+/** Describes the end of a delivery; undefined: its subscription publishes no outcome for it. */
+export type OutcomeOf = (
+  delivery: Delivery,
+  end: MessageEnd,
+  result?: AckResult | null,
+) => OutcomeWrite | undefined;
+
 /** Dependencies of a journal. */
 export interface JournalOptions {
   readonly subscriptionUid: string;
   readonly summarise: Summarise;
+  readonly outcomeOf?: OutcomeOf | undefined;
   /** Whether rows of waiting events contain their records. Otherwise only dead letters do. */
   readonly keepsRecords: boolean;
   /** See `LaneRows.pin`. */
@@ -94,6 +106,7 @@ export class LaneJournal {
   /** Rows in the state `done`, kept until the stored floor has passed them. */
   private readonly done = new Map<string, Position>();
   private results: ResultWrite[] = [];
+  private outcomes: OutcomeWrite[] = [];
   private shifts: (RetryShift & Partial<CountedOnce>)[] = [];
   private gaps: Gap[] = [];
   private operations: (OperationStep & Partial<CountedOnce>)[] = [];
@@ -111,6 +124,7 @@ export class LaneJournal {
       this.dirty.size > 0 ||
       this.ended.length > 0 ||
       this.results.length > 0 ||
+      this.outcomes.length > 0 ||
       this.shifts.length > 0 ||
       this.gaps.length > 0 ||
       this.operations.length > 0 ||
@@ -179,6 +193,12 @@ export class LaneJournal {
     this.results.push(write);
   }
 
+  /** Call it in the same turn of the event loop as the end, so that one checkpoint stores both. */
+  outcome(delivery: Delivery, end: MessageEnd, result?: AckResult | null): void {
+    const write = this.options.outcomeOf?.(delivery, end, result);
+    if (write !== undefined) this.outcomes.push(write);
+  }
+
   shift(byMs: number): void {
     this.shifts.push({ byMs });
   }
@@ -201,12 +221,14 @@ export class LaneJournal {
   collect(row: () => LaneRow, moment: JournalMoment): LaneChanges {
     const { coveredBelow, topicId, inFlightDue, sequence: since } = moment;
     const written = [...this.dirty].filter(({ state }) => state !== 'finished');
+    for (const outcome of this.outcomes) outcome.since ??= since;
     const changes: LaneChanges = {
       row: this.rowChanged ? row() : undefined,
       writes: written.map((delivery) => this.writeOf(delivery, inFlightDue)),
       ends: this.takeEnds(coveredBelow, topicId),
       earlyEnds: this.earlyEnds.splice(0),
       results: this.results.splice(0),
+      outcomes: this.outcomes.splice(0),
       shifts: this.shifts.map((shift) => ({ since, ...shift })),
       gaps: this.gaps.map((gap) => ({ subscriptionUid: this.options.subscriptionUid, gap })),
       operations: this.operations.map((step) => ({ since, ...step })),
@@ -233,6 +255,7 @@ export class LaneJournal {
     this.ended = [...changes.ends, ...this.ended];
     this.earlyEnds = [...changes.earlyEnds, ...this.earlyEnds];
     this.results = [...changes.results, ...this.results];
+    this.outcomes = [...changes.outcomes, ...this.outcomes];
     this.shifts = [...changes.shifts, ...this.shifts];
     this.gaps = [...changes.gaps.map(({ gap }) => gap), ...this.gaps];
     this.operations = [...changes.operations, ...this.operations];

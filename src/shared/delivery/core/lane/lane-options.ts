@@ -4,7 +4,7 @@ import { Delivery, type DeliveryOrigin } from '../delivery.js';
 import type { FailureShare } from '../failure-shares.js';
 import type { GroupLimits } from '../limits/group-limits.js';
 import type { RetrySchedule } from '../retry-schedule.js';
-import type { Summarise } from './lane-journal.js';
+import type { OutcomeOf, Summarise } from './lane-journal.js';
 import type { PendingShare } from './pending-budget.js';
 
 /** Limits of one lane. */
@@ -66,6 +66,7 @@ export interface LaneOptions {
   readonly groups?: GroupLimits;
   readonly limits: LaneLimits;
   readonly summarise: Summarise;
+  readonly outcomeOf?: OutcomeOf;
   /** The stored row; undefined: the engine does not know the subscription yet. */
   readonly row: LaneRow | undefined;
   /** Where a lane without a row starts. */

@@ -33,6 +33,7 @@ export class LaneOutcomes {
   endEarly(delivery: Delivery, cause: EarlyCause): void {
     if (delivery.state === 'finished') return;
     this.journal.endedEarly({ topicId: topicIdOf(delivery), offset: delivery.offset }, cause);
+    this.journal.outcome(delivery, cause);
     this.endRequestedRetries([delivery]);
     this.countFailure(delivery);
     this.contents.close(delivery);
@@ -75,6 +76,7 @@ export class LaneOutcomes {
     if (delivery.state === 'finished') return;
     this.fail(delivery, counts);
     delivery.deadLetter(error);
+    this.journal.outcome(delivery, 'dead');
     this.order.limits.release(delivery);
     this.countFailure(delivery);
     this.rows.keep(delivery);

@@ -49,6 +49,7 @@ const queueFacts = (queue: Schemas['QueueView']) => ({
   Lease: formatSeconds(queue.leaseSeconds),
   Deliveries: queue.maxDeliveries ?? 'No limit',
   'Dead-letter topic': queue.deadLetterTopic,
+  'Outcome topic': queue.outcomeTopic,
   Order: ORDER[queue.ordering],
   Delay: queue.delaySeconds > 0 && formatSeconds(queue.delaySeconds),
   'Retries after': pauses(queue.backoffSeconds) || 'None',

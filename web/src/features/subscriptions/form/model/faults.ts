@@ -18,6 +18,8 @@ const PATHS: Record<string, string> = {
   'SUBSCRIPTIONS.ID_TAKEN': 'id',
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID': 'queue.deadLetterTopic',
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING': 'queue.deadLetterTopic',
+  'SUBSCRIPTIONS.OUTCOME_TOPIC_INVALID': 'queue.outcomeTopic',
+  'SUBSCRIPTIONS.OUTCOME_TOPIC_MISSING': 'queue.outcomeTopic',
   'SUBSCRIPTIONS.PORTAL_EMPTY': 'topics',
   'SUBSCRIPTIONS.TOPICS_INVALID': 'topics',
   'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID': 'queue.backoffSeconds',

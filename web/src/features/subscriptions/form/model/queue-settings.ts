@@ -54,6 +54,16 @@ export const QUEUE: readonly Group[] = [
         hint: 'The name of another topic. Empty: they stay in the queue.',
       },
       {
+        path: 'queue.outcomeTopic',
+        label: 'Publish outcomes to',
+        hint: 'Another topic. It gets an event for each message that ends.',
+      },
+      {
+        path: 'queue.shareOutcomes',
+        label: 'Tenants may read the outcomes',
+        type: 'flag',
+      },
+      {
         path: 'queue.resultSeconds',
         label: 'Keep results (seconds)',
         hint: 'Empty: what workers return is not kept.',

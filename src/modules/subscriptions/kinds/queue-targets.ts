@@ -4,7 +4,13 @@ import type { KindAndSettings } from '#kafka/contracts/subscriptions.contracts.j
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import { requirePublishing, requireScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { DeadLetterTopicMissing, DeadLetterTopicUnfit } from '../domain/subscription.errors.js';
+import { outcomeTopicProblem } from '#shared/subscriptions/domain/target-topics.js';
+import {
+  DeadLetterTopicMissing,
+  DeadLetterTopicUnfit,
+  OutcomeTopicMissing,
+  OutcomeTopicUnfit,
+} from '../domain/subscription.errors.js';
 
 const targetOf = (of: KindAndSettings | undefined): string | undefined =>
   of?.kind === 'queue' ? (of.settings.deadLetterTopic ?? undefined) : undefined;
@@ -41,4 +47,26 @@ export async function requireDeadLetterTopic(
   if (topic === undefined) throw new DeadLetterTopicMissing(target);
   const problem = deadLetterTopicProblem(topic);
   if (problem !== undefined) throw new DeadLetterTopicUnfit(problem);
+}
+
+/**
+ * Checks a new `outcomeTopic` or `shareOutcomes`, and that the caller may publish to that topic.
+ * @throws ScopeMissing, TopicForbidden, OutcomeTopicMissing, OutcomeTopicUnfit, TransportUnavailable
+ */
+export async function requireOutcomeTopic(
+  principal: Principal,
+  topicsByName: StateIndex<TopicState>,
+  wanted: KindAndSettings & { readonly topic: string; readonly tenant: string | null },
+  present?: KindAndSettings,
+): Promise<void> {
+  if (wanted.kind !== 'queue' || !wanted.settings.outcomeTopic) return;
+  const { outcomeTopic: target, shareOutcomes } = wanted.settings;
+  const before = present?.kind === 'queue' ? present.settings : undefined;
+  if (before?.outcomeTopic === target && before.shareOutcomes === shareOutcomes) return;
+  requireScope(principal, 'publish');
+  requirePublishing(principal, target);
+  const topic = await topicsByName.lookup(target);
+  if (topic === undefined) throw new OutcomeTopicMissing(target);
+  const problem = outcomeTopicProblem(wanted, topicsByName.get(wanted.topic), topic);
+  if (problem !== undefined) throw new OutcomeTopicUnfit(problem);
 }

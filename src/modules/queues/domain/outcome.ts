@@ -1,0 +1,112 @@
+/** The outcomes of a queue: as rows store them, and as events. Pure. See docs/queues.md. */
+import { noExtensions, type CloudEvent } from '#common/events/cloud-event.js';
+import { EventData } from '#common/events/event-data.js';
+import { TOMBSTONE } from '#common/events/event-key.js';
+import { RESERVED_EXTENSIONS } from '#common/events/reserved-sources.js';
+import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
+import type { AckResult } from '#kafka/contracts/lease-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { MessageEnd } from '#shared/delivery/core/checkpoint.js';
+
+const SOURCE = '/millrace/queues/';
+
+/** These steer the message, or describe only it. */
+const DROPPED = new Set([
+  ...RESERVED_EXTENSIONS,
+  TOMBSTONE,
+  'millracemessageid',
+  'delayseconds',
+  'uniquekey',
+]);
+
+/** The attributes of a message that its outcome keeps. */
+export type Job = ReturnType<typeof jobOf>;
+
+/** The end of one message. `at` is in Unix milliseconds. */
+export interface MessageOutcome {
+  readonly id: string;
+  readonly at: number;
+  readonly end: MessageEnd;
+  readonly offset: number;
+  /** Undefined: the record was not in memory, and `inLog` says how to recognise it. */
+  readonly job?: Job | undefined;
+  readonly inLog?: { readonly topicId: string; readonly leaderEpoch: number } | undefined;
+  readonly result?: AckResult | undefined;
+  readonly error?: Pick<AttemptFault, 'code' | 'message'> | undefined;
+}
+
+/** Offsets whose unfinished messages get no outcomes of their own. */
+export interface RangeOutcome extends Pick<MessageOutcome, 'id' | 'at'> {
+  readonly reason: GapReason | 'purge' | 'seek';
+  readonly fromOffset: number;
+  readonly toOffset: number;
+}
+
+/** An outcome that waits for its topic. Later versions must be able to read this form. */
+export type Outcome = MessageOutcome | RangeOutcome;
+
+/** Copies the attributes that an outcome needs. */
+export function jobOf({
+  event,
+  messageId,
+}: {
+  readonly event: CloudEvent;
+  readonly messageId: string;
+}) {
+  const { id, source, type, subject, tenant, partitionkey, extensions: all } = event;
+  const kept = Object.entries(all).filter(([name]) => !DROPPED.has(name));
+  const extensions = kept.length > 0 ? Object.fromEntries(kept) : undefined;
+  return { messageId, id, source, type, subject, tenant, partitionkey, extensions };
+}
+
+/** Whether a message is an outcome itself. It keeps its source also as a moved dead letter. */
+export const isOutcome = ({ source }: Job): boolean => source.startsWith(SOURCE);
+
+type Queue = Pick<SubscriptionState, 'id' | 'topic' | 'tenant'>;
+
+const stateOf = (end: MessageEnd) => (typeof end === 'number' ? 'superseded' : end);
+
+function dataOf(outcome: Outcome, { id: queue, topic, tenant }: Queue, partition: number): string {
+  if ('reason' in outcome) {
+    const { reason, fromOffset, toOffset } = outcome;
+    // A range counts the events of all tenants, which a tenant must not learn.
+    const range = tenant === null && { fromOffset, toOffset };
+    return JSON.stringify({ state: 'skipped', queue, topic, partition, reason, ...range });
+  }
+  const { end, offset, job, result, error } = outcome;
+  const { messageId, id, source, type } = job!;
+  const text = JSON.stringify({
+    state: stateOf(end),
+    queue,
+    topic,
+    partition,
+    offset,
+    messageId,
+    id,
+    source,
+    type,
+    error,
+    supersededBy: typeof end === 'number' ? { partition, offset: end } : undefined,
+    resultError: result?.error,
+  });
+  // The result stays text, so that long numbers keep their digits.
+  return result?.json === undefined ? text : `${text.slice(0, -1)},"result":${result.json}}`;
+}
+
+/** The event for the outcome topic. The outcome of a message must have its `job`. */
+export function outcomeEvent(outcome: Outcome, queue: Queue, partition: number): CloudEvent {
+  const job = 'end' in outcome ? outcome.job : undefined;
+  return {
+    specversion: '1.0',
+    id: outcome.id,
+    source: SOURCE + queue.id,
+    type: 'end' in outcome ? `millrace.message.${stateOf(outcome.end)}` : 'millrace.range.skipped',
+    time: new Date(outcome.at).toISOString(),
+    subject: job?.subject,
+    partitionkey: job?.partitionkey,
+    tenant: job?.tenant ?? queue.tenant ?? undefined,
+    extensions: job?.extensions ?? noExtensions,
+    datacontenttype: 'application/json',
+    data: EventData.provedJson(Buffer.from(dataOf(outcome, queue, partition))),
+  };
+}

@@ -1,0 +1,82 @@
+/** Stores the outcomes of queues together with their causes. The module `queues` publishes them. */
+import type { EntityManager } from 'typeorm';
+
+import { groupBy } from '#common/collections/group-by.js';
+import { columnsOf } from '#common/database/columns-of.js';
+import type { OutcomeWrite, PartitionCheckpoint, StoredSeek } from '../core/checkpoint.js';
+import { rowsOfArrays, type Statement } from './floors.js';
+
+const ROW_CHARACTERS = 128 * 1024;
+/** A foreign producer's tenant may be too long for the index of `failure_bytes`. */
+const TENANT_CHARACTERS = 600;
+
+/** All lines share one binary parameter, because an array would escape each quote. */
+const ADD_OWNED = `
+  INSERT INTO outcomes (subscription_uid, partition, tenant, count, lines)
+  SELECT uid, partition, tenant, count, convert_from(substr($1::bytea, start, size), 'UTF8')
+  FROM ${rowsOfArrays(['uuid', 'text', 'int', 'bytea', 'bigint', 'int', 'int', 'int'], 2)}
+    AS w (uid, topic, partition, tenant, since, count, start, size)
+  JOIN owned USING (topic, partition) WHERE since > before ORDER BY start`;
+
+/** Divides outcomes into rows. Each tenant's outcomes keep their order. */
+function partsOf(outcomes: readonly OutcomeWrite[]): OutcomeWrite[][] {
+  const parts: OutcomeWrite[][] = [];
+  for (const ofTenant of groupBy(outcomes, ({ tenant }) => tenant).values()) {
+    let room = 0;
+    for (const each of ofTenant) {
+      const first = parts.at(-1)?.[0];
+      if (
+        room <= 0 ||
+        each.since !== first!.since ||
+        each.subscriptionUid !== first!.subscriptionUid
+      ) {
+        parts.push([]);
+        room = ROW_CHARACTERS;
+      }
+      parts.at(-1)!.push(each);
+      room -= each.text.length;
+    }
+  }
+  return parts;
+}
+
+/** The outcomes as statements for `storeFloors`. A repeated checkpoint stores none twice. */
+export function outcomesWithFloors(checkpoints: readonly PartitionCheckpoint[]): Statement[] {
+  if (!checkpoints.some(({ outcomes }) => outcomes?.length)) return [];
+  let end = 1;
+  const rows = checkpoints.flatMap(({ topic, partition, outcomes = [] }) =>
+    partsOf(outcomes).map((part) => {
+      const { subscriptionUid: uid, since, tenant: name = '' } = part[0]!;
+      const tenant = Buffer.from(name.length > TENANT_CHARACTERS ? '' : name);
+      const lines = Buffer.from(part.map(({ text }) => text).join('\n'));
+      const [start, size] = [end, lines.length];
+      end += size;
+      return { uid, topic, partition, tenant, since, count: part.length, start, size, lines };
+    }),
+  );
+  const parameters = [
+    Buffer.concat(rows.map(({ lines }) => lines)),
+    ...columnsOf(rows, 'uid', 'topic', 'partition', 'tenant', 'since', 'count', 'start', 'size'),
+  ];
+  return [{ name: 'outcomes', sql: ADD_OWNED, parameters }];
+}
+
+/** SQL that stores an outcome for each range of offsets. @param ranges rows like those of `gaps` */
+export const addRanges = (ranges: string): string => `
+  INSERT INTO outcomes (subscription_uid, partition, lines)
+  SELECT subscription_uid, partition, json_build_object(
+    'id', concat_ws('-', subscription_uid, reason, partition, id), 'at', floor(extract(epoch FROM at) * 1000),
+    'reason', reason, 'fromOffset', from_offset, 'toOffset', to_offset) FROM ${ranges}`;
+
+/** Announces a seek or a purge. Its range begins at 0, because it also ends delays of any age. */
+export async function announceSeek(
+  manager: EntityManager,
+  { subscriptionUid, partition, number, offset }: StoredSeek,
+  operationIds: readonly string[],
+): Promise<void> {
+  const range = `(
+    SELECT $1::uuid, $2::int, $3::bigint, now(), coalesce(min(type), 'seek'), 0, $4::bigint
+    FROM operations WHERE id = ANY ($5) AND type = 'purge'
+  ) AS seek (subscription_uid, partition, id, at, reason, from_offset, to_offset)`;
+  await manager.query(addRanges(range), [subscriptionUid, partition, number, offset, operationIds]);
+}
