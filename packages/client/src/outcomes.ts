@@ -11,7 +11,7 @@ export type JobOutcome<Result = unknown> = InQueue &
     | { state: 'delivered'; result?: Result; resultError?: string }
     | { state: 'dead'; error: { code: string; message: string } }
     | { state: 'cancelled' }
-    | { state: 'superseded'; supersededBy: { partition: number; offset: number } }
+    | { state: 'superseded'; supersededByOffset: number }
   );
 
 /** The data of `millrace.range.skipped`: the unfinished jobs in the range get no outcomes. */

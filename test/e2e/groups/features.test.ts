@@ -9,5 +9,6 @@ import '../tenants.test.js';
 import '../tenant-deletion.test.js';
 import '../hidden-fields.test.js';
 import '../failure-groups.test.js';
+import '../outcomes.test.js';
 import '../progress.test.js';
 import '../waits.test.js';

@@ -55,6 +55,25 @@ const streams: Part<{ id: string; seen: string[]; cursor?: string }[]> = {
   },
 };
 
+/** An outcome waits, because its topic refuses it. */
+const outcomes: Part<string> = {
+  async leave(site) {
+    await site.putTopic('ends', { enforceSchemas: true });
+    await site.subscribe('ending', 'queue', { queue: { outcomeTopic: 'ends' } });
+    await untilMatches(() => site.call('GET', 'queues/ending/stats'), { leased: 0 });
+    const [job] = await site.receive('ending', 1);
+    await site.call('POST', 'queues/ending/ack', { receipts: [job!.receipt], result: 7 });
+    return job!.messageId;
+  },
+  async check(site, _orders, messageId) {
+    expect(await site.events('ends')).toEqual([]);
+    await site.putTopic('ends', { enforceSchemas: false });
+    expect(await site.events('ends', 1)).toMatchObject([
+      { event: { data: { messageId, result: 7 } } },
+    ]);
+  },
+};
+
 /** Beside the backlog and the event `delayed`, a message is in each of these states. */
 const queue: Part<Record<'acked' | 'returned' | 'dead' | 'leased' | 'receipt', string>> = {
   async leave(site) {
@@ -229,4 +248,4 @@ const job: Part<{ lease: string | null; result: string[] }> = {
   },
 };
 
-export const deliveries = { streams, queue, tenant, retries, deadLetter, files, job };
+export const deliveries = { streams, queue, outcomes, tenant, retries, deadLetter, files, job };

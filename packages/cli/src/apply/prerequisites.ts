@@ -23,7 +23,7 @@ export const getsRoom = (
         field === 'limits.endpoints' && Number(to ?? Infinity) > Number(from),
     );
 
-/** Whether the plan creates the dead-letter topic without which a subscription was rejected. */
+/** Whether the plan creates the dead-letter or outcome topic without which a queue was rejected. */
 export const getsTarget = (
   { queue }: SubscriptionDefinition,
   code: string,

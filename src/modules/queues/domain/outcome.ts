@@ -86,7 +86,7 @@ function dataOf(outcome: Outcome, { id: queue, topic, tenant }: Queue, partition
     source,
     type,
     error,
-    supersededBy: typeof end === 'number' ? { partition, offset: end } : undefined,
+    supersededByOffset: typeof end === 'number' ? end : undefined,
     resultError: result?.error,
   });
   // The result stays text, so that long numbers keep their digits.

@@ -21,8 +21,8 @@ import { SendOutcomes } from './send-outcomes.js';
 
 const SEARCH_EVERY_MS = 2_000;
 /** The pause after a small page. It lets the outcomes of many checkpoints share the next one. */
-const COLLECT_MS = 25;
-const SMALL_PAGE_CHARACTERS = 128 * 1024;
+const COLLECT_MS = 50;
+const SMALL_PAGE_CHARACTERS = 256 * 1024;
 
 type Queue = SubscriptionOf<'queue'>;
 

@@ -89,7 +89,7 @@ describe('a schedule whose next run is at 09:00', () => {
 
   it('stays paused when it changes', () => {
     const { timezone, topic, missed, event } = hourly();
-    const definition = { cron: '@daily', timezone, topic, missed, event };
+    const definition = { cron: '@daily', everySeconds: null, timezone, topic, missed, event };
     const { changed } = redefine(hourly({ nextRunAt: null }), definition, at('12:00'));
     expect(changed).toMatchObject({ cron: '@daily', nextRunAt: null });
   });
@@ -125,7 +125,14 @@ describe('a schedule whose next run is at 09:00', () => {
           if (time % (every * 1_000) === 0) expected.push(new Date(time));
         if (next.kind !== 'advance') every = next.every;
         const { timezone, topic, missed, event } = schedule;
-        const definition = { cron: `*/${every} * * * * *`, timezone, topic, missed, event };
+        const definition = {
+          cron: `*/${every} * * * * *`,
+          everySeconds: null,
+          timezone,
+          topic,
+          missed,
+          event,
+        };
         if (next.kind === 'recreate') {
           runs.push(...halt(schedule, new Date(now)).runs);
           schedule = started(hourly(definition), new Date(now));

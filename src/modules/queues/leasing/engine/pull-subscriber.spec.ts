@@ -457,6 +457,7 @@ describe('a queue', () => {
       maxOutstanding: fc.constantFrom(1_000, 1_000, 1, 3),
       decodes: fc.boolean(),
       resultSeconds: fc.constantFrom(null, 60),
+      hasOutcomes: fc.boolean(),
     });
     const scripts = fc.commands(commands, { maxCommands: 60, size: 'max' });
     const property = fc.asyncProperty(options, scripts, (chosen, script) =>

@@ -33,6 +33,8 @@ export class StoreModel {
   readonly rows = new Map<string, ModelRow>();
   /** By offset. */
   readonly results = new Map<number, ResultWrite>();
+  /** The texts of the outcomes since the last seek. */
+  readonly outcomes: string[] = [];
   readonly gaps: Gap[] = [];
   readonly earlyEnds = new Map<number, EarlyCause>();
   /** Finished deliveries per operation. */
@@ -99,6 +101,8 @@ export class StoreModel {
     for (const write of checkpoint.writes) this.store(write);
     for (const result of checkpoint.results ?? []) this.results.set(result.offset, result);
     for (const { offset, cause } of checkpoint.earlyEnds ?? []) this.earlyEnds.set(offset, cause);
+    for (const { text, since } of checkpoint.outcomes ?? [])
+      if (since! > before) this.outcomes.push(text);
     for (const end of checkpoint.ends) this.end(end);
     for (const { orderKey } of checkpoint.freedKeys ?? []) this.unblockFirst(orderKey, true);
     for (const { orderKey, keySlot } of checkpoint.writes)
@@ -173,6 +177,7 @@ export class StoreModel {
     this.wanted = undefined;
     this.lane = lane;
     this.earlyEnds.clear();
+    this.outcomes.length = 0;
     for (const row of this.rows.values()) {
       const isRead = row.topicId === topicId && row.offset >= offset;
       if (row.state === 'dead' && isRead) this.rename(row, `${topicId}#seek${number}`);

@@ -9,6 +9,7 @@ import {
   type SimulatedEvent,
 } from '#shared/delivery/engine/testing/engine-simulation.js';
 import type { WriteOutcome } from '#shared/delivery/engine/testing/memory-store.js';
+import type { MessageOutcome } from '../../../domain/outcome.js';
 import { eventsOf, runsOf, type LeasedEvent } from './leased-event.js';
 import { MAX_DELIVERIES, QueueModel } from './queue-model.js';
 import { QueueSimulation } from './queue-simulation.js';
@@ -28,6 +29,8 @@ export interface RunOptions extends FlowSettings {
   readonly decodes?: boolean;
   /** With it, every ack has a result that names its lease. */
   readonly resultSeconds?: number | null;
+  /** Whether each end must store an outcome; default: yes. */
+  readonly hasOutcomes?: boolean;
 }
 
 /** Does each step with the real queue and with its model. A broken promise throws. */
@@ -37,10 +40,12 @@ export class QueueRun {
   private wantedType: string | null = null;
   private knowsFilter = true;
   private savedAt = 0;
+  private soughtOffset = 0;
 
   constructor(private readonly options: RunOptions) {
     this.simulation = new QueueSimulation(
       {
+        hasOutcomes: true,
         ...options,
         schedule: { pausesMs: [], jitter: 0 },
         maxDeliveries: MAX_DELIVERIES,
@@ -235,6 +240,7 @@ export class QueueRun {
     const offset = position % (this.model.messages.length + 1);
     await this.simulation.seek(offset);
     this.model.seek(offset);
+    this.soughtOffset = offset;
   }
 
   /** The owner learns of it later. */
@@ -283,6 +289,34 @@ export class QueueRun {
         fate !== 'dead' || (row?.state === 'dead' && row.record !== null),
         `the dead letter ${offset} is lost`,
       );
+    }
+    this.checkOutcomes();
+  }
+
+  /** Each message since the last seek has one outcome, which agrees with the rest of the store. */
+  private checkOutcomes(): void {
+    const { outcomes, earlyEnds, results } = this.simulation.store.model;
+    if (!this.simulation.policy.hasOutcomes)
+      return promise(outcomes.length === 0, 'it stored outcomes');
+    const all = outcomes.map((text) => JSON.parse(text) as MessageOutcome);
+    for (const [offset, { isWanted, tenant }] of this.model.messages.entries()) {
+      if (!isWanted) continue;
+      const own = all.filter((each) => each.offset === offset);
+      const isDead = this.simulation.store.model.row(TOPIC_ID, offset)?.state === 'dead';
+      const end = isDead ? 'dead' : (earlyEnds.get(offset) ?? 'delivered');
+      const expected = offset < this.soughtOffset ? '' : String(end);
+      const ends = own.map((each) => each.end).join();
+      promise(ends === expected, `${offset} has the outcomes [${ends}], not [${expected}]`);
+      for (const { job, inLog, result } of own) {
+        const isOwn = job
+          ? job.id === String(offset) && job.tenant === tenant
+          : inLog?.topicId === TOPIC_ID;
+        const json = end === 'delivered' ? results.get(offset)?.json : undefined;
+        promise(
+          isOwn && result?.json === json,
+          `the outcome of ${offset} has a wrong job or result`,
+        );
+      }
     }
   }
 
