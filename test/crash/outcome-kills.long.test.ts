@@ -82,7 +82,7 @@ describe('a queue with an outcomeTopic', () => {
   }, 600_000);
 
   it('stops only the tenant whose unsent outcomes fill its share, until they are sent', async () => {
-    await client.topics.put('strict', { enforceSchemas: true });
+    await client.topics.put('strict', { requireSchemas: true });
     await client.subscriptions.ensureQueue('full', {
       topic: 'full',
       queue: { outcomeTopic: 'strict' },
@@ -105,7 +105,7 @@ describe('a queue with an outcomeTopic', () => {
         (hasEnded) => !hasEnded,
       );
       expect(await ends('quiet', 120)).toBe(true);
-      await client.topics.put('strict', { enforceSchemas: false });
+      await client.topics.put('strict', { requireSchemas: false });
       await untilMatches(stats, { undelivered: { events: 0 }, unsentOutcomes: 0 });
     } finally {
       stop.abort();

@@ -105,15 +105,17 @@ describe('the outcomes of a queue', () => {
     }
   });
 
-  it('name a superseded job, and a cancelled one that has left memory', async () => {
-    const { topic, target, id, client, worker } = await setUp({ debounce: { seconds: 0.1 } });
+  it('name a superseded unique job, and a cancelled one that has left memory', async () => {
+    const { topic, target, id, client, worker } = await setUp();
     await client.subscriptions.pause(id);
     const late = await client.publish(topic, {
       id: 'late',
       tenant: 'acme',
       extensions: { delayseconds: 600 },
     });
-    await Promise.all(['old', 'new'].map((each) => client.publish(topic, { id: each, key: 'k' })));
+    await Promise.all(
+      ['old', 'new'].map((each) => client.publish(topic, { id: each, uniqueKey: 'k' })),
+    );
     await client.subscriptions.resume(id);
     await worker.lease(1);
     await client.cancelJob(id, late);
@@ -184,7 +186,7 @@ describe('the outcomes of a queue', () => {
   });
 
   it('outlast the deletion of their topic, and follow the queue to another', async () => {
-    const { target, id, client, finish } = await setUp({}, { enforceSchemas: true });
+    const { target, id, client, finish } = await setUp({}, { requireSchemas: true });
     await finish({ id: 'a' });
     await client.topics.delete(target, { data: 'delete' });
     await finish({ id: 'b' });

@@ -1,9 +1,21 @@
 import * as s from '#common/json/schema.js';
 import type { AuditEntry } from './audit.contracts.js';
 import { defineCommand, defineQuery, defineRequest } from './contract.js';
-import { deliveryRequests, kindRequests, shownStats, type Counted, type AboutSubscription } from './delivery-requests.js';
+import {
+  deliveryRequests,
+  kindRequests,
+  shownStats,
+  type Counted,
+  type AboutSubscription,
+} from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
-import type { Cancellation, Demand, LeasedOffsets, OwnerStatus, Settlement } from './lease-shapes.js';
+import type {
+  Cancellation,
+  Demand,
+  LeasedOffsets,
+  OwnerStatus,
+  Settlement,
+} from './lease-shapes.js';
 import { limitStatsFields } from './limit-stats.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';

@@ -2,7 +2,12 @@
 import { EventData } from '#common/events/event-data.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
-import { receiveMessages, settleMessages, type QueueMessage, type Received } from '#kafka/contracts/queues.contracts.js';
+import {
+  receiveMessages,
+  settleMessages,
+  type QueueMessage,
+  type Received,
+} from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';

@@ -174,6 +174,18 @@ export const ways = {
       await worker.settle('reject', await worker.lease(1));
     },
   },
+  outcome: {
+    files: ['queues/use-cases/send-outcomes.ts'],
+    async send(attempt) {
+      const id = await queueOn(attempt.origin, attempt);
+      const json = { queue: { outcomeTopic: attempt.topic, shareOutcomes: true } };
+      await attempt.client.must('PATCH', `/v1/subscriptions/${id}`, { json });
+      attempt.leftovers.push(`/v1/subscriptions/${id}`);
+      await storeInOrigin(attempt);
+      const worker = new QueueWorker(attempt.client, id);
+      await worker.settle('reject', await worker.lease(1), { reason: attempt.data });
+    },
+  },
   moveTask: {
     files: ['sqs/use-cases/move-messages.ts'],
     async send(attempt) {

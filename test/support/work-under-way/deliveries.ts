@@ -58,7 +58,7 @@ const streams: Part<{ id: string; seen: string[]; cursor?: string }[]> = {
 /** An outcome waits, because its topic refuses it. */
 const outcomes: Part<string> = {
   async leave(site) {
-    await site.putTopic('ends', { enforceSchemas: true });
+    await site.putTopic('ends', { requireSchemas: true });
     await site.subscribe('ending', 'queue', { queue: { outcomeTopic: 'ends' } });
     await untilMatches(() => site.call('GET', 'queues/ending/stats'), { leased: 0 });
     const [job] = await site.receive('ending', 1);
@@ -67,7 +67,7 @@ const outcomes: Part<string> = {
   },
   async check(site, _orders, messageId) {
     expect(await site.events('ends')).toEqual([]);
-    await site.putTopic('ends', { enforceSchemas: false });
+    await site.putTopic('ends', { requireSchemas: false });
     expect(await site.events('ends', 1)).toMatchObject([
       { event: { data: { messageId, result: 7 } } },
     ]);

@@ -3,9 +3,17 @@ import { dataTests } from '#common/events/filter/filter-node.js';
 import { bulkBodyOf, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { problemSchema } from '#common/openapi/problem-schema.js';
-import { attemptFaultSchema, eventSummaryFields, keyFields, positionFields } from '#kafka/contracts/delivery-shapes.js';
+import {
+  attemptFaultSchema,
+  eventSummaryFields,
+  keyFields,
+  positionFields,
+} from '#kafka/contracts/delivery-shapes.js';
 import { holds, MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
-import { subscriptionKinds, subscriptionStatuses } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionKinds,
+  subscriptionStatuses,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
 import { matchResults, unreadReasons, type MatchResult } from '../domain/fate/match.js';
 import { fateStates, nextSteps } from '../domain/fate/outcome.js';

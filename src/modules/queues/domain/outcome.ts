@@ -1,7 +1,7 @@
 /** The outcomes of a queue: as rows store them, and as events. Pure. See docs/queues.md. */
 import { noExtensions, type CloudEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
-import { TOMBSTONE } from '#common/events/event-key.js';
+import { TOMBSTONE, UNIQUE_KEY } from '#common/events/event-key.js';
 import { RESERVED_EXTENSIONS } from '#common/events/reserved-sources.js';
 import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
 import type { AckResult } from '#kafka/contracts/lease-shapes.js';
@@ -16,7 +16,7 @@ const DROPPED = new Set([
   TOMBSTONE,
   'millracemessageid',
   'delayseconds',
-  'uniquekey',
+  UNIQUE_KEY,
 ]);
 
 /** The attributes of a message that its outcome keeps. */

@@ -13,7 +13,11 @@ import { RemoteError } from '#kafka/transport/transport.errors.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { hasScope, requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { checkPeriodMs, REVIEW_EVERY_MS, StatusWaiter } from '#shared/subscriptions/waits/status-waiter.js';
+import {
+  checkPeriodMs,
+  REVIEW_EVERY_MS,
+  StatusWaiter,
+} from '#shared/subscriptions/waits/status-waiter.js';
 import type { SubscriptionFate } from '../../domain/fate/subscription-fate.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
 import { awaitsLog, type EventWait } from './event-wait.js';

@@ -5,7 +5,10 @@ import type { Holder } from '#common/quota/quota.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
-import { subscriptionsState, type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { KeyInvalid } from '#shared/auth/auth.errors.js';
