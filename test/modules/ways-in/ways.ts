@@ -180,7 +180,6 @@ export const ways = {
       const id = await queueOn(attempt.origin, attempt);
       const json = { queue: { outcomeTopic: attempt.topic, shareOutcomes: true } };
       await attempt.client.must('PATCH', `/v1/subscriptions/${id}`, { json });
-      attempt.leftovers.push(`/v1/subscriptions/${id}`);
       await storeInOrigin(attempt);
       const worker = new QueueWorker(attempt.client, id);
       await worker.settle('reject', await worker.lease(1), { reason: attempt.data });

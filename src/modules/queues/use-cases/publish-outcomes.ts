@@ -111,7 +111,8 @@ export class PublishOutcomes implements OnApplicationBootstrap {
   /** New and refused outcomes take turns, so that no number of refused ones holds up the others. */
   private async publish(uid: string, stopped: AbortSignal): Promise<void> {
     const publisher = this.publishers.get(uid);
-    for (let hasMore = true; publisher && hasMore && !stopped.aborted;) {
+    if (publisher === undefined) return;
+    for (let hasMore = true; hasMore && !stopped.aborted;) {
       publisher.retries &&= await this.publishPage(uid, publisher, true, stopped);
       hasMore = (await this.publishPage(uid, publisher, false, stopped)) || publisher.retries;
     }

@@ -1,5 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { fromRecord } from '#common/events/codec/kafka-binding.js';
+import { messageId } from '#common/events/message-id.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { problemOf } from '#common/http/problem.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
@@ -10,7 +12,6 @@ import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { EventTooLarge } from '#shared/publishing/domain/admission.errors.js';
 import { IngestClient, isFinal } from '#shared/publishing/ingest-client.js';
 import { outcomeTopicProblem } from '#shared/subscriptions/domain/target-topics.js';
@@ -115,7 +116,8 @@ export class SendOutcomes {
       const position = { topic: queue.topic, topicId, partition, offset };
       const record = await findRecord(this.log, position, READ_TIMEOUT_MS);
       if (record === undefined) return { ...range, reason: 'expired' };
-      const job = jobOf(ReadEvent.of(record));
+      const event = fromRecord(record);
+      const job = jobOf({ event, messageId: messageId(queue.topic, event) });
       // A truncated log gives the offset to another event, perhaps another tenant's.
       const owner = queue.tenant ?? result?.tenant;
       const isForeign = owner !== undefined && owner !== (job.tenant ?? null);
