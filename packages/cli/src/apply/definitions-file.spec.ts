@@ -75,7 +75,10 @@ subscriptions:
       'sources:\n  s: { topic: t, provider: strip }',
       'm.yaml:2: sources.s.provider must be one of stripe,',
     ],
-    ['schedules:\n  s: { everySeconds: 90, event: {} }', 'm.yaml:2: schedules.s needs the field "topic".'],
+    [
+      'schedules:\n  s: { everySeconds: 90, event: {} }',
+      'm.yaml:2: schedules.s needs the field "topic".',
+    ],
     [
       hook('{ oauth2: { clientSecret: abc } }'),
       'm.yaml:5: subscriptions.s.webhook.oauth2.clientSecret is a secret.',

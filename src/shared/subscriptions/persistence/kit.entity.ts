@@ -29,6 +29,7 @@ export class GapEntity {
   @Column('bigint', { transformer: asNumber }) toOffset!: number;
   @Column('timestamptz') at!: Date;
   @Column('boolean') isAhead!: boolean;
+  @Column('boolean', { select: false }) hasOutcome?: boolean;
 }
 
 /** The entities in the schema of every delivery kind. */

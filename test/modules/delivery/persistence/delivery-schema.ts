@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { kitEntities } from '#shared/subscriptions/persistence/kit.entity.js';
 import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
+import { MarkGaps1798588800053 } from '#shared/subscriptions/persistence/migrations/1798588800053-mark-gaps.js';
 
 import { Logger } from '@nestjs/common';
 import { DataSource } from 'typeorm';
@@ -38,7 +39,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
   const schema = {
     module: 'deliveries',
     entities: kitEntities,
-    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003],
+    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003, MarkGaps1798588800053],
   };
   await migrateSchema(database.url, schema);
   const dataSource = await new DataSource(

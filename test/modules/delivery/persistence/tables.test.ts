@@ -50,6 +50,7 @@ describe("delivery's tables", () => {
     'offset_history',
     'operation_parts',
     'operations',
+    'outcomes',
     'partition_floors',
     'pending_counts',
     'pending_records',

@@ -33,14 +33,10 @@ export class CreateOutcomes1798588800048 implements MigrationInterface {
         RETURN NULL;
       END $$;
       CREATE TRIGGER count_bytes AFTER INSERT OR UPDATE OR DELETE ON outcomes
-        FOR EACH ROW EXECUTE FUNCTION count_outcomes();
-
-      ALTER TABLE gaps ADD has_outcome boolean NOT NULL DEFAULT false`);
+        FOR EACH ROW EXECUTE FUNCTION count_outcomes()`);
   }
 
   async down(runner: QueryRunner): Promise<void> {
-    await runner.query(
-      `DROP TABLE outcomes; DROP FUNCTION count_outcomes; ALTER TABLE gaps DROP has_outcome`,
-    );
+    await runner.query(`DROP TABLE outcomes; DROP FUNCTION count_outcomes`);
   }
 }
