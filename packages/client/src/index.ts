@@ -1,10 +1,24 @@
 export type { Retry } from './connection.js';
 export type { ReadOptions } from './control.js';
 export { findDevServer, type DevServer } from './dev-server.js';
-export { MillraceError } from './errors.js';
-export type { AnyEvents, EventOf, MessageOf, NewEventOf, QueueMessageOf } from './event-map.js';
+export { MillraceError, type Logger } from './errors.js';
+export type {
+  AnyEvents,
+  EventOf,
+  HandlersOf,
+  MessageOf,
+  NewEventOf,
+  QueueMessageOf,
+} from './event-map.js';
 export type { CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from './events.js';
-export type { FollowOptions, JobRef, JobState } from './jobs.js';
+export type {
+  FollowOptions,
+  JobPage,
+  JobRef,
+  JobState,
+  ListedJob,
+  ListJobsOptions,
+} from './jobs.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
 export type { JobOutcome, QueueOutcome, SkippedRange } from './outcomes.js';
@@ -25,6 +39,8 @@ export {
   RetryMessage,
   type QueueMessage,
   type QueueStall,
+  type RunningWorker,
+  type WorkContext,
   type WorkHandler,
   type WorkOptions,
 } from './work/handler.js';

@@ -13,6 +13,7 @@ import type {
   Cancellation,
   Demand,
   LeasedOffsets,
+  ListQuestion,
   OwnerStatus,
   Settlement,
 } from './lease-shapes.js';
@@ -32,6 +33,7 @@ export const queueStatsFields = {
   unread: s.integer("Offsets of the topic that the filter has not seen yet; 0 for a tenant's key."),
   leased: s.integer('Messages that workers have.'),
   delayed: s.integer('Messages that wait for a time.'),
+  retrying: s.optional(s.integer('Those of `delayed` that have failed.')),
   blocked: s.integer('Messages that wait for an earlier one of their key.'),
   backlog: s.integer('Messages that workers have or can get: the figure to scale workers by.'),
   deadLetters: s.integer('Messages that were rejected, or have used up their deliveries.'),
@@ -62,6 +64,7 @@ export const queueStatsExample: Counted<QueueStats> = {
   unread: 0,
   leased: 3,
   delayed: 0,
+  retrying: 0,
   blocked: 0,
   backlog: 12,
   undelivered: { events: 12, isExact: true },
@@ -252,11 +255,15 @@ export const settleFields = {
     queueLimits.leaseSeconds,
     "For `extend`: how long the leases last from now on. Default: the queue's setting.",
   ),
+  unhandledSeconds: optionalInteger(
+    queueLimits.delaySeconds,
+    'For `release`: the worker has no handler for the messages. They return after a pause. If their first such release is this long ago, they become dead letters with `reason`.',
+  ),
   reason: s.optional(
     s.string({
       maxLength: queueLimits.reasonLength,
       description:
-        'For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it.',
+        'For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it.',
     }),
   ),
   stack: s.optional(
@@ -287,6 +294,7 @@ export interface SettleRequest {
   readonly results?: s.Infer<typeof settleFields.results>;
   readonly delaySeconds?: number | null;
   readonly leaseSeconds?: number | null;
+  readonly unhandledSeconds?: number | null;
   readonly reason?: string | null;
   readonly stack?: string | null;
   readonly reasons?: readonly string[];
@@ -344,6 +352,7 @@ export type OwnerCall =
       readonly leases: readonly LeasedOffsets[];
       readonly settlement: Settlement;
     }
+  | { readonly name: 'list'; readonly question: ListQuestion }
   | { readonly name: 'peek'; readonly limit: number }
   | { readonly name: 'cancel'; readonly message: Cancellation }
   // For another module, which has checked its caller's rights.

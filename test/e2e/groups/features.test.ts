@@ -11,4 +11,6 @@ import '../hidden-fields.test.js';
 import '../failure-groups.test.js';
 import '../outcomes.test.js';
 import '../progress.test.js';
+import '../unique-jobs.test.js';
 import '../waits.test.js';
+import '../message-list.test.js';

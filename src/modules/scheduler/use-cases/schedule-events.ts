@@ -5,6 +5,7 @@ import { translateDatabaseError } from '#common/database/database.errors.js';
 import { newUid } from '#common/entities/ids.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
+import { keyedIfUnique } from '#common/events/event-key.js';
 import { EventError } from '#common/events/event.errors.js';
 import { requireUnreserved } from '#common/events/reserved-sources.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
@@ -152,8 +153,9 @@ export class ScheduleEvents {
     await this.topicCreator?.ensure(topic);
     const state = await this.rules.topicFor(topic, events);
     const admission = this.rules.admission(state, principal.tenant);
-    const entries = events.map((given, index) => {
+    const entries = events.map((sent, index) => {
       try {
+        const given = keyedIfUnique(sent);
         const timing = times[index] || !usual ? timingOf(times[index] ?? {}, now) : usual;
         requireUsableNames(given);
         requireUnreserved(given);

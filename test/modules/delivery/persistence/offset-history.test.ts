@@ -172,6 +172,15 @@ describe('the outcome of a passed event', () => {
     expect(await states(2, 4, 6, 7, 70_000)).toBe('superseded pending cancelled pending cancelled');
   });
 
+  it('leads through a chain of successors in large steps', async () => {
+    const { uid, at, reach } = await subscribe();
+    const named = (offset: number) => ({ ...at, subscriptionUid: uid, offset });
+    const chain = Array.from({ length: 300 }, (_, n) => ({ ...named(n), cause: n + 1 }));
+    await reach(400, { earlyEnds: [...chain, { ...named(300), cause: 'cancelled' }] });
+    const store = new KindStore(schema.dataSource, laneTables);
+    expect(await store.successors([350, 1, 201].map(named))).toEqual([350, 201, 300]);
+  });
+
   it('does not pass to the new events of a truncated log', async () => {
     const { uid, reach, seek, states } = await subscribe();
     await reach(5);

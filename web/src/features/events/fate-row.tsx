@@ -75,7 +75,8 @@ function Causes({ row, position }: { row: SubscriptionFate; position: EventPosit
   );
 }
 
-function WorkerValue({ label, value }: { label: string; value: unknown }) {
+/** A worker's progress or result, if there is one. */
+export function WorkerValue({ label, value }: { label: string; value: unknown }) {
   if (value === undefined) return null;
   const json = JSON.stringify(value);
   return (

@@ -171,11 +171,15 @@ export class GetFate {
     };
   }
 
-  /** An event's fates in up to `MAX_STATUSES` subscriptions. Pass them through `shownTo`. */
+  /**
+   * An event's fates in up to `MAX_STATUSES` subscriptions. Pass them through `shownTo`.
+   * @param position of a successor, whose outcomes stand for those of the event
+   */
   async fatesOf(
     principal: Principal,
     subscriptions: readonly SubscriptionState[],
     located: LocatedEvent,
+    position = located.position,
   ): Promise<readonly SubscriptionFate[]> {
     const showsValues = hasScope(principal, 'consume');
     const matched = subscriptions.map((subscription) => ({
@@ -184,9 +188,9 @@ export class GetFate {
     }));
     const asked = matched.filter(mayGetEvent).map(({ subscription }) => subscription);
     const [statuses, attempts] = await Promise.all([
-      this.modules.statuses(located.position, asked),
+      this.modules.statuses(position, asked),
       this.attempts.ofEvent(
-        located.position,
+        position,
         asked.map(({ uid }) => uid),
       ),
     ]);

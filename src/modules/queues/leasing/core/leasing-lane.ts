@@ -147,7 +147,8 @@ export class LeasingLane extends Lane {
 
   /** Whether a delivery that is due by this time waits for an earlier one of its key. */
   hasBlocked(dueBy: number): boolean {
-    if (!this.options.ordered()) return false;
+    // A unique job behind its duplicate is worth a report only if the lane cannot read further.
+    if (!this.options.ordered() && dueBy < Infinity) return false;
     for (const each of this.deliveries)
       if (each.state === 'blocked' && (each.due ?? 0) <= dueBy && !this.rules.schedules(each))
         return true;
@@ -262,10 +263,19 @@ export class LeasingLane extends Lane {
     this.rows.update(delivery);
   }
 
-  /** Counts a failed attempt, and lets the event wait for `pauseMs`. */
-  retryAfter(delivery: QueueDelivery, pauseMs: number, now: number, error: AttemptFault): void {
-    const since = this.retryClock(now);
-    this.outcomes.retry(delivery, { since, notBefore: null, due: since + pauseMs }, error);
+  /** Lets the event wait for `pauseMs`. @param counts whether it uses up an attempt and tokens */
+  retryAfter(
+    delivery: QueueDelivery,
+    pauseMs: number,
+    now: number,
+    error: AttemptFault,
+    counts = true,
+  ): void {
+    if (!counts) this.limits.stop(delivery, true);
+    const due = this.retryClock(now) + pauseMs;
+    // The store recalls a row without attempts from `since` on, so an earlier time would spin.
+    const since = counts ? due - pauseMs : due;
+    this.outcomes.retry(delivery, { since, notBefore: null, due }, error, counts);
   }
 
   /**

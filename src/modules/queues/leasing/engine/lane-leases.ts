@@ -13,10 +13,11 @@ import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-count
 import type { ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import type { FailureBrake } from '../core/failure-brake.js';
-import { EXPIRED, EXPIRED_ALONE, NO_LEASE, type Failure } from '../core/failures.js';
+import { EXPIRED, EXPIRED_ALONE, NO_HANDLER, NO_LEASE, type Failure } from '../core/failures.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import { backoffAfter, comesAlone, mayPrefetch } from '../core/redelivery.js';
+import type { UnhandledPauses } from '../core/unhandled-pauses.js';
 import { LaneResults } from './lane-results.js';
 
 /**
@@ -99,6 +100,7 @@ export class LaneLeases {
     readonly policy: () => PullPolicy,
     private readonly subscription: ReportedSubscription,
     private readonly brake: FailureBrake,
+    private readonly unhandled: UnhandledPauses,
   ) {
     if (!(owned.lane instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
     this.lane = owned.lane;
@@ -225,6 +227,7 @@ export class LaneLeases {
     moment: Moment,
     isLogged = false,
   ): SettleResult | Promise<SettleResult> {
+    delivery.unhandledSince = undefined;
     const pauseMs = backoffAfter(this.policy(), delivery.attempts + 1, Math.random());
     if (pauseMs === undefined) return this.deadLetter(delivery, failure);
     if (!isLogged) {
@@ -236,9 +239,26 @@ export class LaneLeases {
     return 'done';
   }
 
+  /** Lets a message wait for a worker that has a handler, for up to `limitMs`. That is no attempt. */
+  awaitHandler(
+    delivery: QueueDelivery,
+    failure: Failure,
+    limitMs: number,
+    moment: Moment,
+  ): SettleResult | Promise<SettleResult> {
+    delivery.unhandledSince ??= moment.now;
+    const pauseMs = this.unhandled.next(moment.now - delivery.unhandledSince, limitMs, moment.mono);
+    if (pauseMs === undefined) return this.deadLetter(delivery, failure);
+    this.entryOf(delivery, moment)?.record('released');
+    this.lane.retryAfter(delivery, pauseMs, moment.now, failure.error, false);
+    return 'done';
+  }
+
   /** Makes the event a dead letter, which contains its record. */
   async deadLetter(delivery: QueueDelivery, failure: Failure): Promise<SettleResult> {
-    this.brake.failed(delivery);
+    // The brake would slow the types that have handlers.
+    if (failure.error.code !== NO_HANDLER.code) this.brake.failed(delivery);
+    delivery.unhandledSince = undefined;
     this.deadLettering.add(delivery);
     const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
     this.deadLettering.delete(delivery);

@@ -8,6 +8,7 @@ import type {
   Demand,
   Hold,
   LeasedOffsets,
+  ListQuestion,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
@@ -22,16 +23,18 @@ import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/en
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import { FailureBrake } from '../core/failure-brake.js';
+import type { LaneListing } from '../core/lane-listing.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
 import { holdOf } from '../core/queue-hold.js';
 import { comesAlone, mayPrefetch } from '../core/redelivery.js';
+import { UnhandledPauses } from '../core/unhandled-pauses.js';
 import { Cancellations } from './cancellations.js';
 import { describeEnds } from './describe-ends.js';
 import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
 import { MissedEvents } from './missed-events.js';
-import { countsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
+import { countsOf, listingsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
 import { QueueLanes, type Sleeper } from './queue-lanes.js';
 import { Settling, type SettlingServices } from './settling.js';
 import { TopicEnd, type TopicEndServices } from './topic-end.js';
@@ -92,6 +95,7 @@ export class PullSubscriber extends Subscriber {
   /** Calls that wait until lanes have read as far ahead as they may. */
   private readingAhead = 0;
   private readonly brake: FailureBrake;
+  private readonly unhandled = new UnhandledPauses();
   private readonly settling: Settling;
   private readonly topicEnd: TopicEnd;
   /** Divides `maxOutstanding` among partitions; undefined: no division is needed at present. */
@@ -204,7 +208,8 @@ export class PullSubscriber extends Subscriber {
 
   override attach(owned: SubscriberLane): void {
     super.attach(owned);
-    const leases = new LaneLeases(owned, this.services, () => this.policy, this.state, this.brake);
+    const { services, state, brake, unhandled } = this;
+    const leases = new LaneLeases(owned, services, () => this.policy, state, brake, unhandled);
     this.awake.set(owned.owner.name.partition, leases);
   }
 
@@ -350,6 +355,13 @@ export class PullSubscriber extends Subscriber {
     await this.readToEnd();
     await this.readAhead();
     yield* readyEventsOf([...this.awake.values()], this.services.records, this.now);
+  }
+
+  /** The part of a list that the lanes know, with an entry for each partition. */
+  async list(question: ListQuestion): Promise<LaneListing[]> {
+    await this.readToEnd();
+    await this.readAhead();
+    return listingsOf(this.all, question, this.now);
   }
 
   pump(): boolean {
