@@ -21,6 +21,7 @@ export type {
 } from './jobs.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
+export type { JobOutcome, QueueOutcome, SkippedRange } from './outcomes.js';
 export {
   PublishError,
   type PublishOptions,

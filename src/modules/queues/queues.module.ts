@@ -17,6 +17,7 @@ import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { IndexMessageLists1798588800046 } from '#shared/delivery/persistence/migrations/1798588800046-index-message-lists.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
+import { WritingModule } from '#shared/publishing/writing/writing.module.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { statusNoteHandlers } from '#shared/subscriptions/kafka/status-note.handlers.js';
 import { statusWaiterFor } from '#shared/subscriptions/waits/status-waiter.js';
@@ -31,6 +32,7 @@ import { PullDelivery, pullLimits } from './leasing/engine/pull-delivery.js';
 import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
 import { ListingStore } from './persistence/listing.store.js';
+import { OutcomeStore } from './persistence/outcome.store.js';
 import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
 import { CancelMessage } from './use-cases/cancel-message.js';
@@ -41,8 +43,10 @@ import { IssueMessageToken } from './use-cases/issue-message-token.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
 import { ListMessages } from './use-cases/list-messages.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
+import { PublishOutcomes } from './use-cases/publish-outcomes.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
+import { SendOutcomes } from './use-cases/send-outcomes.js';
 import { SettleMessages } from './use-cases/settle-messages.js';
 import { SweepResults } from './use-cases/sweep-results.js';
 
@@ -82,6 +86,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       reportsStalls: true,
       hasDelays: true,
       migrations: [IndexMessageLists1798588800046],
+      imports: [WritingModule],
       controllers: [
         QueuesController,
         MessagesController,
@@ -99,6 +104,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         },
         ...ingestClientFor('queues'),
         storeOf(ListingStore, 'queues'),
+        storeOf(OutcomeStore, 'queues'),
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         statusWaiterFor('queues'),
@@ -109,12 +115,14 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         LeaseForModule,
         ListMessages,
         MoveDeadLetters,
+        PublishOutcomes,
         PullDelivery,
         PurgeQueue,
         QueueAccess,
         QueueOwners,
         QueuePolicies,
         ReceiveMessages,
+        SendOutcomes,
         SettleMessages,
         SweepResults,
       ],

@@ -23,16 +23,18 @@ export const getsRoom = (
         field === 'limits.endpoints' && Number(to ?? Infinity) > Number(from),
     );
 
-/** Whether the plan creates the dead-letter topic without which a subscription was rejected. */
+/** Whether the plan creates the dead-letter or outcome topic without which a queue was rejected. */
 export const getsTarget = (
   { queue }: SubscriptionDefinition,
   code: string,
   earlier: readonly Step[],
 ) =>
-  code === 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING' &&
   earlier.some(
     ({ kind, name, action }) =>
-      kind === 'topic' && action === 'create' && name === queue?.deadLetterTopic,
+      kind === 'topic' &&
+      action === 'create' &&
+      ((code === 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING' && name === queue?.deadLetterTopic) ||
+        (code === 'SUBSCRIPTIONS.OUTCOME_TOPIC_MISSING' && name === queue?.outcomeTopic)),
   );
 
 /** Whether the plan gives the portal the first topic, without which a webhook was rejected. */

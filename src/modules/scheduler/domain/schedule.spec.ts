@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 
 import { cases } from '../../../../test/support/property-cases.js';
 import { eventOfRun, requireTemplate } from './run-event.js';
+import { requireRunRule } from './run-times.js';
 import {
   advance,
   halt,
@@ -23,6 +24,7 @@ const hourly = (more: Partial<Schedule> = {}): Schedule => ({
   topic: 'orders',
   topicUid: 'topic',
   cron: '0 * * * *',
+  everySeconds: null,
   timezone: 'UTC',
   missed: 'latest',
   event: Buffer.from('{ }'),
@@ -73,14 +75,21 @@ describe('a schedule whose next run is at 09:00', () => {
   it('keeps the runs that it has to catch up on if only its event changes', () => {
     const schedule = hourly({ cron: '* * * * *', missed: 'all' });
     const { cron, timezone, topic, missed } = schedule;
-    const definition = { cron, timezone, topic, missed, event: Buffer.from('{"data":1}') };
+    const definition = {
+      cron,
+      everySeconds: null,
+      timezone,
+      topic,
+      missed,
+      event: Buffer.from('{"data":1}'),
+    };
     const { step, changed } = redefine(schedule, definition, at('12:00'));
     expect([step.skipped, changed.nextRunAt]).toEqual([undefined, at('10:40')]);
   });
 
   it('stays paused when it changes', () => {
     const { timezone, topic, missed, event } = hourly();
-    const definition = { cron: '@daily', timezone, topic, missed, event };
+    const definition = { cron: '@daily', everySeconds: null, timezone, topic, missed, event };
     const { changed } = redefine(hourly({ nextRunAt: null }), definition, at('12:00'));
     expect(changed).toMatchObject({ cron: '@daily', nextRunAt: null });
   });
@@ -116,7 +125,14 @@ describe('a schedule whose next run is at 09:00', () => {
           if (time % (every * 1_000) === 0) expected.push(new Date(time));
         if (next.kind !== 'advance') every = next.every;
         const { timezone, topic, missed, event } = schedule;
-        const definition = { cron: `*/${every} * * * * *`, timezone, topic, missed, event };
+        const definition = {
+          cron: `*/${every} * * * * *`,
+          everySeconds: null,
+          timezone,
+          topic,
+          missed,
+          event,
+        };
         if (next.kind === 'recreate') {
           runs.push(...halt(schedule, new Date(now)).runs);
           schedule = started(hourly(definition), new Date(now));
@@ -153,5 +169,36 @@ describe('the event of a run', () => {
 
   it.each(['id', 'time', 'tenant', 'ten\\u0061nt', 'key'])('cannot have a fixed %s', (name) => {
     expect(() => requireTemplate(Buffer.from(`{"${name}":"x"}`))).toThrow(/^Omit/);
+  });
+});
+
+describe('a schedule that runs every 90 seconds', () => {
+  const interval = hourly({ cron: '', everySeconds: 90 });
+
+  it('keeps its times, however often its event changes', () => {
+    let schedule = started(interval, at('09:00:10'));
+    const runs: Date[] = [];
+    for (const minute of [1, 2, 3, 4, 5]) {
+      const { cron, everySeconds, timezone, topic, missed } = interval;
+      const event = Buffer.from(`{"data":${minute}}`);
+      const definition = { cron, everySeconds, timezone, topic, missed, event };
+      const { step, changed } = redefine(schedule, definition, at(`09:0${minute}:07`));
+      runs.push(...step.runs);
+      schedule = changed;
+    }
+    expect(runs).toEqual(['09:01:30', '09:03', '09:04:30'].map(at));
+  });
+
+  it('starts only the latest run after a downtime', () => {
+    expect(advance(interval, at('12:02')).runs).toEqual([at('12:01:30')]);
+  });
+
+  it.each([
+    [{ cron: '* * * * *' }, 'either'],
+    [{ everySeconds: null }, 'either'],
+    [{ timezone: 'Europe/Berlin' }, 'no time zone'],
+    [{ everySeconds: 59 }, 'one run a minute'],
+  ])('refuses %j from a tenant', (change, text) => {
+    expect(() => requireRunRule({ ...interval, ...change }, at('09:00'), true)).toThrow(text);
   });
 });
