@@ -109,7 +109,10 @@ export class RetryMessage extends MillraceError {
    * @throws MillraceError CLIENT.ARGUMENT_INVALID
    */
   constructor(delaySeconds: number, reason?: string) {
-    super(RETRY_REQUESTED, reason || `The handler asked for another try in ${delaySeconds} s.`);
+    super(
+      RETRY_REQUESTED,
+      reason || `The handler asked for another try in ${Math.ceil(delaySeconds)} s.`,
+    );
     requireThat(
       Number.isFinite(delaySeconds) && delaySeconds >= 0,
       `Pass RetryMessage a number of seconds, not ${delaySeconds}.`,

@@ -123,7 +123,7 @@ describe('@QueueWorker', () => {
       }
     }
     server.waiting.push(...'123456');
-    await start([Mail]);
+    (await start([Mail])).get(QueueWorkers).setConcurrency('bulk', 1);
     expect(server.requests.slice(0, 2)).toEqual(['urgent peek', 'bulk peek']);
     await until(() => server.acked.length === 6);
     expect(new Set(steps)).toEqual(new Set(['urgent', 'bulk']));

@@ -77,12 +77,14 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
 
   /**
    * Changes a worker's concurrency in this process, also before its start. It interrupts no handler.
-   * @param queues the id or the ids, as in its decorator
+   * @param queues the ids as in its decorator, or one that no other worker has
    * @throws MillraceError CLIENT.ARGUMENT_INVALID, also if this process has no such worker
    */
   setConcurrency(queues: string | readonly string[], concurrency: number): void {
     const ids = [queues].flat().join(', ');
-    const worker = this.workers().find((each) => each.ids === ids);
+    const having = this.workers().filter((each) => each.queues.some(({ id }) => id === ids));
+    const worker =
+      having.length === 1 ? having[0] : this.workers().find((each) => each.ids === ids);
     if (!worker) throw misconfigured(`This process has no worker of exactly "${ids}".`);
     if (!Number.isInteger(concurrency) || concurrency < 1)
       throw misconfigured('Set concurrency to 1 or more.');
