@@ -144,16 +144,14 @@ describe('the outcomes of a queue', () => {
     ]);
   });
 
-  it('leave out a result that is too large, and pass one that the topic refuses', async () => {
-    const { target, id, client, finish } = await setUp({}, { maxEventBytes: 2_048 });
-    await finish({ id: 'refused', extensions: { note: 'x'.repeat(3_000) } });
+  it('leave out a result that is too large, and then the extensions', async () => {
+    const { target, finish } = await setUp({}, { maxEventBytes: 2_048 });
     await finish({ id: 'large' }, { text: 'x'.repeat(3_000) });
     expect(await eventsIn(target, 1)).toMatchObject([
       { data: { id: 'large', resultError: expect.stringContaining('maxEventBytes') } },
     ]);
-    await untilMatches(statsOf(id), { unsentOutcomes: 1 });
-    await client.topics.put(target, { maxEventBytes: 8_192 });
-    expect((await eventsIn(target, 2))[1]).toMatchObject({ data: { id: 'refused' } });
+    await finish({ id: 'long', extensions: { note: 'x'.repeat(3_000) } });
+    expect((await eventsIn(target, 2))[1]).toMatchObject({ data: { id: 'long', shortened: true } });
   });
 
   it('wait and are reported while their topic is open to tenants, or leads back', async () => {
@@ -177,7 +175,10 @@ describe('the outcomes of a queue', () => {
       await untilMatches(() => client.subscriptions.get(each), {
         health: { reason: 'outcomes-unsent', message: expect.stringContaining(text) },
       });
-    expect(await eventsIn(target, 1)).toHaveLength(1);
+    // A later outcome passes the refused one.
+    await finish({ id: 'later' });
+    expect(await eventsIn(target, 2)).toMatchObject([{}, { data: { id: 'later' } }]);
+    await untilMatches(statsOf(id), { unsentOutcomes: 1 });
     expect(await eventsIn(opened.target, 0)).toEqual([]);
     await client.subscriptions.update(opened.id, { queue: { shareOutcomes: true } });
     await eventsIn(opened.target, 1);
@@ -199,8 +200,11 @@ describe('the outcomes of a queue', () => {
   });
 
   it('need a fit topic, and the right to publish there', async () => {
-    const customerTransform = { omit: ['cost'] };
-    const topic = await millrace().createTopic({ openToTenants: false, customerTransform });
+    const customerTransform = { omit: ['result.cost'] };
+    const topic = await millrace().createTopic({
+      openToTenants: false,
+      customerTransform: { omit: ['cost'] },
+    });
     const codeFor = async (outcomeTopic: string, caller = millrace()) => {
       const json = { topic, kind: 'queue', queue: { outcomeTopic } };
       return (await caller.call<{ code?: string }>('POST', '/v1/subscriptions', { json })).body

@@ -7,7 +7,7 @@ interface InQueue {
 
 /** The data of the events `millrace.message.*` in an `outcomeTopic`. `id`, `source` and `type` are the job's. */
 export type JobOutcome<Result = unknown> = InQueue &
-  Record<'messageId' | 'id' | 'source' | 'type', string> & { offset: number } & (
+  Record<'messageId' | 'id' | 'source' | 'type', string> & { offset: number; shortened?: true } & (
     | { state: 'delivered'; result?: Result; resultError?: string }
     | { state: 'dead'; error: { code: string; message: string } }
     | { state: 'cancelled' }
@@ -17,8 +17,8 @@ export type JobOutcome<Result = unknown> = InQueue &
 /** The data of `millrace.range.skipped`: the unfinished jobs in the range get no outcomes. */
 export interface SkippedRange extends InQueue {
   state: 'skipped';
-  reason: 'purge' | 'seek' | 'expired' | 'truncated' | 'deleted' | 'unreadable';
-  /** A tenant's queue gets no offsets. The range ends before `toOffset`. */
+  reason: 'purge' | 'seek' | 'expired' | 'truncated' | 'deleted' | 'unreadable' | 'too-large';
+  /** A tenant's queue gets only its own job's offset. `toOffset` is exclusive; `deleted` has none. */
   fromOffset?: number;
   toOffset?: number;
 }

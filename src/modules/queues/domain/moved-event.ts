@@ -2,7 +2,7 @@
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
 import { UNIQUE_KEY } from '#common/events/event-key.js';
-import { hidingProblem, type Hiding } from '#shared/subscriptions/domain/target-topics.js';
+import type { Hiding } from '#shared/subscriptions/domain/target-topics.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
 const COUNT = /^\d{1,9}$/;
@@ -36,7 +36,9 @@ export function disclosureProblem(
   to: Hiding,
 ): string | undefined {
   if (route.tenant !== null || event.tenant === undefined) return undefined;
-  return hidingProblem(route, from, to);
+  const hidden = from?.customerTransform;
+  if (!hidden || JSON.stringify(hidden) === JSON.stringify(to.customerTransform)) return undefined;
+  return `"${route.topic}" hides fields from customers. Give "${route.target}" the same customerTransform.`;
 }
 
 /**

@@ -9,6 +9,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { MessageEnd } from '#shared/delivery/core/checkpoint.js';
 
 const SOURCE = '/millrace/queues/';
+const TOO_LARGE = "It does not fit the outcome topic's maxEventBytes.";
 
 /** These steer the message, or describe only it. */
 const DROPPED = new Set([
@@ -31,13 +32,16 @@ export interface MessageOutcome {
   /** Undefined: the record was not in memory, and `inLog` says how to recognise it. */
   readonly job?: Job | undefined;
   readonly inLog?: { readonly topicId: string; readonly leaderEpoch: number } | undefined;
+  /** With `inLog`: the job's tenant. Null: it has none; undefined: unknown. */
+  readonly tenant?: string | null | undefined;
+  readonly shortened?: true;
   readonly result?: AckResult | undefined;
   readonly error?: Pick<AttemptFault, 'code' | 'message'> | undefined;
 }
 
 /** Offsets whose unfinished messages get no outcomes of their own. */
-export interface RangeOutcome extends Pick<MessageOutcome, 'id' | 'at'> {
-  readonly reason: GapReason | 'purge' | 'seek';
+export interface RangeOutcome extends Pick<MessageOutcome, 'id' | 'at' | 'tenant'> {
+  readonly reason: GapReason | 'purge' | 'seek' | 'too-large';
   readonly fromOffset: number;
   readonly toOffset: number;
 }
@@ -62,18 +66,36 @@ export function jobOf({
 /** Whether a message is an outcome itself. It keeps its source also as a moved dead letter. */
 export const isOutcome = ({ source }: Job): boolean => source.startsWith(SOURCE);
 
+/** Announces only the offset and the tenant of a message. */
+export function asRange(outcome: MessageOutcome, reason: RangeOutcome['reason']): RangeOutcome {
+  const { id, at, offset, job, tenant = job?.tenant } = outcome;
+  return { id, at, tenant, reason, fromOffset: offset, toOffset: offset + 1 };
+}
+
+/** The next smaller form of an outcome that is too large for its topic. */
+export function shorten(outcome: MessageOutcome): Outcome {
+  if (outcome.result?.json !== undefined) return { ...outcome, result: { error: TOO_LARGE } };
+  if (outcome.shortened) return asRange(outcome, 'too-large');
+  const job = { ...outcome.job!, subject: undefined, extensions: undefined };
+  const error = outcome.error && { ...outcome.error, message: TOO_LARGE };
+  const result = outcome.result && { error: TOO_LARGE };
+  return { ...outcome, job, error, result, shortened: true };
+}
+
 type Queue = Pick<SubscriptionState, 'id' | 'topic' | 'tenant'>;
 
 const stateOf = (end: MessageEnd) => (typeof end === 'number' ? 'superseded' : end);
 
 function dataOf(outcome: Outcome, { id: queue, topic, tenant }: Queue, partition: number): string {
   if ('reason' in outcome) {
-    const { reason, fromOffset, toOffset } = outcome;
-    // A range counts the events of all tenants, which a tenant must not learn.
-    const range = tenant === null && { fromOffset, toOffset };
+    const { reason, fromOffset } = outcome;
+    // Nobody knows where a deleted topic has ended.
+    const toOffset = reason === 'deleted' ? undefined : outcome.toOffset;
+    // A tenant may learn the offset of its own job, but no count of all tenants' events.
+    const range = (tenant === null || tenant === outcome.tenant) && { fromOffset, toOffset };
     return JSON.stringify({ state: 'skipped', queue, topic, partition, reason, ...range });
   }
-  const { end, offset, job, result, error } = outcome;
+  const { end, offset, job, result, error, shortened } = outcome;
   const { messageId, id, source, type } = job!;
   const text = JSON.stringify({
     state: stateOf(end),
@@ -87,6 +109,7 @@ function dataOf(outcome: Outcome, { id: queue, topic, tenant }: Queue, partition
     type,
     error,
     supersededByOffset: typeof end === 'number' ? end : undefined,
+    shortened,
     resultError: result?.error,
   });
   // The result stays text, so that long numbers keep their digits.
@@ -104,7 +127,7 @@ export function outcomeEvent(outcome: Outcome, queue: Queue, partition: number):
     time: new Date(outcome.at).toISOString(),
     subject: job?.subject,
     partitionkey: job?.partitionkey,
-    tenant: job?.tenant ?? queue.tenant ?? undefined,
+    tenant: job?.tenant ?? outcome.tenant ?? queue.tenant ?? undefined,
     extensions: job?.extensions ?? noExtensions,
     datacontenttype: 'application/json',
     data: EventData.provedJson(Buffer.from(dataOf(outcome, queue, partition))),

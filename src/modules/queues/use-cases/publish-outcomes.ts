@@ -31,6 +31,8 @@ interface Publisher {
   readonly task: PeriodicTask;
   /** Whether refused outcomes get another try. */
   retries: boolean;
+  /** Pages leave out these failed partitions until a monotonic time, so that the others go on. */
+  pause?: { readonly partitions: readonly number[]; readonly until: number };
   /** The last failure in the log. */
   warned?: string;
 }
@@ -126,7 +128,11 @@ export class PublishOutcomes implements OnApplicationBootstrap {
     stopped: AbortSignal,
   ): Promise<boolean> {
     const share = this.shareOf(uid);
-    const rows = share ? await this.store.page(uid, share, refused) : [];
+    if (share === undefined) return false;
+    const { pause } = publisher;
+    const paused = pause && performance.now() < pause.until ? pause.partitions : [];
+    const partitions = share.partitions.filter((each) => !paused.includes(each));
+    const rows = await this.store.page(uid, { ...share, partitions }, refused);
     const queue = this.directory.find(uid);
     if (rows.length === 0 || !queue?.settings.outcomeTopic) return false;
     const unsent = await this.sender.execute(queue, rows, (tenant) =>
@@ -137,7 +143,10 @@ export class PublishOutcomes implements OnApplicationBootstrap {
     if (error && error !== publisher.warned)
       this.logger.warn(`${queue.id}: ${(publisher.warned = error)}`);
     const size = rows.reduce((sum, { lines }) => sum + lines.length, 0);
-    if (unsent.some(({ isRefused }) => !isRefused)) await sleep(SEARCH_EVERY_MS, stopped);
+    const held = new Set(unsent.filter(({ isRefused }) => !isRefused).map(({ id }) => id));
+    const failed = rows.filter(({ id }) => held.has(id)).map((row) => row.partition % share.of);
+    const until = performance.now() + SEARCH_EVERY_MS;
+    if (failed.length > 0) publisher.pause = { partitions: [...paused, ...failed], until };
     else if (size < SMALL_PAGE_CHARACTERS) await sleep(COLLECT_MS, stopped);
     return !refused || unsent.length < rows.length;
   }

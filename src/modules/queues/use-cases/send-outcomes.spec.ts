@@ -2,6 +2,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord } from '#common/events/codec/to-record.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { EventTooLarge } from '#shared/publishing/domain/admission.errors.js';
 import { SendOutcomes } from './send-outcomes.js';
 
 const job = { specversion: '1.0', id: 'job', source: '/', type: 't', tenant: 'a' } as const;
@@ -14,33 +15,70 @@ const record = {
   timestamp: 0,
 };
 
-/** Sends the outcome of an ack whose record was not in memory. */
-async function send(
-  change: object,
-  { refusal, tenant = null }: { refusal?: Error; tenant?: string | null } = {},
-) {
+interface Options {
+  readonly refusal?: Error;
+  readonly tenant?: string | null;
+}
+
+const OFFLINE = 9;
+const ack = { id: 'o', at: 0, end: 'delivered', offset: 5, inLog: { leaderEpoch: 2 } };
+
+/** Sends a row for each change of an ack whose record was not in memory. */
+async function send(changes: object | object[], { refusal, tenant = null }: Options = {}) {
   const events: CloudEvent[] = [];
-  const publish = async ({ event }: { event: CloudEvent }) =>
-    refusal ? Promise.reject(refusal) : events.push(event);
-  const read = () => ({ next: async () => ({ records: [record] }), close() {} });
+  const publish = async ({ event }: { event: CloudEvent }) => {
+    if (refusal) throw refusal;
+    if (JSON.stringify({ ...event, data: event.data!.value }).length > 1_024)
+      throw new EventTooLarge('Too large.');
+    events.push(event);
+  };
+  const reads: number[] = [];
+  const read = (from: { partition: number; offset: number }) => {
+    if (from.partition === OFFLINE) throw new LogUnavailable('Down.');
+    reads.push(from.offset);
+    const records = [5, 6, 7]
+      .filter((offset) => offset >= from.offset)
+      .map((offset) => ({ ...record, offset }));
+    return { next: async () => ({ records: records.slice(0, 2) }), close() {} };
+  };
   const indexBy = () => ({ lookup: async (name: string) => ({ name }), get() {} });
   const sender = new SendOutcomes({ publish } as never, { read } as never, { indexBy } as never);
   const queue = { id: 'q', topic: 'jobs', tenant, settings: { outcomeTopic: 'ends' } };
-  const lines = JSON.stringify({
-    id: 'o',
-    at: 0,
-    end: 'delivered',
-    offset: 5,
-    inLog: { leaderEpoch: 2 },
-    ...change,
-  });
-  const [unsent] = await sender.execute(
-    queue as never,
-    [{ id: '1', partition: 0, lines }],
-    () => false,
-  );
-  return { event: events[0]!, unsent };
+  const rows = [changes]
+    .flat()
+    .map(({ partition = 0, ...change }: { partition?: number }, id) => ({
+      id: String(id),
+      partition,
+      lines: JSON.stringify({ ...ack, ...change }),
+    }));
+  const [unsent] = await sender.execute(queue as never, rows, () => false);
+  return { event: events[0]!, data: events.map(({ data }) => data!.value), unsent, reads };
 }
+
+describe('an outcome that is too large', () => {
+  const long = 'x'.repeat(1_000);
+  const short = { id: 'job', shortened: true };
+  it.each([
+    ['subject', { job: { ...job, subject: long } }, short],
+    ['extension', { job: { ...job, extensions: { long } }, result: { json: '1' } }, short],
+    ['error', { job, error: { code: 'C', message: long } }, { ...short, error: { code: 'C' } }],
+    ['id', { job: { ...job, id: long } }, { reason: 'too-large', fromOffset: 5 }],
+  ])('is sent without its long %s', async (_, change, data) => {
+    expect(await send({ ...change, inLog: undefined })).toMatchObject({
+      event: { tenant: 'a' },
+      data: [data],
+    });
+  });
+});
+
+describe('a gap', () => {
+  it('has no end in a deleted topic, and no offsets for a tenant', async () => {
+    const gap = { end: undefined, inLog: undefined, reason: 'deleted', fromOffset: 3, toOffset: 3 };
+    const data = { state: 'skipped', queue: 'q', topic: 'jobs', partition: 0, reason: 'deleted' };
+    expect((await send(gap)).data).toEqual([{ ...data, fromOffset: 3 }]);
+    expect((await send(gap, { tenant: 'a' })).data).toEqual([data]);
+  });
+});
 
 describe('an outcome whose job is only in the log', () => {
   it("gets the job's own extensions, and keeps all digits of its result", async () => {
@@ -50,25 +88,37 @@ describe('an outcome whose job is only in the log', () => {
   });
 
   it.each([
-    ['expired', { offset: 4 }],
-    ['truncated', { inLog: { leaderEpoch: 1 } }],
-    ['truncated', { result: { json: '"secret"', tenant: 'b' } }],
+    ['expired', { offset: 4, tenant: 'a' }],
+    ['truncated', { inLog: { leaderEpoch: 1 }, tenant: 'a' }],
+    ['truncated', { tenant: 'b' }],
+    ['truncated', { tenant: null }],
   ])('becomes a range (%s) with %j', async (reason, change) => {
     const { event } = await send(change);
     expect([event.tenant, event.data!.value]).toMatchObject([
-      undefined,
+      change.tenant ?? undefined,
       { state: 'skipped', reason },
     ]);
   });
 
-  it("shows a tenant neither another's job nor offsets", async () => {
-    const { event } = await send({}, { tenant: 'b' });
+  it("shows a tenant its own offset, but not another's job", async () => {
+    const { event } = await send({ tenant: 'b' }, { tenant: 'b' });
     expect(event.data!.value).toEqual({
       state: 'skipped',
       queue: 'q',
       topic: 'jobs',
       partition: 0,
       reason: 'truncated',
+      fromOffset: 5,
+      toOffset: 6,
+    });
+  });
+
+  it('shares a read with its neighbours, and passes a partition that is offline', async () => {
+    const data = [{ offset: 7 }, { offset: 5 }, { offset: 6 }];
+    expect(await send([{ partition: OFFLINE }, ...data])).toMatchObject({
+      data,
+      reads: [5, 7],
+      unsent: { id: '0', isRefused: false },
     });
   });
 

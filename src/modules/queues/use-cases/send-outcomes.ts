@@ -1,12 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { groupBy } from '#common/collections/group-by.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { messageId } from '#common/events/message-id.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { problemOf } from '#common/http/problem.js';
-import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { LogUnreadable } from '#kafka/client/log.errors.js';
-import { findRecord } from '#kafka/client/read-record.js';
+import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import { LogOffsetOutOfRange, LogUnreadable } from '#kafka/client/log.errors.js';
+import { isLost, readRecords, type RecordPosition } from '#kafka/client/read-record.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -16,9 +17,11 @@ import { EventTooLarge } from '#shared/publishing/domain/admission.errors.js';
 import { IngestClient, isFinal } from '#shared/publishing/ingest-client.js';
 import { outcomeTopicProblem } from '#shared/subscriptions/domain/target-topics.js';
 import {
+  asRange,
   isOutcome,
   jobOf,
   outcomeEvent,
+  shorten,
   type MessageOutcome,
   type Outcome,
 } from '../domain/outcome.js';
@@ -26,10 +29,32 @@ import { OutcomeTopicInvalid } from '../domain/queues.errors.js';
 import type { OutcomeRow, UnsentPart } from '../persistence/outcome.store.js';
 
 const READ_TIMEOUT_MS = 5_000;
-const TOO_LARGE = { error: "The result does not fit the outcome topic's maxEventBytes." };
+const READ_RECORDS = 1_000;
 const CIRCLE = 'The message is an outcome itself, and the outcome topic leads back to this queue.';
 
 type Queue = SubscriptionOf<'queue'>;
+type Rows = readonly OutcomeRow[];
+type LeadsBack = (tenant: string | undefined) => boolean;
+
+/** One read of the log. An offset before `until` that has no record is lost. */
+interface Fetched {
+  readonly until: number;
+  readonly records?: readonly LogRecord[];
+  readonly reason?: 'unreadable';
+}
+
+/** Adds the job from the log. If the log has lost it, only its offset can be announced. */
+function withJob({ topic }: Queue, outcome: MessageOutcome, { records, reason }: Fetched): Outcome {
+  const record = records?.find(({ offset }) => offset === outcome.offset);
+  if (record === undefined) return asRange(outcome, reason ?? 'expired');
+  const event = fromRecord(record);
+  const job = jobOf({ event, messageId: messageId(topic, event) });
+  // A truncated log gives the offset to another event, perhaps another tenant's.
+  const isForeign = outcome.tenant !== undefined && outcome.tenant !== (job.tenant ?? null);
+  const { leaderEpoch } = outcome.inLog!;
+  const isNewer = leaderEpoch >= 0 && record.leaderEpoch > leaderEpoch;
+  return isForeign || isNewer ? asRange(outcome, 'truncated') : { ...outcome, job };
+}
 
 /** Health shows this text, so it quotes nothing from an event. */
 const explain = (error: unknown): string =>
@@ -52,15 +77,17 @@ export class SendOutcomes {
    * @param leadsBack whether a tenant's events can return from the outcome topic to the queue
    * @returns the parts that the topic does not have; it never rejects
    */
-  async execute(
-    queue: Queue,
-    rows: readonly OutcomeRow[],
-    leadsBack: (tenant: string | undefined) => boolean,
-  ): Promise<readonly UnsentPart[]> {
-    const outcomes: Outcome[][] = [];
+  async execute(queue: Queue, rows: Rows, leadsBack: LeadsBack): Promise<readonly UnsentPart[]> {
+    const parts = [...groupBy(rows, ({ partition }) => partition).values()];
+    return (await Promise.all(parts.map((part) => this.send(queue, part, leadsBack)))).flat();
+  }
+
+  /** Sends the rows of one partition. */
+  private async send(queue: Queue, rows: Rows, leadsBack: LeadsBack): Promise<UnsentPart[]> {
+    let outcomes: Outcome[][];
     try {
       await this.requireTarget(queue);
-      for (const row of rows) outcomes.push(await this.read(queue, row));
+      outcomes = await this.read(queue, rows);
     } catch (error) {
       // No outcome is to blame, so all keep their turns.
       return rows.map(({ id, lines }) => ({
@@ -96,36 +123,31 @@ export class SendOutcomes {
     if (problem !== undefined) throw new OutcomeTopicInvalid(problem);
   }
 
-  private async read(queue: Queue, { lines, partition }: OutcomeRow): Promise<Outcome[]> {
-    const outcomes = JSON.parse(`[${lines.replaceAll('\n', ',')}]`) as Outcome[];
-    for (const [index, each] of outcomes.entries())
-      if ('inLog' in each) outcomes[index] = await this.withJob(queue, each, partition);
-    return outcomes;
+  private async read(queue: Queue, rows: Rows): Promise<Outcome[][]> {
+    const stored = rows.map(
+      ({ lines }) => JSON.parse(`[${lines.replaceAll('\n', ',')}]`) as Outcome[],
+    );
+    const unread = stored.flat().filter((each): each is MessageOutcome => 'inLog' in each);
+    const read = new Map<Outcome, Outcome>();
+    for (const [topicId, outcomes] of groupBy(unread, ({ inLog }) => inLog!.topicId)) {
+      const log = { topic: queue.topic, topicId, partition: rows[0]!.partition };
+      let last: Fetched = { until: 0 };
+      for (const each of outcomes.toSorted((a, b) => a.offset - b.offset)) {
+        if (each.offset >= last.until) last = await this.fetch({ ...log, offset: each.offset });
+        read.set(each, withJob(queue, each, last));
+      }
+    }
+    return stored.map((row) => row.map((each) => read.get(each) ?? each));
   }
 
-  /** Reads the job from the log. If the log has lost it, only its offset can be announced. */
-  private async withJob(
-    queue: Queue,
-    outcome: MessageOutcome,
-    partition: number,
-  ): Promise<Outcome> {
-    const { id, at, offset, result } = outcome;
-    const { topicId, leaderEpoch } = outcome.inLog!;
-    const range = { id, at, fromOffset: offset, toOffset: offset + 1 };
+  private async fetch(from: RecordPosition): Promise<Fetched> {
     try {
-      const position = { topic: queue.topic, topicId, partition, offset };
-      const record = await findRecord(this.log, position, READ_TIMEOUT_MS);
-      if (record === undefined) return { ...range, reason: 'expired' };
-      const event = fromRecord(record);
-      const job = jobOf({ event, messageId: messageId(queue.topic, event) });
-      // A truncated log gives the offset to another event, perhaps another tenant's.
-      const owner = queue.tenant ?? result?.tenant;
-      const isForeign = owner !== undefined && owner !== (job.tenant ?? null);
-      const isNewer = leaderEpoch >= 0 && record.leaderEpoch > leaderEpoch;
-      return isForeign || isNewer ? { ...range, reason: 'truncated' } : { ...outcome, job };
+      const records = await readRecords(this.log, from, READ_TIMEOUT_MS, READ_RECORDS);
+      return { records, until: (records.at(-1) ?? from).offset + 1 };
     } catch (error) {
-      if (error instanceof LogUnreadable) return { ...range, reason: 'unreadable' };
-      throw error;
+      if (error instanceof LogUnreadable) return { until: from.offset + 1, reason: 'unreadable' };
+      if (!isLost(error)) throw error;
+      return { until: error instanceof LogOffsetOutOfRange ? error.bounds.startOffset : Infinity };
     }
   }
 
@@ -144,8 +166,8 @@ export class SendOutcomes {
       });
       return undefined;
     } catch (error) {
-      if (error instanceof EventTooLarge && 'end' in outcome && outcome.result?.json !== undefined)
-        return this.publish(queue, { ...outcome, result: TOO_LARGE }, partition);
+      if (error instanceof EventTooLarge && 'end' in outcome)
+        return this.publish(queue, shorten(outcome), partition);
       return error instanceof TenantDeleted ? undefined : error;
     }
   }

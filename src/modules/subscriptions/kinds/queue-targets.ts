@@ -1,4 +1,6 @@
 import { deadLetterTopicProblem } from '#common/events/dead-letter.js';
+import type { LogAdmin } from '#kafka/client/event-log.js';
+import { isCompacted } from '#kafka/client/read/topic-info.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -49,6 +51,17 @@ export async function requireDeadLetterTopic(
   if (problem !== undefined) throw new DeadLetterTopicUnfit(problem);
 }
 
+/** Like `requireRightToMove`, for a new `outcomeTopic` or `shareOutcomes`. */
+export const requireRightToAnnounce: typeof requireRightToMove = (principal, wanted, present) => {
+  if (wanted.kind !== 'queue' || !wanted.settings.outcomeTopic) return undefined;
+  const { outcomeTopic: target, shareOutcomes } = wanted.settings;
+  const before = present?.kind === 'queue' ? present.settings : undefined;
+  if (before?.outcomeTopic === target && before.shareOutcomes === shareOutcomes) return undefined;
+  requireScope(principal, 'publish');
+  requirePublishing(principal, target);
+  return target;
+};
+
 /**
  * Checks a new `outcomeTopic` or `shareOutcomes`, and that the caller may publish to that topic.
  * @throws ScopeMissing, TopicForbidden, OutcomeTopicMissing, OutcomeTopicUnfit, TransportUnavailable
@@ -56,17 +69,16 @@ export async function requireDeadLetterTopic(
 export async function requireOutcomeTopic(
   principal: Principal,
   topicsByName: StateIndex<TopicState>,
+  admin: LogAdmin,
   wanted: KindAndSettings & { readonly topic: string; readonly tenant: string | null },
   present?: KindAndSettings,
 ): Promise<void> {
-  if (wanted.kind !== 'queue' || !wanted.settings.outcomeTopic) return;
-  const { outcomeTopic: target, shareOutcomes } = wanted.settings;
-  const before = present?.kind === 'queue' ? present.settings : undefined;
-  if (before?.outcomeTopic === target && before.shareOutcomes === shareOutcomes) return;
-  requireScope(principal, 'publish');
-  requirePublishing(principal, target);
+  const target = requireRightToAnnounce(principal, wanted, present);
+  if (wanted.kind !== 'queue' || target === undefined) return;
   const topic = await topicsByName.lookup(target);
   if (topic === undefined) throw new OutcomeTopicMissing(target);
   const problem = outcomeTopicProblem(wanted, topicsByName.get(wanted.topic), topic);
   if (problem !== undefined) throw new OutcomeTopicUnfit(problem);
+  if (await isCompacted(admin, target))
+    throw new OutcomeTopicUnfit(`"${target}" is compacted, and so loses outcomes. Choose another.`);
 }

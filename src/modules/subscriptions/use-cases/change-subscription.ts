@@ -1,8 +1,9 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
 import { requireIfMatch } from '#common/entities/etag.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { requireAudience } from '#common/events/tenant-rule.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type {
   SubscriptionInput,
@@ -39,6 +40,7 @@ import { entriesOf, hasTopic } from '../domain/webhook/webhook-topics.js';
 import {
   requireDeadLetterTopic,
   requireOutcomeTopic,
+  requireRightToAnnounce,
   requireRightToMove,
 } from '../kinds/queue-targets.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
@@ -80,6 +82,7 @@ export class ChangeSubscription {
     private readonly creation: CreateSubscription,
     private readonly subscriptionTopics: SubscriptionTopics,
     private readonly deletedTopics: DeletedTopics,
+    @Inject(EVENT_LOG) private readonly log: EventLog,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
     this.topicsByName = topics.indexBy(({ name }) => name);
@@ -198,9 +201,10 @@ export class ChangeSubscription {
     const topic = this.topics.get(present.topicUid);
     const wanted = this.settings.design(present, input, principal);
     requireWithinRetention(wanted, topic?.retentionSeconds, present);
-    // The caller must be allowed to publish to a new dead-letter topic. This check runs again,
+    // The caller must be allowed to publish to a new target topic. These checks run again,
     // because another request may have changed the queue before the lock.
     requireRightToMove(principal, wanted, present);
+    requireRightToAnnounce(principal, wanted, present);
     const options = requireOptions(present.kind, input);
     requireAudience({ tenant: present.tenant, ...options }, topic);
     const recordHeaders = requireRecordHeaders(present.kind, input.recordHeaders ?? []);
@@ -226,7 +230,8 @@ export class ChangeSubscription {
     await this.settings.requirePermitted(seen, wanted);
     const target = requireRightToMove(principal, wanted, seen);
     if (target !== undefined) await requireDeadLetterTopic(this.topicsByName, target, seen.topic);
-    await requireOutcomeTopic(principal, this.topicsByName, { ...seen, ...wanted }, seen);
+    const whole = { ...seen, ...wanted };
+    await requireOutcomeTopic(principal, this.topicsByName, this.log.admin, whole, seen);
     // The topic of a broken subscription was deleted, so Kafka has no offsets for it.
     return this.startOfNewFilter(seen, input);
   }

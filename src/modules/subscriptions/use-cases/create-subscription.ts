@@ -8,6 +8,7 @@ import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
 import { subscriptionCreated } from '#kafka/contracts/subscriptions.contracts.js';
@@ -71,6 +72,7 @@ export class CreateSubscription {
   });
 
   constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
     @InjectStateTable(topicsState) table: StateTable<TopicState>,
     @InjectUnitOfWork('subscriptions') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
@@ -200,7 +202,8 @@ export class CreateSubscription {
     const definition = { ...input, ...kindAndSettings, tenant };
     const selection = await this.subscriptionTopics.select(definition, requestedStart);
     if (target !== undefined) await requireDeadLetterTopic(this.topics, target, selection.topic);
-    await requireOutcomeTopic(principal, this.topics, { ...definition, topic: selection.topic });
+    const whole = { ...definition, topic: selection.topic };
+    await requireOutcomeTopic(principal, this.topics, this.log.admin, whole);
     const now = this.clock.now();
     return {
       uid,

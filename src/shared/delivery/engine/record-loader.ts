@@ -24,6 +24,8 @@ export class RecordMissing extends Error {
   }
 }
 
+type Position = Pick<Delivery, 'offset' | 'topicId'>;
+
 const READ_TIMEOUT_MS = 5_000;
 
 /**
@@ -91,8 +93,9 @@ export class RecordLoader {
     return delivery.rowHasRecord ? this.fromRow(lane, delivery) : this.fromLog(lane, delivery);
   }
 
-  private async fromRow({ lane, owner }: LoadingLane, delivery: Delivery): Promise<KeptRecord> {
-    const name = delivery.nameFor(lane.subscriptionUid);
+  /** The record that a row has, not decoded. @throws like `load` */
+  async fromRow({ lane, owner }: LoadingLane, { topicId, offset }: Position): Promise<KeptRecord> {
+    const name = { subscriptionUid: lane.subscriptionUid, topicId, offset };
     const [record] = await this.store.records(owner.name, [name]);
     if (record === undefined) throw new RecordMissing('deleted');
     return record;
@@ -101,7 +104,7 @@ export class RecordLoader {
   /** The event that the log has at an offset, not decoded. @throws like `load` */
   async fromLog(
     { owner, tenant }: Pick<LoadingLane, 'owner' | 'tenant'>,
-    { offset, topicId }: Pick<Delivery, 'offset' | 'topicId'>,
+    { offset, topicId }: Position,
   ): Promise<ReadEvent> {
     if (topicId !== owner.topicId) throw new RecordMissing('deleted');
     try {

@@ -93,20 +93,23 @@ const FIRST_DELAYED = `
 /** A stall that its owner does not renew has ended. */
 export const STALL_GOES_ON = isRecent('stalls.seen_at', 120);
 
-/** Outcomes that cannot be published for 10 s count as a stall. */
+/** Unsent outcomes count as a stall after 10 s with an error, or after a minute without. */
 const UNSENT_OUTCOMES = `
   SELECT uid, 'outcomes-unsent', error, stored_at FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
-    SELECT error, stored_at FROM outcomes WHERE subscription_uid = uid AND error IS NOT NULL
-      AND stored_at < now() - interval '10 s' ORDER BY stored_at LIMIT 1) AS oldest`;
+    (SELECT error, stored_at FROM outcomes WHERE subscription_uid = uid AND error IS NOT NULL
+      AND stored_at < now() - interval '10 s' ORDER BY stored_at LIMIT 1)
+    UNION ALL SELECT 'Outcomes wait for over a minute. Check that Kafka has the queue''s topic.', stored_at
+    FROM (SELECT stored_at FROM outcomes WHERE subscription_uid = uid ORDER BY refused_at, id LIMIT 1) AS head
+    WHERE stored_at < now() - interval '60 s' LIMIT 1) AS oldest`;
 
-/** Rows (uid, stall) of the subscriptions `$1`: the oldest among the owners of each. */
+/** Rows (uid, stall) of the subscriptions `$1`: the oldest of each. Unsent outcomes rank last. */
 const PRESENT_STALLS = `
   SELECT DISTINCT ON (uid) subscription_uid AS uid,
     json_build_object('reason', reason, 'message', message,
     'since', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) AS stall
   FROM (SELECT subscription_uid, reason, message, since FROM stalls
     WHERE subscription_uid = ANY ($1) AND ${STALL_GOES_ON} UNION ALL ${UNSENT_OUTCOMES}) AS causes
-  ORDER BY uid, since`;
+  ORDER BY uid, reason = 'outcomes-unsent', since`;
 
 const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
 

@@ -1,20 +1,28 @@
-/** The rules for the topics to which a queue publishes. They apply to its definition, and to each use. */
+/** The rules for a queue's `outcomeTopic`. They apply to its definition, and to each use. */
+import type { DataPath } from '#common/events/filter/filter-node.js';
+import { startsWith } from '#common/events/transform/transform-path.js';
+import { compileTransform, type Transform } from '#common/events/transform/transform.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
 
 /** The part of a topic that hides fields from tenants. */
 export type Hiding = Pick<TopicState, 'customerTransform'>;
 
-/** Why a target could show tenants the fields that the queue's topic hides; undefined: it cannot. */
-export function hidingProblem(
-  { topic, target }: Readonly<Record<'topic' | 'target', string>>,
-  from: Hiding | undefined,
-  to: Hiding,
-): string | undefined {
-  if (!from?.customerTransform) return undefined;
-  if (JSON.stringify(from.customerTransform) === JSON.stringify(to.customerTransform))
-    return undefined;
-  return `"${topic}" hides fields from customers. Give "${target}" the same customerTransform.`;
+const covers = (paths: readonly DataPath[], path: DataPath) =>
+  paths.some((each) => startsWith(path, each));
+
+/** Whether `to` hides in `result` all that `from` hides in a job, and leaves `state` and `id`. */
+function hidesInResults(from: Transform, to: Transform): boolean {
+  const source = compileTransform(from).paths.map((path) => ['result', ...path]);
+  const target = compileTransform(to).paths;
+  if (['state', 'id'].some((name) => covers(target, [name]) === !to.keep)) return false;
+  // A wildcard from 0.1.0 may match any field.
+  const hidden = from.keep || source.join().includes('*') ? [['result']] : source;
+  if (!to.keep) return hidden.every((path) => covers(target, path));
+  const others = from.keep ? target.filter((path) => !covers(source, path)) : target;
+  return (
+    !others.some((path) => covers(hidden, path)) && !hidden.some((path) => covers(others, path))
+  );
 }
 
 /** Why a topic cannot take the outcomes of a queue on `from`; undefined: it can. */
@@ -29,5 +37,7 @@ export function outcomeTopicProblem(
   if (tenant !== null) return undefined;
   if (to.requireTenant)
     return `"${to.name}" has requireTenant, but the outcome of a gap, purge or seek has no tenant. Turn it off there.`;
-  return hidingProblem({ topic, target: to.name }, from, to);
+  const hidden = from?.customerTransform;
+  if (!hidden || hidesInResults(hidden, to.customerTransform ?? { omit: [] })) return undefined;
+  return `"${topic}" hides fields from customers. Give "${to.name}" a customerTransform that hides them under "result" and leaves "state" and "id", such as {"omit":["result"]}.`;
 }

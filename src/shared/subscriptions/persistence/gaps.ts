@@ -74,7 +74,7 @@ async function joinGaps(
          AND g.topic_id = m.topic_id AND g.reason = m.reason
          AND g.from_offset <= m.to_offset AND g.to_offset >= m.from_offset
        RETURNING g.subscription_uid, g.topic, g.partition, g.topic_id, g.reason,
-         g.from_offset, g.to_offset, g.is_ahead, g.id, g.at
+         g.from_offset, g.to_offset, g.is_ahead, g.id, g.at, g.has_outcome
      ), joined AS (
        SELECT subscription_uid, topic, partition, topic_id, reason,
          unnest(range_agg(int8range(2 * from_offset, 2 * to_offset, '[]'))) AS doubled
@@ -93,18 +93,19 @@ async function joinGaps(
        GROUP BY subscription_uid, topic, partition, reason
        HAVING sum(events) > 0 OR sum(gaps) > 0 OR (reason = 'truncated' AND NOT bool_or(is_ahead))
      )
-     INSERT INTO gaps (id, at,
+     INSERT INTO gaps (id, at, has_outcome,
        subscription_uid, topic, partition, topic_id, reason, from_offset, to_offset, is_ahead)
      OVERRIDING SYSTEM VALUE
      SELECT coalesce(same.id, nextval(pg_get_serial_sequence('gaps', 'id'))),
-       coalesce(same.at, clock_timestamp()),
+       coalesce(same.at, clock_timestamp()), coalesce(same.has_outcome, false),
        j.subscription_uid, j.topic, j.partition, j.topic_id, j.reason,
        lower(doubled) / 2, upper(doubled) / 2, $8::boolean
      FROM joined j LEFT JOIN LATERAL (
-       SELECT t.id, t.at FROM touched t
+       SELECT CASE WHEN t.reason <> 'truncated' THEN t.id END AS id,
+         CASE WHEN t.reason <> 'truncated' THEN t.at END AS at, t.has_outcome FROM touched t
        WHERE (t.subscription_uid, t.partition, t.topic_id, t.reason, t.from_offset, t.to_offset) =
            (j.subscription_uid, j.partition, j.topic_id, j.reason, lower(doubled) / 2, upper(doubled) / 2)
-         AND t.reason <> 'truncated'
+         AND (t.reason <> 'truncated' OR t.is_ahead)
        ORDER BY t.id LIMIT 1) AS same ON true
      ORDER BY doubled`,
     [

@@ -4,6 +4,8 @@ import { OutcomeStore } from '#modules/queues/persistence/outcome.store.js';
 import { ResultStore } from '#modules/queues/persistence/result.store.js';
 import type { PartitionCheckpoint } from '#shared/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
+import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
+import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import {
   acquireOne,
   checkpoint,
@@ -85,9 +87,37 @@ describe('stored outcomes', () => {
     expect([await results.confirmDeletion(request), await used()]).toEqual([true, []]);
   });
 
+  it('announce a truncation once, however often health checks find it first', async () => {
+    const { uid, store, page } = await setUp();
+    const gap = { reason: 'truncated', topicId: 't', from: 3, to: 5 } as const;
+    const found = [{ topic: 'jobs', partition: 0, gaps: [{ subscriptionUid: uid, gap }] }];
+    const counts = [];
+    for (const isAhead of [true, true, false, false]) {
+      await recordGaps(schema.dataSource.manager, found, isAhead);
+      await store.addGaps([uid]);
+      counts.push((await page()).length);
+    }
+    expect(counts).toEqual([1, 1, 1, 2]);
+  });
+
+  it('are a stall by their age alone, which hides no other stall', async () => {
+    const { uid, write, outcome } = await setUp();
+    const { manager } = schema.dataSource;
+    const stall = async () => (await laneTables.backlogs(manager, [uid]))[0]?.stall?.reason;
+    await write({ outcomes: [outcome('1', 1)] });
+    expect(await stall()).toBeUndefined();
+    await manager.query(
+      `UPDATE outcomes SET stored_at = now() - interval '1 h' WHERE subscription_uid = $1`,
+      [uid],
+    );
+    expect(await stall()).toBe('outcomes-unsent');
+    await manager.query(`INSERT INTO stalls VALUES ($1, 0, 'key-blocked', '', now())`, [uid]);
+    expect(await stall()).toBe('key-blocked');
+  });
+
   it('announce a gap once, and again when it has grown', async () => {
     const { uid, store, write, gap, page } = await setUp();
-    for (const gaps of [[gap(3, 5)], [], [gap(5, 9)]]) {
+    for (const gaps of [[gap(3, 5)], [], [gap(3, 5)], [gap(5, 9)]]) {
       await write({ gaps });
       await store.addGaps([uid]);
     }

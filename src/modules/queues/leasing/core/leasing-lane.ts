@@ -325,6 +325,7 @@ export class LeasingLane extends Lane {
       topicId,
       offset,
       recordKey: null,
+      tenant: event?.tenant,
       ordered: false,
       readAt: 0,
     });

@@ -1,11 +1,11 @@
 import type { Cancellation, CancelResult } from '#kafka/contracts/lease-shapes.js';
-import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import { topicIdOf } from '#shared/delivery/core/delivery.js';
 import type { GroupedEvent } from '#shared/delivery/core/order-key.js';
 import type { DelayedEvents } from '#shared/delivery/engine/delayed-events.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { ofQueue, type QueueDelivery } from '../core/queue-delivery.js';
+import { leasedJobs } from './describe-ends.js';
 import type { LaneLeases } from './lane-leases.js';
 import type { OwnedQueue } from './queue-lanes.js';
 
@@ -27,6 +27,9 @@ export class Cancellations {
     this.queue.lanes.resume(message.partition);
     const leases = this.queue.lanes.wake(message.partition);
     const event = leases && (await this.groupsOf(leases, message));
+    if (leases?.policy().hasOutcomes)
+      for (const each of [...setAsideCopiesOf(leases, message), message])
+        await leases.results.loadJob(each);
     if (leases === undefined || !this.owns(leases, message)) return 'elsewhere';
     const ofCopies = setAsideCopiesOf(leases, message).map((copy) => cancelRead(leases, copy));
     const delivery = leases.lane.find(message);
@@ -41,12 +44,13 @@ export class Cancellations {
     return isEnded && ofCopies.includes('cancelling') ? 'cancelling' : result;
   }
 
-  /** Reads the tenant and the key of an event that may wait in a flood. */
+  /** Reads the tenant and the key of an event that may wait in a flood, or get an outcome. */
   private async groupsOf(
-    { lane, owned }: LaneLeases,
+    { lane, owned, policy }: LaneLeases,
     message: Cancellation,
   ): Promise<GroupedEvent | undefined> {
-    if (!lane.floods.isOn || lane.find(message)?.lease) return undefined;
+    const delivery = lane.find(message);
+    if (lane.floods.isOn ? delivery?.lease : delivery || !policy().hasOutcomes) return undefined;
     try {
       return (await this.services.records.fromLog(owned, message)).grouped;
     } catch (error) {
@@ -64,24 +68,18 @@ export class Cancellations {
 
   private async cancelRow(leases: LaneLeases, message: Cancellation): Promise<CancelResult> {
     let result: CancelResult = 'not-saved';
+    const job = leases.policy().hasOutcomes ? await leases.results.jobInRow(message) : undefined;
     await this.delayed.withRows([message], (_, row) => {
-      result = this.cancelDeferred(leases, message, row);
+      result = this.owns(leases, message) ? 'absent' : 'elsewhere';
+      if (result === 'elsewhere') return;
+      const { lane, owned } = leases;
+      lane.recallToEnd(message, row, this.services.clock.monotonicMs());
+      const delivery = lane.find(message);
+      if (delivery === undefined) return;
+      if (job) leasedJobs.set(delivery, job);
+      result = delivery.isMoving ? lane.cancel(delivery) : cancelRead(leases, delivery);
+      owned.deliveryEnded();
     });
-    return result;
-  }
-
-  private cancelDeferred(
-    leases: LaneLeases,
-    message: Cancellation,
-    row?: PendingRecord,
-  ): CancelResult {
-    if (!this.owns(leases, message)) return 'elsewhere';
-    const { lane, owned } = leases;
-    lane.recallToEnd(message, row, this.services.clock.monotonicMs());
-    const delivery = lane.find(message);
-    if (delivery === undefined) return 'absent';
-    const result = delivery.isMoving ? lane.cancel(delivery) : cancelRead(leases, delivery);
-    owned.deliveryEnded();
     return result;
   }
 }

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
+import type { KeptRecord } from '#shared/delivery/core/checkpoint.js';
 import { topicIdOf, type Delivery } from '#shared/delivery/core/delivery.js';
 import type { OutcomeOf } from '#shared/delivery/core/lane/lane-journal.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
@@ -7,18 +8,19 @@ import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import { jobOf, type Job, type MessageOutcome } from '../../domain/outcome.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 
-/** The jobs of leased messages whose records are not in memory. */
+type Position = Pick<Delivery, 'topicId' | 'offset'>;
+
+/** The jobs of leased or ending messages whose records are not in memory. */
 export const leasedJobs = new WeakMap<Delivery, Job>();
 
 /** A delivery's job, with its key as the log has it; undefined: that needs a read. */
-export function jobIn(
-  { owner }: SubscriberLane,
-  delivery: Delivery,
-  record = delivery.record,
-): Job | undefined {
-  if (record === undefined) return leasedJobs.get(delivery);
+export const jobIn = (owned: SubscriberLane, delivery: Delivery): Job | undefined =>
+  delivery.record ? jobAt(owned, delivery, delivery.record) : leasedJobs.get(delivery);
+
+/** The job in a record. */
+export function jobAt({ owner }: SubscriberLane, at: Position, record: KeptRecord): Job {
   const { topic, partition } = owner.name;
-  const { topicId, offset } = delivery;
+  const { topicId, offset } = at;
   return jobOf(ReadEvent.at(record, { topic, partition, topicId, offset }).decodedBy(undefined));
 }
 
@@ -35,6 +37,8 @@ export function describeEnds(
     const tenant = job?.tenant ?? result?.tenant ?? owned.tenant ?? delivery.tenant;
     if (tenant !== undefined && isDeleted?.(tenant)) return undefined;
     const { offset, error } = delivery;
+    // The lane may have settled an `acknowledged` message without reading it.
+    const none = delivery.state === 'acknowledged' ? result?.tenant : null;
     const outcome: MessageOutcome = {
       id: randomUUID(),
       at: now(),
@@ -44,6 +48,7 @@ export function describeEnds(
       inLog: job
         ? undefined
         : { topicId: topicIdOf(delivery), leaderEpoch: owned.owner.leaderEpochOf(offset) },
+      tenant: job ? undefined : (tenant ?? none),
       result: result ?? undefined,
       error: end === 'dead' ? { code: error!.code, message: error!.message } : undefined,
     };

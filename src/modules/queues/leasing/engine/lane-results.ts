@@ -3,9 +3,10 @@ import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
+import type { Job } from '../../domain/outcome.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
 import { SMALL_BYTES, type LeasingLane } from '../core/leasing-lane.js';
-import { jobIn, leasedJobs } from './describe-ends.js';
+import { jobAt, jobIn, leasedJobs } from './describe-ends.js';
 
 const EVENT_GONE = 'The topic had lost the event before its ack, so its result was not kept.';
 const TENANT_GONE = "The event's tenant is deleted, so its result was not kept.";
@@ -21,27 +22,29 @@ export class LaneResults {
 
   /** Notes the jobs of large records, which leave memory during their leases. */
   leased(deliveries: readonly Delivery[]): void {
-    const { resultSeconds, hasOutcomes } = this.policy();
-    if (resultSeconds == null && !hasOutcomes) return;
-    for (const delivery of deliveries) {
+    if (!this.policy().hasOutcomes) return;
+    for (const delivery of deliveries)
       if (delivery.bytes > SMALL_BYTES) leasedJobs.set(delivery, jobIn(this.owned, delivery)!);
-    }
   }
 
   /**
-   * Reads the job of a redriven message that a former owner has leased. Its ack deletes the row,
+   * Reads the job of a redriven message that is not in memory. Its end deletes the row,
    * which may be the only copy. @returns undefined if nothing needs a read
    */
   loadJob(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<unknown> | undefined {
     const delivery = this.lane.find(position);
     if (!delivery?.rowHasRecord || jobIn(this.owned, delivery)) return undefined;
-    return this.records.read(this.owned, delivery).then(
-      (record) => leasedJobs.set(delivery, jobIn(this.owned, delivery, record)!),
-      (error: unknown) => {
-        // A repeat of this ack has deleted the row meanwhile.
-        if (!(error instanceof RecordMissing)) throw error;
-      },
-    );
+    return this.jobInRow(delivery).then((job) => job && leasedJobs.set(delivery, job));
+  }
+
+  /** Reads a job from its row; undefined: no row has the event. @throws an error of the store */
+  async jobInRow(position: Pick<Delivery, 'topicId' | 'offset'>): Promise<Job | undefined> {
+    try {
+      return jobAt(this.owned, position, await this.records.fromRow(this.owned, position));
+    } catch (error) {
+      if (error instanceof RecordMissing) return undefined;
+      throw error;
+    }
   }
 
   /**
@@ -76,9 +79,8 @@ export class LaneResults {
     const { owned, records } = this;
     const delivery = this.lane.find(position);
     if (owned.tenant !== null) return owned.tenant;
-    const known =
-      delivery && (delivery.record ? owned.eventOf(delivery).event : leasedJobs.get(delivery));
-    if (known !== undefined) return known.tenant ?? null;
+    if (delivery?.record) return owned.eventOf(delivery).event.tenant ?? null;
+    if (delivery?.unloaded) return delivery.tenant ?? null;
     const record = await (delivery
       ? records.read(owned, delivery)
       : records.fromLog(owned, position));

@@ -68,8 +68,9 @@ export class Settling {
   ): Promise<readonly SettleResult[]> {
     const receipts: Receipt[] = [];
     for (const run of runs) receipts.push(...receiptsOf(run, this.laneOf(run, settlement)));
+    // Any other verb can end a message, at least a cancelled one.
     const hasOutcomes =
-      settlement.verb === 'ack' && receipts.some(({ leases }) => leases?.policy().hasOutcomes);
+      settlement.verb !== 'extend' && receipts.some(({ leases }) => leases?.policy().hasOutcomes);
     const jobs = hasOutcomes
       ? receipts.flatMap((each) => each.leases?.results.loadJob(each) ?? [])
       : [];

@@ -307,10 +307,12 @@ export class QueueRun {
       const expected = offset < this.soughtOffset ? '' : String(end);
       const ends = own.map((each) => each.end).join();
       promise(ends === expected, `${offset} has the outcomes [${ends}], not [${expected}]`);
-      for (const { job, inLog, result } of own) {
+      for (const { job, inLog, result, tenant: noted } of own) {
         const isOwn = job
           ? job.id === String(offset) && job.tenant === tenant
-          : inLog?.topicId === TOPIC_ID;
+          : inLog?.topicId === TOPIC_ID &&
+            (noted === (tenant ?? null) ||
+              (noted === undefined && (!tenant || end === 'delivered')));
         const json = end === 'delivered' ? results.get(offset)?.json : undefined;
         promise(
           isOwn && result?.json === json,
