@@ -157,7 +157,10 @@ describe('the outcomes of a queue', () => {
   it('wait and are reported while their topic is open to tenants, or leads back', async () => {
     const opened = await setUp();
     const { client } = opened;
-    await client.topics.put(opened.target, { openToTenants: true });
+    const open = () => client.topics.put(opened.target, { openToTenants: true });
+    await expect(open()).rejects.toMatchObject({ code: 'CATALOG.OUTCOMES_NOT_SHARED' });
+    await client.topics.delete(opened.target, { data: 'delete' });
+    await open();
 
     // The outcome becomes a dead letter, which returns to the first queue.
     const { topic, target, id, worker, finish } = await setUp();
@@ -184,6 +187,18 @@ describe('the outcomes of a queue', () => {
     await eventsIn(opened.target, 1);
     await client.subscriptions.update(id, { queue: { outcomeTopic: null } });
     await untilMatches(() => client.subscriptions.get(id), { health: { state: 'healthy' } });
+  });
+
+  it('include a cancelled job whose lease a seek has ended', async () => {
+    const { topic, target, id, client, worker } = await setUp();
+    const job = await client.publish(topic, { id: 'a', tenant: 'acme' });
+    await worker.lease(1);
+    await client.cancelJob(id, job);
+    await millrace().must('POST', `/v1/subscriptions/${id}/seek`, { json: { to: 'earliest' } });
+    expect(await eventsIn(target, 2)).toMatchObject([
+      { tenant: 'acme', data: { id: 'a', state: 'cancelled' } },
+      { data: { state: 'skipped' } },
+    ]);
   });
 
   it('outlast the deletion of their topic, and follow the queue to another', async () => {

@@ -36,6 +36,16 @@ export class RetentionBelowDelay extends errorClass('CATALOG.RETENTION_BELOW_DEL
   }
 }
 
+/** Opening the topic to tenants would show them outcomes that a queue does not share. */
+export class OutcomesNotShared extends errorClass('CATALOG.OUTCOMES_NOT_SHARED', 'conflict') {
+  constructor(queue: string) {
+    super(
+      `Tenants would see the results and errors of the queue ${queue}. Set its shareOutcomes first.`,
+      { queue },
+    );
+  }
+}
+
 const USERS_IN_MESSAGE = 5;
 const USERS_IN_DETAILS = 1_000;
 

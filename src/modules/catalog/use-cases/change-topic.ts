@@ -17,7 +17,12 @@ import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { RetentionBelowDelay, TopicBusy, TopicMissingInKafka } from '../domain/catalog.errors.js';
+import {
+  OutcomesNotShared,
+  RetentionBelowDelay,
+  TopicBusy,
+  TopicMissingInKafka,
+} from '../domain/catalog.errors.js';
 import { schemaSettings } from '../domain/schema-settings.js';
 import {
   changedFields,
@@ -62,7 +67,7 @@ export class ChangeTopic {
 
   /**
    * @throws PreconditionFailed, TopicNotManaged, TopicMissingInKafka, PartitionsCannotShrink,
-   *   ReorderNotAllowed, ReplicationFixed, RetentionBelowDelay, SchemaSettingsConflict
+   *   ReorderNotAllowed, ReplicationFixed, RetentionBelowDelay, SchemaSettingsConflict, OutcomesNotShared
    * @throws TopicBusy if the topic was deleted meanwhile
    */
   async execute(
@@ -122,6 +127,7 @@ export class ChangeTopic {
     if (found && change) await this.kafka.tryToChange(topic.name, change);
     // Last, so that a dry run checks the rest also for a caller who will change the queues first.
     this.requireTimeForDelays(topic, input);
+    await this.requireSharedOutcomes(topic, wanted);
     return [withFacts(topic, found), withFacts(current, factsAfter(facts, input))];
   }
 
@@ -136,6 +142,14 @@ export class ChangeTopic {
     if (change) await this.kafka.change(name, change);
     const result = change ? await this.kafka.factsOfExisting(name) : facts;
     return [withFacts(topic, found), withFacts(current, result)];
+  }
+
+  private async requireSharedOutcomes(topic: Topic, wanted: Topic): Promise<void> {
+    if (topic.openToTenants || topic.portal || !(wanted.openToTenants || wanted.portal)) return;
+    await this.subscriptions.caughtUp();
+    for (const { id, kind, settings } of this.subscriptions.values())
+      if (kind === 'queue' && settings.outcomeTopic === topic.name && !settings.shareOutcomes)
+        throw new OutcomesNotShared(id);
   }
 
   private requireTimeForDelays(topic: Topic, { retentionSeconds }: TopicInput): void {

@@ -44,13 +44,11 @@ async function send(changes: object | object[], { refusal, tenant = null }: Opti
   const indexBy = () => ({ lookup: async (name: string) => ({ name }), get() {} });
   const sender = new SendOutcomes({ publish } as never, { read } as never, { indexBy } as never);
   const queue = { id: 'q', topic: 'jobs', tenant, settings: { outcomeTopic: 'ends' } };
-  const rows = [changes]
-    .flat()
-    .map(({ partition = 0, ...change }: { partition?: number }, id) => ({
-      id: String(id),
-      partition,
-      lines: JSON.stringify({ ...ack, ...change }),
-    }));
+  const rows = [changes].flat().map(({ partition = 0, ...change }: { partition?: number }, id) => ({
+    id: String(id),
+    partition,
+    lines: JSON.stringify({ ...ack, ...change }),
+  }));
   const [unsent] = await sender.execute(queue as never, rows, () => false);
   return { event: events[0]!, data: events.map(({ data }) => data!.value), unsent, reads };
 }

@@ -68,12 +68,27 @@ export const addRanges = (ranges: string): string => `
     'id', concat_ws('-', subscription_uid, reason, partition, id), 'at', floor(extract(epoch FROM at) * 1000),
     'reason', reason, 'fromOffset', from_offset, 'toOffset', to_offset) FROM ${ranges}`;
 
-/** Announces a seek or a purge. Its range begins at 0, because it also ends delays of any age. */
+/** A seek ends the leases of cancelled messages. The new lane ends those of a redrive itself. */
+const ADD_CANCELLED = `
+  INSERT INTO outcomes (subscription_uid, partition, tenant, lines)
+  SELECT subscription_uid, partition,
+    CASE WHEN length(tenant) <= ${TENANT_CHARACTERS} THEN tenant ELSE '' END,
+    json_strip_nulls(json_build_object('id', gen_random_uuid(), 'end', 'cancelled', 'offset', "offset",
+      'at', floor(extract(epoch FROM now()) * 1000), 'tenant', convert_from(tenant, 'UTF8'),
+      'inLog', json_build_object('topicId', topic_id, 'leaderEpoch', -1)))
+  FROM pending_records WHERE (subscription_uid, partition, topic, topic_id) = ($1, $2, $3, $4)
+    AND state = 'retry' AND taken AND operation_id IS NULL AND lease ->> 'cancelled' = 'true'`;
+
+/**
+ * Announces a seek or a purge, before its rows end. Its range begins at 0, because it also ends
+ * delays of any age.
+ */
 export async function announceSeek(
   manager: EntityManager,
-  { subscriptionUid, partition, number, offset }: StoredSeek,
+  { subscriptionUid, topic, topicId, partition, number, offset }: StoredSeek,
   operationIds: readonly string[],
 ): Promise<void> {
+  await manager.query(ADD_CANCELLED, [subscriptionUid, partition, topic, topicId]);
   const range = `(
     SELECT $1::uuid, $2::int, $3::bigint, now(), coalesce(min(type), 'seek'), 0, $4::bigint
     FROM operations WHERE id = ANY ($5) AND type = 'purge'

@@ -67,12 +67,12 @@ export async function moveLane(manager: EntityManager, move: LaneMove): Promise<
   if (!(await clearOutsideMemory(manager, move.seek, purged))) return false;
   await manager.query(`DELETE FROM seeks WHERE ${THE_SEEK}`, keyOf(move.seek));
   const lasting = await lastingEnds(manager, move.seek);
+  if (move.isAnnounced) await announceSeek(manager, move.seek, operationIds);
   await keepSuccesses(manager, move);
   await storeLanes(manager, [{ ...move.seek, lanes: [move.row] }]);
   const ended = await endWaiting(manager, move.seek, purged);
   await manager.query(TAKE_FIRST, laneOf(move.seek));
   await restoreEnds(manager, lasting);
-  if (move.isAnnounced) await announceSeek(manager, move.seek, operationIds);
   const moved = operationIds.map((operationId) => ({ operationId, delivered: 1, failed: 0 }));
   await stepOperations(manager, [...ended, ...moved]);
   return true;

@@ -124,7 +124,10 @@ function LastRun({ lastRun, lastSkipped }: Schedule) {
 }
 
 const When = ({ cron, everySeconds, timezone }: Schedule) => (
-  <Name title={everySeconds ? `Every ${everySeconds} s` : <code>{cron}</code>} detail={timezone} />
+  <Name
+    title={everySeconds ? `Every ${everySeconds} s` : <code>{cron}</code>}
+    detail={everySeconds ? undefined : timezone}
+  />
 );
 
 function SchedulePanel({ schedule, onClose }: Closable & { schedule: Schedule }) {
