@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 2ee45ab21ac9aa33da0c152aec9cbfe18279d8bc0dfa21781193d56fdb31a281
+ * Source: 9743bad39f2913837b88df3a78366fc9284c5d77038bc48b02c06a15e6201cb2
  */
 export interface paths {
     "/livez": {
@@ -3661,7 +3661,7 @@ export interface components {
         AckBody: {
             receipts: string[];
             /** @description For `ack` with one receipt: up to 64 KiB of JSON, which the queue keeps for `resultSeconds`. */
-            result?: Record<string, unknown>;
+            result?: unknown;
             /** @description For `ack`, instead of `result`: an entry for each receipt, which may be empty. */
             results?: {
                 /** @description Like `result`. */
@@ -3679,7 +3679,7 @@ export interface components {
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
             /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
-            progress?: Record<string, unknown>;
+            progress?: unknown;
             /** @description Instead of `reason`: one for each receipt. */
             reasons?: string[];
             /** @description Instead of `stack`: one for each receipt, which may be empty. */
@@ -3697,7 +3697,7 @@ export interface components {
             /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
             leaseSeconds?: number;
             /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
-            progress?: Record<string, unknown>;
+            progress?: unknown;
         };
         RejectBody: {
             receipts: string[];
@@ -3706,7 +3706,7 @@ export interface components {
             /** @description For `nack` and `reject`: the error's stack trace. Attempts and dead letters show its first 4000 characters to the operator. */
             stack?: string;
             /** @description For `extend`, `nack` and `reject`: how far the work is, as up to 1 KiB of JSON. */
-            progress?: Record<string, unknown>;
+            progress?: unknown;
             /** @description Instead of `reason`: one for each receipt. */
             reasons?: string[];
             /** @description Instead of `stack`: one for each receipt, which may be empty. */

@@ -70,7 +70,11 @@ function checksOf(schema: s.Schema, each = false): PropertyDecorator[] {
   }
 }
 
-const docsOf = (schema: s.Schema) => withNullable(schema) as ApiPropertyOptions;
+function docsOf(schema: s.Schema) {
+  // @nestjs/swagger calls a field without a type an object, unless it has alternatives.
+  const isAny = !['type', 'oneOf', 'anyOf', 'allOf'].some((keyword) => keyword in schema);
+  return withNullable(isAny ? { ...schema, anyOf: [{}] } : schema) as ApiPropertyOptions;
+}
 
 /**
  * A required field.
