@@ -35,8 +35,7 @@ describe("a queue's messages", () => {
     await worker.settle('ack', [done!], { result: { sent: true } });
     await worker.settle('reject', [dead!], { reason: 'No address.' });
     await worker.settle('nack', [failed!], { reason: 'The server is busy.', delaySeconds: 600 });
-    // OpenAPI describes progress as an object, but any JSON works.
-    const body = { receipts: [running!.receipt], progress: 40 as never, leaseSeconds: 600 };
+    const body = { receipts: [running!.receipt], progress: 40, leaseSeconds: 600 };
     await client.request('POST', '/v1/queues/{id}/extend', { params: { id: worker.id }, body });
   });
 
@@ -64,6 +63,31 @@ describe("a queue's messages", () => {
     await show(page, 'Finished');
     await first(page).getByRole('link', { name: 'job-0' }).click();
     await expectText(page.getByRole('dialog'), /sent/);
+  });
+
+  it('do not run once they have left the page, or are superseded', async () => {
+    const client = harness.millrace.library();
+    const { topic } = await client.subscriptions.get(worker.id);
+    const job = { type: 'welcome', data: {} };
+    await client.publish(topic, { ...job, extensions: { delayseconds: 600 } });
+    for (const id of ['old', 'new']) await client.publish(topic, { ...job, id, uniqueKey: 'k' });
+    const page = await harness.open(`/subscriptions/${worker.id}`);
+    await page.locator('a[href$="state=delayed"]').first().click();
+    await expectRows(page, 'Messages', 2);
+    await first(page).hover();
+    await client.cancelJob(
+      worker.id,
+      (await client.listJobs(worker.id, { state: 'delayed' })).data[0]!,
+    );
+    await expectText(first(page), 'Has left this page');
+    const [request] = await Promise.all([
+      page.waitForRequest(/retry-now/),
+      press(page, 'Run this page now'),
+    ]);
+    expect(request.postDataJSON().messageIds).toHaveLength(1);
+    await show(page, 'Finished');
+    await expectText(first(page), /superseded/i);
+    expect(await first(page).getByRole('button', { name: 'Run again' }).count()).toBe(0);
   });
 
   it('can be cancelled, run now and retried', async () => {

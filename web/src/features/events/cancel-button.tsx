@@ -1,7 +1,6 @@
-import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../../api/client';
-import { Button, Confirm } from '../../components';
+import { ConfirmRequest, DialogButton } from '../../components';
 import { useStoredEvent } from './event-content';
 import type { EventPosition, SubscriptionFate } from './queries';
 
@@ -11,20 +10,38 @@ const RESULTS = {
   cancelling: 'The message is cancelled. It ends when its worker stops.',
 };
 
-/** The words of the question before a cancellation. */
-export const cancelQuestion = (queue: string) => ({
-  danger: true,
-  title: `Cancel this message in ${queue}?`,
-  action: 'End 1 message',
-  children: (
-    <p>
-      No worker gets it from now on, and a worker that has it is told to stop. Other subscriptions
-      still get the event.
-    </p>
-  ),
-});
+interface Props {
+  queue: string;
+  message: { id: string; partition: number; offset: number };
+  label?: string;
+  onResult?: (text: string) => void;
+}
 
-/** Cancels a queue's unfinished message, after a question. It needs the scope `consume`. */
+/** Cancels a queue's message, after a question. It needs the scope `consume`. */
+export function CancelMessage({ queue, message, label = 'Cancel', onResult }: Props) {
+  const { id: eventId, partition, offset } = message;
+  async function send() {
+    const call = { params: { id: queue, eventId }, query: { partition, offset } };
+    const { state } = await api('POST', '/v1/queues/{id}/messages/{eventId}/cancel', call);
+    onResult?.(RESULTS[state]);
+  }
+  const words = { title: `Cancel this message in ${queue}?`, action: 'End 1 message' };
+  const ask = (close: () => void) => (
+    <ConfirmRequest danger {...words} send={send} changes="delivery" onClose={close}>
+      <p>
+        No worker gets it from now on, and a worker that has it is told to stop. Other subscriptions
+        still get the event.
+      </p>
+    </ConfirmRequest>
+  );
+  return (
+    <DialogButton small dialog={ask}>
+      {label}
+    </DialogButton>
+  );
+}
+
+/** Offers `CancelMessage` beside an unfinished fate, and shows the result. */
 export function CancelButton({
   row,
   position,
@@ -32,34 +49,19 @@ export function CancelButton({
   row: SubscriptionFate;
   position: EventPosition;
 }) {
-  const { id } = row.subscription;
   const { stored } = useStoredEvent(position);
-  const [asks, setAsks] = useState(false);
-  const cancel = useMutation({
-    mutationFn: () =>
-      api('POST', '/v1/queues/{id}/messages/{eventId}/cancel', {
-        params: { id, eventId: String(stored?.event['id']) },
-        query: { partition: position.partition, offset: position.offset },
-      }),
-    onSuccess: () => setAsks(false),
-  });
+  const [result, setResult] = useState<string>();
   return (
     <>
-      {stored && UNFINISHED.has(row.state) && !cancel.data && (
-        <Button small onClick={() => setAsks(true)}>
-          Cancel the message
-        </Button>
-      )}
-      <output className="muted small">{cancel.data && RESULTS[cancel.data.state]}</output>
-      {asks && (
-        <Confirm
-          {...cancelQuestion(id)}
-          onConfirm={cancel.mutate}
-          onClose={() => setAsks(false)}
-          busy={cancel.isPending}
-          error={cancel.error}
+      {stored && UNFINISHED.has(row.state) && !result && (
+        <CancelMessage
+          queue={row.subscription.id}
+          message={{ ...position, id: String(stored.event['id']) }}
+          label="Cancel the message"
+          onResult={setResult}
         />
       )}
+      <output className="muted small">{result}</output>
     </>
   );
 }

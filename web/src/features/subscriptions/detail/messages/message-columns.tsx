@@ -1,7 +1,6 @@
 import { api, type Schemas } from '../../../../api/client';
 import { Chip, ConfirmRequest, DialogButton, Time, type Column } from '../../../../components';
 import { compactJson } from '../../../../lib/json';
-import { cancelQuestion } from '../../../events/cancel-button';
 import { keyTextOf } from '../../../events/event-key';
 import { EventName, PanelLink, placeText } from '../../../events/event-name';
 import { STATES } from '../../../events/fate-words';
@@ -66,25 +65,6 @@ export function columnsFor(messages: readonly Message[]): Column<Message>[] {
     },
   ];
   return columns.filter(({ cell }) => messages.map(cell).some(Boolean));
-}
-
-/** Cancels a listed message, after a question. */
-export function CancelListed({
-  message: { id: eventId, partition, offset },
-}: {
-  message: Message;
-}) {
-  const { id } = useSubscription();
-  const call = { params: { id, eventId }, query: { partition, offset } };
-  const send = () => api('POST', '/v1/queues/{id}/messages/{eventId}/cancel', call);
-  const ask = (close: () => void) => (
-    <ConfirmRequest {...cancelQuestion(id)} send={send} changes="delivery" onClose={close} />
-  );
-  return (
-    <DialogButton small dialog={ask}>
-      Cancel
-    </DialogButton>
-  );
 }
 
 /** Resends a finished message, after a question. */

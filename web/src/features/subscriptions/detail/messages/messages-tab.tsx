@@ -12,6 +12,7 @@ import {
 } from '../../../../components';
 import { useParam } from '../../../../hooks/use-param';
 import { formatCount } from '../../../../lib/format';
+import { CancelMessage } from '../../../events/cancel-button';
 import { placeText, readPlace, usePanel } from '../../../events/event-name';
 import { EventPanel } from '../../../events/event-panel';
 import { useSession } from '../../../session/session';
@@ -23,7 +24,7 @@ import { LetterPanel } from '../dead-letters/letter-panel';
 import { RedriveDialog } from '../dead-letters/redrive-dialog';
 import { List, useList } from '../lists/list';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
-import { CancelListed, columnsFor, RunAgain, type Message } from './message-columns';
+import { columnsFor, RunAgain, type Message } from './message-columns';
 
 type State = Message['state'];
 
@@ -120,18 +121,18 @@ function Messages({ state }: { state: State }) {
     list.isGone(message) ? (
       'Has left this page'
     ) : state === 'finished' ? (
-      <RunAgain message={message} />
+      message.outcome !== 'superseded' && <RunAgain message={message} />
     ) : (
       <div className="failure-actions">
         {(state === 'delayed' || state === 'retrying') && runNow('Run now', [message.messageId])}
         {message.deadLetterId
           ? letterActions([message.deadLetterId])
-          : can('consume') && <CancelListed message={message} />}
+          : can('consume') && <CancelMessage queue={id} message={message} />}
       </div>
     );
   const columns = columnsFor(list.rows);
   columns.push({ header: 'Actions', hideHeader: true, cell: actions });
-  const shown = list.rows.map(({ messageId }) => messageId);
+  const shown = list.rows.filter((each) => !list.isGone(each)).map((each) => each.messageId);
   // Actions for all messages ignore the filters, and would reach hidden ones.
   const showsAll = !isFiltered && list.rows.length > 0;
   return (

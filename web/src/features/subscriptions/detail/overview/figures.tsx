@@ -5,6 +5,7 @@ import { useRange, useSeries } from '../../../start/range';
 import { toneOfErrors } from '../../shares';
 import { formatUndelivered } from '../../undelivered';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
+import { heldState } from './findings';
 
 const UNKNOWN = '–';
 
@@ -44,6 +45,7 @@ function Count({
   count,
   hint,
   tab,
+  state,
   isExact = true,
 }: {
   label: string;
@@ -51,11 +53,12 @@ function Count({
   isExact?: boolean;
   hint?: string | false;
   tab?: 'messages' | 'waiting' | 'dead-letters';
+  state?: string;
 }) {
   const { id } = useSubscription();
   const text = formatUndelivered({ events: count, isExact });
   const link = tab && count > 0 && (
-    <Link to={`/subscriptions/$id/${tab}`} params={{ id }}>
+    <Link to={`/subscriptions/$id/${tab}`} params={{ id }} search={{ state }}>
       {text}
     </Link>
   );
@@ -87,6 +90,7 @@ function Waiting({ stats }: { stats: SubscriptionStats }) {
           label="Held back"
           count={delayed + blocked + limited}
           hint={limited > 0 && `${formatCount(limited)} by a limit`}
+          state={heldState(stats)}
           tab="messages"
         />
         <Count label="Dead letters" count={deadLetters} tab="dead-letters" />

@@ -1,6 +1,6 @@
 import type { Subscription } from '../../queries';
 import type { SubscriptionStats } from '../use-subscription';
-import { findingsOf } from './findings';
+import { findingsOf, heldState } from './findings';
 
 const settings = {
   webhook: { maxPerSecond: 5 },
@@ -48,6 +48,14 @@ const explain = (stats: object, status = 'active', lastGap: object | null = null
     .join('\n');
 
 describe('findings', () => {
+  it.each([
+    ['delayed', { delayed: 272 }],
+    ['retrying', { delayed: 3, retrying: 2, blocked: 1 }],
+    ['waiting', { delayed: 1, limited: 2 }],
+  ])('lead to the list %s for %j', (state, counts) => {
+    expect(heldState(queue(counts) as never)).toBe(state);
+  });
+
   it('do not call a subscription up to date that has lost events', () => {
     expect(explain(webhook(0), 'active', { events: 30 })).toMatch(/^No event waits now.*lost\.$/);
   });

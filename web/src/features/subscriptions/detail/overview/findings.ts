@@ -13,6 +13,8 @@ export interface Finding {
   advice: string;
   /** The tab that shows the cause. */
   tab?: 'deliveries' | 'messages' | 'waiting' | 'dead-letters' | 'gaps';
+  /** The list of the tab `messages`. */
+  state?: string;
 }
 
 type StatsWith<Field extends string> = Extract<SubscriptionStats, Record<Field, unknown>>;
@@ -23,12 +25,8 @@ export const finding = (
   title: string,
   advice: string,
   tab?: Finding['tab'],
-): Finding => ({
-  tone,
-  title,
-  advice,
-  tab,
-});
+  state?: string,
+): Finding => ({ tone, title, advice, tab, state });
 
 /** The warning about events without a tenant or key ends a day after the last one. */
 const LACK_SHOWN_MS = 86_400_000;
@@ -74,6 +72,12 @@ function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
   }
 }
 
+/** The list that has most of the messages that a queue holds back. */
+export function heldState({ delayed, retrying = 0, blocked, limited = 0 }: StatsWith<'backlog'>) {
+  if (blocked + limited >= Math.max(retrying, delayed - retrying)) return 'waiting';
+  return retrying > delayed - retrying ? 'retrying' : 'delayed';
+}
+
 function* ofQueue(
   stats: StatsWith<'backlog'>,
   queue: NonNullable<Subscription['queue']>,
@@ -110,6 +114,7 @@ function* ofQueue(
       `Millrace holds back ${plural(delayed + blocked, 'message')}.`,
       'They wait for their time, or for an earlier message of their key.',
       'messages',
+      heldState(stats),
     );
 }
 

@@ -22,7 +22,8 @@ const LINKS = {
   gaps: 'See the gaps',
 };
 
-function Line({ tone, title, advice, tab }: Omit<Finding, 'advice'> & { advice: ReactNode }) {
+function Line(line: Omit<Finding, 'advice'> & { advice: ReactNode }) {
+  const { tone, title, advice, tab, state } = line;
   const { id } = useSubscription();
   return (
     <li className={`tone-${tone}`}>
@@ -30,7 +31,7 @@ function Line({ tone, title, advice, tab }: Omit<Finding, 'advice'> & { advice: 
         <strong>{title}</strong> <span className="muted">{advice}</span>
       </div>
       {tab && (
-        <Link to={`/subscriptions/$id/${tab}`} params={{ id }}>
+        <Link to={`/subscriptions/$id/${tab}`} params={{ id }} search={{ state }}>
           {LINKS[tab]}
         </Link>
       )}
