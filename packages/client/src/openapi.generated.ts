@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 9743bad39f2913837b88df3a78366fc9284c5d77038bc48b02c06a15e6201cb2
+ * Source: 4760031fff06f0751e78ffb7a5fdf686c2174de6c7373c1d1472372f91860f7d
  */
 export interface paths {
     "/livez": {
