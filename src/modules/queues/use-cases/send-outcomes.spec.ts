@@ -98,6 +98,14 @@ describe('an outcome whose job is only in the log', () => {
     ]);
   });
 
+  it("belongs to its queue's tenant, also if a seek has stored none", async () => {
+    const dataFor = async (tenant: string) => (await send({ tenant: null }, { tenant })).data[0];
+    expect([await dataFor('a'), await dataFor('b')]).toMatchObject([
+      { id: 'job' },
+      { reason: 'truncated' },
+    ]);
+  });
+
   it("shows a tenant its own offset, but not another's job", async () => {
     const { event } = await send({ tenant: 'b' }, { tenant: 'b' });
     expect(event.data!.value).toEqual({

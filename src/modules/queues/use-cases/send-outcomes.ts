@@ -44,13 +44,18 @@ interface Fetched {
 }
 
 /** Adds the job from the log. If the log has lost it, only its offset can be announced. */
-function withJob({ topic }: Queue, outcome: MessageOutcome, { records, reason }: Fetched): Outcome {
+function withJob(
+  { topic, tenant }: Queue,
+  outcome: MessageOutcome,
+  { records, reason }: Fetched,
+): Outcome {
   const record = records?.find(({ offset }) => offset === outcome.offset);
   if (record === undefined) return asRange(outcome, reason ?? 'expired');
   const event = fromRecord(record);
   const job = jobOf({ event, messageId: messageId(topic, event) });
   // A truncated log gives the offset to another event, perhaps another tenant's.
-  const isForeign = outcome.tenant !== undefined && outcome.tenant !== (job.tenant ?? null);
+  const owner = tenant ?? outcome.tenant;
+  const isForeign = owner !== undefined && owner !== (job.tenant ?? null);
   const { leaderEpoch } = outcome.inLog!;
   const isNewer = leaderEpoch >= 0 && record.leaderEpoch > leaderEpoch;
   return isForeign || isNewer ? asRange(outcome, 'truncated') : { ...outcome, job };

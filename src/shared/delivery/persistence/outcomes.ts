@@ -73,9 +73,9 @@ const ADD_CANCELLED = `
   INSERT INTO outcomes (subscription_uid, partition, tenant, lines)
   SELECT subscription_uid, partition,
     CASE WHEN length(tenant) <= ${TENANT_CHARACTERS} THEN tenant ELSE '' END,
-    json_strip_nulls(json_build_object('id', gen_random_uuid(), 'end', 'cancelled', 'offset', "offset",
+    json_build_object('id', gen_random_uuid(), 'end', 'cancelled', 'offset', "offset",
       'at', floor(extract(epoch FROM now()) * 1000), 'tenant', convert_from(tenant, 'UTF8'),
-      'inLog', json_build_object('topicId', topic_id, 'leaderEpoch', -1)))
+      'inLog', json_build_object('topicId', topic_id, 'leaderEpoch', -1))
   FROM pending_records WHERE (subscription_uid, partition, topic, topic_id) = ($1, $2, $3, $4)
     AND state = 'retry' AND taken AND operation_id IS NULL AND lease ->> 'cancelled' = 'true'`;
 
