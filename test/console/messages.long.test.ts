@@ -77,7 +77,7 @@ describe("a queue's messages", () => {
     await first(page).hover();
     await client.cancelJob(
       worker.id,
-      (await client.listJobs(worker.id, { state: 'delayed' })).data[0]!,
+      (await client.jobPage(worker.id, { state: 'delayed' })).data[0]!,
     );
     await expectText(first(page), 'Has left this page');
     const [request] = await Promise.all([

@@ -152,6 +152,8 @@ describe("the client's management", () => {
         tenant,
         queue: { backoffSeconds: [1] },
       });
+      const [empty, filter] = [`${id}-empty`, { exact: { type: 'none' } }];
+      await client.subscriptions.ensureQueue(empty, { topic: id, tenant, filter });
       const waiter = await withKey({ scopes: ['consume'], topics: [id], tenant });
       const stop = new AbortController();
       let isDone = false;
@@ -159,7 +161,7 @@ describe("the client's management", () => {
         id,
         {
           first: () =>
-            client.publish(id, { type: 'second', tenant, extensions: { delayseconds: 1 } }),
+            client.publish(id, { type: 'second', tenant, extensions: { delayseconds: 0.5 } }),
           second: ({ deliveryCount }) => {
             if (deliveryCount === 1) throw new Error('Not yet.');
             isDone = true;
@@ -169,7 +171,7 @@ describe("the client's management", () => {
       );
       await waiter.waitUntilEmpty(id);
       await client.publish(id, { type: 'first', tenant });
-      await waiter.waitUntilEmpty(id).finally(() => stop.abort());
+      await waiter.waitUntilEmpty([empty, id]).finally(() => stop.abort());
       expect(isDone).toBe(true);
       await working;
       await expect(waiter.waitUntilEmpty(id, { signal: stop.signal })).rejects.toBe(

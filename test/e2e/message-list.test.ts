@@ -12,7 +12,7 @@ describe("the list of a queue's jobs", () => {
     await publishLabels(millrace(), topic, 'older');
     const id = await millrace().createQueue(topic, { queue: { resultSeconds: 600 } });
     const [worker, client] = [new QueueWorker(millrace(), id), millrace().library()];
-    const list = async (options = {}) => (await client.listJobs(id, options)).data;
+    const list = async (options = {}) => (await client.jobPage(id, options)).data;
     await publishLabels(millrace(), topic, 'a', 'b', 'c', 'd', 'e');
     const [a, b, c, d] = await worker.lease(4, { worker: 'w1' });
     // These leases have no rows yet.
@@ -43,7 +43,7 @@ describe("the list of a queue's jobs", () => {
     expect(await list({ state: 'dead' })).toMatchObject([{ error: { message: 'Worse.' } }]);
     await client.subscriptions.deleteDeadLetters(id, { all: true });
     expect(await list({ state: 'dead' })).toEqual([]);
-    const { nextCursor: cursor } = await client.listJobs(id, { state: 'finished', limit: 1 });
+    const { nextCursor: cursor } = await client.jobPage(id, { state: 'finished', limit: 1 });
     await expect(list({ cursor })).rejects.toMatchObject({ status: 400 });
   });
 
@@ -56,7 +56,7 @@ describe("the list of a queue's jobs", () => {
       json: { to: 'earliest' },
     });
     await worker.settle('reject', await worker.lease(1));
-    const { data } = await millrace().library().listJobs(worker.id, { state: 'dead', limit: 1 });
+    const { data } = await millrace().library().jobPage(worker.id, { state: 'dead', limit: 1 });
     expect(new Set(data.map(({ deadLetterId }) => deadLetterId)).size).toBe(2);
   });
 
@@ -76,14 +76,18 @@ describe("the list of a queue's jobs", () => {
     const clientOf = async (rights: Record<string, unknown>) =>
       millrace().library({ apiKey: await millrace().createKey(rights) });
     const customer = await clientOf({ scopes: ['consume'], tenant, topics: [topic] });
-    expect((await customer.listJobs(own, { state: 'finished' })).data).toMatchObject([{ id: 'a' }]);
-    const [running] = (await customer.listJobs(own, { state: 'running' })).data;
+    expect((await customer.jobPage(own, { state: 'finished' })).data).toMatchObject([{ id: 'a' }]);
+    const [running] = (await customer.jobPage(own, { state: 'running' })).data;
     expect([running!.id, running!.debug]).toEqual(['b', undefined]);
-    await expect(customer.listJobs(whole)).rejects.toMatchObject({ status: 404 });
-    await expect(customer.listJobs(own, { tenant: 'blue' })).rejects.toMatchObject({ status: 403 });
+    const listed: string[] = [];
+    for await (const job of millrace().library().listJobs([own, own], { state: 'finished' }))
+      listed.push(`${job.queue} ${job.id}`);
+    expect(listed).toEqual([`${own} a`, `${own} a`]);
+    await expect(customer.jobPage(whole)).rejects.toMatchObject({ status: 404 });
+    await expect(customer.jobPage(own, { tenant: 'blue' })).rejects.toMatchObject({ status: 403 });
     const manager = await clientOf({ scopes: ['manage'] });
     for (const only of [{ tenant: 'blue' }, { key: 'k' }]) {
-      const { data } = await manager.listJobs(whole, only);
+      const { data } = await manager.jobPage(whole, only);
       expect(data.map(({ id, event }) => [id, event])).toEqual([['foreign', undefined]]);
     }
   });

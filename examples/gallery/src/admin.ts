@@ -10,7 +10,7 @@ export class Admin {
     private readonly workers: QueueWorkers,
   ) {}
 
-  list = (options: ListJobsOptions) => this.millrace.listJobs('photos', options);
+  list = (options: ListJobsOptions) => this.millrace.jobPage('photos', options);
   counts = () => this.millrace.subscriptions.stats('photos');
   cancel = (job: JobRef) => this.millrace.cancelJob('photos', job);
   pause = () => this.millrace.subscriptions.pause('photos');

@@ -190,7 +190,10 @@ export function encodeEvent(
     own['partitionkeybase64'] = event.keyBase64;
     own['uniquekey'] = uniqueKey;
     own['millracetombstone'] = event.tombstone || undefined;
-    return JSON.stringify(Object.assign(own, extensions, options));
+    const { delayseconds: delay } = Object.assign(own, extensions, options);
+    // CloudEvents has no numbers with fractions.
+    if (typeof delay === 'number' && delay % 1) own['delayseconds'] = delay.toFixed(3);
+    return JSON.stringify(own);
   } catch (error) {
     throw eventInvalid(messageOf(error), error);
   }

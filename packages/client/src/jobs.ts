@@ -30,7 +30,7 @@ export type JobPage = ResponseOf<'GET', '/v1/queues/{id}/messages'>;
 /** A job in a list. It is a `JobRef` too. */
 export type ListedJob = JobPage['data'][number];
 
-/** Options of `listJobs`. `type`, `tenant` and `key` must match exactly. */
+/** Options of `listJobs` and `jobPage`. `type`, `tenant` and `key` must match exactly. */
 export interface ListJobsOptions {
   /** Default: `waiting`. */
   readonly state?: ListedJob['state'];

@@ -18,6 +18,7 @@ import {
   type JobRef,
   type JobState,
   type JobPage,
+  type ListedJob,
   type ListJobsOptions,
 } from './jobs.js';
 import { managementOf, type Management } from './management.js';
@@ -39,6 +40,7 @@ import {
 import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
 import { tail, tailBytes, tailLines, type TailOptions } from './tail.js';
 import { waitFor, type Finished, type StoredAt, type WaitOptions } from './wait-for.js';
+import { routesOf } from './routes.js';
 import { waitUntilEmpty } from './wait-until-empty.js';
 import { watch, type WatchOptions } from './watch.js';
 import { DEFINITION } from './work/ensure-queue.js';
@@ -198,12 +200,15 @@ export class Millrace<Events = AnyEvents> {
   }
 
   /**
-   * Resolves when a queue has no waiting, running, retrying or delayed job. Dead letters do not
+   * Resolves when the queues have no waiting, running, retrying or delayed job. Dead letters do not
    * count, nor do scheduled events before their time. Only the signal limits the wait.
    * @throws MillraceError that a retry cannot cure, or the signal's reason
    */
-  waitUntilEmpty(queue: string, options: Pick<WaitOptions, 'signal'> = {}): Promise<void> {
-    return waitUntilEmpty(this.connection, queue, known(options, 'signal').signal);
+  waitUntilEmpty(
+    queues: string | readonly string[],
+    options: Pick<WaitOptions, 'signal'> = {},
+  ): Promise<void> {
+    return waitUntilEmpty(this.connection, [queues].flat(), known(options, 'signal').signal);
   }
 
   /**
@@ -227,11 +232,25 @@ export class Millrace<Events = AnyEvents> {
   }
 
   /**
-   * Lists a queue's jobs in one state, without leasing them. It searches until it has found a job,
+   * Yields the jobs in one state, queue by queue, without leasing them. It fetches pages as you read.
+   * @throws MillraceError, or the signal's reason
+   */
+  async *listJobs<Data = unknown>(
+    queues: string | readonly string[],
+    options: Omit<ListJobsOptions, 'cursor' | 'limit'> = {},
+  ): AsyncGenerator<ListedJob & { queue: string; event?: { data: Data } }, void> {
+    known(options, 'state', 'type', 'tenant', 'key', 'signal');
+    const list = routesOf(this.connection).list('/v1/queues/{id}/messages');
+    for (const queue of [queues].flat())
+      for await (const job of list(queue, options)) yield { ...job, queue } as never;
+  }
+
+  /**
+   * Returns one page of `listJobs`, with a cursor. It searches until it has found a job,
    * so only the last page can be empty.
    * @throws MillraceError, or the signal's reason
    */
-  async listJobs(queue: string, { signal, ...query }: ListJobsOptions = {}): Promise<JobPage> {
+  async jobPage(queue: string, { signal, ...query }: ListJobsOptions = {}): Promise<JobPage> {
     for (;;) {
       const call = { params: { id: queue }, query, signal };
       const page = await this.request('GET', '/v1/queues/{id}/messages', call);

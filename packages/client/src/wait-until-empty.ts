@@ -20,11 +20,12 @@ function isEmpty(stats: ResponseOf<'GET', typeof STATS>): boolean {
 /** See `Millrace.waitUntilEmpty`. */
 export async function waitUntilEmpty(
   connection: Connection,
-  queue: string,
+  queues: readonly string[],
   signal?: AbortSignal,
 ): Promise<void> {
-  const count = () => routesOf(connection).route('GET', STATS)(queue, { signal });
+  const count = (id: string) => routesOf(connection).route('GET', STATS)(id, { signal });
+  const areEmpty = async () => (await Promise.all(queues.map(count))).every(isEmpty);
   // During one count, the last handler can publish another job and end. The second count finds it.
-  for (let round = 1; !(isEmpty(await count()) && isEmpty(await count())); round += 1)
+  for (let round = 1; !((await areEmpty()) && (await areEmpty())); round += 1)
     await sleep(Math.min(round * PAUSE_STEP_MS, LONGEST_PAUSE_MS), signal);
 }

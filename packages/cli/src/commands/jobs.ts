@@ -40,7 +40,7 @@ function list(session: Session, queue: string, options: ListJobsOptions & { limi
   return session.list(
     async ({ cursor, limit }) => {
       const asked = { ...options, cursor, limit: Math.min(limit, left), signal: session.signal };
-      const { data, nextCursor } = await session.client.listJobs(queue, asked);
+      const { data, nextCursor } = await session.client.jobPage(queue, asked);
       left -= data.length;
       if (left <= 0 && nextCursor) session.note('There may be more. Raise --limit to see them.');
       return { data, nextCursor: left > 0 ? nextCursor : null };
