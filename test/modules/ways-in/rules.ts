@@ -222,7 +222,7 @@ export const rules: readonly Rule[] = [
       cron: USUAL,
       cronCommand: USUAL,
       deadLetter: USUAL,
-      outcome: USUAL,
+      outcome: { stored: { ce_type: 'millrace.message.dead' } },
       moveTask: USUAL,
     },
   },

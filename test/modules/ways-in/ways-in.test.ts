@@ -42,7 +42,12 @@ function recordLateRefusals(): void {
     call,
   ) {
     const stored = publish.call(this, call);
-    stored.catch((error: unknown) => lateRefusals.set(call.topic, errorCode(error)));
+    stored.catch((error: unknown) => {
+      const code = errorCode(error);
+      // An outcome that is too large comes again in a shorter form.
+      if (code !== 'INGEST.EVENT_TOO_LARGE' || !call.event.type.startsWith('millrace.message.'))
+        lateRefusals.set(call.topic, code);
+    });
     return stored;
   });
 }
