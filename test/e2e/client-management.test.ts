@@ -19,7 +19,8 @@ describe("the client's management", () => {
     topic = (await client.topics.put(uniqueName('topic'), { partitions: 1 })).name;
     await client.publish(topic, { id: 'early' });
   });
-  beforeEach(() => void (id = uniqueName('id')));
+  // Some tests also name a topic so, and a Kafka with ACLs allows only this prefix.
+  beforeEach(() => void (id = uniqueName('topic')));
   afterEach(() => void jest.restoreAllMocks());
 
   const withKey = async (rights: Parameters<Millrace['keys']['create']>[0]) =>
