@@ -4,5 +4,9 @@ export type { MillraceModuleOptions, WebhookSettings } from './options.js';
 export { MillraceOutbox, type OutboxOptions, type Transaction } from './outbox/outbox.js';
 export { MillraceOutboxModule } from './outbox/outbox.module.js';
 export { VerifyWebhook, WebhookGuard, WebhookMessages } from './webhooks/webhook.guard.js';
-export { QueueWorker, type QueueWorkerOptions } from './workers/queue-worker.decorator.js';
+export {
+  OnWorkerError,
+  QueueWorker,
+  type QueueWorkerOptions,
+} from './workers/queue-worker.decorator.js';
 export { QueueWorkers, type WorkerFailure } from './workers/queue-workers.js';

@@ -33,3 +33,18 @@ export const QueueWorker =
       throw new TypeError(`@QueueWorker cannot run the static method ${String(method)}.`);
     workerMarks.add(prototype, method, { queues, options });
   };
+
+export const errorMarks = new Marks<string>();
+
+/**
+ * Calls a provider's method with `(error, message)` after each failed attempt of a worker in this
+ * process. Unlike the option `onError`, it can use injected services. Its own errors are logged.
+ * @param queue the id of any of the worker's queues
+ */
+export const OnWorkerError =
+  (queue: string): MethodDecorator =>
+  (prototype, method) => {
+    if (typeof prototype === 'function')
+      throw new TypeError(`@OnWorkerError cannot run the static method ${String(method)}.`);
+    errorMarks.add(prototype, method, queue);
+  };

@@ -15,6 +15,7 @@ import {
   MillraceModule,
   MillraceOutbox,
   MillraceOutboxModule,
+  OnWorkerError,
   QueueWorker,
   QueueWorkers,
   type MillraceModuleOptions,
@@ -72,6 +73,31 @@ const withOutbox = () => [
   { module: DatabaseModule, global: true, providers: [Database], exports: [Database] },
   MillraceOutboxModule.forRoot({ dataSource: Database }),
 ];
+
+describe('@OnWorkerError', () => {
+  @Injectable()
+  class Alerts {
+    constructor(private readonly millrace: Millrace) {}
+    @OnWorkerError('payments')
+    async alert(error: Error, { messageId }: QueueMessage): Promise<void> {
+      steps.push(`${messageId}: ${error.message} ${this.millrace instanceof Millrace}`);
+      throw new Error('No pager.');
+    }
+  }
+
+  it('gets failures with its services at hand, and stops no worker if it fails itself', async () => {
+    server.waiting.push('bad', 'good');
+    await start([Payments, Alerts]);
+    await until(() => server.acked.includes('good'));
+
+    expect(steps.toSorted()).toEqual(['Payments good', 'bad: No funds. true']);
+    expect(log.lines).toContainEqual(expect.stringMatching(/Alerts.alert failed at bad.*No pager/));
+  });
+
+  it('fails the start without its worker', async () => {
+    await expect(start([Alerts])).rejects.toThrow('Alerts.alert would never run');
+  });
+});
 
 describe('@QueueWorker', () => {
   it('starts after all modules, and drains before any closes, even its own', async () => {

@@ -1,6 +1,7 @@
 import {
   Millrace,
   MillraceError,
+  type QueueMessage,
   type RunningWorker,
   type WorkHandler,
   type WorkQueue,
@@ -19,7 +20,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { explain, misconfigured, stackOf } from '../errors.js';
 import { OPTIONS, type MillraceModuleOptions } from '../options.js';
 import { planWorkers, split, type Method, type Worker } from './plan-workers.js';
-import { workerMarks } from './queue-worker.decorator.js';
+import { errorMarks, workerMarks } from './queue-worker.decorator.js';
+import type { Marked } from '../marks.js';
 
 /** A worker that Millrace refuses at present. */
 export interface WorkerFailure {
@@ -36,13 +38,19 @@ const titleOf = ({ name, ids }: Pick<Worker, 'name' | 'ids'>): string =>
   `The worker ${name} of "${ids}"`;
 
 /** It looks the method up for each message, so a test can spy on it. */
+function invoke(marked: Marked<unknown>, message: QueueMessage, ...given: unknown[]): unknown {
+  const { instance, method, resolve } = marked;
+  const call = (target: object): unknown => Reflect.get(target, method).apply(target, given);
+  return resolve ? resolve(message).then(call) : call(instance);
+}
+
 const handlerOf =
-  ({ instance, method, resolve }: Method): WorkHandler =>
-  (message, context) => {
-    const call = (target: object): unknown =>
-      Reflect.get(target, method).call(target, message, context);
-    return resolve ? resolve(message).then(call) : call(instance);
-  };
+  (method: Method): WorkHandler =>
+  (message, context) =>
+    invoke(method, message, message, context);
+
+const hasQueue = ({ queues }: Worker, queue: string): boolean =>
+  queues.some(({ id }) => id === queue);
 
 /** Starts and drains the application's `@QueueWorker` methods. */
 @Injectable()
@@ -55,6 +63,7 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly running: Promise<void>[] = [];
   private readonly started = new Map<Worker, RunningWorker>();
   private readonly concurrencies = new Map<Worker, number>();
+  private readonly runningHooks = new Set<Promise<unknown>>();
   private planned: Worker[] | undefined;
 
   constructor(
@@ -82,7 +91,7 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
    */
   setConcurrency(queues: string | readonly string[], concurrency: number): void {
     const ids = [queues].flat().join(', ');
-    const having = this.workers().filter((each) => each.queues.some(({ id }) => id === ids));
+    const having = this.workers().filter((each) => hasQueue(each, ids));
     const worker =
       having.length === 1 ? having[0] : this.workers().find((each) => each.ids === ids);
     if (!worker) throw misconfigured(`This process has no worker of exactly "${ids}".`);
@@ -105,6 +114,9 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
       this.logger.warn(
         `The workers of ${name} do not run. A scoped factory must have the class as its token.`,
       );
+    for (const { name, mark } of enabled ? errorMarks.findIn(this.modules) : [])
+      if (!workers.some((worker) => hasQueue(worker, mark)))
+        throw misconfigured(`${name} would never run: this process has no worker of "${mark}".`);
     await Promise.all(workers.map((worker) => this.check(worker, startCheckSeconds)));
     this.running.push(...workers.map((worker) => this.keepWorking(worker)));
   }
@@ -113,6 +125,7 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     this.stopping.abort();
     if (this.running.length > 0) this.logger.log('The workers finish their messages.');
     await Promise.all(this.running.splice(0));
+    await Promise.all(this.runningHooks);
   }
 
   private workers(): Worker[] {
@@ -184,17 +197,38 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     const handlers = forAll
       ? handlerOf(forAll)
       : Object.fromEntries([...methods].map(([type, method]) => [type, handlerOf(method)]));
+    const hooks = errorMarks.findIn(this.modules).filter(({ mark }) => hasQueue(worker, mark));
+    const log = (error: unknown, message: QueueMessage): void => {
+      const { name } = methods.get(message.event.type) ?? worker;
+      this.logFailure(titleOf({ name, ids }), error, message);
+    };
     return this.millrace.work(queues, handlers, {
-      onError: (error, { messageId, event }) => {
-        const { name } = methods.get(event.type) ?? worker;
-        const text = `${titleOf({ name, ids })} failed at ${messageId}: ${explain(error)}`;
-        this.logger.error(text, ...stackOf(error));
-      },
       onStall: ({ message }, queue) =>
         this.logger.warn(`The queue "${queue}" is stalled. ${message}`),
       ...options,
+      onError: (error, message) => {
+        for (const hook of hooks) void this.callHook(hook, error, message);
+        (options.onError ?? log)(error, message);
+      },
       concurrency: this.concurrencies.get(worker) ?? options.concurrency,
       signal,
     });
+  }
+
+  private async callHook(
+    hook: Marked<string>,
+    error: unknown,
+    message: QueueMessage,
+  ): Promise<void> {
+    const call = Promise.resolve()
+      .then(() => invoke(hook, message, error, message))
+      .catch((thrown) => this.logFailure(hook.name, thrown, message));
+    this.runningHooks.add(call);
+    await call;
+    this.runningHooks.delete(call);
+  }
+
+  private logFailure(who: string, error: unknown, { messageId }: QueueMessage): void {
+    this.logger.error(`${who} failed at ${messageId}: ${explain(error)}`, ...stackOf(error));
   }
 }
