@@ -1,0 +1,33 @@
+/** The correlation extension of CloudEvents, which links an event to its cause (ADR 278). */
+import type { CloudEvent } from './cloud-event.js';
+
+/** The extension that all events of a chain share. The first event needs none. */
+export const CORRELATION_ID = 'correlationid';
+/** The extension with the message id of the event whose handling has caused this one. */
+export const CAUSATION_ID = 'causationid';
+/** Millrace's addition: the id of the subscription that has delivered the cause. */
+export const CAUSATION_SUBSCRIPTION = 'causationsubscription';
+
+/** All extensions that place an event in a chain. */
+export const CORRELATION_EXTENSIONS: readonly string[] = [
+  CORRELATION_ID,
+  CAUSATION_ID,
+  CAUSATION_SUBSCRIPTION,
+];
+
+type Extended = Pick<CloudEvent, 'extensions'>;
+
+/** The chain of an event: the one that it names, or else the one that it begins. */
+export const correlationIdOf = ({ extensions }: Extended, messageId: string): string =>
+  String(extensions[CORRELATION_ID] ?? '') || messageId;
+
+/** The extensions of an event that a subscription publishes because of this one. */
+export const causedBy = (
+  cause: Extended,
+  messageId: string,
+  subscriptionId: string,
+): Readonly<Record<string, string>> => ({
+  [CORRELATION_ID]: correlationIdOf(cause, messageId),
+  [CAUSATION_ID]: messageId,
+  [CAUSATION_SUBSCRIPTION]: subscriptionId,
+});
