@@ -18,6 +18,7 @@ const benchmarks = {
   attempts: './attempts/run.mjs',
   deliveries: './deliveries/run.mjs',
   client: './client/run.mjs',
+  causes: './client/causes.mjs',
   console: './console/run.mjs',
   cost: './cost/run.mjs',
   soak: './soak/run.mjs',

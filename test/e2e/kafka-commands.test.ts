@@ -95,6 +95,26 @@ describe('commands over Kafka', () => {
   describe('and domain events', () => {
     const services = useServices();
 
+    it('@EventPattern makes its event the cause of an emit that it does not await', async () => {
+      const topic = await millrace().createTopic({ partitions: 1 });
+      const kafka = await services().connect();
+      const events: CloudEvent[] = [];
+      @Controller()
+      class Listener {
+        @EventPattern(topic)
+        onEvent(@Payload() event: CloudEvent): void {
+          if (events.push(event) === 1) kafka.emit(topic, 'next');
+        }
+      }
+      await lastValueFrom(kafka.emit(topic, new KafkaEvent({ id: 'ö', tenant: 'red', data: 1 })));
+      await services().serve(Listener);
+
+      const effect = await eventually(() => events[1], Boolean);
+      const stored = millrace().library().tail(topic, { from: 'earliest' });
+      const { messageId } = (await stored.next().finally(() => stored.return())).value!;
+      expect(effect).toMatchObject({ correlationid: messageId, causationid: messageId });
+    });
+
     it('@EventPattern gets each change of a subscription as a CloudEvent', async () => {
       const events: CloudEvent<{ id?: string }>[] = [];
       @Controller()

@@ -31,6 +31,8 @@ export interface ConnectionOptions {
   readonly logger?: Logger;
   /** Sends all requests. Default: `node:http` in Node; the global `fetch` for streams and elsewhere. */
   readonly fetch?: Fetch;
+  /** False: handlers run without `AsyncLocalStorage`, and their events get no cause. Default: true. */
+  readonly correlation?: boolean;
 }
 
 /** One HTTP request. */
@@ -90,6 +92,7 @@ function retryWarning(logger: Logger): (retry: Retry) => void {
 export class Connection {
   url: string;
   readonly logger: Logger;
+  readonly correlation: boolean;
   readonly #givenUrl: string | undefined;
   #usesDev = false;
   /** Private at run time, so that logging a client does not show it. */
@@ -116,6 +119,8 @@ export class Connection {
     if (!this.logger.warn || !this.logger.error) throw invalid('The logger needs warn and error.');
     this.#onRetry = options.onRetry ?? retryWarning(this.logger);
     this.#fetch = options.fetch;
+    this.correlation = options.correlation ?? true;
+    if (typeof this.correlation !== 'boolean') throw invalid('Set correlation to true or false.');
   }
 
   /**

@@ -1,5 +1,13 @@
 import { messageOf, MillraceError } from './errors.js';
 
+/** A delivered message, as the cause of further events. */
+export interface Cause {
+  readonly messageId: string;
+  readonly event: Pick<CloudEvent, 'tenant' | 'correlationid'>;
+  /** The id of the subscription that has delivered it. */
+  readonly subscription?: string;
+}
+
 /** An event to publish. */
 export interface NewEvent<Data = unknown> {
   /** Default: the topic's name. */
@@ -25,6 +33,10 @@ export interface NewEvent<Data = unknown> {
   /** Default: the time when Millrace receives the event. */
   readonly time?: string | Date;
   readonly tenant?: string;
+  /** Default: the message whose handler is running. Null begins a new chain. */
+  readonly cause?: Cause | null;
+  /** Names the chain. Default: that of the cause, or else this event's message id. */
+  readonly correlationId?: string;
   /** Further attributes, such as `traceparent` or `datacontenttype`. */
   readonly extensions?: Readonly<Record<string, string | number | boolean>>;
 }
@@ -44,6 +56,10 @@ export interface CloudEvent<Data = unknown> {
   /** Set if the key is deleted. */
   readonly millracetombstone?: boolean | string;
   readonly tenant?: string;
+  /** Names the chain. Its first event may have none: then that is its message id. */
+  readonly correlationid?: string;
+  /** The message id of the event that has caused this one. */
+  readonly causationid?: string;
   readonly datacontenttype?: string;
   readonly data: Data;
   readonly data_base64?: string;
@@ -118,6 +134,8 @@ const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>([
   'subject',
   'time',
   'tenant',
+  'cause',
+  'correlationId',
   'extensions',
 ]);
 

@@ -1,3 +1,4 @@
+export { currentCause, withCause } from './cause.js';
 export type { Retry } from './connection.js';
 export type { ReadOptions } from './control.js';
 export { findDevServer, type DevServer } from './dev-server.js';
@@ -10,7 +11,7 @@ export type {
   NewEventOf,
   QueueMessageOf,
 } from './event-map.js';
-export type { CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from './events.js';
+export type { Cause, CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from './events.js';
 export type {
   FollowOptions,
   JobPage,

@@ -37,10 +37,10 @@ import {
   type RequestOptions,
   type ResponseOf,
 } from './request.js';
+import { routesOf } from './routes.js';
 import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
 import { tail, tailBytes, tailLines, type TailOptions } from './tail.js';
 import { waitFor, type Finished, type StoredAt, type WaitOptions } from './wait-for.js';
-import { routesOf } from './routes.js';
 import { waitUntilEmpty } from './wait-until-empty.js';
 import { watch, type WatchOptions } from './watch.js';
 import { DEFINITION } from './work/ensure-queue.js';
@@ -108,7 +108,7 @@ export class Millrace<Events = AnyEvents> {
 
   /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
   constructor(options: MillraceOptions = {}) {
-    known(options, 'url', 'apiKey', 'onRetry', 'logger', 'fetch', 'maxPendingBytes');
+    known(options, 'url', 'apiKey', 'onRetry', 'logger', 'fetch', 'correlation', 'maxPendingBytes');
     this.connection = new Connection(options);
     this.publisher = new Publisher(this.connection, options.maxPendingBytes);
     Object.assign(this, managementOf(this.connection));
@@ -296,7 +296,8 @@ export class Millrace<Events = AnyEvents> {
     options?: ReadOptions,
   ): AsyncGenerator<MessageOf<Events, Type>, void>;
   /**
-   * Like the loop, but runs the handler in each event's trace. Resolves when the signal aborts.
+   * Like the loop, but the handler continues each event's trace and chain.
+   * Resolves when the signal aborts.
    * @throws the handler's error, whose event is delivered again; MillraceError like the loop
    */
   subscribe<Type extends Expected<Events> = Expected<Events>>(
@@ -310,7 +311,7 @@ export class Millrace<Events = AnyEvents> {
     options: ReadOptions = {},
   ): AsyncGenerator<unknown, void> | Promise<void> {
     if (typeof second === 'function')
-      return handleEach((this as Millrace).subscribe(id, options), second as StreamHandler);
+      return handleEach(this.connection, id, second as StreamHandler, known(options, ...READ));
     return subscribe(this.connection, id, known(second, ...READ));
   }
 

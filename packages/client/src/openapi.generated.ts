@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4760031fff06f0751e78ffb7a5fdf686c2174de6c7373c1d1472372f91860f7d
+ * Source: 07578e778a7fff11160c8c6dba7ad8d1479551d5582eb0c904d95432689cca4c
  */
 export interface paths {
     "/livez": {
@@ -3123,7 +3123,7 @@ export interface components {
              */
             payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
             /**
-             * @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.
+             * @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's.
              * @default null
              */
             traceHeaders?: boolean | null;
@@ -3378,7 +3378,7 @@ export interface components {
              */
             payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
             /**
-             * @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.
+             * @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's.
              * @default null
              */
             traceHeaders?: boolean | null;
@@ -4556,7 +4556,7 @@ export interface components {
             timeoutSeconds: number;
             /** @enum {string} */
             payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
-            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+            /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
             traceHeaders: boolean | null;
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitView"] | null;

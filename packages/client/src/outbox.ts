@@ -1,4 +1,5 @@
 /** `@millrace/client/outbox`: events that are committed together with the application's rows. */
+import { withChain } from './cause.js';
 import { requireThat } from './errors.js';
 import type { AnyEvents, NewEventOf } from './event-map.js';
 import { encodeEvent, refuseList, type NewEvent } from './events.js';
@@ -39,7 +40,7 @@ export function encodeCheckedEvent(topic: string, event: NewEvent): { id: string
   refuseList(event);
   const id = event.id ?? crypto.randomUUID();
   const traced = withCallersTrace({ ...event, time: event.time ?? new Date() });
-  const json = encodeEvent(topic, traced, id);
+  const json = encodeEvent(topic, withChain(traced), id);
   checkEvent(topic, json, event.extensions);
   return { id, json };
 }

@@ -1,3 +1,4 @@
+import { withChain } from './cause.js';
 import type { Connection } from './connection.js';
 import { messageOf, MillraceError, requireThat } from './errors.js';
 import {
@@ -142,7 +143,7 @@ export class Publisher {
     try {
       signal?.throwIfAborted();
       refuseList(event);
-      const json = encodeEvent(topic, withCallersTrace(event), id, options);
+      const json = encodeEvent(topic, withChain(withCallersTrace(event)), id, options);
       const bytes = byteLength(json);
       if (backlog.bytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
       backlog.bytes += bytes + CALL_BYTES;

@@ -4,17 +4,20 @@ import { obey, type Line, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
 import { onAbort } from './signals.js';
-import { inTraceOf } from './trace.js';
+import { inContextOf } from './trace.js';
 
 /** Handles one event of a stream. The next one waits for its result. */
 export type StreamHandler<Data = unknown> = (message: Message<Data>) => unknown;
 
-/** Calls the handler for each message, in the trace of its event. */
+/** Calls the handler for each message, in its context. */
 export async function handleEach<Data>(
-  messages: AsyncIterable<Message<Data>>,
+  connection: Connection,
+  id: string,
   handler: StreamHandler<Data>,
+  options: ReadOptions,
 ): Promise<void> {
-  for await (const message of messages) await inTraceOf(message, () => handler(message));
+  for await (const message of subscribe<Data>(connection, id, options))
+    await inContextOf(message, id, connection, () => handler(message));
 }
 
 /** See `Millrace.subscribe`. */

@@ -2,6 +2,7 @@
  * Carries traces from the call that publishes an event to its handlers
  * (docs/design/node-client.md).
  */
+import { withCause } from './cause.js';
 import type { Message, NewEvent } from './events.js';
 import { hostProcess } from './runtime.js';
 
@@ -40,7 +41,7 @@ export function withCallersTrace(event: NewEvent): NewEvent {
 }
 
 /** Runs a handler in its event's trace, if the event has one and the application has OpenTelemetry. */
-export function inTraceOf<Result>({ event }: Message, handle: () => Result): Result {
+function inTraceOf<Result>({ event }: Message, handle: () => Result): Result {
   const { context, propagation } = registryOf();
   if (!context || !propagation) return handle();
   const { traceparent, tracestate } = event;
@@ -48,6 +49,18 @@ export function inTraceOf<Result>({ event }: Message, handle: () => Result): Res
   // Only these two: other attributes must not pass for baggage, or for another format's headers.
   const carrier = { traceparent, ...(typeof tracestate === 'string' && { tracestate }) };
   return context.with(propagation.extract(context.active(), carrier, getter), handle);
+}
+
+/** Runs a subscription's handler in its event's trace, and with its message as the cause. */
+export function inContextOf(
+  message: Message,
+  subscription: string,
+  { correlation }: { readonly correlation: boolean },
+  handle: () => unknown,
+): unknown {
+  const traced = () => inTraceOf(message, handle);
+  const { messageId, event } = message;
+  return correlation ? withCause({ messageId, event, subscription }, traced) : traced();
 }
 
 /**

@@ -15,11 +15,20 @@ export const CORRELATION_EXTENSIONS: readonly string[] = [
   CAUSATION_SUBSCRIPTION,
 ];
 
+/** A longer id names no chain. It would make every later event larger. */
+const MAX_CORRELATION_ID_LENGTH = 256;
+
+/** Whether an extension only says where an event was published. A repeat may differ in these. */
+export const isContextExtension = (name: string): boolean =>
+  name === 'traceparent' || name === 'tracestate' || CORRELATION_EXTENSIONS.includes(name);
+
 type Extended = Pick<CloudEvent, 'extensions'>;
 
 /** The chain of an event: the one that it names, or else the one that it begins. */
-export const correlationIdOf = ({ extensions }: Extended, messageId: string): string =>
-  String(extensions[CORRELATION_ID] ?? '') || messageId;
+export function correlationIdOf({ extensions }: Extended, messageId: string): string {
+  const id = String(extensions[CORRELATION_ID] ?? '');
+  return id !== '' && id.length <= MAX_CORRELATION_ID_LENGTH ? id : messageId;
+}
 
 /** The extensions of an event that a subscription publishes because of this one. */
 export const causedBy = (

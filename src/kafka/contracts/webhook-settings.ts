@@ -102,7 +102,7 @@ export const webhookFields = {
   traceHeaders: s.defaulted(
     s.nullable(
       s.boolean(),
-      "Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.",
+      "Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's.",
     ),
     null,
   ),

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 
 import { errorClass } from '#common/errors/millrace-error.js';
 import { contentTypeOf, type CloudEvent } from '#common/events/cloud-event.js';
+import { isContextExtension } from '#common/events/correlation.js';
 import { eventErrorClass } from '#common/events/event.errors.js';
 
 /** For how long a key is remembered. */
@@ -10,8 +11,6 @@ export const IDEMPOTENCY_SECONDS = 24 * 60 * 60;
 
 const VALID_KEY = /^[ -~]{1,255}$/;
 const FINGERPRINT_BYTES = 16;
-/** A retry has a trace of its own. Matches extensions, and their query parameters. */
-const TRACE_FIELD = /^(?:ext\.)?trace(?:parent|state)$/;
 
 /** An idempotency key is empty, too long or not ASCII, or the request cannot have one there. */
 export class IdempotencyKeyInvalid extends eventErrorClass(
@@ -52,9 +51,10 @@ interface Content {
   readonly times?: readonly (Fields | undefined)[];
 }
 
-const withoutTrace = (fields: Fields): readonly unknown[] =>
+/** Takes extensions, or query parameters. */
+const withoutContext = (fields: Fields): readonly unknown[] =>
   Object.keys(fields)
-    .filter((name) => !TRACE_FIELD.test(name))
+    .filter((name) => !isContextExtension(name.replace(/^ext\./, '')))
     .sort()
     .map((name) => [name, fields[name]]);
 
@@ -67,10 +67,10 @@ function fingerprintOf({ query, events, generatedIds, isPlain, times }: Content)
     const attributes = [
       isPlain ? [] : [generatedIds.has(event.id) ? null : event.id, event.time],
       [source, type, subject, dataschema, partitionkey, tenant, contentTypeOf(event)],
-      withoutTrace(event.extensions),
+      withoutContext(event.extensions),
     ];
-    if (times?.[index] !== undefined) attributes.push(withoutTrace(times[index]));
-    const start = index === 0 ? JSON.stringify(withoutTrace(query)) : '';
+    if (times?.[index] !== undefined) attributes.push(withoutContext(times[index]));
+    const start = index === 0 ? JSON.stringify(withoutContext(query)) : '';
     parts.push(Buffer.from(start + JSON.stringify([attributes, data?.length ?? 0])));
     if (data !== undefined) parts.push(data);
   });

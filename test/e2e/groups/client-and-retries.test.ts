@@ -1,4 +1,5 @@
 /** These add no message between modules to the other groups, so they run only in one process. */
+import '../causes.test.js';
 import '../client-management.test.js';
 import '../limit-reports.test.js';
 import '../client-outbox.test.js';

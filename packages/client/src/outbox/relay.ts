@@ -28,7 +28,7 @@ function decode(json: string): NewEvent {
   const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = JSON.parse(json);
   const { id, source, type, subject, time, tenant, data, ...extensions } = event;
   const payload = bytes === undefined ? data : Uint8Array.from(Buffer.from(bytes, 'base64'));
-  return { id, source, type, subject, time, tenant, key, extensions, data: payload };
+  return { id, source, type, subject, time, tenant, key, extensions, data: payload, cause: null };
 }
 
 /** The client may come from another bundle, with other classes. */

@@ -1,6 +1,6 @@
 import type { CloudEvent, MessageKey } from '../events.js';
 
-/** An event of a webhook. The payload `standard` has only `type`, `time`, the key and the data. */
+/** An event of a webhook. The payload `standard` has only type, time, key, chain and data. */
 export type WebhookEvent<Data = unknown> = Partial<CloudEvent<Data>> &
   Pick<CloudEvent<Data>, 'type' | 'data'>;
 
@@ -19,8 +19,11 @@ export const messageWith = (messageId: string, event: WebhookEvent): WebhookMess
   event,
 });
 
-/** Reads a batch, or the payloads `standard` and `cloudevents-structured`. */
-export function jsonMessages(messageId: string, text: string): WebhookMessage[] {
+/**
+ * Reads a batch, or the payloads `standard` and `cloudevents-structured`.
+ * @param chain the header `webhook-correlation-id`
+ */
+export function jsonMessages(messageId: string, text: string, chain?: string): WebhookMessage[] {
   const json = JSON.parse(text);
   // The signature covers the id, but not the content type.
   if (messageId.startsWith('batch_'))
@@ -35,6 +38,7 @@ export function jsonMessages(messageId: string, text: string): WebhookMessage[] 
     ...rest
   } = json;
   const standard = { time, partitionkey, partitionkeybase64, millracetombstone, ...rest };
+  if (chain) standard.correlationid = decodeURIComponent(chain);
   return [messageWith(messageId, json.specversion ? json : standard)];
 }
 

@@ -1,3 +1,4 @@
+import { withCause } from '../cause.js';
 import { logError, MillraceError } from '../errors.js';
 import type { WebhookMessage } from './messages.js';
 import {
@@ -15,6 +16,8 @@ export type WebhookHandler<Data = unknown> = (message: WebhookMessage<Data>) => 
 export interface WebhookOptions extends VerifyOptions {
   /** The largest body. Default: 8 MiB. */
   readonly maxBytes?: number;
+  /** False: the handler's events get no cause. Default: true. */
+  readonly correlation?: boolean;
   /** Gets the handler's errors. Default: `console.error`. */
   readonly onError?: (error: unknown, message: WebhookMessage) => void;
 }
@@ -48,12 +51,12 @@ export function receiver<Data>(
 async function handleAll<Data>(
   messages: WebhookMessage<Data>[],
   handler: WebhookHandler<Data>,
-  { onError = logError }: WebhookOptions,
+  { onError = logError, correlation = true }: WebhookOptions,
 ): Promise<Reply> {
   const batchItemFailures = [];
   for (const [itemIdentifier, message] of messages.entries()) {
     try {
-      await handler(message);
+      await (correlation ? withCause(message, () => handler(message)) : handler(message));
     } catch (error) {
       batchItemFailures.push({ itemIdentifier });
       onError(error, message);

@@ -84,7 +84,7 @@ export function verifyWebhook<Data = unknown>(
   try {
     const messages = isBinary
       ? [messageWith(messageId, binaryEvent(named, bytes, text))]
-      : jsonMessages(messageId, text ?? '');
+      : jsonMessages(messageId, text ?? '', named.get('webhook-correlation-id'));
     return messages as WebhookMessage<Data>[];
   } catch (error) {
     throw invalidWebhook(400, 'The request contains no event.', error);

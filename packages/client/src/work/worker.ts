@@ -1,7 +1,7 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
 import { nextTurn, onAbort } from '../signals.js';
-import { inTraceOf } from '../trace.js';
+import { inContextOf } from '../trace.js';
 import { Alarm } from './alarm.js';
 import { ensureQueue } from './ensure-queue.js';
 import { settlementFor } from './failure.js';
@@ -344,8 +344,8 @@ export class Worker<Data> {
     const handler = this.#router.handlerOf(message)!;
     const context = new HandlerContext(lease, queue);
     try {
-      const work = Promise.resolve(inTraceOf(message, () => handler(message, context)));
-      work.then((value) => {
+      const work = inContextOf(message, queue, this.#connection, () => handler(message, context));
+      Promise.resolve(work).then((value) => {
         handlerEnded(job);
         const max = value === undefined ? undefined : job.maxResultBytes;
         return this.#finish(job, { verb: 'ack' }, max ? entryOf(value, max) : undefined);

@@ -4,11 +4,16 @@ import { Partitioners, type Admin, type ConsumerGroupJoinEvent } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
 import { catchError, defer, lastValueFrom, throwError, timeout, type Observable } from 'rxjs';
 
-import { CloudEventSerializer } from './cloud-event-serializer.js';
-import { errorOf, kafkaFailed, timedOut } from './errors.js';
+import { CloudEventSerializer, withCurrentCause } from './cloud-event-serializer.js';
 import { commandNames, type Commands } from './contracts.generated.js';
-import { checkOptions, DEFAULT_PREFIX, requireThat } from './options.js';
-import type { NestKafkaOptions, ServiceOptions } from './options.js';
+import { errorOf, kafkaFailed, timedOut } from './errors.js';
+import {
+  checkOptions,
+  DEFAULT_PREFIX,
+  requireThat,
+  type NestKafkaOptions,
+  type ServiceOptions,
+} from './options.js';
 import { prepareReplyTopic } from './reply-topic.js';
 
 /** The name of one of Millrace's public commands, without the prefix. */
@@ -134,7 +139,7 @@ export class MillraceKafka extends ClientKafka {
 
   /** Writes a CloudEvent straight to a topic. It logs a failure too, because nobody must subscribe. */
   override emit<Result = unknown, Input = unknown>(topic: unknown, data: Input) {
-    return this.watched(topic, super.emit<Result, Input>(topic, data));
+    return this.watched(topic, super.emit<Result>(topic, withCurrentCause(data)));
   }
 
   /** Like `emit`, for several events. */
@@ -142,7 +147,8 @@ export class MillraceKafka extends ClientKafka {
     topic: unknown,
     data: { messages: Input[] },
   ) {
-    return this.watched(topic, super.emitBatch<Result, Input>(topic, data));
+    const batch = data?.messages ? { messages: data.messages.map(withCurrentCause) } : data;
+    return this.watched(topic, super.emitBatch<Result>(topic, batch));
   }
 
   /** Connects once. After a failure the next call tries again, which Nest 11 does not do. */

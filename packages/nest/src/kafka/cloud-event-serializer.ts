@@ -1,4 +1,4 @@
-import type { CloudEvent, NewEvent } from '@millrace/client';
+import { currentCause, type CloudEvent, type NewEvent } from '@millrace/client';
 import { encodeCheckedEvent } from '@millrace/client/outbox';
 import type { Serializer } from '@nestjs/microservices';
 
@@ -7,6 +7,16 @@ import { isJsonType } from './media-types.js';
 /** An event with its attributes, for `emit`. Anything else that `emit` gets is an event's data. */
 export class KafkaEvent<Data = unknown> {
   constructor(readonly event: NewEvent<Data>) {}
+}
+
+const eventOf = (message: unknown): NewEvent =>
+  message instanceof KafkaEvent ? message.event : { data: message };
+
+/** Notes a message's cause. Nest serializes later, when a handler that does not wait has ended. */
+export function withCurrentCause(message: unknown): unknown {
+  const cause = currentCause();
+  // Nest itself refuses a missing message.
+  return cause && message != null ? new KafkaEvent({ cause, ...eventOf(message) }) : message;
 }
 
 /** A record as kafkajs sends it. */
@@ -34,7 +44,7 @@ export class CloudEventSerializer implements Serializer<unknown, EventRecord> {
 
   /** @throws MillraceError CLIENT.EVENT_INVALID, because readers would omit an invalid attribute */
   serialize(message: unknown, options?: { pattern?: string }): EventRecord {
-    const given: NewEvent = message instanceof KafkaEvent ? message.event : { data: message };
+    const given = eventOf(message);
     const source = given.source ?? this.source;
     const { json } = encodeCheckedEvent(options?.pattern ?? '', { ...given, source });
     const event = JSON.parse(json) as CloudEvent;

@@ -843,7 +843,7 @@ export interface components {
                             readonly timeoutSeconds?: number | null;
                             /** @enum {string|null} */
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
-                            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                            /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {
@@ -1099,7 +1099,7 @@ export interface components {
                         readonly timeoutSeconds: number;
                         /** @enum {string} */
                         readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
-                        /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                        /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                         readonly traceHeaders: boolean | null;
                         /**
                          * GroupLimitView
@@ -1470,7 +1470,7 @@ export interface components {
                             readonly timeoutSeconds: number;
                             /** @enum {string} */
                             readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
-                            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                            /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders: boolean | null;
                             /**
                              * GroupLimitView
@@ -1799,7 +1799,7 @@ export interface components {
                             readonly timeoutSeconds?: number | null;
                             /** @enum {string|null} */
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
-                            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                            /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {
@@ -2079,7 +2079,7 @@ export interface components {
                             readonly timeoutSeconds?: number | null;
                             /** @enum {string|null} */
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
-                            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                            /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
                             readonly traceHeaders?: boolean | null;
                             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
                             readonly perTenant?: {

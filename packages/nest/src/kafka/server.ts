@@ -1,4 +1,4 @@
-import type { CloudEvent } from '@millrace/client';
+import { withCause, type CloudEvent } from '@millrace/client';
 import {
   KafkaParser,
   ServerKafka,
@@ -10,8 +10,13 @@ import { Partitioners } from 'kafkajs';
 
 import { CloudEventDeserializer, type ReceivedRecord } from './cloud-event-deserializer.js';
 import { domainEventNames, type DomainEvents } from './contracts.generated.js';
-import { checkOptions, DEFAULT_PREFIX } from './options.js';
-import type { NestKafkaOptions, ServiceOptions } from './options.js';
+import { messageIdOf } from './message-id.js';
+import {
+  checkOptions,
+  DEFAULT_PREFIX,
+  type NestKafkaOptions,
+  type ServiceOptions,
+} from './options.js';
 
 /** The name of one of Millrace's domain events, without the prefix. */
 export type DomainEventName = keyof DomainEvents;
@@ -24,6 +29,8 @@ export interface MillraceKafkaServerOptions
   extends ServiceOptions, Omit<NestKafkaOptions, 'deserializer' | 'producerOnlyMode' | 'consumer'> {
   /** The default of `groupId` is the service's name. Nest appends `-server`. */
   readonly consumer?: Partial<NonNullable<NestKafkaOptions['consumer']>>;
+  /** False: the events of an `@EventPattern` handler get no cause. Default: true. */
+  readonly correlation?: boolean;
 }
 
 /** Nest's parser guesses from the first character of a value, a key or a header. This one does not. */
@@ -43,6 +50,7 @@ class CloudEventServer extends ServerKafka {
   constructor(
     options: NestKafkaOptions,
     private readonly prefix: string,
+    private readonly correlation: boolean,
   ) {
     super(options);
     const forRequests = { parser: this.parser!, deserializer: this.deserializer };
@@ -56,6 +64,16 @@ class CloudEventServer extends ServerKafka {
     this.deserializer = {
       deserialize: (record, more) => readerOf(record).deserializer.deserialize(record, more),
     };
+  }
+
+  override handleEvent(...given: Parameters<ServerKafka['handleEvent']>): Promise<unknown> {
+    const [topic, { data: event }] = given;
+    const handle = () => super.handleEvent(...given);
+    // No timeline shows Millrace's domain events.
+    const isCause =
+      this.getHandlerByPattern(topic)?.isEventHandler && !topic.startsWith(this.prefix);
+    if (!this.correlation || !isCause) return handle();
+    return withCause({ messageId: messageIdOf(topic, event), event }, handle);
   }
 
   override addHandler(
@@ -75,8 +93,15 @@ class CloudEventServer extends ServerKafka {
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
 export function millraceKafkaServer(options: MillraceKafkaServerOptions): CustomStrategy {
-  checkOptions(options, ['parser', 'serializer']);
-  const { service, prefix = DEFAULT_PREFIX, client, consumer, ...others } = options;
+  checkOptions(options, ['parser', 'serializer', 'correlation']);
+  const {
+    service,
+    prefix = DEFAULT_PREFIX,
+    correlation = true,
+    client,
+    consumer,
+    ...others
+  } = options;
   const nestOptions = {
     ...others,
     client: { clientId: service, ...client },
@@ -85,5 +110,5 @@ export function millraceKafkaServer(options: MillraceKafkaServerOptions): Custom
     // A group that begins at the end loses the events until its first commit, if it restarts.
     subscribe: { fromBeginning: true, ...others.subscribe },
   } as NestKafkaOptions;
-  return { strategy: new CloudEventServer(nestOptions, prefix) };
+  return { strategy: new CloudEventServer(nestOptions, prefix, correlation) };
 }

@@ -1,3 +1,4 @@
+import { currentCause } from '@millrace/client';
 import type { WebhookMessage } from '@millrace/client/webhooks';
 import { Controller, Post, type INestApplication } from '@nestjs/common';
 import { ExpressAdapter } from 'nest-platform-express';
@@ -29,6 +30,12 @@ class Hooks {
   @VerifyWebhook('audit')
   @Post('audit')
   audit(): void {}
+
+  @Post('cause')
+  @VerifyWebhook('mail')
+  cause(): string | undefined {
+    return currentCause()?.messageId;
+  }
 
   @Post('unguarded')
   unguarded(@WebhookMessages() _messages: WebhookMessage[]): void {}
@@ -93,6 +100,18 @@ describe.each([
     expect(await send(path, STANDARD, change)).toEqual([
       401,
       expect.stringContaining('CLIENT.WEBHOOK_INVALID'),
+    ]);
+  });
+
+  it("makes a single message the cause of the route's events, but none of a batch", async () => {
+    await start();
+    const batch = JSON.stringify(
+      ['a', 'b'].map((id) => ({ ...cloudEvent(id), millracemessageid: id })),
+    );
+    expect(await send('cause', STANDARD)).toEqual([201, 'msg_1']);
+    expect(await send('cause', batch, as('cloudevents-batch', { id: 'batch_1' }))).toEqual([
+      201,
+      '',
     ]);
   });
 

@@ -1,4 +1,4 @@
-import { MillraceError } from '@millrace/client';
+import { MillraceError, withCause } from '@millrace/client';
 import { MAX_BYTES, rawBody, verifyWebhook, type WebhookMessage } from '@millrace/client/webhooks';
 import {
   createParamDecorator,
@@ -7,11 +7,15 @@ import {
   Injectable,
   SetMetadata,
   UseGuards,
+  UseInterceptors,
+  type CallHandler,
   type CanActivate,
   type ExecutionContext,
+  type NestInterceptor,
 } from '@nestjs/common';
 import { Reflector } from '@nestjs/core';
 import type { IncomingMessage } from 'node:http';
+import { from, lastValueFrom, type Observable } from 'rxjs';
 
 import { misconfigured } from '../errors.js';
 import { Marks } from '../marks.js';
@@ -54,6 +58,18 @@ export class WebhookGuard implements CanActivate {
   }
 }
 
+/** Makes a request's message the cause of the route's events. A batch has no single cause. */
+@Injectable()
+class CauseInterceptor implements NestInterceptor {
+  constructor(@Inject(OPTIONS) private readonly options: MillraceModuleOptions) {}
+
+  intercept(context: ExecutionContext, next: CallHandler): Observable<unknown> {
+    const messages = verified.get(context.switchToHttp().getRequest());
+    if (this.options.correlation === false || messages?.length !== 1) return next.handle();
+    return from(withCause(messages[0]!, () => lastValueFrom(next.handle())));
+  }
+}
+
 /**
  * Lets only Millrace's signed requests reach a route, on Express and Fastify.
  * @param name a key of the module's option `webhooks`
@@ -64,6 +80,7 @@ export const VerifyWebhook =
     webhookMarks.add(prototype, method, name);
     SetMetadata(WEBHOOK_NAME, name)(prototype, method, descriptor);
     UseGuards(WebhookGuard)(prototype, method, descriptor);
+    UseInterceptors(CauseInterceptor)(prototype, method, descriptor);
   };
 
 /** Gives a route its verified `WebhookMessage[]`: one message, or those of a batch. */

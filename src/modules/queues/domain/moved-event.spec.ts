@@ -26,8 +26,12 @@ describe('a moved event', () => {
     ['-1', 2],
     ['2147483647', 2],
   ])('with the count %s has %d after two deliveries', (deadletterdeliveries, sum) => {
-    const { extensions } = movedEvent(eventOf({ deadletterdeliveries }), 'jobs', 2);
-    expect(extensions).toEqual({ deadlettersource: 'jobs', deadletterdeliveries: sum });
+    const { extensions } = movedEvent(
+      eventOf({ deadletterdeliveries }),
+      { id: 'jobs', topic: 'a' },
+      2,
+    );
+    expect(extensions).toMatchObject({ deadlettersource: 'jobs', deadletterdeliveries: sum });
   });
 
   it.each([

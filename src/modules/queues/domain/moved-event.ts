@@ -1,19 +1,28 @@
 /** The rules for moving a dead letter to a topic. See docs/design/engine.md. */
-import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
+import { plainEvent, type CloudEvent, type ExtensionValue } from '#common/events/cloud-event.js';
+import { causedBy } from '#common/events/correlation.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
 import { UNIQUE_KEY } from '#common/events/event-key.js';
+import { messageId } from '#common/events/message-id.js';
 import type { Hiding } from '#shared/subscriptions/domain/target-topics.js';
 
 /** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
 const COUNT = /^\d{1,9}$/;
 
 /** The event that the dead-letter topic gets. @param deliveries those of this queue */
-export function movedEvent(event: CloudEvent, queueId: string, deliveries: number): CloudEvent {
-  const extensions = { ...event.extensions };
+export function movedEvent(
+  event: CloudEvent,
+  queue: { readonly id: string; readonly topic: string },
+  deliveries: number,
+): CloudEvent {
+  const extensions: Record<string, ExtensionValue> = {
+    ...event.extensions,
+    ...causedBy(event, messageId(queue.topic, event), queue.id),
+  };
   const earlier = String(extensions[DEAD_LETTER_DELIVERIES]);
   delete extensions['delayseconds'];
   delete extensions[UNIQUE_KEY];
-  extensions[DEAD_LETTER_SOURCE] = queueId;
+  extensions[DEAD_LETTER_SOURCE] = queue.id;
   extensions[DEAD_LETTER_DELIVERIES] = deliveries + (COUNT.test(earlier) ? Number(earlier) : 0);
   return { ...plainEvent(event), extensions };
 }

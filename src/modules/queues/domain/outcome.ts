@@ -1,5 +1,6 @@
 /** The outcomes of a queue: as rows store them, and as events. Pure. See docs/queues.md. */
 import { noExtensions, type CloudEvent } from '#common/events/cloud-event.js';
+import { CAUSATION_ID, CAUSATION_SUBSCRIPTION, causedBy } from '#common/events/correlation.js';
 import { EventData } from '#common/events/event-data.js';
 import { TOMBSTONE, UNIQUE_KEY } from '#common/events/event-key.js';
 import { RESERVED_EXTENSIONS } from '#common/events/reserved-sources.js';
@@ -18,6 +19,8 @@ const DROPPED = new Set([
   'millracemessageid',
   'delayseconds',
   UNIQUE_KEY,
+  CAUSATION_ID,
+  CAUSATION_SUBSCRIPTION,
 ]);
 
 /** The attributes of a message that its outcome keeps. */
@@ -116,6 +119,11 @@ function dataOf(outcome: Outcome, { id: queue, topic, tenant }: Queue, partition
   return result?.json === undefined ? text : `${text.slice(0, -1)},"result":${result.json}}`;
 }
 
+const extensionsOf = ({ extensions = noExtensions, messageId }: Job, queue: Queue) => ({
+  ...extensions,
+  ...causedBy({ extensions }, messageId, queue.id),
+});
+
 /** The event for the outcome topic. The outcome of a message must have its `job`. */
 export function outcomeEvent(outcome: Outcome, queue: Queue, partition: number): CloudEvent {
   const job = 'end' in outcome ? outcome.job : undefined;
@@ -128,7 +136,7 @@ export function outcomeEvent(outcome: Outcome, queue: Queue, partition: number):
     subject: job?.subject,
     partitionkey: job?.partitionkey,
     tenant: job?.tenant ?? outcome.tenant ?? queue.tenant ?? undefined,
-    extensions: job?.extensions ?? noExtensions,
+    extensions: job && !('shortened' in outcome) ? extensionsOf(job, queue) : noExtensions,
     datacontenttype: 'application/json',
     data: EventData.provedJson(Buffer.from(dataOf(outcome, queue, partition))),
   };

@@ -114,7 +114,7 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
       partitions: () => this.delivery.find(uid)?.assigned ?? [],
       save: async () => (await this.delivery.find(uid)?.save()) ?? false,
       eventOf: async (read, { attempts }) =>
-        movedEvent(await this.movable(uid, route, read), id, attempts),
+        movedEvent(await this.movable(uid, route, read), { id, topic: route.topic }, attempts),
       publish: (event, key) =>
         this.ingest.publish({ topic, principal, event, deduplication: { key, windowSeconds } }),
       errorSeconds: () => this.directory.find(uid)?.settings.resultSeconds ?? ERROR_SECONDS,

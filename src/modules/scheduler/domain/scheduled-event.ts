@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 
 import { plainEvent, type CloudEvent, type PlainEvent } from '#common/events/cloud-event.js';
+import { isContextExtension } from '#common/events/correlation.js';
 import { EventData } from '#common/events/event-data.js';
 import { AttributeInvalid } from '#common/events/event.errors.js';
 import { messageId } from '#common/events/message-id.js';
@@ -156,12 +157,12 @@ export function fromKept({ attributes, data }: KeptEvent): CloudEvent {
   return Object.assign(event, { data: EventData.received(data, event.datacontenttype) });
 }
 
-/** Tells a repeat from another event with the same id. It ignores the trace, which a retry changes. */
+/** Tells a repeat from another event with the same id. It ignores the trace and the cause. */
 export function fingerprintOf(event: CloudEvent, timing: Timing, topicUid: string): string {
   const { data, extensions } = event;
   const known = { ...plainEvent(event), data: undefined, extensions: undefined };
   const others = Object.entries(extensions)
-    .filter(([name]) => name !== 'traceparent' && name !== 'tracestate')
+    .filter(([name]) => !isContextExtension(name))
     .toSorted(([one], [other]) => (one < other ? -1 : 1));
   const text = Buffer.from(JSON.stringify([topicUid, timing, known, others]));
   return hash('sha256', data ? Buffer.concat([text, data.bytes]) : text, 'base64url');

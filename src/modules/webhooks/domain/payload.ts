@@ -1,9 +1,10 @@
 import { hash } from 'node:crypto';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { storedExtensionsOf } from '#common/events/codec/event-view.js';
 import { toHttpBinary } from '#common/events/codec/http-binding.js';
 import { writeAttribute, writeData, writeEvent } from '#common/events/codec/write-event.js';
+import { CORRELATION_EXTENSIONS, correlationIdOf } from '#common/events/correlation.js';
 import { KEY_BASE64, writeKey } from '#common/events/event-key.js';
 import { recordTime } from '#common/events/record-time.js';
 import { DECODE_ERROR } from '#common/events/registry/decoding.errors.js';
@@ -39,11 +40,19 @@ export interface OutgoingEvent {
 
 const none: readonly string[] = [];
 
+/** The trace and the chain, for a body that has no place for attributes. */
+function contextHeadersOf(event: CloudEvent, messageId: string): readonly string[] {
+  const trace = traceHeadersOf(event);
+  const chain = correlationIdOf(event, messageId);
+  if (chain === messageId) return trace;
+  return [...trace, 'webhook-correlation-id', encodeURIComponent(chain)];
+}
+
 /**
  * The body that Standard Webhooks proposes: `type`, `timestamp` and `data`, which keeps its exact
  * bytes. Text becomes a JSON string, other bytes become `data_base64`. The key stands beside them.
  */
-function standard({ event, timestamp }: OutgoingEvent): Payload {
+function standard({ event, timestamp, messageId }: OutgoingEvent): Payload {
   const out = new JsonWriter();
   out.ascii('{"type":');
   writeAttribute(out, event, 'type');
@@ -63,7 +72,7 @@ function standard({ event, timestamp }: OutgoingEvent): Payload {
   }
   writeData(out, event);
   out.ascii('}');
-  const trace = traceHeadersOf(event);
+  const trace = contextHeadersOf(event, messageId);
   return { contentType: 'application/json', headers: none, trace, body: out.take() };
 }
 
@@ -134,7 +143,7 @@ const bytesOf = ({ headers, trace, body }: Payload): number =>
 export function payloadOf(format: Format, outgoing: OutgoingEvent): Payload {
   const { rendered: body } = outgoing;
   if (body !== undefined) {
-    const trace = traceHeadersOf(outgoing.event);
+    const trace = contextHeadersOf(outgoing.event, outgoing.messageId);
     return { contentType: 'application/json', headers: none, trace, body };
   }
   const kept = (outgoing.prepared ??= {}) as Partial<Record<Format, Payload>>;
@@ -143,6 +152,19 @@ export function payloadOf(format: Format, outgoing: OutgoingEvent): Payload {
   const payload = formats[format](outgoing);
   if (bytesOf(payload) <= MOST_KEPT_BYTES) kept[format] = payload;
   return payload;
+}
+
+/** The event without its correlation extensions. All customers' webhooks share the result. */
+export function withoutChain(outgoing: OutgoingEvent): OutgoingEvent {
+  const stored = storedExtensionsOf(outgoing.event);
+  if (CORRELATION_EXTENSIONS.every((name) => stored[name] === undefined)) return outgoing;
+  const kept = (outgoing.prepared ??= {}) as { withoutChain?: OutgoingEvent };
+  if (kept.withoutChain !== undefined) return kept.withoutChain;
+  const { messageId, timestamp, rendered } = outgoing;
+  const extensions = { ...outgoing.event.extensions };
+  for (const name of CORRELATION_EXTENSIONS) delete extensions[name];
+  const event = { ...plainEvent(outgoing.event), extensions };
+  return (kept.withoutChain = { event, messageId, timestamp, rendered });
 }
 
 /** The trace headers of an attempt. @param traceparent of the attempt's span, if it has one */

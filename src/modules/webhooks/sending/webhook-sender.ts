@@ -13,6 +13,7 @@ import {
   batchPayloadOf,
   payloadOf,
   traceOfAttempt,
+  withoutChain,
   type OutgoingEvent,
   type Payload,
 } from '../domain/payload.js';
@@ -199,8 +200,11 @@ export class WebhookSender {
   /** The headers and the body that a request would carry now, with their secret values. */
   contentOf(request: WebhookRequest | WebhookBatchRequest): Pick<Post, 'headers' | 'body'> {
     const { target } = request;
+    const shown = (event: OutgoingEvent) => (target.traceHeaders ? event : withoutChain(event));
     const payload =
-      'items' in request ? batchPayloadOf(request.items) : payloadOf(target.payload, request.event);
+      'items' in request
+        ? batchPayloadOf(request.items.map(shown))
+        : payloadOf(target.payload, shown(request.event));
     return { headers: this.headersOf(request, payload), body: payload.body };
   }
 

@@ -36,7 +36,7 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
   'Rate limit': perSecond(webhook.maxPerSecond),
   ...flowFacts(webhook),
   'A batch closes at': webhook.batch && limits(webhook.batch),
-  'Trace context': !webhook.batch && ((webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back'),
+  'Trace context': (webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back',
   // Their values may be credentials.
   Headers: Object.keys(webhook.headers).join(', ') || null,
   'OAuth 2.0': webhook.oauth2 && <code>{webhook.oauth2.tokenUrl}</code>,

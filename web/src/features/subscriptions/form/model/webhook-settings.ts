@@ -66,10 +66,9 @@ export const WEBHOOK: readonly Group[] = [
       {
         path: 'webhook.traceHeaders',
         label: 'Trace context',
-        hint: 'By default, only a subscription without a tenant sends it.',
+        hint: 'By default, only a subscription without a tenant sends it. It includes the correlation id.',
         type: 'boolean',
         choices: { true: 'Sent', false: 'Held back' },
-        when: (texts) => !batched(texts),
       },
       {
         path: 'webhook.secret',
