@@ -1,4 +1,4 @@
-import { MillraceError } from './errors.js';
+import { MillraceError, requireThat } from './errors.js';
 
 /**
  * Rejects a misspelt option, which would silently leave its default in place.
@@ -14,4 +14,13 @@ export function known<Options extends object>(
   for (const name of Object.keys(options))
     if (!(names as string[]).includes(name)) throw invalid(`"${name}" is unknown.`);
   return options;
+}
+
+/**
+ * Rejects arguments after the last one, which are mostly options that the function does not have.
+ * @throws MillraceError CLIENT.ARGUMENT_INVALID
+ */
+export function noMore(surplus: readonly unknown[], advice = ''): void {
+  const isEmpty = surplus.every((each) => each === undefined);
+  requireThat(isEmpty, `The call has too many arguments.${advice}`);
 }

@@ -1,31 +1,53 @@
 /** `@millrace/client/outbox`: events that are committed together with the application's rows. */
-import { requireThat } from './errors.js';
+import { connect } from './database.js';
+import type { Database, Queryable, TableOptions, Transaction } from './database.js';
 import type { AnyEvents, NewEventOf } from './event-map.js';
 import { encodeEvent, refuseList, type NewEvent } from './events.js';
 import type { Millrace } from './millrace.js';
+import { known, noMore } from './options.js';
 import { checkEvent } from './outbox/check-event.js';
+import { OldTable } from './outbox/old-table.js';
 import { relay, type RelayOptions } from './outbox/relay.js';
-import { statementsFor, type Queryable } from './outbox/sql.js';
+import { cancellation, scheduling, type CancelOptions } from './outbox/reminders.js';
+import { statementsFor } from './outbox/sql.js';
+import type { Timing } from './timing.js';
 import { withCallersTrace } from './trace.js';
 
-export type { Queryable, RelayOptions };
-
-/** Where an outbox keeps its tables. */
-export interface TableOptions {
-  /** Required if TypeORM's data source has one. Default: the first one of the search path. */
-  readonly schema?: string;
-}
+export type { CancelOptions, Database, Queryable, RelayOptions, TableOptions, Timing, Transaction };
 
 /** An outbox in the application's Postgres. */
 export interface Outbox<Events = AnyEvents> {
-  /** Creates the tables if they are missing. Several processes may call it at once. */
+  /**
+   * Creates the schema and the tables if they are missing. Several processes may call it at once.
+   * @throws MillraceError CLIENT.ARGUMENT_INVALID if a new schema would leave events behind
+   */
   setup(): Promise<void>;
   /**
    * Writes an event in the caller's transaction and returns its id. Change the entity's row first.
    * It refuses an event that Millrace can never take, and then writes nothing.
    * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID, or the driver's error
    */
-  add(transaction: Queryable, topic: string, event: NewEventOf<Events>): Promise<string>;
+  add(transaction: Transaction, topic: string, event: NewEventOf<Events>): Promise<string>;
+  /**
+   * Like `add`, but Millrace publishes the event later. A delay counts from this call.
+   * @throws the errors of `add`
+   */
+  schedule(
+    transaction: Transaction,
+    topic: string,
+    event: NewEventOf<Events>,
+    timing: Timing,
+  ): Promise<string>;
+  /**
+   * Cancels a scheduled event after the commit. It has no effect on a published or unknown one.
+   * @throws the errors of `add`
+   */
+  cancel(
+    transaction: Transaction,
+    topic: string,
+    id: string,
+    options?: CancelOptions,
+  ): Promise<void>;
   /** Publishes committed events, in order per topic and key, until the signal aborts. */
   relay(options?: RelayOptions): Promise<void>;
 }
@@ -44,29 +66,40 @@ export function encodeCheckedEvent(topic: string, event: NewEvent): { id: string
   return { id, json };
 }
 
-/** Returns the outbox of a `Pool` of pg or a `DataSource` of TypeORM. */
+/**
+ * Returns the outbox of a database.
+ * @throws MillraceError CLIENT.ARGUMENT_INVALID
+ */
 export function outbox<Client extends Pick<Millrace, 'publish'>>(
-  database: Queryable,
+  database: Database,
   millrace: Client,
-  { schema }: TableOptions = {},
+  tables: TableOptions = {},
 ): Outbox<Client extends Millrace<infer Events> ? Events : AnyEvents> {
-  // Earlier versions ignored TypeORM's schema. To follow it unasked would leave their rows behind.
-  requireThat(
-    schema ? !/["'$\\]/.test(schema) : !(database as { options?: TableOptions }).options?.schema,
-    'Pass { schema } if the data source has one. Its name must have no quote, $ or backslash.',
-  );
+  const { schema, query, inside } = connect(database, known(tables, 'schema'));
   const sql = statementsFor(schema);
+  const oldTable = schema ? new OldTable(query, schema) : undefined;
   return {
-    setup: async () => void (await database.query(sql.setup)),
-    async add(transaction, topic, event) {
-      requireThat(
-        transaction !== database && transaction !== (database as { manager?: unknown }).manager,
-        'Pass the pool to outbox(), and the client or manager of your transaction to add().',
-      );
+    async setup(...surplus) {
+      noMore(surplus);
+      await oldTable?.check();
+      await query(sql.setup);
+    },
+    async add(transaction, topic, event, ...surplus) {
+      noMore(surplus, ' To publish later, call schedule().');
       const { id, json } = encodeCheckedEvent(topic, event);
-      await transaction.query(sql.add, [topic, event.key ?? event.keyBase64 ?? null, json]);
+      await inside(transaction)(sql.add, [topic, event.key ?? event.keyBase64 ?? null, json]);
       return id;
     },
-    relay: (options = {}) => relay(database, sql, millrace, options),
+    async schedule(transaction, topic, event, timing, ...surplus) {
+      noMore(surplus);
+      const { id, json } = encodeCheckedEvent(topic, event);
+      await inside(transaction)(sql.reminders.add, scheduling(topic, event, json, timing));
+      return id;
+    },
+    async cancel(transaction, topic, id, options = {}, ...surplus) {
+      noMore(surplus);
+      await inside(transaction)(sql.reminders.add, cancellation(topic, id, options));
+    },
+    relay: (options = {}) => relay(query, sql, millrace as Client & Millrace, options, oldTable),
   };
 }

@@ -341,7 +341,8 @@ describe('the trace of an event', () => {
     const query = async (_: string, [topic, key, event]: unknown[] = []) =>
       rows.push({ position: `${rows.length}`, topic, key, event });
     const stop = new AbortController();
-    const takeOnce = async () => {
+    const takeOnce = async (sql: string) => {
+      if (sql.includes('reminders')) return [];
       if (rows.length === 0) stop.abort();
       return rows.splice(0);
     };

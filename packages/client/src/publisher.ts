@@ -10,6 +10,7 @@ import {
 import type { components } from './openapi.generated.js';
 import { isEdge } from './runtime.js';
 import { onAbort } from './signals.js';
+import { timingOf, type Timing } from './timing.js';
 import { TopicSender, type Pending, type Route } from './topic-sender.js';
 import { withCallersTrace } from './trace.js';
 
@@ -49,13 +50,7 @@ export interface PublishOptions {
 }
 
 /** Options of one call of `schedule`: either a time or a delay. */
-export type ScheduleOptions = PublishOptions & {
-  /** Takes the place of the event with the same `id`, also if that has been published. */
-  readonly replace?: boolean;
-} & (
-    | { readonly publishAt: Date | string; readonly delaySeconds?: undefined }
-    | { readonly delaySeconds: number; readonly publishAt?: undefined }
-  );
+export type ScheduleOptions = PublishOptions & Timing;
 
 /** An event that Millrace publishes later. */
 export type Scheduled = components['schemas']['ScheduledEventView'];
@@ -102,21 +97,11 @@ export class Publisher {
 
   /** @throws PublishError */
   async schedule(topic: string, event: NewEvent, options: ScheduleOptions): Promise<Scheduled> {
-    const { publishAt: at, delaySeconds, signal, replace = false } = options;
-    // An invalid Date gives null.
-    const publishAt = typeof at === 'object' ? at?.toJSON() : at;
-    requireThat(
-      at === undefined ? Number.isFinite(delaySeconds) : publishAt && delaySeconds === undefined,
-      'Pass either a time as "publishAt", or a number as "delaySeconds".',
-    );
-    requireThat(
-      replace === false || (replace === true && event?.id),
-      '"replace" must be true or false, and needs an event with an "id".',
-    );
+    const { publishAt, delaySeconds, replace } = timingOf(event, options);
     // Without a key, a late retry would fire a second time, or undo a newer call.
     const { idempotencyKey = replace ? crypto.randomUUID() : undefined } = options;
     const sent = { idempotencyKey, publishAt, delaySeconds, ...(replace && { replace }) };
-    return this.#send('scheduled-events', topic, event, sent, signal);
+    return this.#send('scheduled-events', topic, event, sent, options.signal);
   }
 
   async #send<Result>(

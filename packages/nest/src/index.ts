@@ -1,7 +1,9 @@
 /** `@millrace/nest`: Millrace over REST. Nothing here may import Kafka's libraries. */
+export type { Transaction } from '@millrace/client/outbox';
+export { MillraceInbox, MillraceInboxModule, type InboxModuleOptions } from './inbox.js';
 export { MillraceModule } from './millrace.module.js';
 export type { MillraceModuleOptions, WebhookSettings } from './options.js';
-export { MillraceOutbox, type OutboxOptions, type Transaction } from './outbox/outbox.js';
+export { MillraceOutbox, type OutboxOptions } from './outbox/outbox.js';
 export { MillraceOutboxModule } from './outbox/outbox.module.js';
 export { VerifyWebhook, WebhookGuard, WebhookMessages } from './webhooks/webhook.guard.js';
 export {

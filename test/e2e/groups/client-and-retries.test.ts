@@ -2,5 +2,6 @@
 import '../client-management.test.js';
 import '../limit-reports.test.js';
 import '../client-outbox.test.js';
+import '../client-reminders.test.js';
 import '../client.test.js';
 import '../webhook-retries.test.js';

@@ -2,7 +2,7 @@ import type { Millrace } from '@millrace/client';
 import { outbox, type Outbox } from '@millrace/client/outbox';
 import { DataSource } from 'typeorm';
 
-import { OldTable } from '../../../packages/nest/src/outbox/old-table.js';
+import { OldTable } from '../../../packages/client/src/outbox/old-table.js';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
 
@@ -55,7 +55,7 @@ describe("the tables of the client's outbox", () => {
   it('leave no events behind in the default schema without a word', async () => {
     const [old, upgraded] = [boxIn('public'), boxIn('upgraded')];
     await add(old, 'before');
-    const table = new OldTable(source, 'upgraded');
+    const table = new OldTable(source.query.bind(source), 'upgraded');
     await expect(table.check()).rejects.toThrow('Events wait');
     expect(await relay(old)).toEqual(['before']);
     await add(upgraded, 'new');
@@ -63,7 +63,7 @@ describe("the tables of the client's outbox", () => {
     expect(await table.check()).toBeUndefined();
     await source.query(`UPDATE public.millrace_outbox SET added_at = now() - interval '1 hour'`);
     expect((await table.check())?.message).toContain('Events wait');
-    expect(await new OldTable(source, 'public').check()).toBeUndefined();
+    expect(await new OldTable(source.query.bind(source), 'public').check()).toBeUndefined();
     expect(await relay(old)).toEqual(['late']);
   });
 

@@ -12,7 +12,7 @@ export const aliases = {
   '^@millrace/kafka-protocol/(.*)\\.js$': 'packages/kafka-protocol/src/$1',
   '^millrace-broker$': 'packages/broker/src/index',
   '^@millrace/client$': 'packages/client/src/index',
-  '^@millrace/client/(webhooks|outbox)$': 'packages/client/src/$1',
+  '^@millrace/client/(webhooks|outbox|inbox)$': 'packages/client/src/$1',
   '^@millrace/nest$': 'packages/nest/src/index',
   '^@millrace/nest/kafka$': 'packages/nest/src/kafka',
   '^millrace/testing$': 'packages/testing/src/index',

@@ -30,7 +30,8 @@ const isUriAfter = (start: string) => {
   return (text: string) => text !== '' && !/%(?![\da-f]{2})/i.test(text) && pattern.test(text);
 };
 
-function isDateTime(text: string): boolean {
+/** Whether the text is a time with its zone (RFC 3339). */
+export function isDateTime(text: string): boolean {
   const day = DATE_TIME.exec(text)?.[1];
   // February 30 would become a day in March.
   return day !== undefined && new Date(day).toJSON()?.startsWith(day) === true;

@@ -1,9 +1,13 @@
+import type { Query } from '../database.js';
 import { consoleLogger, messageOf, requireThat } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import type { Millrace } from '../millrace.js';
+import { known } from '../options.js';
 import { onAbort, sleep, within } from '../signals.js';
 import { outsideTrace } from '../trace.js';
-import { rowsOf, type Queryable, type Row, type Statements } from './sql.js';
+import type { OldTable } from './old-table.js';
+import { reminderSender, type Reminder } from './reminders.js';
+import type { RelayStatements, Row, Statements } from './sql.js';
 
 /** Options of an outbox's relay. */
 export interface RelayOptions {
@@ -17,7 +21,10 @@ export interface RelayOptions {
   readonly onError?: (error: unknown, row?: Row) => void;
 }
 
-type Target = Pick<Millrace, 'publish'>;
+type Send = (row: Row, event: NewEvent, signal: AbortSignal) => Promise<unknown>;
+
+/** During a deployment, an earlier version of the application may still fill the old table. */
+const CHECK_EVERY_MS = 60_000;
 
 interface Round {
   readonly published: string[];
@@ -46,7 +53,7 @@ function byKey(rows: Row[]): Row[][] {
 
 /** Sends a key's next event only when the previous one is stored. */
 async function publishAll(
-  millrace: Target,
+  send: Send,
   rows: Row[],
   leaseMs: number,
   stop?: AbortSignal,
@@ -60,9 +67,12 @@ async function publishAll(
     for (const row of chain) {
       try {
         const event = decode(row.event);
-        await outsideTrace(() => millrace.publish(row.topic, event, { signal: limit.signal }));
+        await outsideTrace(() => send(row, event, limit.signal));
       } catch (error) {
-        const maxPauseSeconds = limit.signal.aborted ? 1 : 60;
+        const { action, obsolete } = row as Partial<Reminder>;
+        // A cancellation must reach Millrace before its event is due.
+        const isUrgent = obsolete || action === 'cancel';
+        const maxPauseSeconds = limit.signal.aborted || isUrgent ? 1 : 60;
         if (!stop?.aborted) round.failed.push({ row, error, maxPauseSeconds });
         return;
       }
@@ -78,13 +88,13 @@ async function publishAll(
 }
 
 async function save(
-  database: Queryable,
-  sql: Statements,
+  query: Query,
+  sql: RelayStatements,
   { published, failed }: Round,
 ): Promise<void> {
-  if (published.length > 0) await database.query(sql.remove, [published]);
+  if (published.length > 0) await query(sql.remove, [published]);
   if (failed.length === 0) return;
-  await database.query(sql.postpone, [
+  await query(sql.postpone, [
     failed.map(({ row }) => row.position),
     // An error may quote the event, and Postgres rejects this character.
     failed.map(({ error }) => messageOf(error).replaceAll('\0', '')),
@@ -94,29 +104,56 @@ async function save(
 
 /** See `Outbox.relay`. */
 export async function relay(
-  database: Queryable,
+  query: Query,
   sql: Statements,
-  millrace: Target,
+  millrace: Millrace,
   options: RelayOptions,
+  oldTable?: OldTable,
 ): Promise<void> {
-  const { signal, pollSeconds = 0.2, leaseSeconds = 10 } = options;
-  const logger = (millrace as Millrace)['connection']?.logger ?? consoleLogger;
+  known(options, 'signal', 'pollSeconds', 'leaseSeconds', 'onError');
+  const { pollSeconds = 0.2, leaseSeconds = 10 } = options;
+  const logger = millrace['connection']?.logger ?? consoleLogger;
   const onError = options.onError ?? ((error: unknown) => logger.error(error));
   requireThat(pollSeconds > 0 && leaseSeconds > 0, 'Set pollSeconds and leaseSeconds above 0.');
-  const name = crypto.randomUUID();
-  for (let failures = 0; ;) {
-    if (signal?.aborted) break;
-    try {
-      const rows = rowsOf(await database.query(sql.take, [name, leaseSeconds]));
-      const round = await publishAll(millrace, rows, leaseSeconds * 1000, signal);
-      await save(database, sql, round);
-      for (const { error, row } of round.failed) onError(error, row);
-      failures = 0;
-      if (rows.length === 0) await sleep(pollSeconds * 1000, signal);
-    } catch (error) {
-      onError(error);
-      await sleep(Math.min(5_000, 100 * 2 ** failures++), signal);
+  const stop = new AbortController();
+  const { signal } = stop;
+  const stopListening = onAbort(options.signal, () => stop.abort());
+
+  async function drain(table: RelayStatements, send: Send): Promise<void> {
+    const name = crypto.randomUUID();
+    for (let failures = 0; ;) {
+      if (signal.aborted) break;
+      try {
+        const rows = await query<Row>(table.take, [name, leaseSeconds]);
+        const round = await publishAll(send, rows, leaseSeconds * 1000, signal);
+        await save(query, table, round);
+        for (const { error, row } of round.failed) onError(error, row);
+        failures = 0;
+        if (rows.length === 0) await sleep(pollSeconds * 1000, signal);
+      } catch (error) {
+        onError(error);
+        await sleep(Math.min(5_000, 100 * 2 ** failures++), signal);
+      }
+    }
+    await query(table.leave, [name]).catch(onError);
+  }
+
+  async function watch(table: OldTable): Promise<void> {
+    while (!signal.aborted) {
+      const error = await table.check().catch((cause: unknown) => cause);
+      if (error) onError(error);
+      await sleep(CHECK_EVERY_MS, signal);
     }
   }
-  await database.query(sql.leave, [name]).catch(onError);
+
+  // Separate loops, because the scheduler may be down while publishing works.
+  const loops = [
+    drain(sql, (row, event, limit) => millrace.publish(row.topic, event, { signal: limit })),
+    drain(sql.reminders, reminderSender(millrace, query, sql) as Send),
+    ...(oldTable ? [watch(oldTable)] : []),
+  ];
+  // If `onError` throws in one loop, the others end too.
+  await Promise.allSettled(loops.map((loop) => loop.finally(() => stop.abort())));
+  stopListening();
+  await Promise.all(loops);
 }

@@ -1,7 +1,4 @@
-/** A pool or client of pg, or a data source, manager or query runner of TypeORM. */
-export interface Queryable {
-  query(sql: string, values?: unknown[]): Promise<unknown>;
-}
+import { creationOf, tableIn } from '../database.js';
 
 /** An event that is not published yet. */
 export interface Row {
@@ -19,58 +16,75 @@ const WAITS = "retry_at BETWEEN now() AND now() + '2 min'";
 /** The SQL of one outbox. */
 export type Statements = ReturnType<typeof statementsFor>;
 
-/** @param schema without quotes, `$` and backslashes; undefined: the search path decides */
-export function statementsFor(schema?: string) {
-  const table = `${schema ? `"${schema}".` : ''}millrace_outbox`;
-  return {
-    /** Creates the tables. `CREATE INDEX IF NOT EXISTS` would block the writers of an existing one. */
-    setup: `DO $$ BEGIN
-PERFORM pg_advisory_xact_lock(hashtext('millrace_outbox'));
-IF to_regclass(${schema ? '' : "quote_ident(current_schema)||'.'||"}'${table}') IS NULL THEN
-CREATE TABLE ${table} (
-  position bigserial PRIMARY KEY, topic text NOT NULL, key text, event text NOT NULL,
-  added_at timestamptz NOT NULL DEFAULT now(), error text, retry_at timestamptz);
-CREATE INDEX ON ${table} (topic, md5(key)) WHERE retry_at IS NOT NULL;
-CREATE TABLE IF NOT EXISTS ${table}_lease (id int PRIMARY KEY, relay text, until timestamptz);
-END IF; END $$`,
+/** The SQL with which a relay empties one table. */
+export type RelayStatements = ReturnType<typeof relaying>;
 
-    /** Adds an event. */
-    add: `INSERT INTO ${table} (topic, key, event) VALUES ($1, $2, $3)`,
-
-    /**
-     * Selects the oldest rows whose key does not wait for a retry, if relay $1 gets the lease for $2
-     * seconds. It remembers no position, which would skip late commits. An idle relay writes nothing.
-     * A round has at most 200 rows and 4 MiB, or one larger row. Postgres knows the length of a text
-     * without loading it.
-     */
-    take: `WITH oldest AS (
-SELECT * FROM ${table} o
-WHERE (${WAITS}) IS NOT TRUE AND NOT EXISTS (
-  SELECT FROM ${table} WHERE topic = o.topic AND md5(key) = md5(o.key) AND ${WAITS})
-ORDER BY position LIMIT 200
-), due AS (
-SELECT position, topic, key, event
-FROM (SELECT *, sum(octet_length(event)) OVER (ORDER BY position) bytes FROM oldest) s
+/** @param oldest selects the next rows, of which a relay gets `columns` beside those of `Row` */
+const relaying = (table: string, leases: string, lease: number, oldest: string, columns = '') => ({
+  /**
+   * Selects the oldest rows whose key does not wait for a retry, if relay $1 gets the lease for $2
+   * seconds. It remembers no position, which would skip late commits. An idle relay writes nothing.
+   * A round has at most 200 rows and 4 MiB, or one larger row. Postgres knows the length of a text
+   * without loading it.
+   */
+  take: `WITH oldest AS (${oldest} ORDER BY position LIMIT 200), due AS (
+SELECT * FROM (SELECT *, sum(octet_length(event)) OVER (ORDER BY position) bytes FROM oldest) s
 WHERE bytes <= greatest(4194304, octet_length(event))
 ), lease AS (
-INSERT INTO ${table}_lease AS l SELECT 1, $1, now() + $2 * interval '1 s' FROM due LIMIT 1
+INSERT INTO ${leases} AS l SELECT ${lease}, $1, now() + $2 * interval '1 s' FROM due LIMIT 1
 ON CONFLICT (id) DO UPDATE SET relay = $1, until = excluded.until
 WHERE l.relay = $1 OR l.until NOT BETWEEN now() AND excluded.until + '1 h' RETURNING 1
-) SELECT due.* FROM due, lease ORDER BY position`,
+) SELECT position::text, topic, key, event${columns} FROM due, lease ORDER BY due.position`,
 
-    /** Deletes published rows. */
-    remove: `DELETE FROM ${table} WHERE position = ANY($1)`,
+  /** Deletes published rows. */
+  remove: `DELETE FROM ${table} WHERE position = ANY($1::text[]::bigint[])`,
 
-    /** Records the errors $2 of the rows $1. A pause grows with the row's age, up to $3 seconds. */
-    postpone: `UPDATE ${table}
+  /** Records the errors $2 of the rows $1. A pause grows with the row's age, up to $3 seconds. */
+  postpone: `UPDATE ${table}
 SET error = reason, retry_at = now() + least(greatest(now() - added_at, '0.1 s'), most * interval '1 s')
-FROM unnest($1::bigint[], $2::text[], $3::int[]) f (id, reason, most) WHERE position = id`,
+FROM unnest($1::text[]::bigint[], $2::text[], $3::int[]) f (id, reason, most) WHERE position = id`,
 
-    /** Ends the lease of relay $1. */
-    leave: `DELETE FROM ${table}_lease WHERE relay = $1`,
+  /** Ends the lease of relay $1. */
+  leave: `DELETE FROM ${leases} WHERE relay = $1`,
+});
+
+const COLUMNS = `position bigserial PRIMARY KEY, topic text NOT NULL, key text, event text NOT NULL,
+  added_at timestamptz NOT NULL DEFAULT now(), error text, retry_at timestamptz`;
+
+/** @param schema without quotes, `$` and backslashes; undefined: the search path decides */
+export function statementsFor(schema?: string) {
+  const table = tableIn(schema, 'millrace_outbox');
+  // Reminders have their own table and lease, so a relay of 0.1.0 neither reads nor delays them.
+  const [leases, reminders] = [`${table}_lease`, `${table}_reminders`];
+  const nextEvents = `SELECT * FROM ${table} o
+WHERE (${WAITS}) IS NOT TRUE AND NOT EXISTS (
+  SELECT FROM ${table} WHERE topic = o.topic AND md5(key) = md5(o.key) AND ${WAITS})`;
+  // Only the first row of each id. An obsolete one pauses for at most a second.
+  const sameId = `SELECT FROM ${reminders} WHERE topic = o.topic AND key = o.key
+  AND (tenant = o.tenant OR '' IN (tenant, o.tenant))`;
+  const nextReminders = `SELECT * FROM (
+  SELECT *, EXISTS (${sameId} AND position > o.position AND action <> 'schedule'
+    AND tenant = o.tenant AND coalesce(source, o.source) = o.source) AS obsolete
+  FROM ${reminders} o WHERE NOT EXISTS (${sameId} AND position < o.position OFFSET 0)) firsts
+WHERE (${WAITS}) IS NOT TRUE OR (obsolete AND retry_at > now() + '1 s')`;
+  const details = `, action, uid, obsolete, ceil(extract(epoch FROM publish_at) * 1000)::text AS at`;
+  return {
+    setup: creationOf(schema, {
+      [table]: `CREATE TABLE ${table} (${COLUMNS});
+CREATE INDEX ON ${table} (topic, md5(key)) WHERE retry_at IS NOT NULL`,
+      [leases]: `CREATE TABLE ${leases} (id int PRIMARY KEY, relay text, until timestamptz)`,
+      [reminders]: `CREATE TABLE ${reminders} (${COLUMNS}, tenant text NOT NULL, source text,
+  uid text NOT NULL, action text NOT NULL, publish_at timestamptz);
+CREATE INDEX ON ${reminders} (topic, key, position)`,
+    }),
+    add: `INSERT INTO ${table} (topic, key, event) VALUES ($1, $2, $3)`,
+    ...relaying(table, leases, 1, nextEvents),
+    reminders: {
+      add: `INSERT INTO ${reminders} (topic, key, event, tenant, source, uid, action, publish_at)
+VALUES ($1, $2, $3, $4, $5, $6, $7,
+  coalesce(to_timestamp($8::float8), clock_timestamp() + $9::float8 * interval '1 s'))`,
+      find: `SELECT 1 FROM ${reminders} WHERE position = $1::text::bigint`,
+      ...relaying(reminders, leases, 2, nextReminders, details),
+    },
   };
 }
-
-/** Returns the rows of a result of either driver. */
-export const rowsOf = (result: unknown): Row[] =>
-  (result as { rows?: Row[] }).rows ?? (result as Row[]);

@@ -1,5 +1,5 @@
 import { Millrace } from '@millrace/client';
-import type { Queryable } from '@millrace/client/outbox';
+import type { Database } from '@millrace/client/outbox';
 import { Inject, Module, type DynamicModule } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 
@@ -13,14 +13,20 @@ export class MillraceOutboxModule {
     startLastAndStopFirst(modules, MillraceOutboxModule, DISTANCES.relay);
   }
 
-  /** The data source must come from a global module, as that of `TypeOrmModule.forRoot` does. */
-  static forRoot({ dataSource, ...relay }: OutboxOptions): DynamicModule {
+  /** The database must come from a global module, or from one of `imports`. */
+  static forRoot({ dataSource, imports = [], ...relay }: OutboxOptions): DynamicModule {
     const provider = {
       provide: MillraceOutbox,
       inject: [dataSource, Millrace],
-      useFactory: (database: Queryable, millrace: Millrace) =>
+      useFactory: (database: Database, millrace: Millrace) =>
         MillraceOutbox.open(database, millrace, relay),
     };
-    return { module: this, global: true, providers: [provider], exports: [MillraceOutbox] };
+    return {
+      module: this,
+      global: true,
+      imports,
+      providers: [provider],
+      exports: [MillraceOutbox],
+    };
   }
 }

@@ -1,48 +1,28 @@
-import type { AnyEvents, Millrace, NewEventOf } from '@millrace/client';
+import type { AnyEvents, Millrace } from '@millrace/client';
 import {
   outbox,
+  type Database,
   type Outbox,
-  type Queryable,
   type RelayOptions,
   type TableOptions,
 } from '@millrace/client/outbox';
-import {
-  Logger,
-  type InjectionToken,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Logger, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 
-import { explain, misconfigured, stackOf } from '../errors.js';
-import { OldTable } from './old-table.js';
-
-/** During a deployment, a process of an earlier version may still add events. */
-const CHECK_EVERY_MS = 60_000;
+import { schemaOf, type DatabaseOptions } from '../database.js';
+import { explain, stackOf } from '../errors.js';
 
 /** Options of `MillraceOutboxModule`. Nest's logger is the default of `onError`. */
-export interface OutboxOptions extends Omit<RelayOptions, 'signal'> {
-  /** Where the tables lie. Default: the data source's `schema`. */
-  readonly schema?: string;
-  /** The token of a TypeORM data source on Postgres: `DataSource`, or `getDataSourceToken(name)`. */
-  readonly dataSource: InjectionToken;
-}
+export interface OutboxOptions extends DatabaseOptions, Omit<RelayOptions, 'signal'> {}
 
-/** The `EntityManager` of a TypeORM transaction. */
-export interface Transaction extends Queryable {
-  readonly queryRunner?: { readonly isTransactionActive: boolean };
-}
-
-/** Publishes events if, and only if, their TypeORM transaction commits. */
+/** Publishes events if, and only if, their transaction commits. */
 export class MillraceOutbox<Events = AnyEvents> implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly logger = new Logger('Millrace');
   private readonly stopping = new AbortController();
   private relaying: Promise<void> | undefined;
-  private checking: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly box: Outbox,
+    private readonly box: Outbox<Events>,
     private readonly options: RelayOptions,
-    private readonly oldTable?: OldTable,
   ) {}
 
   /**
@@ -50,20 +30,15 @@ export class MillraceOutbox<Events = AnyEvents> implements OnApplicationBootstra
    * @throws MillraceError CLIENT.ARGUMENT_INVALID, or the driver's error
    */
   static async open(
-    dataSource: Queryable & { readonly options?: TableOptions },
+    dataSource: Database,
     millrace: Millrace,
-    { schema = dataSource.options?.schema, ...options }: RelayOptions & TableOptions,
+    { schema = schemaOf(dataSource), ...options }: RelayOptions & TableOptions,
   ): Promise<MillraceOutbox> {
-    // Without its `manager`, which libraries for `@Transactional` turn into the transaction's own.
-    const box = outbox({ query: (sql, values) => dataSource.query(sql, values) }, millrace, {
-      schema,
-    });
-    const oldTable = schema ? new OldTable(dataSource, schema) : undefined;
-    await oldTable?.check();
+    const box = outbox(dataSource, millrace, { schema });
     await box.setup();
     // A relay that is stopped from the start only checks its options.
     await box.relay({ ...options, signal: AbortSignal.abort() });
-    return new MillraceOutbox(box, options, oldTable);
+    return new MillraceOutbox(box, options);
   }
 
   /**
@@ -71,15 +46,21 @@ export class MillraceOutbox<Events = AnyEvents> implements OnApplicationBootstra
    * its lock orders the events of one key.
    * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID, or the driver's error
    */
-  async add(manager: Transaction, topic: string, event: NewEventOf<Events>): Promise<string> {
-    if (!manager.queryRunner?.isTransactionActive)
-      throw misconfigured('Pass the manager of an open transaction, from dataSource.transaction.');
-    return this.box.add(manager, topic, event);
+  add(...args: Parameters<Outbox<Events>['add']>): Promise<string> {
+    return this.box.add(...args);
+  }
+
+  /** Like `add`, but Millrace publishes the event later. A delay counts from this call. */
+  schedule(...args: Parameters<Outbox<Events>['schedule']>): Promise<string> {
+    return this.box.schedule(...args);
+  }
+
+  /** Cancels a scheduled event after the commit. It has no effect on a published or unknown one. */
+  cancel(...args: Parameters<Outbox['cancel']>): Promise<void> {
+    return this.box.cancel(...args);
   }
 
   onApplicationBootstrap(): void {
-    void this.reportOldEvents();
-    this.checking ??= setInterval(() => void this.reportOldEvents(), CHECK_EVERY_MS);
     this.relaying ??= this.box.relay({
       onError: (error, row) => {
         const failed = row ? `publish its row ${row.position} to "${row.topic}"` : 'use its table';
@@ -91,13 +72,7 @@ export class MillraceOutbox<Events = AnyEvents> implements OnApplicationBootstra
   }
 
   async onModuleDestroy(): Promise<void> {
-    clearInterval(this.checking);
     this.stopping.abort();
     await this.relaying;
-  }
-
-  private async reportOldEvents(): Promise<void> {
-    const error = await this.oldTable?.check().catch((cause: unknown) => cause);
-    if (error) this.logger.error(explain(error));
   }
 }

@@ -415,7 +415,7 @@ describe('MillraceOutbox', () => {
       return [];
     };
     await MillraceOutbox.open(
-      { query, options: { schema: 'shop' } },
+      { query, options: { schema: 'shop' } } as never,
       new Millrace({ fetch: server.fetch }),
       {},
     );
