@@ -3,5 +3,6 @@ import '../causes.test.js';
 import '../client-management.test.js';
 import '../limit-reports.test.js';
 import '../client-outbox.test.js';
+import '../client-reminders.test.js';
 import '../client.test.js';
 import '../webhook-retries.test.js';
