@@ -95,24 +95,32 @@ describe('commands over Kafka', () => {
   describe('and domain events', () => {
     const services = useServices();
 
-    it('@EventPattern makes its event the cause of an emit that it does not await', async () => {
+    it('@EventPattern makes its event the cause of an emit and a command that it does not await', async () => {
       const topic = await millrace().createTopic({ partitions: 1 });
       const kafka = await services().connect();
       const events: CloudEvent[] = [];
+      let replied: Promise<unknown> | undefined;
       @Controller()
       class Listener {
         @EventPattern(topic)
         onEvent(@Payload() event: CloudEvent): void {
-          if (events.push(event) === 1) kafka.emit(topic, 'next');
+          if (events.push(event) > 1) return;
+          kafka.emit(topic, 'next');
+          const next = { specversion: '1.0', id: '2', source: '/test', type: 'next' };
+          replied = lastValueFrom(
+            kafka.send('ingest.events.publish.v1', { topic, events: [next] }),
+          );
         }
       }
       await lastValueFrom(kafka.emit(topic, new KafkaEvent({ id: 'ö', tenant: 'red', data: 1 })));
       await services().serve(Listener);
 
-      const effect = await eventually(() => events[1], Boolean);
+      await eventually(() => events[2], Boolean);
+      await replied;
       const stored = millrace().library().tail(topic, { from: 'earliest' });
       const { messageId } = (await stored.next().finally(() => stored.return())).value!;
-      expect(effect).toMatchObject({ correlationid: messageId, causationid: messageId });
+      for (const effect of events.slice(1))
+        expect(effect).toMatchObject({ correlationid: messageId, causationid: messageId });
     });
 
     it('@EventPattern gets each change of a subscription as a CloudEvent', async () => {

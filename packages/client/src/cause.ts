@@ -49,7 +49,8 @@ export function withChain(event: NewEvent): NewEvent {
   if (correlationId) linked['correlationid'] = correlationId;
   // One tenant must not learn the ids of another.
   if (cause && (!tenant || tenant === (cause.event.tenant ?? tenant))) {
-    const inherited = String(cause.event.correlationid ?? '');
+    const given: unknown = cause.event.correlationid;
+    const inherited = typeof given === 'number' ? String(given) : given;
     linked['correlationid'] ??= isCorrelationId(inherited) ? inherited : cause.messageId;
     linked['causationid'] ??= cause.messageId;
     if (cause.subscription && linked['causationid'] === cause.messageId)

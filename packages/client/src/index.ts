@@ -1,4 +1,4 @@
-export { currentCause, withCause } from './cause.js';
+export { currentCause, withCause, withChain } from './cause.js';
 export type { Retry } from './connection.js';
 export type { ReadOptions } from './control.js';
 export { findDevServer, type DevServer } from './dev-server.js';

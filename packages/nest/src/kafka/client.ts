@@ -4,7 +4,7 @@ import { Partitioners, type Admin, type ConsumerGroupJoinEvent } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
 import { catchError, defer, lastValueFrom, throwError, timeout, type Observable } from 'rxjs';
 
-import { CloudEventSerializer, withCurrentCause } from './cloud-event-serializer.js';
+import { CloudEventSerializer, withCauses, withCurrentCause } from './cloud-event-serializer.js';
 import { commandNames, type Commands } from './contracts.generated.js';
 import { errorOf, kafkaFailed, timedOut } from './errors.js';
 import {
@@ -121,6 +121,7 @@ export class MillraceKafka extends ClientKafka {
   override send(pattern: unknown, data: unknown): Observable<unknown> {
     const topic = this.commandTopicOf(pattern);
     if (topic === undefined) return this.sendToOtherService(pattern, data);
+    const request = withCauses(data ?? {});
     return defer(() => {
       requireThat(!this.producerOnlyMode, 'A client in "producerOnlyMode" cannot send commands.');
       const { waitSeconds } = (data ?? {}) as { waitSeconds?: unknown };
@@ -130,7 +131,7 @@ export class MillraceKafka extends ClientKafka {
         authorization: this.authorization(),
         'millrace-deadline': `${Date.now() + ms}`,
       };
-      return super.send(topic, { value: JSON.stringify(data ?? {}), headers }).pipe(
+      return super.send(topic, { value: JSON.stringify(request), headers }).pipe(
         timeout({ first: ms, with: () => throwError(() => timedOut(topic, ms)) }),
         catchError((failure) => throwError(() => errorOf(topic, failure))),
       );

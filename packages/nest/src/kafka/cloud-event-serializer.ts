@@ -1,4 +1,4 @@
-import { currentCause, type CloudEvent, type NewEvent } from '@millrace/client';
+import { currentCause, withChain, type CloudEvent, type NewEvent } from '@millrace/client';
 import { encodeCheckedEvent } from '@millrace/client/outbox';
 import type { Serializer } from '@nestjs/microservices';
 
@@ -17,6 +17,15 @@ export function withCurrentCause(message: unknown): unknown {
   const cause = currentCause();
   // Nest itself refuses a missing message.
   return cause && message != null ? new KafkaEvent({ cause, ...eventOf(message) }) : message;
+}
+
+/** Gives the CloudEvents of a command their cause. In JSON, extensions stand beside the other attributes. */
+export function withCauses(request: { readonly events?: unknown }): object {
+  if (!Array.isArray(request.events)) return request;
+  const events = request.events.map(
+    (event) => withChain({ tenant: event?.tenant, extensions: event }).extensions,
+  );
+  return { ...request, events };
 }
 
 /** A record as kafkajs sends it. */

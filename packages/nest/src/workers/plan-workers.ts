@@ -44,7 +44,8 @@ const idsOf = (method: Method): string =>
     .map(({ id }) => id)
     .join(', ');
 
-const isSame = (one: Method, other: Method): boolean =>
+/** Whether two marks are on one method. */
+export const isSame = (one: Marked<unknown>, other: Marked<unknown>): boolean =>
   one.identity === other.identity && one.method === other.method;
 
 function adviceFor(one: Method, other: Method): string {

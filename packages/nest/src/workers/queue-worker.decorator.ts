@@ -37,8 +37,8 @@ export const QueueWorker =
 export const errorMarks = new Marks<string>();
 
 /**
- * Calls a provider's method with `(error, message)` after each failed attempt of a worker in this
- * process. Unlike the option `onError`, it can use injected services. Its own errors are logged.
+ * Calls a provider's method with `(error, message)` when a worker's handler throws, before the message
+ * goes back. Unlike the option `onError`, it can use injected services. Its own errors are logged.
  * @param queue the id of any of the worker's queues
  */
 export const OnWorkerError =

@@ -19,7 +19,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { explain, misconfigured, stackOf } from '../errors.js';
 import { OPTIONS, type MillraceModuleOptions } from '../options.js';
-import { planWorkers, split, type Method, type Worker } from './plan-workers.js';
+import { isSame, planWorkers, split, type Method, type Worker } from './plan-workers.js';
 import { errorMarks, workerMarks } from './queue-worker.decorator.js';
 import type { Marked } from '../marks.js';
 
@@ -38,16 +38,14 @@ const titleOf = ({ name, ids }: Pick<Worker, 'name' | 'ids'>): string =>
   `The worker ${name} of "${ids}"`;
 
 /** It looks the method up for each message, so a test can spy on it. */
-function invoke(marked: Marked<unknown>, message: QueueMessage, ...given: unknown[]): unknown {
-  const { instance, method, resolve } = marked;
-  const call = (target: object): unknown => Reflect.get(target, method).apply(target, given);
-  return resolve ? resolve(message).then(call) : call(instance);
+async function invoke(
+  { instance, method, resolve }: Marked<unknown>,
+  message: QueueMessage,
+  ...given: unknown[]
+): Promise<unknown> {
+  const target = resolve ? await resolve(message) : instance;
+  return Reflect.get(target, method).apply(target, given);
 }
-
-const handlerOf =
-  (method: Method): WorkHandler =>
-  (message, context) =>
-    invoke(method, message, message, context);
 
 const hasQueue = ({ queues }: Worker, queue: string): boolean =>
   queues.some(({ id }) => id === queue);
@@ -63,7 +61,6 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly running: Promise<void>[] = [];
   private readonly started = new Map<Worker, RunningWorker>();
   private readonly concurrencies = new Map<Worker, number>();
-  private readonly runningHooks = new Set<Promise<unknown>>();
   private planned: Worker[] | undefined;
 
   constructor(
@@ -125,7 +122,6 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     this.stopping.abort();
     if (this.running.length > 0) this.logger.log('The workers finish their messages.');
     await Promise.all(this.running.splice(0));
-    await Promise.all(this.runningHooks);
   }
 
   private workers(): Worker[] {
@@ -193,39 +189,41 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
 
   private work(worker: Worker, queues: readonly WorkQueue[], signal: AbortSignal): RunningWorker {
     const { methods, options, ids } = worker;
+    const hooks = errorMarks
+      .findIn(this.modules)
+      .filter(({ mark }) => hasQueue(worker, mark))
+      .filter((hook, index, all) => all.findIndex((each) => isSame(each, hook)) === index);
+    const handlerOf = (method: Method) => this.handlerOf(method, hooks);
     const forAll = methods.get(undefined);
     const handlers = forAll
       ? handlerOf(forAll)
       : Object.fromEntries([...methods].map(([type, method]) => [type, handlerOf(method)]));
-    const hooks = errorMarks.findIn(this.modules).filter(({ mark }) => hasQueue(worker, mark));
-    const log = (error: unknown, message: QueueMessage): void => {
+    const onError = (error: unknown, message: QueueMessage): void => {
       const { name } = methods.get(message.event.type) ?? worker;
       this.logFailure(titleOf({ name, ids }), error, message);
     };
     return this.millrace.work(queues, handlers, {
+      onError,
       onStall: ({ message }, queue) =>
         this.logger.warn(`The queue "${queue}" is stalled. ${message}`),
       ...options,
-      onError: (error, message) => {
-        for (const hook of hooks) void this.callHook(hook, error, message);
-        (options.onError ?? log)(error, message);
-      },
       concurrency: this.concurrencies.get(worker) ?? options.concurrency,
       signal,
     });
   }
 
-  private async callHook(
-    hook: Marked<string>,
-    error: unknown,
-    message: QueueMessage,
-  ): Promise<void> {
-    const call = Promise.resolve()
-      .then(() => invoke(hook, message, error, message))
-      .catch((thrown) => this.logFailure(hook.name, thrown, message));
-    this.runningHooks.add(call);
-    await call;
-    this.runningHooks.delete(call);
+  private handlerOf(method: Method, hooks: readonly Marked<string>[]): WorkHandler {
+    return async (message, context) => {
+      try {
+        return await invoke(method, message, message, context);
+      } catch (error) {
+        for (const hook of hooks)
+          await invoke(hook, message, error, message).catch((thrown) =>
+            this.logFailure(hook.name, thrown, message),
+          );
+        throw error;
+      }
+    };
   }
 
   private logFailure(who: string, error: unknown, { messageId }: QueueMessage): void {
