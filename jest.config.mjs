@@ -105,6 +105,7 @@ const SLOW = [
   'crash/failures',
   'crash/full-memory',
   'crash/shop',
+  'crash/saga',
   'crash/backup',
   'e2e/moved-work',
   'crash/move-command',
