@@ -91,6 +91,7 @@ const SLOW = [
   // Other projects' programs.
   'e2e/openapi-tools',
   'e2e/runtimes',
+  'e2e/orms',
   'crash/alerts',
   'sources/provider-sdks',
   // Long runs: installs, builds, floods, demos and backups.

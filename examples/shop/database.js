@@ -10,9 +10,10 @@ export async function transaction(work) {
   const client = await pool.connect();
   try {
     await client.query('BEGIN');
-    await work(client);
+    const result = await work(client);
     await client.query('COMMIT');
     client.release();
+    return result;
   } catch (error) {
     client.release(true); // closes the connection, which rolls the transaction back
     throw error;

@@ -1,19 +1,18 @@
 import { Millrace } from '@millrace/client';
+import { inbox } from '@millrace/client/inbox';
 import { outbox } from '@millrace/client/outbox';
 import { pool, transaction } from './database.js';
 
 const millrace = new Millrace();
 const box = outbox(pool, millrace);
+const handled = inbox(pool);
 await box.setup();
-await pool.query('CREATE TABLE IF NOT EXISTS handled (message_id text PRIMARY KEY)');
+await handled.setup();
 await pool.query('CREATE TABLE IF NOT EXISTS payments (order_id text, cents bigint)');
 
-async function pay({ messageId, event: { data: order } }) {
-  let isNew;
-  await transaction(async (client) => {
-    const sql = 'INSERT INTO handled VALUES ($1) ON CONFLICT DO NOTHING';
-    isNew = (await client.query(sql, [messageId])).rowCount === 1;
-    if (!isNew) return;
+async function pay(message) {
+  const order = message.event.data;
+  const book = async (client) => {
     await client.query('INSERT INTO payments VALUES ($1, $2)', [order.id, order.cents]);
     await box.add(client, 'orders', {
       type: 'order.paid',
@@ -22,7 +21,8 @@ async function pay({ messageId, event: { data: order } }) {
       tenant: order.customer,
       data: order,
     });
-  });
+  };
+  const isNew = await transaction((client) => handled.once(client, 'payments', message, book));
   console.log(isNew ? 'paid' : 'skipped', order.id);
 }
 

@@ -28,7 +28,7 @@ export function managementOf(connection: Connection) {
     topics: {
       /** Creates, adopts or changes a topic. A setting that you leave out keeps its value. */
       put: withBody('PUT', TOPIC),
-      get: route('GET', TOPIC),
+      get: route('GET', TOPIC, NO_QUERY),
       list: list('/v1/topics'),
       /** A topic that Millrace has created needs `{ data: 'delete' }`, and loses its events. */
       delete: route('DELETE', TOPIC),
@@ -47,14 +47,14 @@ export function managementOf(connection: Connection) {
         ensureQueue(connection, id, options),
       /** Changes only the given fields (JSON Merge Patch, RFC 7396). */
       update: withBody('PATCH', SUBSCRIPTION),
-      get: route('GET', SUBSCRIPTION),
+      get: route('GET', SUBSCRIPTION, NO_QUERY),
       list: list('/v1/subscriptions'),
       /** Also deletes its position and its dead letters. */
       delete: route('DELETE', SUBSCRIPTION, NO_QUERY),
       pause: route('POST', `${SUBSCRIPTION}/pause`, NO_QUERY),
       resume: route('POST', `${SUBSCRIPTION}/resume`, NO_QUERY),
       /** Returns its backlog and other figures, which depend on its kind. */
-      stats: route('GET', `${SUBSCRIPTION}/stats`),
+      stats: route('GET', `${SUBSCRIPTION}/stats`, NO_QUERY),
       /** Starts an operation that replays or skips events. It never acts twice. */
       seek: withBody('POST', `${SUBSCRIPTION}/seek`, NO_QUERY),
       /** Starts an operation that drops a queue's unfinished messages. It never acts twice. */
@@ -69,10 +69,10 @@ export function managementOf(connection: Connection) {
       /** Starts an operation that deletes dead letters permanently. */
       deleteDeadLetters: withBody('POST', `${SUBSCRIPTION}/dead-letters/delete`, NO_QUERY),
       /** Returns the progress of an operation, by its id. */
-      operation: route('GET', '/v1/operations/{id}'),
+      operation: route('GET', '/v1/operations/{id}', NO_QUERY),
       /** Returns a webhook's newest signing secret: `whsec_…`. */
       secret: async (id: string, options?: CommonOptions) =>
-        (await route('GET', `${SUBSCRIPTION}/secret`)(id, options)).secrets[0]!.secret,
+        (await route('GET', `${SUBSCRIPTION}/secret`, NO_QUERY)(id, options)).secrets[0]!.secret,
       /** Creates a token with which a browser can `watch` a stream. It never acts twice. */
       readToken: withBody('POST', '/v1/streams/{id}/tokens', NO_QUERY),
     },
@@ -96,7 +96,7 @@ export function managementOf(connection: Connection) {
     tenants: {
       /** Registers or replaces a tenant. A limit that you leave out is removed. */
       put: withBody('PUT', TENANT),
-      get: route('GET', TENANT),
+      get: route('GET', TENANT, NO_QUERY),
     },
     keys: {
       /** Only this result contains the key itself. It never acts twice. */

@@ -123,6 +123,7 @@ export class Millrace<Events = AnyEvents> {
     path: P,
     options: RequestOptions<M, P> = {},
   ): Promise<ResponseOf<M, P>> {
+    known(options, 'params', 'query', 'body', 'headers', 'signal', 'retry', 'timeoutMs');
     return request<M, P>(this.connection, method, path, options);
   }
 

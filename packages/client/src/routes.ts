@@ -1,6 +1,6 @@
 import type { Connection } from './connection.js';
 import { requireThat } from './errors.js';
-import { known } from './options.js';
+import { known, noMore } from './options.js';
 import {
   request,
   type CommonOptions,
@@ -38,12 +38,10 @@ export type ListRoute<P> = (
 /** Marks a route without a query. Millrace would ignore a stray option there, such as `dryRun`. */
 export const NO_QUERY = true;
 
-/** Makes the compiler ask for `NO_QUERY` at each such route that changes something. */
-type Mark<M extends Method, P> = M extends 'GET'
-  ? []
-  : [RequestOptions<M, P>['query']] extends [undefined]
-    ? [typeof NO_QUERY]
-    : [];
+/** Makes the compiler ask for `NO_QUERY` at each such route. */
+type Mark<M extends Method, P> = [RequestOptions<M, P>['query']] extends [undefined]
+  ? [typeof NO_QUERY]
+  : [];
 
 /** Makes methods from routes. They retry, except for a POST with a body, which may act twice. */
 export function routesOf(connection: Connection) {
@@ -57,7 +55,9 @@ export function routesOf(connection: Connection) {
         params[name!] = args.shift();
       }
       const body = hasBody ? (args.shift() ?? {}) : undefined;
-      const options: CommonOptions = args[0] ?? {};
+      const options: CommonOptions = args.shift() ?? {};
+      noMore(args);
+      requireThat(typeof options === 'object', 'Pass the options as an object.');
       if (noQuery) known(options, 'signal', 'headers', 'timeoutMs', 'retry');
       const {
         signal,
@@ -86,6 +86,7 @@ export function routesOf(connection: Connection) {
         const page: { data: never[]; nextCursor: string | null } = await bind(false)('GET', path)(
           ...ids,
           options,
+          ...args.slice(1),
         );
         yield* page.data;
         if (!page.nextCursor) return;

@@ -250,7 +250,10 @@ describe('idle, makeDue and receiver', () => {
     await database.connect();
     const box = outbox({ query: (sql) => database.query(sql) }, millrace.client);
     await box.setup();
-    await box.add(database, 'orders', { type: 'mail', data: {} }).finally(() => database.end());
+    await database.query('BEGIN');
+    await box.add(database, 'orders', { type: 'mail', data: {} });
+    await box.cancel(database, 'orders', 'reminder');
+    await database.query('COMMIT').finally(() => database.end());
 
     const message = await lookOnce().catch(String);
 
@@ -259,5 +262,6 @@ describe('idle, makeDue and receiver', () => {
     );
     expect(message).toMatch(/queue "jobs": .* Does a worker run/);
     expect(message).toContain('an event for "orders" is not published. Does a relay run?');
+    expect(message).toContain('millrace_outbox_reminders: ');
   });
 });

@@ -1,10 +1,10 @@
-import { MillraceModule, MillraceOutboxModule } from '@millrace/nest';
+import { MillraceInboxModule, MillraceModule, MillraceOutboxModule } from '@millrace/nest';
 import { Module } from '@nestjs/common';
 import { ConfigModule, ConfigService } from '@nestjs/config';
 import { TypeOrmModule } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
-import { HandledMessage, Payment } from './entities.js';
+import { Payment } from './entities.js';
 import { PaymentsWorker } from './payments.worker.js';
 
 @Module({
@@ -15,7 +15,7 @@ import { PaymentsWorker } from './payments.worker.js';
       useFactory: (config: ConfigService) => ({
         type: 'postgres',
         url: config.getOrThrow<string>('DATABASE_URL'),
-        entities: [HandledMessage, Payment],
+        entities: [Payment],
         synchronize: true, // a real shop has migrations
       }),
     }),
@@ -26,6 +26,7 @@ import { PaymentsWorker } from './payments.worker.js';
         apiKey: config.getOrThrow<string>('MILLRACE_API_KEY'),
       }),
     }),
+    MillraceInboxModule.forRoot({ dataSource: DataSource }),
     MillraceOutboxModule.forRoot({ dataSource: DataSource }),
   ],
   providers: [PaymentsWorker],

@@ -1,11 +1,4 @@
-import { Column, Entity, PrimaryColumn, PrimaryGeneratedColumn } from 'typeorm';
-
-/** A message whose work is done. The primary key stops a repeat. */
-@Entity('handled')
-export class HandledMessage {
-  @PrimaryColumn('text', { name: 'message_id' })
-  messageId!: string;
-}
+import { Column, Entity, PrimaryGeneratedColumn } from 'typeorm';
 
 /** One booking. */
 @Entity('payments')

@@ -1,9 +1,9 @@
 import { RejectMessage, type QueueMessage } from '@millrace/client';
-import { MillraceOutbox, QueueWorker } from '@millrace/nest';
+import { MillraceInbox, MillraceOutbox, QueueWorker } from '@millrace/nest';
 import { Injectable, Logger } from '@nestjs/common';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { HandledMessage, Payment } from './entities.js';
+import { Payment } from './entities.js';
 
 /** The data of `order.placed` and `order.paid`. */
 export interface Order {
@@ -19,14 +19,15 @@ export class PaymentsWorker {
 
   constructor(
     private readonly dataSource: DataSource,
+    private readonly inbox: MillraceInbox,
     private readonly outbox: MillraceOutbox,
   ) {}
 
   @QueueWorker('payments', { concurrency: 5, leaseSeconds: 10 })
-  async pay({ messageId, event: { data: order } }: QueueMessage<Order>): Promise<void> {
+  async pay(message: QueueMessage<Order>): Promise<void> {
+    const order = message.event.data;
     if (!(order?.cents > 0)) throw new RejectMessage('The order has no amount.');
-    const isNew = await this.dataSource.transaction(async (manager) => {
-      if (!(await this.markAsHandled(manager, messageId))) return false;
+    const book = async (manager: EntityManager) => {
       await manager.insert(Payment, { orderId: order.id, cents: String(order.cents) });
       await this.outbox.add(manager, 'orders', {
         type: 'order.paid',
@@ -35,15 +36,10 @@ export class PaymentsWorker {
         tenant: order.customer,
         data: order,
       });
-      return true;
-    });
+    };
+    const isNew = await this.dataSource.transaction((manager) =>
+      this.inbox.once(manager, 'payments', message, book),
+    );
     this.logger.log(`${isNew ? 'paid' : 'skipped'} ${order.id}`);
-  }
-
-  /** Returns false if the message was handled before. */
-  private async markAsHandled(manager: EntityManager, messageId: string): Promise<boolean> {
-    const insert = manager.createQueryBuilder().insert().into(HandledMessage).values({ messageId });
-    const { raw } = await insert.orIgnore().returning('*').execute();
-    return raw.length === 1;
   }
 }

@@ -115,12 +115,12 @@ export async function relay(
   const logger = millrace['connection']?.logger ?? consoleLogger;
   const onError = options.onError ?? ((error: unknown) => logger.error(error));
   requireThat(pollSeconds > 0 && leaseSeconds > 0, 'Set pollSeconds and leaseSeconds above 0.');
+  const name = crypto.randomUUID();
   const stop = new AbortController();
   const { signal } = stop;
   const stopListening = onAbort(options.signal, () => stop.abort());
 
   async function drain(table: RelayStatements, send: Send): Promise<void> {
-    const name = crypto.randomUUID();
     for (let failures = 0; ;) {
       if (signal.aborted) break;
       try {
@@ -135,7 +135,6 @@ export async function relay(
         await sleep(Math.min(5_000, 100 * 2 ** failures++), signal);
       }
     }
-    await query(table.leave, [name]).catch(onError);
   }
 
   async function watch(table: OldTable): Promise<void> {
@@ -155,5 +154,6 @@ export async function relay(
   // If `onError` throws in one loop, the others end too.
   await Promise.allSettled(loops.map((loop) => loop.finally(() => stop.abort())));
   stopListening();
+  await query(sql.leave, [name]).catch(onError);
   await Promise.all(loops);
 }

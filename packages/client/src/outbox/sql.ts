@@ -43,9 +43,6 @@ WHERE l.relay = $1 OR l.until NOT BETWEEN now() AND excluded.until + '1 h' RETUR
   postpone: `UPDATE ${table}
 SET error = reason, retry_at = now() + least(greatest(now() - added_at, '0.1 s'), most * interval '1 s')
 FROM unnest($1::text[]::bigint[], $2::text[], $3::int[]) f (id, reason, most) WHERE position = id`,
-
-  /** Ends the lease of relay $1. */
-  leave: `DELETE FROM ${leases} WHERE relay = $1`,
 });
 
 const COLUMNS = `position bigserial PRIMARY KEY, topic text NOT NULL, key text, event text NOT NULL,
@@ -79,6 +76,8 @@ CREATE INDEX ON ${reminders} (topic, key, position)`,
     }),
     add: `INSERT INTO ${table} (topic, key, event) VALUES ($1, $2, $3)`,
     ...relaying(table, leases, 1, nextEvents),
+    /** Ends the leases of relay $1. */
+    leave: `DELETE FROM ${leases} WHERE relay = $1`,
     reminders: {
       add: `INSERT INTO ${reminders} (topic, key, event, tenant, source, uid, action, publish_at)
 VALUES ($1, $2, $3, $4, $5, $6, $7,

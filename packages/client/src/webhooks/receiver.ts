@@ -1,4 +1,5 @@
 import { logError, MillraceError } from '../errors.js';
+import { known } from '../options.js';
 import type { WebhookMessage } from './messages.js';
 import {
   requireSecrets,
@@ -31,11 +32,12 @@ export function receiver<Data>(
   handler: WebhookHandler<Data>,
   options: WebhookOptions,
 ): Receiver {
+  const { allowBinary } = known(options, 'allowBinary', 'maxBytes', 'onError');
   requireSecrets(secrets);
   return async (headers, body) => {
     let messages: WebhookMessage<Data>[];
     try {
-      messages = verifyWebhook<Data>(secrets, await body, headers, options);
+      messages = verifyWebhook<Data>(secrets, await body, headers, { allowBinary });
     } catch (error) {
       if (!(error instanceof MillraceError && error.status)) throw error;
       return [error.status, { code: error.code, detail: error.message }];

@@ -4,6 +4,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import { Webhook } from 'standardwebhooks';
 
 import { MillraceError, requireThat } from '../errors.js';
+import { known } from '../options.js';
 import { binaryEvent, jsonMessages, messageWith, type WebhookMessage } from './messages.js';
 
 /** A webhook's secret, or several of which one must match. An unset variable is rejected. */
@@ -67,8 +68,9 @@ export function verifyWebhook<Data = unknown>(
   secrets: Secrets,
   body: string | Uint8Array,
   headers: RequestHeaders,
-  { allowBinary }: VerifyOptions = {},
+  options: VerifyOptions = {},
 ): WebhookMessage<Data>[] {
+  const { allowBinary } = known(options, 'allowBinary');
   requireThat(
     typeof body === 'string' || ArrayBuffer.isView(body),
     'Pass the unparsed body, as a Buffer or Uint8Array.',

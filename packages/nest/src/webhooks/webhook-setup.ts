@@ -25,8 +25,12 @@ export class WebhookSetup implements OnModuleInit {
       // Nest keeps guards on the function. A decorator or a subclass may have replaced it.
       if (!Reflect.hasMetadata(WEBHOOK_NAME, Reflect.get(instance, method)))
         throw misconfigured(`${name} has lost its guard. Put @VerifyWebhook above its decorators.`);
+      const { secret, allowBinary: _, ...others } = this.options.webhooks?.[mark] ?? {};
+      const [unknown] = Object.keys(others);
+      if (unknown)
+        throw misconfigured(`webhooks.${mark} takes secret and allowBinary, not "${unknown}".`);
       try {
-        requireSecrets(this.options.webhooks?.[mark]?.secret);
+        requireSecrets(secret);
       } catch (error) {
         const advice = (error as Error).message;
         throw misconfigured(`${name} needs MillraceModule's webhooks.${mark}.secret. ${advice}`);

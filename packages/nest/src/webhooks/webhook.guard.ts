@@ -44,7 +44,8 @@ export class WebhookGuard implements CanActivate {
     const request = context.switchToHttp().getRequest<HttpRequest>();
     try {
       const body = request.rawBody ?? (await rawBody(request.raw ?? request, MAX_BYTES));
-      verified.set(request, verifyWebhook(settings.secret, body, request.headers, settings));
+      const { secret, ...options } = settings;
+      verified.set(request, verifyWebhook(secret, body, request.headers, options));
       return true;
     } catch (error) {
       if (!(error instanceof MillraceError && error.status)) throw error;

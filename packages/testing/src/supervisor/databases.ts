@@ -28,7 +28,7 @@ export const unpublishedIn = (url: string): Promise<Unfinished[]> =>
   connected(url, async (client) => {
     const found: Unfinished[] = [];
     const tables = await client.query(
-      "SELECT oid::regclass AS name FROM pg_class WHERE relname = 'millrace_outbox'",
+      "SELECT oid::regclass AS name FROM pg_class WHERE relname IN ('millrace_outbox', 'millrace_outbox_reminders')",
     );
     for (const { name } of tables.rows) {
       const oldest = await client.query(`SELECT * FROM ${name} ORDER BY position LIMIT 1`);

@@ -1,0 +1,134 @@
+import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+
+import { transformFile } from '@swc/core';
+
+import { freePort } from '#platform/free-port.js';
+import { npmPackages } from '../kafka/cached-tools.mjs';
+import { downloadEnvironment } from '../support/certificates.mjs';
+import { eventually } from '../support/eventually.js';
+import { freshDatabase, type TestDatabase } from '../support/fresh-database.js';
+import { useMillrace } from '../support/use-millrace.js';
+
+const millrace = useMillrace();
+const ROOT = resolve(import.meta.dirname, '../..');
+/** The newest that run on Node 20. They take 400 MB, so the root's lockfile does not have them. */
+const PACKAGES = [
+  'prisma@7.10.1',
+  '@prisma/client@7.10.1',
+  '@prisma/adapter-pg@7.10.1',
+  'drizzle-orm@0.45.4',
+  'drizzle-kit@0.31.11',
+  'kysely@0.28.21',
+  'postgres@4.4.0',
+  'pg@8.23.1',
+];
+const WITH_TOOLS = ['TypeORM', 'Prisma', 'Kysely', 'Drizzle on pg'];
+const LIBRARIES = ['pg', ...WITH_TOOLS, 'Drizzle on postgres.js'];
+const hasPgBouncer = spawnSync('pgbouncer', ['--version']).status === 0;
+
+// The programs in orms/ run in a project that has the real libraries.
+describe('the outbox and the inbox', () => {
+  let project: string;
+  let database: TestDatabase;
+
+  async function node(...args: string[]): Promise<void> {
+    const env = {
+      ...downloadEnvironment(),
+      CHECKPOINT_DISABLE: '1',
+      MILLRACE_URL: new URL(millrace().installation.url('GET', '/v1/topics')).origin,
+      MILLRACE_API_KEY: millrace().key,
+    };
+    await promisify(execFile)(process.execPath, args, {
+      cwd: project,
+      env,
+      timeout: 170_000,
+    }).catch((error) => {
+      throw new Error(`${error.message}\n${error.stdout}`);
+    });
+  }
+  const suite = async (library: string, url: string) =>
+    node('suite.js', library, url, await millrace().createTopic({ partitions: 1 }));
+
+  beforeAll(async () => {
+    project = await mkdtemp(join(await npmPackages(...PACKAGES, '--ignore-scripts'), 'project-'));
+    await cp(join(import.meta.dirname, 'orms'), project, { recursive: true });
+    await writeFile(join(project, 'package.json'), '{"type":"module"}');
+    await mkdir(join(project, 'node_modules'));
+    for (const name of ['@millrace', '@nestjs', 'typeorm'])
+      await symlink(join(ROOT, 'node_modules', name), join(project, 'node_modules', name));
+    for (const name of ['libraries', 'suite', 'migrations']) {
+      const { code } = await transformFile(join(project, `${name}.ts`), {
+        swcrc: false,
+        jsc: { target: 'es2022' },
+      });
+      await writeFile(join(project, `${name}.js`), code);
+    }
+    await node('../node_modules/.bin/prisma', 'generate');
+  }, 600_000);
+  beforeEach(async () => {
+    database = await freshDatabase();
+  });
+  afterEach(() => database.drop());
+  afterAll(() => rm(project, { recursive: true }));
+
+  it("fit the libraries' types", async () => {
+    const compilerOptions = {
+      types: ['node'],
+      typeRoots: [join(ROOT, 'node_modules/@types')],
+      tsBuildInfoFile: 'build-info',
+    };
+    const config = { extends: join(ROOT, 'tsconfig.json'), compilerOptions, include: ['*.ts'] };
+    await writeFile(join(project, 'tsconfig.json'), JSON.stringify(config));
+    await node(join(ROOT, 'node_modules/typescript-native/bin/tsc'));
+  });
+
+  it.each(LIBRARIES)('work with %s', (library) => suite(library, database.url));
+
+  it.each(WITH_TOOLS)('survive the migrations of %s', (library) =>
+    node('migrations.js', library, database.url),
+  );
+
+  (hasPgBouncer ? describe : describe.skip)('in transaction mode (needs pgbouncer)', () => {
+    let bouncer: ChildProcess;
+    let port: number;
+
+    beforeAll(async () => {
+      const server = new URL(process.env['MILLRACE_TEST_DATABASE_URL']!);
+      const file = join(project, 'pgbouncer.ini');
+      port = await freePort();
+      const lines = [
+        '[databases]',
+        `* = host=${server.hostname} port=${server.port} user=${server.username} password=${server.password}`,
+        '[pgbouncer]',
+        'listen_addr = 127.0.0.1',
+        `listen_port = ${port}`,
+        'unix_socket_dir =',
+        'auth_type = any',
+        'pool_mode = transaction',
+        'default_pool_size = 3',
+        // No state of a session can outlive a transaction by luck.
+        'server_reset_query_always = 1',
+        process.getuid?.() === 0 ? 'user = nobody' : '',
+      ];
+      await writeFile(file, lines.join('\n'));
+      let log = '';
+      bouncer = spawn('pgbouncer', [file]);
+      bouncer.stderr!.on('data', (text) => (log += text));
+      await eventually(
+        () => log,
+        (text) => text.includes('process up'),
+      );
+    });
+    afterAll(async () => {
+      if (bouncer.kill('SIGKILL')) await once(bouncer, 'exit');
+    });
+
+    it.each(LIBRARIES)('work with %s', (library) =>
+      suite(library, Object.assign(new URL(database.url), { host: `127.0.0.1:${port}` }).href),
+    );
+  });
+});

@@ -1,0 +1,131 @@
+/** The outbox and the inbox on one library, through Nest's modules. See ../orms.long.test.ts. */
+import assert from 'node:assert/strict';
+import { after, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { Millrace } from '@millrace/client';
+import { inbox } from '@millrace/client/inbox';
+import { outbox, type Transaction } from '@millrace/client/outbox';
+import {
+  MillraceInbox,
+  MillraceInboxModule,
+  MillraceModule,
+  MillraceOutbox,
+  MillraceOutboxModule,
+} from '@millrace/nest';
+import { NestFactory } from '@nestjs/core';
+
+import { libraries } from './libraries.js';
+
+const [name, url, topic] = process.argv.slice(2) as [string, string, string];
+const [db, second] = [await libraries[name]!(url), await libraries[name]!(url)];
+const millrace = new Millrace();
+await Promise.all(
+  [db, second, db, second].flatMap(({ root }) => [
+    outbox(root, millrace).setup(),
+    inbox(root).setup(),
+  ]),
+);
+
+const errors: unknown[] = [];
+const providers = [{ provide: 'db', useValue: db.root }];
+const options = {
+  dataSource: 'db',
+  imports: [{ module: class DatabaseModule {}, providers, exports: ['db'] }],
+  onError: (error: unknown) => errors.push((error as { code?: string }).code ?? error),
+};
+const imports = [
+  MillraceModule.forRoot(),
+  MillraceOutboxModule.forRoot({ ...options, pollSeconds: 0.02, leaseSeconds: 600 }),
+  MillraceInboxModule.forRoot(options),
+];
+const app = await NestFactory.createApplicationContext(
+  { module: class AppModule {}, imports },
+  { logger: ['error'] },
+);
+const [box, handled] = [app.get<MillraceOutbox>(MillraceOutbox), app.get(MillraceInbox)];
+const stop = new AbortController();
+const log = millrace.tail(topic, { from: 'earliest', signal: stop.signal });
+
+const add = (tx: Transaction, data: string) => box.add(tx, topic, { key: '42', data });
+const next = async () => (await log.next()).value!.event.data;
+const fail = () => Promise.reject(new Error('Undo.'));
+
+/** The data of all events that were committed since the last call. */
+async function published(): Promise<unknown[]> {
+  await db.transaction((tx) => add(tx, 'end'));
+  const all = [];
+  for (let data; (data = await next()) !== 'end';) all.push(data);
+  assert.deepEqual(errors, []);
+  return all;
+}
+
+after(async () => {
+  stop.abort();
+  await app.close();
+  await Promise.all([db.close(), second.close()]);
+});
+
+void it('follows commits, rollbacks and savepoints', async () => {
+  const texts = Array.from({ length: 12 }, (_, index) => `${index} $1 ' " \\ \0 ü`);
+  await assert.rejects(
+    db.transaction((tx) => add(tx, 'undone').then(fail)),
+    /Undo/,
+  );
+  await db.transaction(async (tx, tools) => {
+    await assert.rejects(
+      tools.savepoint((inner) => add(inner, 'undone').then(fail)),
+      /Undo/,
+    );
+    await tools.savepoint((inner) => add(inner, 'inner'));
+    for (const text of texts) await add(tx, text);
+  });
+  assert.deepEqual(await published(), ['inner', ...texts]);
+});
+
+void it('refuses whatever is no transaction', async () => {
+  for (const other of [db.root, second.root, ...db.others] as Transaction[]) {
+    await assert.rejects(add(other, 'never'), /open transaction/);
+    await assert.rejects(box.cancel(other, topic, 'id'), /open transaction/);
+    await assert.rejects(handled.once(other, 'c', { messageId: 'm' }, fail), /open transaction/);
+  }
+});
+
+void it('schedules, replaces and cancels', async () => {
+  const id = '2030-01-01T00:00:00.000Z';
+  await db.transaction(async (tx) => {
+    await box.schedule(tx, topic, { id, data: 'replaced' }, { delaySeconds: 0.5 });
+    await box.schedule(tx, topic, { id, data: 'cancelled' }, { delaySeconds: 0, replace: true });
+    await box.cancel(tx, topic, id);
+    await box.schedule(tx, topic, { id, data: 'due' }, { publishAt: new Date() });
+  });
+  const { event } = (await log.next()).value!;
+  assert.deepEqual([event.id, event.data], [id, 'due']);
+});
+
+void it('handles one of several concurrent deliveries', async () => {
+  const deliver = () =>
+    db.transaction((tx) => handled.once(tx, 'c', { messageId: 'a' }, () => add(tx, 'once')));
+  assert.equal((await Promise.all([deliver(), deliver(), deliver()])).filter(Boolean).length, 1);
+  assert.deepEqual(await published(), ['once']);
+});
+
+for (const messageId of ['throws', 'fails in SQL'])
+  void it(`undoes a handler that ${messageId}, although its caller commits`, async () => {
+    await db.transaction(async (tx, tools) => {
+      const end = messageId === 'throws' ? fail : () => tools.run('SELECT "Undo"');
+      await assert.rejects(
+        handled.once(tx, 'c', { messageId }, () => add(tx, 'undone').then(end)),
+        /Undo/,
+      );
+      await add(tx, 'caught');
+    });
+    await db.transaction((tx) => handled.once(tx, 'c', { messageId }, () => add(tx, 'again')));
+    assert.deepEqual(await published(), ['caught', 'again']);
+  });
+
+void it('postpones a rejected event', async () => {
+  await db.transaction((tx) => box.add(tx, `${topic}-missing`, {}));
+  while (errors.length < 2) await sleep(20);
+  assert.match(errors.slice(0, 2).join(), /TOPIC.*,.*TOPIC/);
+});
