@@ -1,4 +1,5 @@
 /** `@millrace/client/outbox`: events that are committed together with the application's rows. */
+import { withChain } from './cause.js';
 import { connect } from './database.js';
 import type { Database, Queryable, TableOptions, Transaction } from './database.js';
 import type { AnyEvents, NewEventOf } from './event-map.js';
@@ -61,7 +62,7 @@ export function encodeCheckedEvent(topic: string, event: NewEvent): { id: string
   refuseList(event);
   const id = event.id ?? crypto.randomUUID();
   const traced = withCallersTrace({ ...event, time: event.time ?? new Date() });
-  const json = encodeEvent(topic, traced, id);
+  const json = encodeEvent(topic, withChain(traced), id);
   checkEvent(topic, json, event.extensions);
   return { id, json };
 }
