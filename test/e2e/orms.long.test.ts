@@ -40,7 +40,7 @@ describe('the outbox and the inbox', () => {
       ...downloadEnvironment(),
       CHECKPOINT_DISABLE: '1',
       MILLRACE_URL: new URL(millrace().installation.url('GET', '/v1/topics')).origin,
-      MILLRACE_API_KEY: millrace().key,
+      MILLRACE_API_KEY: millrace().installation.adminKey,
     };
     await promisify(execFile)(process.execPath, args, {
       cwd: project,

@@ -56,6 +56,7 @@ const OWN_SCHEMA = 'millrace_client';
 interface Traits extends Queryable, Prisma, Kysely, Drizzle {
   readonly $connect?: unknown;
   readonly rollback?: unknown;
+  readonly session?: { readonly client?: Traits };
   readonly totalCount?: number;
   readonly queryRunner?: Traits;
   readonly isTransactionActive?: boolean;
@@ -84,7 +85,8 @@ function adapterOf(database: Database): Adapter {
     return {
       run: (sql, params) =>
         db.execute({ getSQL: () => ({ toQuery: () => ({ sql, params }) }) } as never),
-      isTransaction: Boolean(db.rollback),
+      // On pg, Drizzle lets an ended transaction write.
+      isTransaction: Boolean(db.rollback) && db.session?.client?.getTransactionStatus?.() !== 'I',
       schema: OWN_SCHEMA,
     };
   requireThat(

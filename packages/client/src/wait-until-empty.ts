@@ -1,6 +1,6 @@
 import type { Connection } from './connection.js';
 import type { ResponseOf } from './request.js';
-import { routesOf } from './routes.js';
+import { NO_QUERY, routesOf } from './routes.js';
 import { sleep } from './signals.js';
 
 const STATS = '/v1/queues/{id}/stats';
@@ -23,7 +23,7 @@ export async function waitUntilEmpty(
   queues: readonly string[],
   signal?: AbortSignal,
 ): Promise<void> {
-  const count = (id: string) => routesOf(connection).route('GET', STATS)(id, { signal });
+  const count = (id: string) => routesOf(connection).route('GET', STATS, NO_QUERY)(id, { signal });
   const areEmpty = async () => (await Promise.all(queues.map(count))).every(isEmpty);
   // During one count, the last handler can publish another job and end. The second count finds it.
   for (let round = 1; !((await areEmpty()) && (await areEmpty())); round += 1)

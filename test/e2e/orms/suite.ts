@@ -91,6 +91,11 @@ void it('refuses whatever is no transaction', async () => {
   }
 });
 
+void it('refuses a transaction that has ended', async () => {
+  const { tx } = await second.transaction(async (open) => ({ tx: open }));
+  await assert.rejects(add(tx, 'never'));
+});
+
 void it('schedules, replaces and cancels', async () => {
   const id = '2030-01-01T00:00:00.000Z';
   await db.transaction(async (tx) => {
@@ -112,7 +117,7 @@ void it('handles one of several concurrent deliveries', async () => {
 
 for (const messageId of ['throws', 'fails in SQL'])
   void it(`undoes a handler that ${messageId}, although its caller commits`, async () => {
-    await db.transaction(async (tx, tools) => {
+    const caller = db.transaction(async (tx, tools) => {
       const end = messageId === 'throws' ? fail : () => tools.run('SELECT "Undo"');
       await assert.rejects(
         handled.once(tx, 'c', { messageId }, () => add(tx, 'undone').then(end)),
@@ -120,8 +125,11 @@ for (const messageId of ['throws', 'fails in SQL'])
       );
       await add(tx, 'caught');
     });
+    // See findings/postgres-js-ignores-rollback-to-savepoint.sh.
+    const commits = messageId === 'throws' || !name.endsWith('postgres.js');
+    await (commits ? caller : assert.rejects(caller, /Undo/));
     await db.transaction((tx) => handled.once(tx, 'c', { messageId }, () => add(tx, 'again')));
-    assert.deepEqual(await published(), ['caught', 'again']);
+    assert.deepEqual(await published(), commits ? ['caught', 'again'] : ['again']);
   });
 
 void it('postpones a rejected event', async () => {

@@ -35,7 +35,7 @@ export function receiver<Data>(
   handler: WebhookHandler<Data>,
   options: WebhookOptions,
 ): Receiver {
-  const { allowBinary } = known(options, 'allowBinary', 'maxBytes', 'onError');
+  const { allowBinary } = known(options, 'allowBinary', 'maxBytes', 'correlation', 'onError');
   requireSecrets(secrets);
   return async (headers, body) => {
     let messages: WebhookMessage<Data>[];

@@ -2,7 +2,7 @@ import type { Connection } from '../connection.js';
 import { MillraceError, requireThat, type Logger } from '../errors.js';
 import type { components } from '../openapi.generated.js';
 import { known } from '../options.js';
-import { routesOf } from '../routes.js';
+import { NO_QUERY, routesOf } from '../routes.js';
 import { sleep } from '../signals.js';
 
 type Schemas = components['schemas'];
@@ -108,16 +108,18 @@ async function create(
       allow(NO_TOPIC, NO_OUTCOME_TOPIC, ID_TAKEN)(error);
       if (error.code !== ID_TAKEN) {
         const topic = error.code === NO_TOPIC ? body.topic : body.queue!.outcomeTopic!;
-        const found = await route('GET', '/v1/topics/{topic}')(topic, { signal }).catch(
-          allow(NO_TOPIC),
-        );
+        const found = await route(
+          'GET',
+          '/v1/topics/{topic}',
+          NO_QUERY,
+        )(topic, { signal }).catch(allow(NO_TOPIC));
         // An operator decides about a topic that Kafka has lost, and about adopting one.
         if (found?.status === 'missing') throw error;
         if (!found)
           await withBody('PUT', '/v1/topics/{topic}')(topic, {}, { signal, adopt: false });
       } else {
         // Either another worker was faster, or the key may not see the holder of the id.
-        const holder = route('GET', '/v1/subscriptions/{id}')(id, { signal });
+        const holder = route('GET', '/v1/subscriptions/{id}', NO_QUERY)(id, { signal });
         if (!(await holder.catch(allow(NO_SUBSCRIPTION)))) throw error;
       }
     },
@@ -152,7 +154,11 @@ export async function ensureQueue(
         error,
       );
     };
-    const found = await route('GET', '/v1/subscriptions/{id}')(id, { signal })
+    const found = await route(
+      'GET',
+      '/v1/subscriptions/{id}',
+      NO_QUERY,
+    )(id, { signal })
       .catch(allow(NO_SUBSCRIPTION, ready && 'AUTH.SCOPE_MISSING'))
       .catch(explain);
     if (found && (ready || found.kind !== 'queue'))
