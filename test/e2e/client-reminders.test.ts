@@ -39,7 +39,8 @@ describe("a reminder in the client's outbox", () => {
 
   /** Holds a relay's request, and lets another take over. @returns a function that lets it arrive */
   async function stall(method: string) {
-    const [held, freed, saved] = [pDefer<void>(), pDefer<void>(), pDefer<void>()];
+    const [held, freed] = [pDefer<void>(), pDefer<void>()];
+    let onSave: (() => void) | undefined;
     const slow = async (url: string, init: RequestInit) => {
       if (init.method === method) {
         held.resolve();
@@ -48,7 +49,7 @@ describe("a reminder in the client's outbox", () => {
       return fetch(url, init);
     };
     const query = (sql: string, values?: unknown[]) => {
-      if (/^(DELETE|UPDATE)/.test(sql)) saved.resolve();
+      if (/^(DELETE|UPDATE)/.test(sql)) onSave?.();
       return source.query(sql, values);
     };
     relay(box({ fetch: slow }, { query }));
@@ -56,7 +57,7 @@ describe("a reminder in the client's outbox", () => {
     await expireLeases();
     return () => {
       freed.resolve();
-      return saved.promise;
+      return new Promise<void>((resolve) => (onSave = resolve));
     };
   }
 

@@ -35,7 +35,7 @@ describe('the outbox and the inbox', () => {
   let project: string;
   let database: TestDatabase;
 
-  async function node(...args: string[]): Promise<void> {
+  async function expectToPass(...args: string[]): Promise<void> {
     const env = {
       ...downloadEnvironment(),
       CHECKPOINT_DISABLE: '1',
@@ -50,8 +50,8 @@ describe('the outbox and the inbox', () => {
       throw new Error(`${error.message}\n${error.stdout}`);
     });
   }
-  const suite = async (library: string, url: string) =>
-    node('suite.js', library, url, await millrace().createTopic({ partitions: 1 }));
+  const expectSuiteToPass = async (library: string, url: string) =>
+    expectToPass('suite.js', library, url, await millrace().createTopic({ partitions: 1 }));
 
   beforeAll(async () => {
     project = await mkdtemp(join(await npmPackages(...PACKAGES, '--ignore-scripts'), 'project-'));
@@ -67,7 +67,7 @@ describe('the outbox and the inbox', () => {
       });
       await writeFile(join(project, `${name}.js`), code);
     }
-    await node('../node_modules/.bin/prisma', 'generate');
+    await expectToPass('../node_modules/.bin/prisma', 'generate');
   }, 600_000);
   beforeEach(async () => {
     database = await freshDatabase();
@@ -83,13 +83,13 @@ describe('the outbox and the inbox', () => {
     };
     const config = { extends: join(ROOT, 'tsconfig.json'), compilerOptions, include: ['*.ts'] };
     await writeFile(join(project, 'tsconfig.json'), JSON.stringify(config));
-    await node(join(ROOT, 'node_modules/typescript-native/bin/tsc'));
+    await expectToPass(join(ROOT, 'node_modules/typescript-native/bin/tsc'));
   });
 
-  it.each(LIBRARIES)('work with %s', (library) => suite(library, database.url));
+  it.each(LIBRARIES)('work with %s', (library) => expectSuiteToPass(library, database.url));
 
   it.each(WITH_TOOLS)('survive the migrations of %s', (library) =>
-    node('migrations.js', library, database.url),
+    expectToPass('migrations.js', library, database.url),
   );
 
   (hasPgBouncer ? describe : describe.skip)('in transaction mode (needs pgbouncer)', () => {
@@ -128,7 +128,10 @@ describe('the outbox and the inbox', () => {
     });
 
     it.each(LIBRARIES)('work with %s', (library) =>
-      suite(library, Object.assign(new URL(database.url), { host: `127.0.0.1:${port}` }).href),
+      expectSuiteToPass(
+        library,
+        Object.assign(new URL(database.url), { host: `127.0.0.1:${port}` }).href,
+      ),
     );
   });
 });

@@ -5,7 +5,7 @@ import { drizzle as onPg } from 'drizzle-orm/node-postgres';
 import type { PgDatabase, PgQueryResultHKT } from 'drizzle-orm/pg-core';
 import { drizzle as onPostgresJs } from 'drizzle-orm/postgres-js';
 import { CamelCasePlugin, Kysely, ParseJSONResultsPlugin, PostgresDialect, sql } from 'kysely';
-import pg from 'pg';
+import { Pool } from 'pg';
 import postgres from 'postgres';
 import { DataSource } from 'typeorm';
 
@@ -57,7 +57,7 @@ const drizzle = (root: PgDatabase<PgQueryResultHKT>, close: Library['close']): L
 /** Opens each library, by its name. */
 export const libraries: Record<string, (url: string) => Library | Promise<Library>> = {
   async pg(connectionString) {
-    const root = new pg.Pool({ connectionString });
+    const root = new Pool({ connectionString });
     const idle = await root.connect();
     return {
       root,
@@ -98,20 +98,18 @@ export const libraries: Record<string, (url: string) => Library | Promise<Librar
       root,
       others: [root.$extends({})],
       transaction: (work) =>
-        root
-          .$extends({})
-          .$transaction((tx) =>
-            work(tx, {
-              savepoint: (inner) => tx.$transaction(inner),
-              run: (text) => tx.$executeRawUnsafe(text),
-            }),
-          ),
+        root.$extends({}).$transaction((tx) =>
+          work(tx, {
+            savepoint: (inner) => tx.$transaction(inner),
+            run: (text) => tx.$executeRawUnsafe(text),
+          }),
+        ),
       close: () => root.$disconnect(),
     };
   },
   Kysely(connectionString) {
     const root = new Kysely<{ orders: { id: string } }>({
-      dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString }) }),
+      dialect: new PostgresDialect({ pool: new Pool({ connectionString }) }),
       plugins: [new CamelCasePlugin(), new ParseJSONResultsPlugin()],
     });
     return {
