@@ -118,7 +118,11 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
           return isNew;
         } catch (error) {
           await query(`ROLLBACK TO ${SAVEPOINT}`).catch((failure: unknown) => {
-            throw new AggregateError([error, failure], 'The handler and its rollback have failed.');
+            throw new AggregateError(
+              [failure],
+              'The rollback of a failed handler has failed too.',
+              { cause: error },
+            );
           });
           await query(`RELEASE ${SAVEPOINT}`);
           throw error;
