@@ -1,5 +1,5 @@
 import * as s from '#common/json/schema.js';
-import { defineReport } from './contract.js';
+import { defineReport, defineRequest } from './contract.js';
 import { attemptFaultSchema, debugInfoSchema } from './delivery-shapes.js';
 import { statusNoteRequest } from './status-waits.js';
 
@@ -103,6 +103,22 @@ export const activityReports = defineReport({
   owner: 'activity',
   description: 'The attempts and counts of one process since its last report.',
   schema: reportSchema,
+});
+
+/** Reading fewer offsets is as quick as asking for their block filters. */
+export const MIN_FILTERED_OFFSETS = 1_000;
+
+/** It also marks the topic as searched, so that it gets filters (ADR 281). */
+export const excludeBlocks = defineRequest({
+  name: 'activity.blocks.exclude.v1',
+  owner: 'activity',
+  access: 'internal',
+  description: 'Returns ranges of a topic in which no event has this id, key or correlation id.',
+  schema: s.closed({ topic: s.string(), topicId: s.string(), term: s.string() }),
+  replySchema: s.object({
+    ranges: s.array(s.object({ partition: count(), from: count(), to: count('Exclusive.') })),
+  }),
+  timeoutMs: 4_000,
 });
 
 /** Ends the waits for events. */

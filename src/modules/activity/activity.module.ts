@@ -20,6 +20,7 @@ import { FateController } from './http/fate.controller.js';
 import { ListsController } from './http/lists.controller.js';
 import { PortalDeliveriesController } from './http/portal.controller.js';
 import { AuditHandlers } from './kafka/audit.handlers.js';
+import { BlockFiltersHandlers } from './kafka/block-filters.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
@@ -27,15 +28,18 @@ import { TenantActivityHandlers } from './kafka/tenant-activity.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
 import { AuditEntity } from './persistence/audit.entity.js';
 import { AuditStore } from './persistence/audit.store.js';
+import { BlockStore } from './persistence/block.store.js';
 import { CounterStore } from './persistence/counter.store.js';
 import { IncidentStore } from './persistence/incident.store.js';
 import { LastDeliveryStore } from './persistence/last-delivery.store.js';
 import { CreateActivity1798588800016 } from './persistence/migrations/1798588800016-create-activity.js';
+import { CreateBlockFilters1798588800058 } from './persistence/migrations/1798588800058-create-block-filters.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
 import { SampleStore } from './persistence/sample.store.js';
 import { TenantActivityStore } from './persistence/tenant-activity.store.js';
+import { BlockFilters } from './reading/block-filters.js';
 import { DeliveryModules } from './reading/delivery-modules.js';
 import { NamesInTopics } from './reading/names-in-topics.js';
 import { ReadableTopics } from './reading/readable-topics.js';
@@ -50,6 +54,9 @@ import { ListDeliveries } from './use-cases/attempts/list-deliveries.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
 import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
 import { ListAuditEntries } from './use-cases/audit/list-audit-entries.js';
+import { BuildFilters } from './use-cases/blocks/build-filters.js';
+import { ExcludeBlocks } from './use-cases/blocks/exclude-blocks.js';
+import { FilterPartition } from './use-cases/blocks/filter-partition.js';
 import { AssessTenants } from './use-cases/counters/assess-tenants.js';
 import { GetOverview } from './use-cases/counters/get-overview.js';
 import { GetSeries } from './use-cases/counters/get-series.js';
@@ -78,6 +85,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         CreateTransport1798588800001,
         CreateActivity1798588800016,
         CreateTenantFence1798588800004,
+        CreateBlockFilters1798588800058,
       ],
     }),
     SchemaRegistryModule,
@@ -87,6 +95,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     AttemptsController,
     AuditHandlers,
     AuditLogController,
+    BlockFiltersHandlers,
     CountersController,
     FateController,
     PortalDeliveriesController,
@@ -118,6 +127,12 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     AuditStore,
     ExpireAuditEntries,
     ListAuditEntries,
+    // Block filters
+    BlockFilters,
+    BlockStore,
+    BuildFilters,
+    ExcludeBlocks,
+    FilterPartition,
     // Counters
     CounterStore,
     AssessTenants,

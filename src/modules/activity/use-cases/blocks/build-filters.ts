@@ -1,0 +1,135 @@
+import { performance } from 'node:perf_hooks';
+import { Inject, Injectable } from '@nestjs/common';
+
+import { TaskRunner } from '#common/async/task-runner.js';
+import { sleep } from '#common/async/wait.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { offsetsIn, type OffsetRange } from '#kafka/client/offset-ranges.js';
+import { MIN_FILTERED_OFFSETS } from '#kafka/contracts/activity.contracts.js';
+import { topicsState, usesRegistry, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { BlockStore, type SearchedTopic } from '../../persistence/block.store.js';
+import { BlockFilters } from '../../reading/block-filters.js';
+import { FilterPartition } from './filter-partition.js';
+
+const EVERY_MS = 10_000;
+const IDLE_EVERY_MS = 60_000;
+/** Then the next topic has its turn. */
+const TURN_MS = 5_000;
+const KEPT_DAYS = 30;
+/** Four blocks take about 50 ms. So the builder uses half of an idle thread, and 3 % of a busy one. */
+const BLOCKS_PER_PAUSE = 4;
+const PAUSE_MS = 50;
+const BUSY_PAUSE_MS = 2_000;
+const BUSY_UTILIZATION = 0.3;
+
+type Topic = SearchedTopic & { readonly state: TopicState };
+
+/** Builds the block filters of searched topics in the background, and deletes needless ones. */
+@Injectable()
+export class BuildFilters {
+  private pauseMs = EVERY_MS;
+  private savedBlocks = 0;
+  /** How each topic was at its last complete turn. A topic that stays so costs no query. */
+  private readonly finished = new Map<string, string>();
+  private readonly task = this.tasks.add({
+    name: 'Building block filters',
+    run: (stopped) => this.execute(stopped),
+    pauseMs: () => this.pauseMs,
+  });
+
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    @InjectStateTable(topicsState) private readonly table: StateTable<TopicState>,
+    private readonly store: BlockStore,
+    private readonly filters: BlockFilters,
+    private readonly partition: FilterPartition,
+    private readonly tasks: TaskRunner,
+  ) {
+    filters.onUnfiltered = () => this.task.wakeSoon();
+  }
+
+  /** Gives each topic one turn. @throws AggregateError with the failures of single topics */
+  async execute(stopped: AbortSignal): Promise<void> {
+    this.pauseMs = EVERY_MS;
+    const topics = await this.searchedTopics();
+    if (topics.length === 0) return void (this.pauseMs = IDLE_EVERY_MS);
+    const names = topics.map(({ state }) => state.name);
+    const starts = await this.log.admin.offsetsOfTopics(names, 'earliest');
+    const ends = await this.log.admin.offsetsOfTopics(names, 'latest');
+    const failures: string[] = [];
+    for (const topic of topics) {
+      if (stopped.aborted) return;
+      const { name } = topic.state;
+      const bounds = [...(ends.get(name)?.offsets ?? [])].flatMap(([partition, to]) => {
+        const from = starts.get(name)?.offsets.get(partition);
+        return from === undefined ? [] : { partition, from, to };
+      });
+      await this.takeTurn(topic, bounds, stopped).catch((error: unknown) =>
+        failures.push(`${name}: ${messageOf(error)}`),
+      );
+    }
+    if (failures.length > 0) throw new AggregateError(failures, failures.join(' '));
+  }
+
+  /** Stores the new searches, and forgets topics that are deleted or no longer searched. */
+  private async searchedTopics(): Promise<Topic[]> {
+    const marked = [...this.filters.searched];
+    if (marked.length > 0) await this.store.markSearched(marked);
+    for (const id of marked) this.filters.searched.delete(id);
+    const rows = await this.store.searched();
+    // Otherwise a new topic would look deleted.
+    if (rows.length === 0 || !(await this.table.caughtUp())) return [];
+    const states = new Map([...this.table.values()].map((state) => [state.kafkaTopicId, state]));
+    const kept = new Map<string, Topic>();
+    for (const row of rows) {
+      const state = states.get(row.topicId);
+      if (state && row.daysSinceSearch < KEPT_DAYS) kept.set(row.topicId, { ...row, state });
+      else await this.store.forget(row.topicId);
+    }
+    for (const id of this.finished.keys()) if (!kept.has(id)) this.finished.delete(id);
+    return [...kept.values()];
+  }
+
+  private async takeTurn(searched: Topic, bounds: readonly OffsetRange[], stopped: AbortSignal) {
+    const { topicId, state, daysSinceReset } = searched;
+    const decodes = usesRegistry(state);
+    const isSmall = bounds.length === state.partitions && offsetsIn(bounds) < MIN_FILTERED_OFFSETS;
+    const seen = JSON.stringify(isSmall || [bounds, decodes, daysSinceReset]);
+    if (this.finished.get(topicId) === seen || !(await this.store.lease(topicId))) return;
+    const topic = await this.log.admin.describeTopic(state.name);
+    if (topic?.id !== topicId) return;
+    if (isSmall || decodes !== searched.decodes || (await this.hasErasedEvents(searched)))
+      await this.store.reset(topicId, decodes);
+    const endsAt = performance.now() + TURN_MS;
+    // Without a leader no block counts as valid, which is no reason to delete it.
+    const led = bounds.filter(({ partition }) => (topic.partitions[partition]?.leader ?? -1) >= 0);
+    for (const { partition, from } of bounds)
+      if (from > 0) await this.store.delete(topicId, { partition, from: 0, to: from });
+    for (const range of isSmall ? [] : led)
+      for await (const _ of this.partition.execute(topic, range)) {
+        await this.giveWay(stopped);
+        if (stopped.aborted || performance.now() > endsAt) return void (this.pauseMs = 0);
+      }
+    this.finished.set(topicId, seen);
+  }
+
+  /** Compaction erases events without moving the log's start, so such filters last only a day. */
+  private async hasErasedEvents({ state, daysSinceReset }: Topic): Promise<boolean> {
+    if (daysSinceReset < 1) return false;
+    const configs = await this.log.admin.topicConfigs(state.name);
+    return configs['cleanup.policy']?.includes('compact') ?? false;
+  }
+
+  /** The short pause shows whether the process has other work. */
+  private async giveWay(stopped: AbortSignal): Promise<void> {
+    this.savedBlocks += 1;
+    if (this.savedBlocks % BLOCKS_PER_PAUSE !== 0) return;
+    const before = performance.eventLoopUtilization();
+    await sleep(PAUSE_MS, stopped);
+    if (performance.eventLoopUtilization(before).utilization > BUSY_UTILIZATION)
+      await sleep(BUSY_PAUSE_MS, stopped);
+  }
+}
