@@ -26,6 +26,7 @@ const benchmarks = {
   failures: './failures/run.mjs',
   sizes: './sizes/run.mjs',
   fate: './fate/run.mjs',
+  lookups: './lookups/run.mjs',
   wait: './fate/wait.mjs',
   scheduler: './scheduler/run.mjs',
   migrate: './migrate/run.mjs',

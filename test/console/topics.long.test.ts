@@ -147,6 +147,14 @@ describe('topics', () => {
     await expectText(page, 'No event matches.');
   });
 
+  it('shows an old event with exactly this key before the text search gets there', async () => {
+    const mentions = numbered(160).map(({ type }) => ({ type, data: 'about order-7' }));
+    const topic = await topicWith([{ type: 'oldest', key: 'order-7', data: 1 }, ...mentions]);
+    const page = await harness.open(`/topics/${topic}/search?q=order-7`);
+    await shown(page, 'oldest');
+    await expectText(page, /not searched yet.*exactly this id or key/);
+  });
+
   it('pages back through large events in several partitions, and shows each once', async () => {
     const events = numbered(90).map(({ type }) => ({ type, data: 'x'.repeat(90_000) }));
     const page = await harness.open(`/topics/${await topicWith(events, 2)}/search`);

@@ -56,6 +56,29 @@ describe('millrace jobs list', () => {
   });
 });
 
+describe('millrace find', () => {
+  it.each([
+    ['', 'exact=order-7'],
+    [' --contains', 'q=order-7'],
+  ])('passes empty pages, and names unread topics:%s', async (option, query) => {
+    const pages = [
+      { data: [], nextCursor: 'c', searched: { skippedTopics: ['refunds'] } },
+      {
+        data: [{ eventId: 'paid-7', key: null }],
+        nextCursor: null,
+        searched: { skippedTopics: [] },
+      },
+    ];
+    const urls: string[] = [];
+    const { stdout, stderr } = await millrace(`find order-7${option}`, {
+      fetch: async (url) => Response.json(pages[urls.push(url) - 1]),
+    });
+    expect(urls[1]).toContain(`${query}&cursor=c`);
+    expect(stdout).toContain('paid-7');
+    expect(stderr).toContain('refunds');
+  });
+});
+
 describe('millrace jobs show', () => {
   const error = { message: 'It is bad.' };
   const show = (attempts: Response) => {

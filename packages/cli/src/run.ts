@@ -11,6 +11,7 @@ import { addDev } from './commands/dev.js';
 import { addDoctor } from './commands/doctor.js';
 import { addEncryption } from './commands/encryption.js';
 import { addExport } from './commands/export.js';
+import { addFind } from './commands/find.js';
 import { addJobs } from './commands/jobs.js';
 import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
@@ -35,6 +36,7 @@ const { version } = createRequire(import.meta.url)('../package.json') as { versi
 const commands = [
   addPublish,
   addTail,
+  addFind,
   addExport,
   addListen,
   addTopics,

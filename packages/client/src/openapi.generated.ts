@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4760031fff06f0751e78ffb7a5fdf686c2174de6c7373c1d1472372f91860f7d
+ * Source: 13351153b11337e89a289eabae0951f0ac4d804715849e823c3e03c81ce5e059
  */
 export interface paths {
     "/livez": {
@@ -14339,6 +14339,8 @@ export interface operations {
                 to?: string;
                 /** @description A message id, or a part of an event's id, key, subject or payload. */
                 q?: string;
+                /** @description An event's whole id, key, message id or correlation id. In a large log, this is much quicker than `q`. */
+                exact?: string;
                 /** @description Only this tenant's events. */
                 tenant?: string;
                 /** @description Only events of this type. A final `*` stands for any rest. */
@@ -14563,7 +14565,7 @@ export interface operations {
                 /** @description Only the events of the endpoint with this id. */
                 endpoint?: string;
                 status?: "delivered" | "waiting" | "retrying" | "given-up";
-                /** @description An event's whole id, key or message id. */
+                /** @description An event's whole id, key, message id or correlation id. */
                 q?: string;
                 /** @description Only events of this type. */
                 type?: string;

@@ -2,9 +2,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { BoundedScan, peekUntil } from './bounded-scan.js';
 import type { EventLog, LogRecord, TopicDescription } from './event-log.js';
+import { without, type OffsetRange } from './offset-ranges.js';
 
 /** Most searches are for recent records. Each step back reads twice as many offsets. */
 const FIRST_STEP = 128;
+/** A search that gets to this step is not for a recent record. */
+const EXCLUDE_FROM_STEP = 512;
 /** Deliveries share the thread. */
 const RECORDS_PER_TURN = 200;
 
@@ -28,11 +31,19 @@ export interface SearchProgress {
 export class NewestRecordSearch {
   private unread: Unread[] = [];
   private found: Found | undefined;
+  private excluding: Promise<unknown> | undefined;
+  /** The result of `exclude`, until `unread` is reduced by it. */
+  private excluded: readonly OffsetRange[] = [];
 
+  /**
+   * @param exclude gives ranges that have no wanted record, and never rejects. The search does not
+   *   wait for it.
+   */
   constructor(
     private readonly log: EventLog,
     private readonly topic: TopicDescription,
     private readonly isWanted: (record: LogRecord) => boolean | Promise<boolean>,
+    private readonly exclude: () => Promise<readonly OffsetRange[]>,
   ) {}
 
   /**
@@ -56,10 +67,10 @@ export class NewestRecordSearch {
       from: Math.max(range.from, starts.get(range.partition) ?? 0),
     }));
     for (let goesOn = true; ; goesOn = await this.readStep(this.unread.pop()!, timeUp)) {
-      this.unread = this.unread
-        .filter(({ from, to }) => from < to)
+      this.unread = without(this.unread, this.excluded)
         .filter(({ partition, from, before }) => this.isNewer(partition, from, before))
         .sort((one, other) => one.before - other.before || 0);
+      this.excluded = [];
       if (!goesOn || timeUp.aborted || this.unread.length === 0)
         return { ends, unread: this.unread, found: this.found };
     }
@@ -73,11 +84,13 @@ export class NewestRecordSearch {
 
   /** Reads the end of a range. @returns false if the time is up, or the range has just expired */
   private async readStep(range: Unread, timeUp: AbortSignal): Promise<boolean> {
+    if (range.step >= EXCLUDE_FROM_STEP)
+      this.excluding ??= this.exclude().then((ranges) => (this.excluded = ranges));
     const from = Math.max(range.from, range.to - range.step);
     const scan = new BoundedScan(this.log, this.topic, { ...range, from });
     let { before } = range;
     try {
-      for (let count = 1; !timeUp.aborted; count += 1) {
+      for (let count = 1; !timeUp.aborted && this.excluded.length === 0; count += 1) {
         const record = await peekUntil(scan, timeUp);
         if (record === undefined) break;
         const { partition, offset, timestamp } = record;
@@ -94,6 +107,6 @@ export class NewestRecordSearch {
       { ...range, to: from, step: range.step * 2, before },
       { ...range, from: scan.position },
     );
-    return scan.finished;
+    return scan.finished || this.excluded.length > 0;
   }
 }

@@ -1,5 +1,6 @@
 import { BoundedScan, type UnreadablePart } from './bounded-scan.js';
 import type { EventLog, LogRecord } from './event-log.js';
+import type { OffsetRange } from './offset-ranges.js';
 
 const FIRST_WINDOW = 16;
 const MAX_HELD_BYTES = 1024 * 1024;
@@ -12,10 +13,12 @@ export class ReverseScan {
   private held: LogRecord[] = [];
   private window = FIRST_WINDOW;
 
+  /** @param parts the scan reads only these parts of the range; in ascending order */
   constructor(
     private readonly log: EventLog,
     private readonly topic: { readonly name: string; readonly id: string },
-    private readonly range: Readonly<Record<'partition' | 'from' | 'to', number>>,
+    private readonly range: OffsetRange,
+    private readonly parts: readonly OffsetRange[] = [range],
   ) {
     this.position = range.to;
   }
@@ -38,6 +41,12 @@ export class ReverseScan {
     return this.held;
   }
 
+  /** Whether a scan that ends at this offset would have the same records left as this one. */
+  isAt(offset: number): boolean {
+    if (offset <= this.position || offset > this.range.to) return offset === this.position;
+    return !this.parts.some(({ from, to }) => from < offset && to > this.position);
+  }
+
   /** The last unread record, which stays in the scan; undefined: the range has ended. */
   async peek(signal: AbortSignal): Promise<LogRecord | undefined> {
     while (!this.finished && this.held.length === 0) await this.readWindow(signal);
@@ -55,8 +64,11 @@ export class ReverseScan {
   }
 
   private async readWindow(signal: AbortSignal): Promise<void> {
+    const part = this.parts.findLast(({ from }) => from < this.position);
+    this.position = Math.min(this.position, part?.to ?? this.range.from);
+    if (part === undefined) return;
     const { partition, position: to } = this;
-    const from = Math.max(this.range.from, to - this.window);
+    const from = Math.max(part.from, to - this.window);
     const scan = new BoundedScan(this.log, this.topic, { partition, from, to });
     const records: LogRecord[] = [];
     let bytes = 0;

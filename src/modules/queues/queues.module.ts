@@ -35,6 +35,7 @@ import { ListingStore } from './persistence/listing.store.js';
 import { OutcomeStore } from './persistence/outcome.store.js';
 import { ResultStore } from './persistence/result.store.js';
 import { StallStore } from './persistence/stall.store.js';
+import { AskBlockFilters } from './use-cases/ask-block-filters.js';
 import { CancelMessage } from './use-cases/cancel-message.js';
 import { CountMessages } from './use-cases/count-messages.js';
 import { FindMessage } from './use-cases/find-message.js';
@@ -108,6 +109,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
         storeOf(ResultStore, 'queues'),
         storeOf(StallStore, 'queues'),
         statusWaiterFor('queues'),
+        AskBlockFilters,
         FindMessage,
         CancelMessage,
         FollowMessage,

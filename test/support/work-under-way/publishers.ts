@@ -2,6 +2,7 @@
 import { createHmac } from 'node:crypto';
 
 import { eventually } from '../eventually.js';
+import { produce } from '../produce.js';
 import { sqsClient, type SqsCredentials } from '../sqs.js';
 import { untilMatches, untilPasses } from '../until-passes.js';
 import { expectEvents, idsOf, WEEK_SECONDS, type Part, type Site, type Stored } from './site.js';
@@ -24,6 +25,20 @@ const deduplication: Part<null> = {
     await expect(pay(site, 'wrong', 1)).rejects.toThrow('SCHEMA');
     await pay(site, 'second');
     expect(dataOf(await site.events('payments'))).toEqual([{ id: 'first' }, { id: 'second' }]);
+  },
+};
+
+/** A topic is large enough for block filters. Stored ones must hide no event from a later build. */
+const lookups: Part<null> = {
+  async leave(site) {
+    await site.putTopic('searched');
+    const records = Array.from({ length: 1_000 }, (_, at) => ({ key: `key-${at}`, value: '1' }));
+    await produce([site.address.kafka], 'searched', records);
+    await site.list('events?topic=searched&exact=key-7', 1);
+    return null;
+  },
+  async check(site) {
+    await site.list('events?topic=searched&exact=key-7', 1);
   },
 };
 
@@ -155,4 +170,4 @@ const sqs: Part<{ key: SqsCredentials; MessageId?: string }> = {
   },
 };
 
-export const publishers = { deduplication, scheduled, cron, source, sqs };
+export const publishers = { lookups, deduplication, scheduled, cron, source, sqs };

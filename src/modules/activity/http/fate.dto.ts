@@ -258,6 +258,12 @@ export class ListEventsQuery extends FindEventQuery {
   @OptionalText(1024, "A message id, or a part of an event's id, key, subject or payload.")
   readonly q?: string;
 
+  @OptionalText(
+    4_096,
+    "An event's whole id, key, message id or correlation id. In a large log, this is much quicker than `q`.",
+  )
+  readonly exact?: string;
+
   @OptionalText(249, "Only this tenant's events.")
   readonly tenant?: string;
 

@@ -31,7 +31,7 @@ export class PortalDeliveriesQuery extends PickType(PageQuery, ['limit']) {
   @OptionalField(s.choice(selectableStatuses))
   readonly status?: SelectableStatus;
 
-  @OptionalText(4_096, "An event's whole id, key or message id.")
+  @OptionalText(4_096, "An event's whole id, key, message id or correlation id.")
   readonly q?: string;
 
   @OptionalText(4_096, 'Only events of this type.')

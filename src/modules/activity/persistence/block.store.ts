@@ -30,7 +30,8 @@ const LAST = `
 const SAVE = `
   INSERT INTO block_filters VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)
   ON CONFLICT (topic_id, partition, from_offset) DO UPDATE SET
-    (to_offset, leader_epoch, bytes, has_decoded_keys, set_bits, filter) = ($4, $5, $6, $7, $8, $9)`;
+    (to_offset, leader_epoch, bytes, has_decoded_keys, set_bits, filter) = ($4, $5, $6, $7, $8, $9)
+  WHERE block_filters.to_offset < $4`;
 
 /** A topic that gets filters. */
 export interface SearchedTopic {
@@ -62,7 +63,7 @@ export class BlockStore {
     return (await this.dataSource.query<Block[]>(LAST, [topicId, partition]))[0];
   }
 
-  /** Replaces the block that begins at the same offset. */
+  /** Replaces a shorter block that begins at the same offset. */
   async save(topicId: string, block: Block): Promise<void> {
     const { partition, from, to, leaderEpoch, bytes, hasDecodedKeys, setBits, filter } = block;
     const row = [topicId, partition, from, to, leaderEpoch, bytes, hasDecodedKeys, setBits, filter];

@@ -5,6 +5,7 @@ import { groupBy } from '#common/collections/group-by.js';
 import { millisecondsOf } from '#common/events/record-time.js';
 import type { EventLog, LogRecord, OffsetAt, TopicDescription } from '#kafka/client/event-log.js';
 import { LogError, LogOffsetOutOfRange, LogTopicGone } from '#kafka/client/log.errors.js';
+import type { OffsetRange } from '#kafka/client/offset-ranges.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
 import type { EventPosition } from '#kafka/contracts/delivery-status.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
@@ -31,6 +32,8 @@ export interface SearchTask<Found> {
   readonly limit: number;
   /** The search reads nothing below this offset of a partition. */
   readonly firstOffset?: (at: Omit<EventPosition, 'offset'>) => number;
+  /** Gives the parts of a topic's ranges that may have a result, in ascending order. */
+  readonly narrow?: (topic: TopicDescription, ranges: OffsetRange[]) => Promise<OffsetRange[]>;
   /** Returns undefined for other records. @param ahead gives the partition's next records */
   pick(
     record: LogRecord,
@@ -90,18 +93,19 @@ export class LogSearch<Found> {
       // The log may have been truncated since the cursor was made.
       named && this.offsets(name, 'latest'),
     ]);
-    const sources = [...ends].flatMap(([partition, end]) => {
+    const ranges = [...ends].flatMap(([partition, end]) => {
       const to = Math.min(named?.get(partition) ?? end, latest?.get(partition) ?? end);
       const first = starts.get(partition);
       if (first === undefined) return [];
       const wanted = this.task.firstOffset?.({ topic: name, topicId: topic.id, partition }) ?? 0;
-      return {
-        topic,
-        scan: new ReverseScan(this.log, topic, { partition, from: Math.max(first, wanted), to }),
-      };
+      return { partition, from: Math.max(first, wanted), to };
     });
-    if (sources.length < topic.partitions.length) this.skipped.add(name);
-    return sources;
+    if (ranges.length < topic.partitions.length) this.skipped.add(name);
+    const parts = (await this.task.narrow?.(topic, ranges)) ?? ranges;
+    return ranges.map((range) => {
+      const own = parts.filter(({ partition }) => partition === range.partition);
+      return { topic, scan: new ReverseScan(this.log, topic, range, own) };
+    });
   }
 
   /** @returns the time that the search has reached */
@@ -143,7 +147,7 @@ export class LogSearch<Found> {
     await this.inParallel([...topics], async ([{ name, id }, sources]) => {
       const byTime = await this.orSkip(name, () => this.offsets(name, { timestamp: backTo }));
       const others = sources
-        .filter(({ scan }) => scan.position !== byTime?.get(scan.partition))
+        .filter(({ scan }) => !scan.isAt(byTime?.get(scan.partition) ?? -1))
         .map(({ scan }) => [scan.partition, scan.position] as const);
       if (others.length > 0) offsets.set(tagOf(id), new Map(others));
     });

@@ -28,6 +28,7 @@ import {
 } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { MessageNotFound, SearchUnfinished } from '../domain/queues.errors.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { AskBlockFilters } from './ask-block-filters.js';
 
 /** How long one request may read the log. */
 const READ_MS = 4_000;
@@ -54,7 +55,7 @@ export interface FoundMessage {
 const hasId = (event: CloudEvent, id: string): boolean =>
   event.id === id || (event.id.startsWith(id) && event.extensions['scheduledid'] === id);
 
-/** Finds a queue's message by the id of its event, without an index (ADR 242). */
+/** Finds a queue's message by the id of its event, in the log (ADR 242). */
 @Injectable()
 export class FindMessage {
   private readonly searches = boundedMap<SearchProgress>(REMEMBERED_SEARCHES);
@@ -64,6 +65,7 @@ export class FindMessage {
     private readonly access: QueueAccess,
     private readonly decoder: RecordDecoder,
     private readonly quotas: Quotas,
+    private readonly filters: AskBlockFilters,
   ) {}
 
   /**
@@ -114,15 +116,18 @@ export class FindMessage {
   ): Promise<ChosenEvent | undefined> {
     const epochs = topic.partitions.map(({ leaderEpoch }) => leaderEpoch);
     const key = [queue.uid, newestRevision(queue), topic.id, epochs, messageId('', wanted)].join();
-    const search = new NewestRecordSearch(this.log, topic, (record) => {
+    const isWanted = (record: LogRecord) => {
       // Decoding changes none of the three.
       const event = fromRecord(record);
       const isNamed =
         hasId(event, wanted.id) && event.source === wanted.source && event.tenant === wanted.tenant;
       return isNamed && this.eventFor(queue, record).then(Boolean);
-    });
+    };
+    const exclude = () => this.filters.execute(topic, wanted.id);
+    const search = new NewestRecordSearch(this.log, topic, isWanted, exclude);
     const progress = await search.run(AbortSignal.timeout(READ_MS), this.searches.get(key));
     this.searches.set(key, progress);
+    this.filters.keepWarm(topic, progress.ends);
     if (progress.unread.length > 0) throw new SearchUnfinished();
     return progress.found;
   }

@@ -69,7 +69,7 @@ export function EventSearch() {
   const queries = useQueryClient();
   const seesTenants = useSession().tenant === null;
   function refresh() {
-    void queries.resetQueries({ queryKey: searchQuery(asked).queryKey, exact: true });
+    void queries.resetQueries({ queryKey: searchQuery(asked).queryKey });
     setRun(run + 1);
   }
   return (

@@ -21,7 +21,7 @@ export type FateView = {
 };
 /** What to search for, and where. */
 export type Search = Partial<
-  Record<'q' | 'tenant' | 'type' | 'topic' | 'from' | 'to' | 'filter', string>
+  Record<'q' | 'exact' | 'tenant' | 'type' | 'topic' | 'from' | 'to' | 'filter', string>
 >;
 /** The result of one request of a search. */
 export type SearchPage = ResponseOf<'GET', '/v1/events'>;
@@ -53,3 +53,11 @@ export const searchQuery = (search: Search) =>
     staleTime: Infinity,
     gcTime: 0,
   });
+
+/** The events of pages, each once. A search for a text and an exact lookup may find the same ones. */
+export function rowsOf(pages: SearchPage[]): SearchPage['data'] {
+  const rows = pages.flatMap(({ data }) => data);
+  return [
+    ...new Map(rows.map((row) => [[row.topic, row.partition, row.offset].join(), row])).values(),
+  ];
+}

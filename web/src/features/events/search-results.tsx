@@ -7,7 +7,7 @@ import { useSession } from '../session/session';
 import { keyTextOf } from './event-key';
 import { EventName, PanelLink, placeText } from './event-name';
 import { Deliveries, OpenEventButton } from './event-panel';
-import { searchQuery, type Search, type SearchPage } from './queries';
+import { rowsOf, searchQuery, type Search, type SearchPage } from './queries';
 
 type Row = SearchPage['data'][number];
 
@@ -53,13 +53,21 @@ function NewestFate({ row: { topic, partition, offset, type, eventId } }: { row:
   );
 }
 
-function Findings({ pages, search }: { pages: SearchPage[]; search: Search }) {
+function Findings({
+  pages,
+  search,
+  hasMore,
+}: {
+  pages: SearchPage[];
+  search: Search;
+  hasMore: boolean;
+}) {
   const { can } = useSession();
   const [opened] = useParam('event');
-  const rows = pages.flatMap(({ data }) => data);
+  const rows = rowsOf(pages);
   const skipped = new Set(pages.flatMap(({ searched }) => searched.skippedTopics));
   const empty =
-    pages.at(-1)!.nextCursor || skipped.size > 0 ? (
+    hasMore || skipped.size > 0 ? (
       <Empty title="No match so far." />
     ) : (
       <Empty icon="search" title="No event matches.">
@@ -95,6 +103,20 @@ function Findings({ pages, search }: { pages: SearchPage[]; search: Search }) {
   );
 }
 
+/** Looks the text up as a whole id or key, which is quick at any age. */
+function useExactLookup({ q, ...search }: Search, isNeeded: boolean, isRunning: boolean) {
+  const { data, error, hasNextPage, isFetching, fetchNextPage } = useInfiniteQuery({
+    ...searchQuery({ ...search, q, exact: q ?? '' }),
+    enabled: Boolean(q) && isNeeded,
+  });
+  const pages = data?.pages ?? [];
+  const goesOn = isRunning && hasNextPage && !error && rowsOf(pages).length < RUN.rows;
+  useEffect(() => {
+    if (goesOn && !isFetching) void fetchNextPage({ cancelRefetch: false });
+  }, [goesOn, isFetching, fetchNextPage, pages.length]);
+  return { pages, isComplete: pages.length > 0 && !hasNextPage };
+}
+
 /** Runs a search request by request, and shows how far it has come. */
 export function SearchResults({ search }: { search: Search }) {
   const { data, error, hasNextPage, isFetching, fetchNextPage } = useInfiniteQuery(
@@ -109,20 +131,26 @@ export function SearchResults({ search }: { search: Search }) {
   useEffect(() => {
     if (isRunning && !isFetching) void fetchNextPage({ cancelRefetch: false });
   }, [isRunning, isFetching, fetchNextPage, requests]);
+  const exact = useExactLookup(search, hasNextPage, isRunning);
+  const all = [...pages, ...exact.pages];
   const further = { requests: requests + RUN.requests, rows: rows + RUN.rows };
   const searched = pages.at(-1)?.searched;
   return (
     <>
       {searched && (
         <output className="muted small">
-          Found {plural(rows, 'event')}. Searched {plural(searched.topics, 'topic')} back to{' '}
+          Found {plural(rowsOf(all).length, 'event')}. Searched {plural(searched.topics, 'topic')}{' '}
+          back to{' '}
           {hasNextPage || search.from ? <Time value={searched.backTo} /> : 'the oldest event'}.{' '}
           {hasNextPage &&
             (isRunning ? 'The search continues…' : 'Older events are not searched yet.')}
+          {hasNextPage &&
+            exact.isComplete &&
+            ' Older events with exactly this id or key are included.'}
         </output>
       )}
       <Loaded query={{ data, error, refetch: fetchNextPage }} what="the events">
-        {() => <Findings pages={pages} search={search} />}
+        {() => <Findings pages={all} search={search} hasMore={hasNextPage} />}
       </Loaded>
       {canGoOn && (
         <div>

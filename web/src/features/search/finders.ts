@@ -1,6 +1,7 @@
 import { linkOptions, type NavigateOptions } from '@tanstack/react-router';
 import { api } from '../../api/client';
 import type { Command } from '../../components';
+import { rowsOf } from '../events/queries';
 import type { useSession } from '../session/session';
 import { titleOf } from '../subscriptions/title';
 
@@ -68,10 +69,12 @@ async function keys(text: string, signal: AbortSignal): Promise<Found[]> {
   }));
 }
 
-/** The newest events with a text. It is one request; the page Events goes further. */
+/** The newest events with a text. Older ones must have it as an id or key. The page Events goes further. */
 export async function recentEvents(q: string, signal: AbortSignal) {
   const page = await api('GET', '/v1/events', { query: { q, limit }, signal });
-  const found = page.data.map(
+  const exact =
+    page.nextCursor && (await api('GET', '/v1/events', { query: { exact: q, limit }, signal }));
+  const found = rowsOf(exact ? [exact, page] : [page]).map(
     ({ topic, partition, offset, type, tenant, key, excerpt }): Found => ({
       id: `${topic}/${partition}/${offset}`,
       title: type,

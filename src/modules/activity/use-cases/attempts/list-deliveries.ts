@@ -4,7 +4,7 @@ import pLimit, { type LimitFunction } from 'p-limit';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { decodePageCursor, encodePageCursor, type Page } from '#common/collections/paging.js';
-import { isMessageId, messageId } from '#common/events/message-id.js';
+import { messageId } from '#common/events/message-id.js';
 import { recordTime } from '#common/events/record-time.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -45,7 +45,7 @@ export interface DeliveryQuery extends Pick<
 > {
   readonly endpoint?: string;
   readonly status?: SelectableStatus;
-  /** An event's whole id, key or message id. */
+  /** An event's whole id, key, message id or correlation id. */
   readonly q?: string;
 }
 
@@ -126,11 +126,6 @@ export class ListDeliveries {
     { q, ...query }: DeliveryQuery,
   ): Promise<Result<Candidate>> {
     const byTopic = groupBy(webhooks.flatMap(topicViews), ({ topic }) => topic);
-    const isNamed = ({ event, position }: Hit) =>
-      q === undefined ||
-      q === event.id ||
-      q === event.partitionkey ||
-      (isMessageId(q) && q === messageId(position.topic, event));
     const candidateOf = (hit: Hit): Candidate | undefined => {
       const { topic } = hit.position;
       const stored = this.events.describe(hit, tenant);
@@ -147,8 +142,8 @@ export class ListDeliveries {
     const { data, nextCursor, searched } = await this.search.execute(
       { tenant },
       [...byTopic.keys()],
-      { ...query, firstOffset },
-      (hit) => (isNamed(hit) ? candidateOf(hit) : undefined),
+      { ...query, exact: q, firstOffset },
+      candidateOf,
     );
     return { data, nextCursor, isPartial: searched.skippedTopics.length > 0 };
   }

@@ -108,6 +108,8 @@ export class BuildFilters {
     const led = bounds.filter(({ partition }) => (topic.partitions[partition]?.leader ?? -1) >= 0);
     for (const { partition, from } of bounds)
       if (from > 0) await this.store.delete(topicId, { partition, from: 0, to: from });
+    // A turn may end early, so the same partitions must not always come first.
+    led.push(...led.splice(0, Math.floor(Math.random() * led.length)));
     for (const range of isSmall ? [] : led)
       for await (const _ of this.partition.execute(topic, range)) {
         await this.giveWay(stopped);

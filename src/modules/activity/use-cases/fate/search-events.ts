@@ -11,14 +11,18 @@ import type { EventPosition } from '#kafka/contracts/delivery-status.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import { readOnce, type RecordView } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { hasTerm } from '../../domain/blocks/terms.js';
 import { hasText, hasType } from '../../domain/fate/event-text.js';
 import { decodeSearch, encodeSearch } from '../../domain/fate/search-position.js';
+import { BlockFilters } from '../../reading/block-filters.js';
 import { LogSearch, type SearchTask } from '../../reading/log-search.js';
 
 /** The conditions of a search. Times are Unix milliseconds. */
 export interface SearchQuery extends Pick<SearchTask<Hit>, 'firstOffset'> {
   /** A message id, or a part of an event's id, key, subject or payload. */
   readonly text?: string;
+  /** An event's whole id, key, message id or correlation id. Block filters make this quick. */
+  readonly exact?: string;
   readonly tenant?: string;
   /** A final `*` stands for any rest. */
   readonly type?: string;
@@ -48,13 +52,14 @@ export interface SearchResult<Found> extends Page<Found> {
 
 const timeOf = (ms: number): string => new Date(ms).toISOString();
 
-/** Searches topics, newest event first. No index exists, so each request reads a limited part. */
+/** Searches topics, newest event first. Each request reads a limited part. */
 @Injectable()
 export class SearchEvents {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly decoder: RecordDecoder,
+    private readonly filters: BlockFilters,
   ) {}
 
   /**
@@ -68,20 +73,23 @@ export class SearchEvents {
     query: SearchQuery,
     select: (hit: Hit) => Found | undefined,
   ): Promise<SearchResult<Found>> {
-    const { limit, cursor, firstOffset, rangeMs = Infinity } = query;
-    const name = JSON.stringify([query.text, query.tenant, query.type, query.from, query.to]);
+    const { text, exact, limit, cursor, firstOffset, rangeMs = Infinity } = query;
+    const name =
+      JSON.stringify([text, query.tenant, query.type, query.from, query.to]) + (exact ?? '');
     const resumed = cursor === undefined ? undefined : decodeSearch(name, cursor);
     const to = resumed?.to ?? query.to ?? this.clock.now().getTime();
     // Kafka gives negative times other meanings.
     const from = Math.max(0, query.from ?? to - rangeMs);
     if (from >= to) throw new RequestInvalid('`from` must be before `to`, whose default is now.');
     const atEnd = resumed === undefined && query.to === undefined;
-    const task = {
+    const term = exact || (text && isMessageId(text) ? text : undefined);
+    const task: SearchTask<Found> = {
       topics,
       from,
       atEnd,
       limit,
       firstOffset,
+      narrow: term ? (topic, ranges) => this.filters.narrow(topic, ranges, term) : undefined,
       pick: this.picker(viewer, query, select),
     };
     const search = new LogSearch(this.log, task, resumed ?? { to, backTo: to, offsets: new Map() });
@@ -101,7 +109,7 @@ export class SearchEvents {
 
   private picker<Found>(
     viewer: RecordView,
-    { text, tenant, type }: SearchQuery,
+    { text, exact, tenant, type }: SearchQuery,
     select: (hit: Hit) => Found | undefined,
   ): SearchTask<Found>['pick'] {
     const isId = text !== undefined && isMessageId(text);
@@ -113,7 +121,8 @@ export class SearchEvents {
       // A match on the record's bytes would reveal fields that are hidden from the viewer.
       const event = await readOnce(this.decoder, record, viewer, ahead);
       if (event === undefined || (type && !hasType(event, type))) return undefined;
-      if (text && !isId && !hasText(event, text)) return undefined;
+      if (exact && !hasTerm(topic, event, exact)) return undefined;
+      if (text && !isId && !hasText(event, text) && !hasTerm(topic, event, text)) return undefined;
       return select({ record, event, position: { topic, topicId, partition, offset } });
     };
   }

@@ -1,0 +1,49 @@
+import type { Command } from 'commander';
+
+import { keyCellOf } from '../payload.js';
+import type { Session } from '../session.js';
+import { examples } from '../text.js';
+import { atLeast } from '../values.js';
+
+interface FindOptions {
+  readonly contains?: true;
+  readonly topic?: string;
+  readonly tenant?: string;
+  readonly limit: number;
+}
+
+/** Adds `millrace find`. */
+export function addFind(program: Command, session: () => Session): void {
+  program
+    .command('find <text>')
+    .summary('find stored events by an id or a key')
+    .description('Lists the events with this id, key, message id or correlation id, newest first.')
+    .option(
+      '--contains',
+      'match a part of an id, key, subject or payload; this reads the whole log',
+    )
+    .option('--topic <topic>', 'only this topic')
+    .option('--tenant <tenant>', 'only this tenant')
+    .option('--limit <count>', 'at most so many', atLeast(1), 50)
+    .addHelpText('after', examples('find order-1042'))
+    .action((text, options) => find(session(), text, options));
+}
+
+function find(session: Session, text: string, { contains, limit: left, ...scope }: FindOptions) {
+  const search = { ...scope, ...(contains ? { q: text } : { exact: text }) };
+  return session.list(
+    async ({ cursor, limit }) => {
+      const query = { ...search, cursor, limit: Math.min(limit, left) };
+      const { data, nextCursor, searched } = await session.request('GET', '/v1/events', { query });
+      for (const topic of searched.skippedTopics)
+        session.note(`Millrace could not read all of ${topic}, so events may be missing.`);
+      left -= data.length;
+      if (left <= 0 && nextCursor) session.note('There may be more. Raise --limit to see them.');
+      return { data, nextCursor: left > 0 ? nextCursor : null };
+    },
+    (event) => {
+      const { storedAt: stored, topic, partition, offset, type, eventId: id, tenant } = event;
+      return { stored, topic, partition, offset, type, id, key: keyCellOf(event), tenant };
+    },
+  );
+}
