@@ -147,6 +147,12 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'topic',
     request: ({ topic }) => ({ query: `?topic=${topic}` }),
   },
+  // It also needs `consume`. The test of timelines checks that, and what limited keys see.
+  'GET /v1/timelines/{correlationId}': {
+    scope: manage,
+    limit: 'none',
+    request: () => ({ query: '?limit=0' }),
+  },
 
   'GET /v1/schedules': { scope: manage, limit: 'list' },
   'GET /v1/schedules/{id}': ofSchedule,

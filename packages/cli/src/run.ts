@@ -24,6 +24,7 @@ import { addSources } from './commands/sources.js';
 import { addSubscriptions } from './commands/subscriptions.js';
 import { addTail } from './commands/tail.js';
 import { addTenants } from './commands/tenants.js';
+import { addTimeline } from './commands/timeline.js';
 import { addTopics } from './commands/topics.js';
 import { ExitCode, failureOf } from './failure.js';
 import { Session, type GlobalOptions, type Host } from './session.js';
@@ -44,6 +45,7 @@ const commands = [
   addSources,
   addApply,
   addJobs,
+  addTimeline,
   addDeliveries,
   addDeadLetters,
   addSeek,

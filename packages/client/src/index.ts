@@ -31,6 +31,13 @@ export {
 export type { Method, PathOf, RequestOptions, ResponseOf } from './request.js';
 export type { StreamHandler } from './subscribe.js';
 export type { PartitionRange, StoredMessage, TailOptions } from './tail.js';
+export type {
+  Timeline,
+  TimelineEvent,
+  TimelineOptions,
+  TimelineRef,
+  TimelineWaitOptions,
+} from './timeline.js';
 export type { Finished, Outcome, WaitOptions } from './wait-for.js';
 export type { WatchOptions } from './watch.js';
 export type { QueueDefinition } from './work/ensure-queue.js';

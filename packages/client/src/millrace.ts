@@ -39,6 +39,14 @@ import {
 } from './request.js';
 import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
 import { tail, tailBytes, tailLines, type TailOptions } from './tail.js';
+import {
+  timeline,
+  waitForTimeline,
+  type Timeline,
+  type TimelineOptions,
+  type TimelineRef,
+  type TimelineWaitOptions,
+} from './timeline.js';
 import { waitFor, type Finished, type StoredAt, type WaitOptions } from './wait-for.js';
 import { routesOf } from './routes.js';
 import { waitUntilEmpty } from './wait-until-empty.js';
@@ -209,6 +217,24 @@ export class Millrace<Events = AnyEvents> {
     options: Pick<WaitOptions, 'signal'> = {},
   ): Promise<void> {
     return waitUntilEmpty(this.connection, [queues].flat(), known(options, 'signal').signal);
+  }
+
+  /**
+   * Returns an event's chain, across topics, with each delivery. An unknown id gives no events.
+   * The key needs the scopes `manage` and `consume`.
+   * @throws MillraceError, or the signal's reason
+   */
+  timeline(of: TimelineRef, options: TimelineOptions = {}): Promise<Timeline> {
+    return timeline(this.connection, of, options);
+  }
+
+  /**
+   * Resolves when a timeline has ended, with or without success: check `totals.failed`. Millrace
+   * cannot see the rows of your outbox, so with an outbox, name the last event in `until`.
+   * @throws MillraceError CLIENT.WAIT_TIMEOUT, or the signal's reason
+   */
+  waitForTimeline(of: TimelineRef, options: TimelineWaitOptions = {}): Promise<Timeline> {
+    return waitForTimeline(this.connection, of, options);
   }
 
   /**

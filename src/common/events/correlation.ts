@@ -31,3 +31,12 @@ export const causedBy = (
   [CAUSATION_ID]: messageId,
   [CAUSATION_SUBSCRIPTION]: subscriptionId,
 });
+
+/** The cause that an event names, and the subscription that has delivered it. Both may be forged. */
+export function causeOf({ extensions }: Extended) {
+  const named = (name: string): string | null => {
+    const text = String(extensions[name] ?? '');
+    return text !== '' && text.length <= 255 ? text : null;
+  };
+  return { causationId: named(CAUSATION_ID), publishedBy: named(CAUSATION_SUBSCRIPTION) };
+}

@@ -23,7 +23,7 @@ import {
   type Undelivered,
   type WaitingEvent,
 } from './delivery-shapes.js';
-import { deliveryStatusRequest } from './delivery-status.js';
+import { deliveryStatusRequest, statusListRequest } from './delivery-status.js';
 import { limitStatsFields } from './limit-stats.js';
 import type { ModuleName } from './module-names.js';
 import { aboutSubscription, anyList, naturalNumber } from './request-schemas.js';
@@ -237,6 +237,7 @@ export function kindRequests<Stats>(owner: ModuleName, kind: string, stats: Stat
       stats.timeoutMs,
     ),
     deliveryStatuses: deliveryStatusRequest(owner, kind),
+    statusList: statusListRequest(owner, kind),
     awaitStatuses: statusWaitsRequest(owner, kind),
     backlogs: backlogRequest(owner),
     gaps: request<PageRequest, GapPage>(

@@ -116,3 +116,23 @@ export const deliveryStatusRequest = (owner: ModuleName, kind: string) =>
     timeoutMs: 2_000,
     concurrency: 1_000,
   });
+
+/** The most addresses in one list. Their statuses must fit into one record. */
+export const MAX_LISTED_STATUSES = 400;
+
+/** A status without a worker's values. `owesOutcome`: the queue has yet to publish its outcome. */
+export type ListedStatus = DeliveryStatus & { readonly owesOutcome?: boolean };
+
+/** The request for the statuses of many events. Null: the module does not know the subscription. */
+export const statusListRequest = (owner: ModuleName, kind: string) =>
+  defineRequest<{ addresses: StatusAddress[] }, { statuses: (ListedStatus | null)[] }>({
+    name: `${owner}.delivery-statuses.list.v1`,
+    owner,
+    access: 'internal',
+    description: `The delivery statuses of many events in ${kind} subscriptions.`,
+    schema: s.closed({
+      addresses: s.array(s.object(statusAddressFields), { maxItems: MAX_LISTED_STATUSES }),
+    }),
+    replySchema: s.object({ statuses: s.array(s.nullable(s.anyObject())) }),
+    timeoutMs: 4_000,
+  });

@@ -141,3 +141,44 @@ export const locateScheduledEvents = defineRequest<
   schema: locateRequest,
   replySchema: locateReply,
 });
+
+const text = s.nullable(s.string());
+const place = s.object({ tenant: s.string(), seq: s.integer() });
+const chainRequest = s.closed({
+  id: s.string('A correlation id, or the message id of a scheduled event.'),
+  tenant: s.nullable(s.string(), 'Null: any tenant. Empty: events without one.'),
+  after: s.optional(place),
+});
+const reminder = s.object({
+  messageId: s.string(),
+  topic: s.string(),
+  tenant: text,
+  eventId: s.string('It, `source` and `type` are cut if they are long.'),
+  source: s.string(),
+  type: s.string(),
+  correlationId: s.optional(s.string('Only for the waiting event that `id` names.')),
+  causationId: text,
+  publishedBy: text,
+  status: s.choice(shapes.scheduledEventStatuses),
+  scheduledAt: s.time(),
+  publishAt: s.time(),
+  error: text,
+});
+const chainReply = s.object({ events: s.array(reminder), next: s.optional(place) });
+
+/** A scheduled event of a chain. A published one no longer names its cause. */
+export type Reminder = s.Infer<typeof reminder>;
+
+/** Finds the scheduled events of a timeline. */
+export const listReminders = defineRequest<
+  s.Infer<typeof chainRequest>,
+  s.Infer<typeof chainReply>
+>({
+  name: 'scheduler.reminders.list.v1',
+  owner: 'scheduler',
+  access: 'internal',
+  description: 'Lists the scheduled events with a correlation id, in pages.',
+  schema: chainRequest,
+  replySchema: chainReply,
+  timeoutMs: 4_000,
+});

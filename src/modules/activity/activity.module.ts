@@ -19,6 +19,7 @@ import { CountersController } from './http/counters.controller.js';
 import { FateController } from './http/fate.controller.js';
 import { ListsController } from './http/lists.controller.js';
 import { PortalDeliveriesController } from './http/portal.controller.js';
+import { TimelinesController } from './http/timelines.controller.js';
 import { AuditHandlers } from './kafka/audit.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
@@ -66,6 +67,10 @@ import { ListEvents } from './use-cases/fate/list-events.js';
 import { OpenWaits } from './use-cases/fate/open-waits.js';
 import { SearchEvents } from './use-cases/fate/search-events.js';
 import { SendNotifications } from './use-cases/notifications/send-notifications.js';
+import { CheckDeliveries } from './use-cases/timeline/check-deliveries.js';
+import { GatherChain } from './use-cases/timeline/gather-chain.js';
+import { GetTimeline } from './use-cases/timeline/get-timeline.js';
+import { SurveyChains } from './use-cases/timeline/survey-chains.js';
 
 /** Shows what happened: attempts, an event's fate, counters, notifications and the audit log. */
 @Module({
@@ -94,6 +99,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     ListsController,
     EncryptionHandlers,
     TenantActivityHandlers,
+    TimelinesController,
     statusNoteHandlers(noteFateStatuses),
     tenantDeletionHandlers(clearActivity, CounterStore),
   ],
@@ -147,6 +153,11 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     // Notifications
     IncidentStore,
     SendNotifications,
+    // Timelines
+    CheckDeliveries,
+    GatherChain,
+    GetTimeline,
+    SurveyChains,
   ],
 })
 export class ActivityModule {}

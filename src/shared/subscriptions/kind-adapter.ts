@@ -30,6 +30,8 @@ export interface KindTables {
   readonly status: { readonly columns: string; readonly joins: string };
   /** For each address, the offset that its chain of successors leads to; without one, its own. */
   successors?(manager: EntityManager, addresses: readonly StatusAddress[]): Promise<number[]>;
+  /** For each address, whether an outcome of its event may still wait for its topic. */
+  owedOutcomes?(manager: EntityManager, addresses: readonly StatusAddress[]): Promise<boolean[]>;
   /** Reads positions and failures, for each topic. Subscriptions without rows may be missing. */
   backlogs(manager: EntityManager, uids: readonly string[]): Promise<readonly BacklogFacts[]>;
   /**

@@ -48,7 +48,8 @@ const filter = s.object({
   ),
 });
 
-const subscriptionFate = s.object({
+/** The fields of an event's fate in one subscription. */
+export const subscriptionFateFields = {
   subscription: s.object({
     id: s.string(),
     kind: s.choice(subscriptionKinds),
@@ -97,7 +98,8 @@ const subscriptionFate = s.object({
   supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),
   file: s.optional(s.object({ url: s.string(), writtenAt: s.time() })),
   gapReason: s.optional(s.choice(['expired', 'unreadable'])),
-});
+};
+const subscriptionFate = s.object(subscriptionFateFields);
 
 const storedAt = s.nullable(s.time(), 'The time of the Kafka record.');
 

@@ -5,6 +5,7 @@ import type { DataSource } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { attemptsConfig } from '#common/config/attempts.config.js';
+import { columnsOf } from '#common/database/columns-of.js';
 import type { AttemptStatus } from '#kafka/contracts/activity.contracts.js';
 import { PACK_LIMITS } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import {
@@ -46,17 +47,21 @@ const COLUMNS = `a.id::float8, a.subscription_uid AS "subscriptionUid", a.topic_
   a.partition, a.status, a.last_at::float8 AS "lastAt", a.facts, a.ranges, a.names`;
 
 /** `OFFSET 0` keeps the planner from walking through all rows of the subscriptions instead. */
-const AROUND_EVENT = `
+const around = (topicId: string, partition: string, offset: string): string => `
   SELECT ${COLUMNS} FROM (
     SELECT near.*, row_number() OVER (
       PARTITION BY subscription_uid, width ORDER BY last_at DESC, id DESC) AS age
     FROM unnest($4::int[]) AS reach, LATERAL (
       SELECT * FROM attempts
-      WHERE topic_id = $1 AND partition = $2 AND width = reach
-        AND first_offset BETWEEN $3::bigint - reach + 1 AND $3 AND last_offset >= $3
+      WHERE topic_id = ${topicId} AND partition = ${partition} AND width = reach
+        AND first_offset BETWEEN ${offset} - reach + 1 AND ${offset} AND last_offset >= ${offset}
       OFFSET 0) near
     WHERE subscription_uid = ANY($5::uuid[])) a
   WHERE width > 1 OR age <= $6`;
+const AROUND_EVENT = around('$1', '$2', '$3::bigint');
+const AROUND_EVENTS = `
+  SELECT DISTINCT ON (packs.id) packs.* FROM unnest($1::text[], $2::int[], $3::bigint[]) AS e (t, p, o),
+    LATERAL (${around('e.t', 'e.p', 'e.o')}) packs`;
 
 /** Whether a pack contains all texts of $7. They may still belong to different events. */
 const HAS_TEXTS = `NOT EXISTS (
@@ -118,6 +123,21 @@ export class AttemptStore implements AttemptLog {
       if (found.length > 0) attempts.set(uid, found.map((each) => attemptOf(each)).toReversed());
     }
     return attempts;
+  }
+
+  /** Like `ofEvent` for many events, with one statement. @returns the lookup of their attempts */
+  async ofEvents(positions: readonly EventOffset[], uids: readonly string[], limit: number) {
+    const values = [...columnsOf(positions, 'topicId', 'partition', 'offset'), WIDTHS, uids, limit];
+    const packs = (await this.dataSource.query<Row[]>(AROUND_EVENTS, values)).map(packOf);
+    const lanes = groupBy(
+      packs,
+      ({ subscriptionUid: uid, facts }) => `${uid} ${facts.topicId} ${facts.partition}`,
+    );
+    return ({ topicId, partition, offset }: EventOffset, uid: string): Attempt[] => {
+      const own = lanes.get(`${uid} ${topicId} ${partition}`) ?? [];
+      const found = newestAttempts(own, { before: LAST_KEY, since: 0, offset, limit });
+      return found.map((each) => attemptOf(each)).toReversed();
+    };
   }
 
   async completeSince(): Promise<Date | null> {

@@ -2,13 +2,19 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 
+import { chunksOf } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { keysConfig } from '#common/config/keys.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import type { PageRequest } from '#kafka/contracts/delivery-requests.js';
-import type { EventPosition, DeliveryStatuses } from '#kafka/contracts/delivery-status.js';
+import {
+  MAX_LISTED_STATUSES,
+  type EventPosition,
+  type DeliveryStatuses,
+  type ListedStatus,
+} from '#kafka/contracts/delivery-status.js';
 import { decryptUrl } from '#kafka/contracts/stored-url.js';
 import {
   subscriptionKinds,
@@ -47,6 +53,38 @@ export class DeliveryModules {
       subscriptionKinds.map((kind) => this.ask(kind, position, byKind.get(kind) ?? [])),
     );
     return Object.fromEntries(replies.flatMap(({ statuses }) => Object.entries(statuses)));
+  }
+
+  /**
+   * The statuses of many deliveries, in few requests.
+   * @param silent the modules that have failed to reply. It adds to them, and does not ask them again.
+   */
+  async statusList<Asked extends { subscription: SubscriptionState; position: EventPosition }>(
+    deliveries: readonly Asked[],
+    silent: Set<string>,
+  ): Promise<ReadonlyMap<Asked, ListedStatus | undefined>> {
+    const found = new Map<Asked, ListedStatus | undefined>();
+    const byKind = groupBy(deliveries, ({ subscription }) => subscription.kind);
+    const asking = [...byKind].map(async ([kind, own]) => {
+      const contract = requestsByKind[kind].statusList;
+      for (const part of chunksOf(own, MAX_LISTED_STATUSES)) {
+        if (silent.has(contract.owner)) return;
+        const addresses = part.map((each) => ({
+          subscriptionUid: each.subscription.uid,
+          ...each.position,
+        }));
+        try {
+          const { statuses } = await this.client.request(contract, { addresses });
+          part.forEach((each, at) => found.set(each, statuses[at] ?? undefined));
+        } catch (error) {
+          if (!(error instanceof MillraceError)) throw error;
+          this.logger.warn(`A timeline lacks its ${kind} subscriptions: ${error.message}`);
+          silent.add(contract.owner);
+        }
+      }
+    });
+    await Promise.all(asking);
+    return found;
   }
 
   /** The request that a webhook would get for an event now; null: `webhooks` fails to rebuild it. */

@@ -10,6 +10,7 @@ import { Quotas } from '#common/quota/quotas.js';
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
 import {
   cancelScheduledEvent,
+  listReminders,
   locateScheduledEvents,
   putSchedule,
   scheduleEvents,
@@ -53,6 +54,11 @@ export class SchedulerHandlers {
   @HandlesRequest(locateScheduledEvents)
   locate(@Payload() request: RequestOf<typeof locateScheduledEvents>): Promise<object> {
     return this.finding.locate(request);
+  }
+
+  @HandlesRequest(listReminders)
+  reminders(@Payload() request: RequestOf<typeof listReminders>): Promise<object> {
+    return this.finding.ofChain(request);
   }
 
   @RequireScope('publish')

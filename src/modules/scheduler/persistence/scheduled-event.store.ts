@@ -15,6 +15,7 @@ import {
 import type { Timing } from '../domain/timing.js';
 import { lockDueLists, preferIndexes, removeUnpublished, updateDueLists } from './due-lists.js';
 import {
+  chainKey,
   insertEvent,
   insertEvents,
   REMEMBER,
@@ -79,6 +80,15 @@ const LOCATE = `
       AND at >= greatest(s.publish_at, s.created_at) - interval '1 ms' ORDER BY at LIMIT 1) AS at
   FROM ${EVENTS}
   WHERE s.message_id = ANY($3) AND s.topic_uid = $1 AND (s.tenant = $2) IS NOT FALSE`;
+
+const CHAIN_ROWS = 200;
+const OF_CHAIN = `
+  SELECT ${FIELDS}, e.attributes FROM ${EVENTS} WHERE s.message_id = ANY($1::text || ARRAY(
+    SELECT message_id FROM scheduled_events
+    WHERE chain = $2 AND ($3::text IS NULL OR tenant = $3) AND (tenant, seq) > ($4, $5)
+    ORDER BY tenant, seq LIMIT ${CHAIN_ROWS}))
+    AND (s.tenant = $3) IS NOT FALSE AND (s.tenant, s.seq) > ($4, $5)
+  ORDER BY s.tenant, s.seq LIMIT ${CHAIN_ROWS}`;
 
 /** It jumps through the index from one topic to the next, so it reads one event of each. */
 const USED_TOPICS = `
@@ -386,6 +396,16 @@ export class ScheduledEventStore {
   locate(topicUid: string, tenant: string | null, messageIds: readonly string[]) {
     type Found = ScheduledEvent & { at: ChosenEvent | null; dueInMs: number | null };
     return this.dataSource.query<Found[]>(LOCATE, [topicUid, tenant, messageIds]);
+  }
+
+  /** A page of the events that have this correlation id or message id. */
+  async ofChain(id: string, tenant: string | null, after = { tenant: '', seq: 0 }) {
+    type Found = ScheduledEvent & { attributes: string | null };
+    const values = [id, chainKey(id), tenant, after.tenant, after.seq];
+    const rows = await this.dataSource.query<Found[]>(OF_CHAIN, values);
+    const last = rows[CHAIN_ROWS - 1];
+    const next = last && { tenant: last.tenant ?? '', seq: last.seq };
+    return { rows: rows.filter((row) => !this.topics.isDeleted(row)), next };
   }
 
   /** The topics that have events or schedules. */

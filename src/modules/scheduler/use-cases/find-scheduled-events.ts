@@ -7,11 +7,12 @@ import {
   type PageOrder,
 } from '#common/collections/paging.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { causeOf, correlationIdOf } from '#common/events/correlation.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
-import type { locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
+import type { listReminders, locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -26,6 +27,7 @@ import {
 import type { Principal } from '#shared/auth/principal.js';
 import {
   deliveredIdOf,
+  fromKept,
   theOnly,
   type ScheduledEvent,
   type ScheduledEventName,
@@ -49,6 +51,9 @@ export function permitted(principal: Principal, name: ScheduledEventName): Sched
   else requireTopic(principal, name.topic);
   return { ...name, tenant: tenantFor(principal, name.tenant) };
 }
+
+/** A page of reminders must fit into one record. */
+const brief = (text: string): string => /^.{0,150}/su.exec(text)![0];
 
 const isCursorPart = (part: unknown): boolean =>
   Number.isInteger(part) && Number(part) >= 0 && Number(part) < MAX_CURSOR_PART;
@@ -135,6 +140,34 @@ export class FindScheduledEvents {
         return at ? { at } : { error: { code, message, kind: 'not-found' } };
       }),
     };
+  }
+
+  /** Lists a page of a chain's events. It checks no permission. */
+  async ofChain({
+    id,
+    tenant,
+    after,
+  }: RequestOf<typeof listReminders>): Promise<ReplyOf<typeof listReminders>> {
+    const { rows, next } = await this.store.ofChain(id, tenant, after);
+    const events = rows.map(({ attributes, ...row }) => {
+      const event = attributes ? fromKept({ attributes, data: null }) : undefined;
+      const messageId = deliveredIdOf(row);
+      return {
+        messageId,
+        topic: row.topic,
+        tenant: row.tenant,
+        eventId: brief(row.id),
+        source: brief(row.source),
+        type: brief(row.type),
+        correlationId: event && messageId === id ? correlationIdOf(event, id) : undefined,
+        ...causeOf(event ?? { extensions: {} }),
+        status: row.status,
+        scheduledAt: row.createdAt.toISOString(),
+        publishAt: row.publishAt.toISOString(),
+        error: row.error && brief(row.error.message),
+      };
+    });
+    return { events, next };
   }
 
   private async isKnown({ topic, tenant }: ListFilter): Promise<boolean> {

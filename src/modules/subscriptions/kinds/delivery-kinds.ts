@@ -30,7 +30,7 @@ interface AllRequests
     DeliveryRequests,
     Omit<
       KindRequests<SubscriptionStats>,
-      'deliveryStatuses' | 'awaitStatuses' | 'backlogs' | 'forget'
+      'deliveryStatuses' | 'statusList' | 'awaitStatuses' | 'backlogs' | 'forget'
     > {
   readonly test: typeof testWebhook;
   readonly files: typeof listFiles;

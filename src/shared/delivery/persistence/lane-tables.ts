@@ -6,6 +6,7 @@ import { removePending } from './delayed.store.js';
 import { EARLY_END, removeEarlyEnds, successors } from './early-ends.js';
 import { FLOOR_POSITIONS, LANE_POSITIONS, OFF_THE_FLOOR } from './lane-positions.js';
 import { AWAITED_LIMIT, LIMIT_FACTS } from './limit-reports.js';
+import { owedOutcomes } from './outcomes.js';
 import { containsOffset } from './packed-offsets.js';
 import { pendingFacts } from './pending-facts.js';
 import { firstOfKey, postponed } from './pending-records.js';
@@ -211,6 +212,8 @@ export const laneTables: KindTables = {
   },
 
   successors,
+
+  owedOutcomes,
 
   backlogs: (manager, uids) => manager.query(BACKLOGS, [uids]),
 

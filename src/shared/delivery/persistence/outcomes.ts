@@ -3,6 +3,7 @@ import type { EntityManager } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { columnsOf } from '#common/database/columns-of.js';
+import type { StatusAddress } from '#kafka/contracts/delivery-status.js';
 import type { OutcomeWrite, PartitionCheckpoint, StoredSeek } from '../core/checkpoint.js';
 import { rowsOfArrays, type Statement } from './floors.js';
 
@@ -94,4 +95,25 @@ export async function announceSeek(
     FROM operations WHERE id = ANY ($5) AND type = 'purge'
   ) AS seek (subscription_uid, partition, id, at, reason, from_offset, to_offset)`;
   await manager.query(addRanges(range), [subscriptionUid, partition, number, offset, operationIds]);
+}
+
+/** It searches only the start of a long backlog. The rest, `*`, may have any message's outcome. */
+const UNSENT = `
+  SELECT DISTINCT concat_ws(' ', uid, CASE WHEN searched THEN partition || ' ' || found[1] ELSE '*' END) AS key
+  FROM unnest($1::uuid[]) AS uid, LATERAL (
+    SELECT partition, lines,
+      row_number() OVER turn < 5000 AND sum(octet_length(lines)) OVER turn < 4e6 AS searched
+    FROM outcomes WHERE subscription_uid = uid WINDOW turn AS (ORDER BY refused_at, id)
+    ORDER BY refused_at, id LIMIT 5000) AS head
+  LEFT JOIN regexp_matches(CASE WHEN searched THEN lines END, '"offset" ?: ?([0-9]+)', 'g') AS found ON true`;
+
+/** See `KindTables.owedOutcomes`. */
+export async function owedOutcomes(manager: EntityManager, addresses: readonly StatusAddress[]) {
+  const uids = [...new Set(addresses.map(({ subscriptionUid }) => subscriptionUid))];
+  const rows = await manager.query<{ key: string }[]>(UNSENT, [uids]);
+  const keys = new Set(rows.map(({ key }) => key));
+  return addresses.map(
+    ({ subscriptionUid: uid, partition, offset }) =>
+      keys.has(`${uid} *`) || keys.has(`${uid} ${partition} ${offset}`),
+  );
 }

@@ -11,7 +11,11 @@ import type {
   StatsRequest,
 } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState, SeekReply } from '#kafka/contracts/delivery-shapes.js';
-import type { DeliveryStatuses, DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
+import type {
+  DeliveryStatuses,
+  DeliveryStatusRequest,
+  StatusAddress,
+} from '#kafka/contracts/delivery-status.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { StatusWaits } from '#kafka/contracts/status-waits.js';
 import {
@@ -62,6 +66,11 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
     @HandlesRequest(requests.deliveryStatuses)
     deliveryStatuses(@Payload() request: DeliveryStatusRequest): Promise<DeliveryStatuses> {
       return this.inspect.deliveryStatuses(request);
+    }
+
+    @HandlesRequest(requests.statusList)
+    async statusList(@Payload() { addresses }: { addresses: StatusAddress[] }): Promise<object> {
+      return { statuses: await this.inspect.statusList(addresses) };
     }
 
     @HandlesRequest(requests.awaitStatuses)

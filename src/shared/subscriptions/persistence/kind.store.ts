@@ -61,6 +61,11 @@ export class KindStore {
     return this.tables.backlogs(this.dataSource.manager, uids);
   }
 
+  /** See `KindTables.owedOutcomes`. */
+  async owedOutcomes(addresses: readonly StatusAddress[]): Promise<boolean[]> {
+    return this.tables.owedOutcomes?.(this.dataSource.manager, addresses) ?? [];
+  }
+
   /** Whether the kind's subscriptions share floors. */
   get hasFloors(): boolean {
     return this.tables.floors !== undefined;

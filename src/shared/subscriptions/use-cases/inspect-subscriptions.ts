@@ -8,6 +8,7 @@ import type {
   DeliveryStatus,
   DeliveryStatuses,
   DeliveryStatusRequest,
+  ListedStatus,
   StatusAddress,
 } from '#kafka/contracts/delivery-status.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
@@ -78,6 +79,17 @@ export class InspectSubscriptions {
     for (const [index, status] of (await this.statusesAt(addresses)).entries())
       if (status) statuses[subscriptionUids[index]!] = status;
     return { statuses: withFittingResults(statuses) };
+  }
+
+  /** Returns the statuses of many events, in their order. @throws DatabaseUnavailable */
+  async statusList(addresses: readonly StatusAddress[]): Promise<(ListedStatus | null)[]> {
+    await this.adapter.saveResults?.(addresses);
+    const statuses = await this.statusesAt(addresses);
+    // An outcome is stored with the end of its message, so this order misses none.
+    const owed = await this.store.owedOutcomes(addresses);
+    return statuses.map((status, at) =>
+      status ? { ...status, result: undefined, progress: undefined, owesOutcome: owed[at] } : null,
+    );
   }
 
   /**

@@ -1,0 +1,56 @@
+import type { TimelineEvent, TimelineOptions } from '@millrace/client';
+import type { Command } from 'commander';
+
+import { Failure } from '../failure.js';
+import type { Session } from '../session.js';
+import { examples, printable } from '../text.js';
+
+const MAX_INDENT = 20;
+
+/** Adds `millrace timeline`. */
+export function addTimeline(program: Command, session: () => Session): void {
+  program
+    .command('timeline <id>')
+    .summary('show all that an event has caused')
+    .description('The id is a correlation id, or the message id of any event in the chain.')
+    .option('--tenant <tenant>', 'needed if several tenants use the correlation id')
+    .option('--view <view>', 'folded, all or failed', 'folded')
+    .addHelpText('after', examples('timeline order-1042 --tenant acme'))
+    .action((id, options) => show(session(), id, options));
+}
+
+function linesOf(event: TimelineEvent, start: number): string[] {
+  const { type, eventId, topic, publishedBy, source, depth, reminder, position } = event;
+  const time = `${((Date.parse(event.at) - start) / 1000).toFixed(3)} s`;
+  const lines = [
+    `${type} ${eventId} in ${topic}, by ${publishedBy ?? source}`,
+    depth === 0 && event.causationId && `- its cause ${event.causationId} is not in this timeline`,
+    reminder && `- reminder: ${position ? 'fired' : (reminder.error ?? `waits until ${event.at}`)}`,
+    ...event.deliveries.map(({ subscription, state, attempts, ...rest }) => {
+      const error = rest.error ?? attempts.findLast((attempt) => attempt.error)?.error;
+      return `- ${subscription.id}: ${state}${error ? `, after: ${error.message}` : ''}`;
+    }),
+    event.moreDeliveries > 0 && `- ${event.moreDeliveries} more subscriptions`,
+    event.foldedAfter > 0 && `... ${event.foldedAfter} more events (--view all)`,
+  ];
+  const indent = '  '.repeat(1 + Math.min(depth, MAX_INDENT));
+  return lines
+    .filter(Boolean)
+    .map((line, at) => `${(at ? '' : time).padStart(13)}${indent}${line}`);
+}
+
+async function show(session: Session, id: string, options: TimelineOptions): Promise<void> {
+  const timeline = await session.client.timeline(id, { ...options, signal: session.signal });
+  const { correlationId, events, totals, ended, otherTenants } = timeline;
+  for (const name of [...timeline.skippedTopics, ...timeline.unavailableModules])
+    session.note(`Parts may be missing, because ${name} is unavailable.`);
+  if (timeline.truncated) session.note('The chain is too large, so events are missing.');
+  if (otherTenants.length > 0)
+    session.note(printable(`See also --tenant ${otherTenants.join(', ')}.`));
+  if (totals.events === 0)
+    throw new Failure('failed', 'No event has this correlation id or message id.');
+  const counts = Object.entries(totals).map(([name, count]) => `${count} ${name}`);
+  const head = `${correlationId} has ${ended ? '' : 'not '}ended: ${counts.join(', ')}`;
+  const lines = events.flatMap((event) => linesOf(event, Date.parse(events[0]!.at)));
+  await session.show(timeline, [head, ...lines].map(printable).join('\n'));
+}

@@ -1,0 +1,102 @@
+import type { EventPosition } from '#kafka/contracts/delivery-status.js';
+import type { Reminder } from '#kafka/contracts/scheduler.contracts.js';
+
+/** A chain holds so many entries at most. */
+export const MAX_ENTRIES = 250_000;
+
+/** One copy of an event: a record in the log, or a row of the scheduler. It has no payload. */
+export interface Entry {
+  readonly messageId: string;
+  readonly causationId: string | null;
+  readonly tenant: string | null;
+  /** A hash of its topic and type. Siblings that share it can be folded. */
+  readonly likeness: number;
+  /** When it was stored, or is due, in Unix milliseconds. */
+  readonly at: number;
+  readonly position?: EventPosition;
+  readonly reminder?: Reminder;
+}
+
+/** The events that claim a correlation id, and how far the search for them has come. */
+export class Chain {
+  correlationId: string;
+  /** By topic id and partition: the first offset that is not searched yet. */
+  readonly searched = new Map<string, { offset: number; leaderEpoch: number }>();
+  /** The topics with records that nobody can read. */
+  readonly damagedTopics = new Set<string>();
+  /** The tenants of which entries were left out. */
+  readonly cut = new Set<string | null>();
+  size = 0;
+  private readonly byTenant = new Map<string | null, Entry[]>();
+  private isResolved = false;
+
+  /**
+   * @param askedId a correlation id, or the message id of any event in the chain
+   * @param tenant undefined: the events decide whose chain it is
+   */
+  constructor(
+    readonly askedId: string,
+    public tenant: string | undefined,
+    private readonly capacity = MAX_ENTRIES,
+  ) {
+    this.correlationId = askedId;
+  }
+
+  get entries(): Entry[] {
+    return [...this.byTenant.values()].flat();
+  }
+
+  /** Takes an event that belongs here. The asked event can change the id, which restarts the search. */
+  offer(entry: Entry, correlationId: string): void {
+    if (!this.admits(entry)) return;
+    if (
+      entry.messageId === this.askedId &&
+      !this.isResolved &&
+      entry.reminder?.status !== 'published'
+    ) {
+      this.isResolved = true;
+      this.tenant ??= entry.tenant ?? undefined;
+      if (correlationId !== this.correlationId) {
+        this.correlationId = correlationId;
+        for (const each of [this.searched, this.cut, this.byTenant]) each.clear();
+        this.size = 0;
+        return;
+      }
+      this.remove((each) => !this.admits(each));
+    }
+    if (correlationId !== this.correlationId || this.cut.has(entry.tenant)) return;
+    if (!this.byTenant.has(entry.tenant)) this.byTenant.set(entry.tenant, []);
+    this.byTenant.get(entry.tenant)!.push(entry);
+    this.size += 1;
+    if (this.size > this.capacity) this.cutLargest();
+  }
+
+  /** A partition's entry in `searched`. A new leader may have cut the log, so it begins again. */
+  markOf(topicId: string, partition: number, leaderEpoch: number): { offset: number } {
+    const key = `${topicId} ${partition}`;
+    const known = this.searched.get(key);
+    if (known?.leaderEpoch === leaderEpoch) return known;
+    if (known)
+      this.remove(({ position: at }) => at?.topicId === topicId && at.partition === partition);
+    return this.searched.set(key, { offset: 0, leaderEpoch }).get(key)!;
+  }
+
+  remove(isGone: (entry: Entry) => boolean): void {
+    for (const [tenant, own] of this.byTenant) {
+      const kept = own.filter((entry) => !isGone(entry));
+      this.byTenant.set(tenant, kept);
+      this.size -= own.length - kept.length;
+    }
+  }
+
+  private admits({ tenant }: Entry): boolean {
+    return tenant === null || tenant === (this.tenant ?? tenant);
+  }
+
+  /** A tenant that floods a correlation id loses its own entries. */
+  private cutLargest(): void {
+    const [tenant, own] = [...this.byTenant].reduce((a, b) => (b[1].length > a[1].length ? b : a));
+    this.size -= own.splice(Math.floor(own.length * 0.9)).length;
+    this.cut.add(tenant);
+  }
+}

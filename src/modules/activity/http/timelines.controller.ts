@@ -1,0 +1,57 @@
+import { Controller, Get, Param, Query } from '@nestjs/common';
+import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
+
+import { ClientGone } from '#common/http/client-gone.decorator.js';
+import type * as s from '#common/json/schema.js';
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { Quotas } from '#common/quota/quotas.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { holderOf } from '#shared/auth/holder.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { GetTimeline } from '../use-cases/timeline/get-timeline.js';
+import { TimelineQuery, timelineSchema } from './timeline.dto.js';
+
+/** Shows all that an event has caused. */
+@ApiTags('activity')
+@PathExamples({ correlationId: sample.messageId })
+@Controller('timelines')
+export class TimelinesController {
+  constructor(
+    private readonly timelines: GetTimeline,
+    private readonly quotas: Quotas,
+  ) {}
+
+  @Get(':correlationId')
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Show a timeline',
+    description:
+      'Lists the events and reminders of a chain as a tree, with their deliveries. The message id of any of its events also names the chain. Each request does limited work: repeat it with `cursor` until `nextCursor` is null. The key also needs the scope `consume`.',
+    response: {
+      correlationId: sample.messageId,
+      tenant: null,
+      otherTenants: [],
+      complete: false,
+      ended: false,
+      totals: { events: 6, failed: 0, running: 0, scheduled: 0 },
+      truncated: false,
+      skippedTopics: [],
+      unavailableModules: [],
+      data: [],
+      nextCursor: 'WzAsIiIsMF0',
+    },
+  })
+  @ApiOkResponse({ schema: timelineSchema })
+  get(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('correlationId') id: string,
+    @Query() query: TimelineQuery,
+  ): Promise<s.Infer<typeof timelineSchema>> {
+    return this.quotas.scan(holderOf(principal), gone, () =>
+      this.timelines.execute(principal, id, query),
+    );
+  }
+}

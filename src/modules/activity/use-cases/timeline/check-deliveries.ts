@@ -1,0 +1,142 @@
+import { Injectable } from '@nestjs/common';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { chunksOf } from '#common/collections/chunks-of.js';
+import { groupBy } from '#common/collections/group-by.js';
+import { EventNotFound, TopicNotFound } from '#common/events/topic.errors.js';
+import { MAX_LISTED_STATUSES, type ListedStatus } from '#kafka/contracts/delivery-status.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Principal } from '#shared/auth/principal.js';
+import type { Attempt } from '../../domain/attempts/attempt.js';
+import { checkedStatus } from '../../domain/fate/checked-status.js';
+import { explainMatch, matchResultOf, type LocatedEvent } from '../../domain/fate/match.js';
+import { subscriptionFate } from '../../domain/fate/subscription-fate.js';
+import type { Entry } from '../../domain/timeline/chain.js';
+import { DeliveryModules } from '../../reading/delivery-modules.js';
+import { GetFate } from '../fate/get-fate.js';
+
+const SHOWN_DELIVERIES = 10;
+const WANTED = new Set(['matched', 'before-start']);
+const FAILURES = new Set(['retrying', 'dead-letter', 'dead-letter-removed', 'gap']);
+/** A step ends after so many matches, or so much time. */
+const STEP = { matches: 20_000, ms: 500 };
+
+/** The deliveries of one record, summed up. */
+export interface Check {
+  total: number;
+  failed: number;
+  open: number;
+  /** The first few subscriptions: failed ones, then unfinished ones. */
+  shown: readonly SubscriptionState[];
+}
+
+/** The reader of a timeline, and the modules that have failed to reply to it. */
+export interface Inquiry {
+  readonly principal: Principal;
+  readonly subscriptions?: readonly string[];
+  readonly silent: Set<string>;
+}
+
+/** Matches an event now, so that its payload can leave the memory before its status arrives. */
+export function deliveryOf(subscription: SubscriptionState, located: LocatedEvent) {
+  const { position, leaderEpoch, isEncoded } = located;
+  const match = explainMatch(subscription, located, false);
+  return { subscription, match, position, leaderEpoch, isEncoded, event: null };
+}
+type Delivery = ReturnType<typeof deliveryOf>;
+
+/** A delivery's fate. Here it is finished only when it can cause no further event. */
+export function stepOf(delivery: Delivery, status?: ListedStatus, logged: Attempt[] = []) {
+  const { subscription: own, match } = delivery;
+  const fate = subscriptionFate(
+    delivery,
+    status && checkedStatus(own, delivery, match, status),
+    logged,
+  );
+  const { subscription, state, next, heldBy, error, deliveredAt, attempts } = fate;
+  const willMove = state === 'dead-letter' && own.kind === 'queue' && own.settings.deadLetterTopic;
+  const finished = (fate.finished || !!fate.isOnlyWatched) && !willMove && !status?.owesOutcome;
+  const failed = FAILURES.has(state) || (!fate.finished && error !== undefined);
+  return { subscription, state, finished, failed, next, heldBy, error, deliveredAt, attempts };
+}
+
+/** Finds the fates of many events, in batches. */
+@Injectable()
+export class CheckDeliveries {
+  constructor(
+    private readonly fates: GetFate,
+    private readonly modules: DeliveryModules,
+  ) {}
+
+  /** Adds a check for each record that the log still has. It yields after each bounded step. */
+  async *execute(inquiry: Inquiry, entries: readonly Entry[], checks: Map<Entry, Check>) {
+    const candidates = new Map<string, readonly SubscriptionState[]>();
+    const batch = new Map<Delivery, Check>();
+    let [matches, endsAt] = [0, performance.now() + STEP.ms];
+    for await (const { entry, uid, stored } of this.read(inquiry.principal, entries)) {
+      const key = `${uid} ${entry.tenant ?? ''}`;
+      if (!candidates.has(key)) candidates.set(key, this.candidates(inquiry, uid, entry));
+      const check = { total: 0, failed: 0, open: 0, shown: [] };
+      checks.set(entry, check);
+      for (const each of candidates.get(key)!)
+        if (WANTED.has(matchResultOf(each, stored))) batch.set(deliveryOf(each, stored), check);
+      matches += candidates.get(key)!.length;
+      if (batch.size < MAX_LISTED_STATUSES && matches < STEP.matches && performance.now() < endsAt)
+        continue;
+      yield* this.count(inquiry, batch);
+      yield await nextTurn();
+      [matches, endsAt] = [0, performance.now() + STEP.ms];
+    }
+    yield* this.count(inquiry, batch);
+  }
+
+  /** Reads records as the caller may see them, and omits lost ones. @throws like `GetFate.execute` */
+  async *read(principal: Principal, entries: readonly Entry[]) {
+    const records = entries.filter(({ position }) => position);
+    for (const [topic, own] of groupBy(records, ({ position }) => position!.topic)) {
+      const sorted = own.toSorted(
+        ({ position: a }, { position: b }) => a!.partition - b!.partition || a!.offset - b!.offset,
+      );
+      const positions = sorted.map(({ position }) => position!);
+      const find = await this.fates.finder(principal, topic, positions).catch(unlessLost);
+      for (const entry of sorted) {
+        const found = await find?.(entry.position!, entry.messageId).catch(unlessLost);
+        if (found?.stored.event) yield { entry, ...found };
+      }
+    }
+  }
+
+  private candidates(
+    { principal, subscriptions: ids }: Inquiry,
+    topicUid: string,
+    { tenant }: Entry,
+  ) {
+    const scope = { tenants: tenant ? [tenant] : [], ids: [], others: { afterId: '', count: 0 } };
+    const { subscriptions } = this.fates.subscriptionsOf(principal, topicUid, scope);
+    return subscriptions.filter(({ id }) => ids?.includes(id) ?? true);
+  }
+
+  private async *count({ silent }: Inquiry, batch: Map<Delivery, Check>) {
+    for (const part of chunksOf([...batch.keys()], MAX_LISTED_STATUSES)) {
+      const statuses = await this.modules.statusList(part, silent);
+      for (const delivery of part) {
+        const { state, failed, finished } = stepOf(delivery, statuses.get(delivery));
+        if (state === 'not-matched') continue;
+        const check = batch.get(delivery)!;
+        const place = failed || !finished ? check.failed : check.total;
+        check.shown = check.shown
+          .toSpliced(place, 0, delivery.subscription)
+          .slice(0, SHOWN_DELIVERIES);
+        check.total += 1;
+        check.failed += Number(failed);
+        check.open += Number(!finished);
+      }
+      yield;
+    }
+    batch.clear();
+  }
+}
+
+function unlessLost(error: unknown): undefined {
+  if (!(error instanceof EventNotFound || error instanceof TopicNotFound)) throw error;
+}

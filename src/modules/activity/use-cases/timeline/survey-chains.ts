@@ -1,0 +1,154 @@
+import { Injectable } from '@nestjs/common';
+
+import { TaskRunner } from '#common/async/task-runner.js';
+import { groupBy } from '#common/collections/group-by.js';
+import { tenantFor } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { Chain, MAX_ENTRIES, type Entry } from '../../domain/timeline/chain.js';
+import { eventStates, fold, treeOf, type EventState } from '../../domain/timeline/tree.js';
+import { CheckDeliveries, type Check, type Inquiry } from './check-deliveries.js';
+import { GatherChain } from './gather-chain.js';
+
+/** A request begins no further step after this time. */
+const WORK_MS = 1_000;
+const KEPT = { ms: 60_000, entries: 1.5 * MAX_ENTRIES, entriesPerChain: 200 };
+
+/** One finished look at a chain: its tree, with the state of each event. */
+export type Survey = ReturnType<typeof surveyOf> & {
+  readonly startedAt: number;
+  /** No event has appeared after the deliveries were checked. */
+  readonly isSteady: boolean;
+  readonly skippedTopics: readonly string[];
+  readonly silent: ReadonlySet<string>;
+};
+
+interface Work {
+  readonly key: string;
+  readonly holder: string | null;
+  readonly chain: Chain;
+  usedAt: number;
+  steps?: AsyncGenerator<void>;
+  survey?: Survey;
+}
+
+function stateOf({ reminder }: Entry, check?: Check): EventState {
+  if (check?.failed || reminder?.status === 'failed') return 'failed';
+  if (check?.open) return 'running';
+  return reminder && reminder.status !== 'published' ? 'scheduled' : 'done';
+}
+
+function surveyOf(chain: Chain, tree: ReturnType<typeof treeOf>, checks: Map<Entry, Check>) {
+  const rank = (entry: Entry) => eventStates.indexOf(stateOf(entry, checks.get(entry)));
+  const totals = { events: tree.nodes.length, failed: 0, running: 0, scheduled: 0 };
+  let nextDueAt = Infinity;
+  let truncated = chain.cut.has(null) || chain.cut.has(tree.tenant);
+  // Each copy has its own deliveries. The most notable one stands for the event.
+  const notable = tree.nodes.map(({ copies }) =>
+    copies.reduce((a, b) => (rank(b) < rank(a) ? b : a)),
+  );
+  const states = notable.map((entry) => stateOf(entry, checks.get(entry)));
+  tree.nodes.forEach(({ copies, owner }, at) => {
+    const waiting = copies.find((entry) => stateOf(entry) === 'scheduled');
+    nextDueAt = Math.min(nextDueAt, waiting?.at ?? Infinity);
+    totals.failed += Number(states[at] === 'failed');
+    totals.running += Number(copies.some((entry) => checks.get(entry)?.open));
+    totals.scheduled += Number(waiting !== undefined);
+    truncated ||= chain.cut.has(owner);
+  });
+  const unfolded = fold(tree.nodes, states);
+  return { ...tree, checks, notable, states, unfolded, totals, nextDueAt, truncated };
+}
+
+const weightOf = (all: readonly Work[]): number =>
+  all.reduce((sum, { chain }) => sum + chain.size + chain.searched.size + KEPT.entriesPerChain, 0);
+
+/** Surveys chains in steps. Only requests drive the work, and memory keeps it in between (ADR 280). */
+@Injectable()
+export class SurveyChains {
+  private readonly kept = new Map<string, Work>();
+
+  constructor(
+    private readonly gather: GatherChain,
+    private readonly deliveries: CheckDeliveries,
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Forgetting timelines',
+      everyMs: KEPT.ms / 4,
+      isNeeded: () => this.kept.size > 0,
+      run: async () => this.trim(),
+    });
+  }
+
+  /**
+   * Works for about a second. The result lacks the survey if that was not enough.
+   * @param since a survey that began before this time is too old
+   */
+  async execute(
+    principal: Principal,
+    asked: { id: string; tenant?: string; subscriptions?: string[] },
+    since: number,
+  ) {
+    const key = JSON.stringify([principal, asked]);
+    const fresh = new Chain(asked.id, tenantFor(principal, asked.tenant) ?? undefined);
+    const work = this.kept.get(key) ?? { key, holder: principal.tenant, chain: fresh, usedAt: 0 };
+    this.kept.set(key, work);
+    work.usedAt = performance.now();
+    const endsAt = work.usedAt + WORK_MS;
+    const current = () => (work.survey && work.survey.startedAt >= since ? work.survey : undefined);
+    while (!current() && performance.now() < endsAt && this.kept.get(key) === work) {
+      work.steps ??= this.survey(work, { ...asked, principal, silent: new Set() });
+      await work.steps.next();
+      this.trim();
+    }
+    return { chain: work.chain, survey: current() };
+  }
+
+  /**
+   * Work moves from a delivery to the scheduler and on to the log, and leaves one place only after
+   * it has reached the next. So this order of reading cannot miss it.
+   */
+  private async *survey(work: Work, inquiry: Inquiry): AsyncGenerator<void> {
+    const { chain } = work;
+    const startedAt = Date.now();
+    const checks = new Map<Entry, Check>();
+    const skipped = new Set<string>();
+    try {
+      yield* this.gather.records(inquiry, chain, skipped);
+      yield* this.check(inquiry, chain, checks);
+      const [checked, id] = [checks.size, chain.correlationId];
+      yield* this.gather.reminders(inquiry, chain);
+      yield* this.gather.records(inquiry, chain, skipped);
+      const tree = yield* this.check(inquiry, chain, checks);
+      const isSteady = checks.size === checked && chain.correlationId === id;
+      const facts = { startedAt, isSteady, skippedTopics: [...skipped], silent: inquiry.silent };
+      work.survey = { ...surveyOf(chain, tree, checks), ...facts };
+    } finally {
+      work.steps = undefined;
+    }
+  }
+
+  /** Checks the tree's new records, and drops those that the log has lost. @returns the tree */
+  private async *check(inquiry: Inquiry, chain: Chain, checks: Map<Entry, Check>) {
+    const isUnchecked = (entry: Entry) => entry.position !== undefined && !checks.has(entry);
+    for (;;) {
+      const tree = treeOf(chain);
+      const entries = tree.nodes.flatMap(({ copies }) => copies.filter(isUnchecked));
+      yield* this.deliveries.execute(inquiry, entries, checks);
+      const lost = new Set(entries.filter(isUnchecked));
+      if (lost.size === 0) return tree;
+      chain.remove((entry) => lost.has(entry));
+    }
+  }
+
+  /** The tenant that holds most gives way. Its oldest running survey stays, so that one finishes. */
+  private trim(): void {
+    for (const { key, usedAt } of this.kept.values())
+      if (performance.now() - usedAt > KEPT.ms) this.kept.delete(key);
+    while (this.kept.size > 1 && weightOf([...this.kept.values()]) > KEPT.entries) {
+      const shares = [...groupBy([...this.kept.values()], ({ holder }) => holder).values()];
+      const largest = shares.reduce((a, b) => (weightOf(b) > weightOf(a) ? b : a));
+      this.kept.delete((largest.find(({ steps }) => !steps) ?? largest.at(-1)!).key);
+    }
+  }
+}
