@@ -1,5 +1,5 @@
 /**
- * `npm run docs:pictures [-- MINUTES]`: starts a temporary Millrace, lets events flow so that the
+ * `npm run docs:pictures [-- MINUTES [NAME]]`: starts a temporary Millrace, lets events flow so that the
  * plots have something to show, and saves pictures of the console and the portal in docs/pictures/.
  */
 import { join } from 'node:path';
@@ -7,10 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { portalLink, portalTenant, publishIssue } from '../../examples/tenants/scene.mjs';
 import { withScene } from '../../examples/tenants/stage.mjs';
 import { launchChromium } from '../../test/console/support/chromium.mjs';
+import { refundOrder } from './refund.mjs';
 
 const folder = join(import.meta.dirname, '../../docs/pictures');
 const SETTLE_MS = 2000;
 const minutes = Number(process.argv[2] ?? 15);
+const only = process.argv[3];
 
 const firstRow = 'tbody tr :is(a, .row-button)';
 
@@ -34,6 +36,7 @@ const picturesOf = ({ partition, offset }, portal) => [
 
 async function take(browser, { url, key }, picture) {
   const { name, path, colorScheme, click = [], width = 1280, height = 760 } = picture;
+  if (only && name !== only) return;
   const viewport = { width, height };
   const page = await browser.newPage({
     baseURL: url,
@@ -62,6 +65,9 @@ async function takeAll(millrace) {
   try {
     for (const picture of picturesOf(event, await portalLink(millrace)))
       await take(browser, millrace, picture);
+    // It comes last, so that its queues are in no other picture.
+    const path = `/console/timelines?id=${await refundOrder(millrace)}`;
+    await take(browser, millrace, { name: 'timeline', path, height: 860 });
   } finally {
     await browser.close();
   }

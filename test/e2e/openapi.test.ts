@@ -36,6 +36,7 @@ const ROUTES = [
   'GET /v1/topics/{topic}/events/{partition}/{offset}/fate',
   'GET /v1/events',
   'GET /v1/events/{messageId}',
+  'GET /v1/timelines/{correlationId}',
   'POST GET /v1/subscriptions',
   'PUT GET PATCH DELETE /v1/subscriptions/{id}',
   'POST /v1/subscriptions/{id}/pause',

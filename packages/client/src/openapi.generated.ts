@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 4760031fff06f0751e78ffb7a5fdf686c2174de6c7373c1d1472372f91860f7d
+ * Source: 6b8054200e35c908af2b01f22a7bdd90fdc311f69ac5f74b0bc49d92821a08e3
  */
 export interface paths {
     "/livez": {
@@ -1927,6 +1927,26 @@ export interface paths {
          * @description Returns the topics that the key may see, with their size, their subscriptions and the events of the last hour. `sort` orders the whole list; unknown figures count as lowest.
          */
         get: operations["ListsController_topics"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/timelines/{correlationId}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show a timeline
+         * @description Lists the events and reminders of a chain as a tree, with their deliveries. The message id of any of its events also names the chain. Each request does limited work: repeat it with `cursor` until `nextCursor` is null. The key also needs the scope `consume`.
+         */
+        get: operations["TimelinesController_get"];
         put?: never;
         post?: never;
         delete?: never;
@@ -14924,6 +14944,173 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["TopicFiguresPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TimelinesController_get: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Each tenant has its own correlation ids. */
+                tenant?: string;
+                /** @description Only the deliveries of these subscriptions, separated by commas. */
+                subscription?: string;
+                /** @description Default: `folded`, which omits repetitions, but no failure. */
+                view?: "folded" | "all" | "failed";
+                /** @description The message id of the event with which the first page begins. */
+                from?: string;
+                /** @description `ended` ignores reminders that are due later. */
+                reminderSeconds?: number;
+            };
+            header?: never;
+            path: {
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                correlationId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "correlationId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "tenant": null,
+                     *       "otherTenants": [],
+                     *       "complete": false,
+                     *       "ended": false,
+                     *       "totals": {
+                     *         "events": 6,
+                     *         "failed": 0,
+                     *         "running": 0,
+                     *         "scheduled": 0
+                     *       },
+                     *       "truncated": false,
+                     *       "skippedTopics": [],
+                     *       "unavailableModules": [],
+                     *       "data": [],
+                     *       "nextCursor": "WzAsIiIsMF0"
+                     *     }
+                     */
+                    "application/json": {
+                        correlationId: string;
+                        tenant: string | null;
+                        /** @description Up to 100 tenants with a timeline of their own for this id. */
+                        otherTenants: string[];
+                        /** @description False: the search goes on, and `data` is empty. Continue with the cursor. */
+                        complete: boolean;
+                        /** @description Millrace has no more work for the events and subscriptions that the key sees. */
+                        ended: boolean;
+                        totals: {
+                            events: number;
+                            failed: number;
+                            running: number;
+                            scheduled: number;
+                        };
+                        /** @description The chain is too large, so events are missing. */
+                        truncated: boolean;
+                        /** @description Millrace could not read parts of them. */
+                        skippedTopics: string[];
+                        /** @description They have not replied. */
+                        unavailableModules: string[];
+                        /** @description Depth first: each event comes before those that it has caused. */
+                        data: {
+                            messageId: string;
+                            /** @description At depth 0, this cause is not in the timeline. */
+                            causationId: string | null;
+                            depth: number;
+                            topic: string;
+                            tenant: string | null;
+                            eventId: string;
+                            source: string;
+                            type: string;
+                            /** @description The subscription that the event names as its publisher. */
+                            publishedBy: string | null;
+                            /** @enum {string} */
+                            state: "failed" | "running" | "scheduled" | "done";
+                            /**
+                             * Format: date-time
+                             * @description When it was stored, or is due.
+                             */
+                            at: string;
+                            /** @description A reminder has none until it is published. */
+                            position?: {
+                                partition: number;
+                                offset: number;
+                            };
+                            /** @description How often the topic has it. A failed or running copy stands for all. */
+                            copies: number;
+                            /** @description The start of the payload. */
+                            excerpt: string | null;
+                            reminder?: {
+                                /** Format: date-time */
+                                scheduledAt: string;
+                                error: string | null;
+                            };
+                            /** @description Up to ten, failed ones first. */
+                            deliveries: {
+                                subscription: {
+                                    id: string;
+                                    /** @enum {string} */
+                                    kind: "stream" | "queue" | "webhook" | "batch";
+                                    /** @description Null: the operator's. */
+                                    tenant: string | null;
+                                    /** @enum {string} */
+                                    status: "active" | "paused" | "disabled" | "broken";
+                                };
+                                /**
+                                 * @description `delivered`, `committed` and `written` are successes. `passed`: the subscription is past the event, and the outcome is no longer known. `unavailable`: its module has not replied.
+                                 * @enum {string}
+                                 */
+                                state: "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "delivered" | "committed" | "written" | "skipped" | "superseded" | "cancelled" | "dead-letter-removed" | "gap" | "passed" | "not-matched" | "unavailable";
+                                /** @description Null: nothing more happens, or that is not known. */
+                                next: {
+                                    /** @enum {string} */
+                                    step: "attempt" | "lease" | "read" | "file" | "lease-end" | "earlier-event" | "probe" | "resume" | "enable" | "redrive";
+                                    /**
+                                     * Format: date-time
+                                     * @description Null: it has no fixed time.
+                                     */
+                                    at: string | null;
+                                } | null;
+                                /** @enum {string} */
+                                heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
+                                error?: components["schemas"]["AttemptFaultView"];
+                                /**
+                                 * Format: date-time
+                                 * @description The newest success in the attempt log, which follows a second later.
+                                 */
+                                deliveredAt: string | null;
+                                /** @description False also while a queue has yet to publish its outcome or dead letter. */
+                                finished: boolean;
+                                failed: boolean;
+                                /** @description The newest three, oldest first. */
+                                attempts: components["schemas"]["AttemptView"][];
+                            }[];
+                            /** @description The event's fate lists them. */
+                            moreDeliveries: number;
+                            /** @description The view omits so many events between this one and the next. */
+                            foldedAfter: number;
+                        }[];
+                        /** @description Null: this is the last page. */
+                        nextCursor: string | null;
+                    };
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

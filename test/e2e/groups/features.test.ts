@@ -14,3 +14,4 @@ import '../progress.test.js';
 import '../unique-jobs.test.js';
 import '../waits.test.js';
 import '../message-list.test.js';
+import '../timelines.test.js';

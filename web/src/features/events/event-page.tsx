@@ -2,6 +2,7 @@ import { getRouteApi, Link } from '@tanstack/react-router';
 import { Id, Notice, PageHeader, Panel } from '../../components';
 import { useSession } from '../session/session';
 import { EventDetails, StoredPayload, RepeatsLink, titleOf, useStoredEvent } from './event-content';
+import { TimelineButton } from './event-panel';
 import { FatePanel } from './fate-panel';
 import './events.css';
 
@@ -17,6 +18,7 @@ export function EventPage() {
     <>
       <PageHeader
         title={titleOf(stored?.event['type'])}
+        actions={<TimelineButton messageId={stored?.messageId} />}
         crumbs={
           <>
             <Link to="/topics" activeOptions={{ exact: true }}>

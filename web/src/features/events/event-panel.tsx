@@ -104,6 +104,16 @@ export function OpenEventButton({ position }: { position: EventPosition }) {
   );
 }
 
+/** A button that leads to an event's timeline, if the key may see that. */
+export function TimelineButton({ messageId: id }: { messageId?: string }) {
+  if (!useSession().can('manage') || !id) return null;
+  return (
+    <Link className="button small" to="/timelines" search={{ id }}>
+      Timeline
+    </Link>
+  );
+}
+
 interface Props {
   position: EventPosition;
   /** What a list knows about the event, even if the key may not read it. */
@@ -124,7 +134,12 @@ export function EventPanel({ position, known, subscription, onClose, children }:
     <SidePanel
       title={titleOf(known?.type ?? stored?.event['type'])}
       subtitle={typeof id === 'string' && <Id value={id} label="Copy the event's id" />}
-      actions={<OpenEventButton position={position} />}
+      actions={
+        <>
+          <TimelineButton messageId={stored?.messageId} />
+          <OpenEventButton position={position} />
+        </>
+      }
       onClose={onClose}
     >
       <Section title="Payload">

@@ -3,6 +3,7 @@ import { api, type ResponseOf } from '../../api/client';
 
 const EVENT = '/v1/topics/{topic}/events/{partition}/{offset}';
 const FATE = '/v1/topics/{topic}/events/{partition}/{offset}/fate';
+const TIMELINE = '/v1/timelines/{correlationId}';
 const REFRESH_MS = 3000;
 
 /** Where an event is stored. */
@@ -51,5 +52,29 @@ export const searchQuery = (search: Search) =>
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (page) => page.nextCursor,
     staleTime: Infinity,
+    gcTime: 0,
+  });
+
+/** A page of a timeline. */
+export type Timeline = ResponseOf<'GET', typeof TIMELINE>;
+
+/** Asks until Millrace has finished its search. Only a timeline that is cheap to check refreshes. */
+export const timelineQuery = (
+  correlationId: string,
+  view: Record<string, string | undefined>,
+  onProgress: (events: number) => void,
+) =>
+  queryOptions({
+    queryKey: ['timeline', correlationId, view],
+    queryFn: async ({ signal }): Promise<Timeline> => {
+      for (let query = view; ;) {
+        const page = await api('GET', TIMELINE, { params: { correlationId }, query, signal });
+        if (page.complete) return page;
+        onProgress(page.totals.events);
+        query = { ...view, cursor: page.nextCursor! };
+      }
+    },
+    enabled: correlationId !== '',
+    refetchInterval: ({ state }) => (state.data?.totals.events ?? Infinity) < 1000 && REFRESH_MS,
     gcTime: 0,
   });

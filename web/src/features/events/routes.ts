@@ -2,7 +2,7 @@ import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { appRoute } from '../../app/root-route';
 import { textParams } from '../../lib/search-params';
 
-/** The search for events, and one event with its fate. */
+/** The search for events, one event with its fate, and timelines. */
 export const eventRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
@@ -15,5 +15,11 @@ export const eventRoutes = [
     path: 'topics/$topic/events/$partition/$offset',
     validateSearch: textParams('match', 'subscription', 'cursor', 'others'),
     component: lazyRouteComponent(() => import('./event-page'), 'EventPage'),
+  }),
+  createRoute({
+    getParentRoute: () => appRoute,
+    path: 'timelines',
+    validateSearch: textParams('id', 'tenant', 'view', 'from', 'cursor', 'event'),
+    component: lazyRouteComponent(() => import('./timeline-page'), 'TimelinePage'),
   }),
 ] as const;

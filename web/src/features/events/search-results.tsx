@@ -6,7 +6,7 @@ import { plural } from '../../lib/format';
 import { useSession } from '../session/session';
 import { keyTextOf } from './event-key';
 import { EventName, PanelLink, placeText } from './event-name';
-import { Deliveries, OpenEventButton } from './event-panel';
+import { Deliveries, OpenEventButton, TimelineButton } from './event-panel';
 import { searchQuery, type Search, type SearchPage } from './queries';
 
 type Row = SearchPage['data'][number];
@@ -37,6 +37,7 @@ const COLUMNS: Column<Row>[] = [
       <code className="muted">{tombstone ? 'Tombstone' : (excerpt ?? 'Binary data')}</code>
     ),
   },
+  { header: 'Chain', cell: ({ messageId }) => <TimelineButton messageId={messageId} /> },
   { header: 'Stored', cell: ({ storedAt }) => <Time value={storedAt} /> },
 ];
 

@@ -4,7 +4,7 @@ import type { SubscriptionFate } from './queries';
 import type { TimeAxis } from './time-axis';
 
 /** The attempts of a subscription, and its next step if that has a time. */
-export const marksOf = ({ attempts, next }: SubscriptionFate) => [
+export const marksOf = ({ attempts, next }: Pick<SubscriptionFate, 'attempts' | 'next'>) => [
   ...attempts.map(({ at, status }) => ({ at, className: `tone-${ATTEMPTS[status][1]}` })),
   ...(next?.at ? [{ at: next.at, className: 'tone-info planned' }] : []),
 ];

@@ -16,6 +16,7 @@ const PAGE_GROUPS: readonly { title?: string; pages: readonly Page[] }[] = [
     pages: [
       { to: '/', label: 'Overview', icon: 'pulse' },
       { to: '/events', label: 'Events', icon: 'webhook' },
+      { to: '/timelines', label: 'Timelines', icon: 'list', scope: 'manage' },
       { to: '/topics', label: 'Topics', icon: 'waves' },
       { to: '/subscriptions', label: 'Subscriptions', icon: 'branches' },
       { to: '/tenants', label: 'Tenants', icon: 'users', scope: 'manage' },

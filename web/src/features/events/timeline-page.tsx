@@ -1,0 +1,140 @@
+import { useQuery } from '@tanstack/react-query';
+import { getRouteApi, Link } from '@tanstack/react-router';
+import { useState } from 'react';
+import {
+  Button,
+  Chip,
+  Empty,
+  Loaded,
+  Notice,
+  PageHeader,
+  Pager,
+  SearchInput,
+  Time,
+} from '../../components';
+import { plural } from '../../lib/format';
+import { NeedsScope } from '../session/needs-scope';
+import { OpenedEvent } from './event-panel';
+import { timelineQuery, type Timeline } from './queries';
+import { axisOf } from './time-axis';
+import { TimelineRow, timesOf } from './timeline-row';
+import { AxisLabels } from './track';
+import './events.css';
+
+const route = getRouteApi('/app/timelines');
+
+function Tree({ timeline: { data, totals, ended } }: { timeline: Timeline }) {
+  const { id, tenant, view } = route.useSearch();
+  const times = data.flatMap(timesOf).sort();
+  const axis = axisOf(null, times);
+  return (
+    <section className="panel timeline">
+      <div className="row">
+        <Chip tone={ended ? 'neutral' : 'info'}>{ended ? 'Ended' : 'Not ended'}</Chip>
+        {plural(totals.events, 'event')}: {totals.failed} failed, {totals.running} running,{' '}
+        {totals.scheduled} scheduled
+        {(view || totals.failed > 0) && (
+          <Link
+            className="button small"
+            to="/timelines"
+            search={{ id, tenant, view: view ? undefined : 'failed' }}
+          >
+            {view ? 'Show the overview' : 'Show only failures'}
+          </Link>
+        )}
+        {times[0] && (
+          <span className="muted small">
+            The axis begins <Time value={times[0]} />
+          </span>
+        )}
+      </div>
+      <AxisLabels axis={axis} />
+      <ol className="fate-list" aria-label="Timeline">
+        {data.map((event) => (
+          <TimelineRow key={event.messageId} event={event} axis={axis} start={times[0]!} />
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+function Findings({ timeline }: { timeline: Timeline }) {
+  const { correlationId: id, otherTenants, totals } = timeline;
+  const missing = [...timeline.skippedTopics, ...timeline.unavailableModules].join(', ');
+  return (
+    <>
+      {missing && <Notice tone="warn">Parts may be missing. Unavailable: {missing}.</Notice>}
+      {timeline.truncated && (
+        <Notice tone="warn">The chain is too large, so events are missing.</Notice>
+      )}
+      {otherTenants.length > 0 && (
+        <div className="row">
+          Tenants with their own timeline for this id:
+          {otherTenants.map((tenant) => (
+            <Link key={tenant} className="button small" to="/timelines" search={{ id, tenant }}>
+              {tenant}
+            </Link>
+          ))}
+        </div>
+      )}
+      {totals.events > 0 && <Tree timeline={timeline} />}
+      {totals.events + otherTenants.length === 0 && (
+        <Empty icon="search" title="No event has this correlation id or message id.">
+          <Link to="/events" search={{ q: id }}>
+            Search the events for it
+          </Link>
+          , and open the timeline of a match.
+        </Empty>
+      )}
+    </>
+  );
+}
+
+function Lookup({ id }: { id: string }) {
+  const { tenant, view, from, cursor } = route.useSearch();
+  const navigate = route.useNavigate();
+  const [typed, setTyped] = useState(id);
+  const [found, setFound] = useState<number>();
+  const query = useQuery(timelineQuery(id, { tenant, view, from, cursor }, setFound));
+  return (
+    <>
+      <form
+        className="toolbar"
+        onSubmit={(event) => {
+          event.preventDefault();
+          void (id && typed === id ? query.refetch() : navigate({ search: { id: typed.trim() } }));
+        }}
+      >
+        <SearchInput label="Correlation id or message id" value={typed} onChange={setTyped} />
+        <Button type="submit">Show</Button>
+      </form>
+      {query.isLoading && found !== undefined && (
+        <output className="muted small">
+          Found {plural(found, 'event')}. The search continues…
+        </output>
+      )}
+      {id && (
+        <Loaded query={query} what="the timeline">
+          {(page) => <Findings timeline={page} />}
+        </Loaded>
+      )}
+      <Pager nextCursor={query.data?.nextCursor} />
+      <OpenedEvent />
+    </>
+  );
+}
+
+/** The tree of a chain's events, on a time axis. */
+export function TimelinePage() {
+  const { id = '' } = route.useSearch();
+  return (
+    <>
+      <PageHeader title="Timelines" description="All that one event has caused, across topics." />
+      <NeedsScope scope="manage">
+        <NeedsScope scope="consume">
+          <Lookup key={id} id={id} />
+        </NeedsScope>
+      </NeedsScope>
+    </>
+  );
+}

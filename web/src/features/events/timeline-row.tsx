@@ -1,0 +1,142 @@
+import { Link } from '@tanstack/react-router';
+import { Chip, EventLink, Time } from '../../components';
+import { formatSeconds, formatTime, plural } from '../../lib/format';
+import { PanelLink, placeText } from './event-name';
+import { STATES, STEPS } from './fate-words';
+import type { Timeline } from './queries';
+import type { TimeAxis } from './time-axis';
+import { marksOf } from './track';
+
+type Event = Timeline['data'][number];
+
+const MAX_INDENT = 8;
+const TONES = { failed: 'bad', running: 'info', scheduled: 'info', done: 'good' };
+
+/** The times that an event's bar spans, in order. */
+export const timesOf = ({ at, reminder, deliveries }: Event): string[] =>
+  [reminder?.scheduledAt ?? at, at, ...deliveries.flatMap(marksOf).map((mark) => mark.at)].sort();
+
+function Step({ step }: { step: Event['deliveries'][number] }) {
+  const { subscription, state, next, attempts, failed } = step;
+  const [label, tone, meaning] = STATES[state];
+  const error = step.error ?? attempts.findLast((attempt) => attempt.error)?.error;
+  return (
+    <div className="row small">
+      <Chip tone={tone} title={meaning}>
+        {label}
+      </Chip>
+      <Link to="/subscriptions/$id" params={{ id: subscription.id }}>
+        {subscription.id}
+      </Link>
+      {error && (
+        <span className={failed ? 'timeline-error' : 'muted'}>
+          {!failed && 'Earlier: '}
+          {error.message}
+        </span>
+      )}
+      {next && (
+        <span className="muted">
+          {STEPS[next.step]} {next.at && <Time value={next.at} />}
+        </span>
+      )}
+    </div>
+  );
+}
+
+function Bar({ event, axis }: { event: Event; axis: TimeAxis }) {
+  const xs = timesOf(event).map(axis.xOf);
+  const own = { at: event.at, className: event.position ? 'tone-neutral' : 'planned' };
+  return (
+    <svg className={`track tone-${TONES[event.state]}`} aria-hidden>
+      {axis.ticks.map(({ x }) => (
+        <line key={x} x1={x} x2={x} y2="100%" />
+      ))}
+      <line className="span" x1={xs[0]} x2={xs.at(-1)} y1="50%" y2="50%" />
+      {[own, ...event.deliveries.flatMap(marksOf)].map(({ at, className }, index) => (
+        <circle key={index} className={className} cx={axis.xOf(at)} cy="50%" r="5" />
+      ))}
+    </svg>
+  );
+}
+
+/** An event in the tree: its publisher, its deliveries, and its bar on the time axis. */
+export function TimelineRow({
+  event,
+  axis,
+  start,
+}: {
+  event: Event;
+  axis: TimeAxis;
+  start: string;
+}) {
+  const { type, topic, depth, at, position, reminder, causationId, foldedAfter } = event;
+  const seconds = (Date.parse(at) - Date.parse(start)) / 1000;
+  const unfolded = { view: 'all', from: event.messageId, cursor: undefined };
+  return (
+    <li className="timeline-row" aria-level={depth + 1}>
+      <div className="timeline-branch">
+        {Array.from({ length: Math.min(depth, MAX_INDENT) }, (_, level) => (
+          <i key={level} />
+        ))}
+        <div>
+          <div className="row">
+            <strong>
+              {position ? (
+                <PanelLink param="event" value={`${placeText(position)}.${topic}`}>
+                  {type}
+                </PanelLink>
+              ) : (
+                type
+              )}
+            </strong>
+            <span className="muted small">
+              by {event.publishedBy ?? event.source} in {topic}
+              {event.tenant && ` for ${event.tenant}`}
+              {event.copies > 1 && `, stored ${event.copies} times`}
+              {depth > MAX_INDENT && `, at depth ${depth}`}
+            </span>
+          </div>
+          {event.excerpt && <code className="muted truncate">{event.excerpt}</code>}
+          {depth === 0 && causationId && (
+            <p className="muted small">
+              <Link to="/timelines" search={{ id: causationId }}>
+                Its cause
+              </Link>{' '}
+              is not in this timeline.
+            </p>
+          )}
+          {reminder && (
+            <div className="row small">
+              <Chip tone={reminder.error ? 'bad' : position ? 'warn' : 'info'}>
+                Reminder {reminder.error ? 'failed' : position ? 'fired' : 'waits'}
+              </Chip>
+              {reminder.error ?? <Time value={at} />}
+            </div>
+          )}
+          {event.deliveries.map((step) => (
+            <Step key={step.subscription.id} step={step} />
+          ))}
+          {position && event.moreDeliveries > 0 && (
+            <EventLink position={{ topic, ...position }}>
+              {plural(event.moreDeliveries, 'more subscription')}
+            </EventLink>
+          )}
+          {foldedAfter > 0 && (
+            <Link
+              className="button small"
+              from="/timelines"
+              to="."
+              search={(old) => ({ ...old, ...unfolded })}
+            >
+              Show {plural(foldedAfter, 'more event')}
+            </Link>
+          )}
+        </div>
+      </div>
+      <time className="muted small nowrap" dateTime={at} title={formatTime(at)}>
+        +{formatSeconds(seconds)}
+      </time>
+      <Bar event={event} axis={axis} />
+    </li>
+  );
+}
