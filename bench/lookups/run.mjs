@@ -99,11 +99,19 @@ async function findKey(number) {
   return found === EVENTS_PER_ORDER;
 }
 
+async function findTimeline(number) {
+  const path = `timelines/chain-${orderOf(number)}`;
+  let page = await get(path);
+  while (page.nextCursor !== null) page = await get(`${path}?cursor=${page.nextCursor}`);
+  return page.totals.events === EVENTS_PER_ORDER;
+}
+
 /** Each returns whether the answer was right. */
 const lookups = {
   'old job': (number) => get(`queues/orders/messages/job-${number}`),
   'unknown job': async (number) => !(await get(`queues/orders/messages/none-${number}`)),
   key: findKey,
+  timeline: findTimeline,
 };
 
 /** No number is asked twice, because a process remembers its searches. */
@@ -174,7 +182,8 @@ async function compareRates(topicId) {
     const before = await filtered();
     rows.push({ building, ...(await round()), 'events filtered': (await filtered()) - before });
   }
-  say(formatTable(rows));
+  const asText = (row) => Object.entries(row).map(([name, value]) => [name, String(value)]);
+  say(formatTable(rows.map((row) => Object.fromEntries(asText(row)))));
   for (const name of ['published', 'acked']) {
     const of = (isOn) =>
       median(rows.filter((row) => row.building === isOn).map((row) => row[name]));
