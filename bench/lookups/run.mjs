@@ -60,7 +60,9 @@ function publish(topic, count) {
   let next = 0;
   return fourTimes(async () => {
     while (next < count) {
-      const batch = Array.from({ length: BATCH }, () => eventOf(next++));
+      const first = next;
+      next += BATCH;
+      const batch = Array.from({ length: BATCH }, (_, at) => eventOf(first + at));
       await post(`topics/${topic}/events`, batch, 'application/cloudevents-batch+json');
     }
   });

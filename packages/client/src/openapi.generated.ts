@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 645a9635e130a49081300182725ccf5619a4da9ce3fd4363fa10d571d368e5b9
+ * Source: 979e4e336ec83aecce2f01aa702c45e5b136c00bc0370a8008dd6a6c12b329c9
  */
 export interface paths {
     "/livez": {
@@ -3143,7 +3143,7 @@ export interface components {
              */
             payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
             /**
-             * @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.
+             * @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's.
              * @default null
              */
             traceHeaders?: boolean | null;
@@ -3398,7 +3398,7 @@ export interface components {
              */
             payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
             /**
-             * @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.
+             * @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's.
              * @default null
              */
             traceHeaders?: boolean | null;
@@ -4576,7 +4576,7 @@ export interface components {
             timeoutSeconds: number;
             /** @enum {string} */
             payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
-            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+            /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
             traceHeaders: boolean | null;
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitView"] | null;
