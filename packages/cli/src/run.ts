@@ -11,6 +11,7 @@ import { addDev } from './commands/dev.js';
 import { addDoctor } from './commands/doctor.js';
 import { addEncryption } from './commands/encryption.js';
 import { addExport } from './commands/export.js';
+import { addFind } from './commands/find.js';
 import { addJobs } from './commands/jobs.js';
 import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
@@ -24,6 +25,7 @@ import { addSources } from './commands/sources.js';
 import { addSubscriptions } from './commands/subscriptions.js';
 import { addTail } from './commands/tail.js';
 import { addTenants } from './commands/tenants.js';
+import { addTimeline } from './commands/timeline.js';
 import { addTopics } from './commands/topics.js';
 import { ExitCode, failureOf } from './failure.js';
 import { Session, type GlobalOptions, type Host } from './session.js';
@@ -35,6 +37,7 @@ const { version } = createRequire(import.meta.url)('../package.json') as { versi
 const commands = [
   addPublish,
   addTail,
+  addFind,
   addExport,
   addListen,
   addTopics,
@@ -44,6 +47,7 @@ const commands = [
   addSources,
   addApply,
   addJobs,
+  addTimeline,
   addDeliveries,
   addDeadLetters,
   addSeek,

@@ -48,7 +48,8 @@ const filter = s.object({
   ),
 });
 
-const subscriptionFate = s.object({
+/** The fields of an event's fate in one subscription. */
+export const subscriptionFateFields = {
   subscription: s.object({
     id: s.string(),
     kind: s.choice(subscriptionKinds),
@@ -97,7 +98,8 @@ const subscriptionFate = s.object({
   supersededByOffset: s.optional(s.integer('The later event of the same key and partition.')),
   file: s.optional(s.object({ url: s.string(), writtenAt: s.time() })),
   gapReason: s.optional(s.choice(['expired', 'unreadable'])),
-});
+};
+const subscriptionFate = s.object(subscriptionFateFields);
 
 const storedAt = s.nullable(s.time(), 'The time of the Kafka record.');
 
@@ -257,6 +259,12 @@ export class FindEventQuery extends PageQuery {
 export class ListEventsQuery extends FindEventQuery {
   @OptionalText(1024, "A message id, or a part of an event's id, key, subject or payload.")
   readonly q?: string;
+
+  @OptionalText(
+    4_096,
+    "An event's whole id, key, message id or correlation id. In a large log, this is much quicker than `q`.",
+  )
+  readonly exact?: string;
 
   @OptionalText(249, "Only this tenant's events.")
   readonly tenant?: string;

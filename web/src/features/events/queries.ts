@@ -3,6 +3,7 @@ import { api, type ResponseOf } from '../../api/client';
 
 const EVENT = '/v1/topics/{topic}/events/{partition}/{offset}';
 const FATE = '/v1/topics/{topic}/events/{partition}/{offset}/fate';
+const TIMELINE = '/v1/timelines/{correlationId}';
 const REFRESH_MS = 3000;
 
 /** Where an event is stored. */
@@ -21,7 +22,7 @@ export type FateView = {
 };
 /** What to search for, and where. */
 export type Search = Partial<
-  Record<'q' | 'tenant' | 'type' | 'topic' | 'from' | 'to' | 'filter', string>
+  Record<'q' | 'exact' | 'tenant' | 'type' | 'topic' | 'from' | 'to' | 'filter', string>
 >;
 /** The result of one request of a search. */
 export type SearchPage = ResponseOf<'GET', '/v1/events'>;
@@ -51,5 +52,37 @@ export const searchQuery = (search: Search) =>
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (page) => page.nextCursor,
     staleTime: Infinity,
+    gcTime: 0,
+  });
+
+/** The events of pages, each once. A search for a text and an exact lookup may find the same ones. */
+export function rowsOf(pages: SearchPage[]): SearchPage['data'] {
+  const rows = pages.flatMap(({ data }) => data);
+  return [
+    ...new Map(rows.map((row) => [[row.topic, row.partition, row.offset].join(), row])).values(),
+  ];
+}
+
+/** A page of a timeline. */
+export type Timeline = ResponseOf<'GET', typeof TIMELINE>;
+
+/** Asks until Millrace has finished its search. Only a timeline that is cheap to check refreshes. */
+export const timelineQuery = (
+  correlationId: string,
+  view: Record<string, string | undefined>,
+  onProgress: (events: number) => void,
+) =>
+  queryOptions({
+    queryKey: ['timeline', correlationId, view],
+    queryFn: async ({ signal }): Promise<Timeline> => {
+      for (let query = view; ;) {
+        const page = await api('GET', TIMELINE, { params: { correlationId }, query, signal });
+        if (page.complete) return page;
+        onProgress(page.totals.events);
+        query = { ...view, cursor: page.nextCursor! };
+      }
+    },
+    enabled: correlationId !== '',
+    refetchInterval: ({ state }) => (state.data?.totals.events ?? Infinity) < 1000 && REFRESH_MS,
     gcTime: 0,
   });
