@@ -103,17 +103,18 @@ describe('a timeline', () => {
     'goes on while the %s lacks an event',
     async (setting) => {
       const { client, first, second, workerOf } = await setUp();
-      const worker = await workerOf(first, { [setting]: second });
-      const limit = (maxEventBytes: number) =>
-        millrace().must('PATCH', `/v1/topics/${second}`, { json: { maxEventBytes } });
-      await limit(1);
-      const job = await client.publish(first, { type: 'job', data: 'x'.repeat(2_000) });
+      const worker = await workerOf(first, {
+        [setting]: second,
+        shareOutcomes: setting === 'outcomeTopic',
+      });
+      await client.topics.delete(second, { data: 'delete' });
+      const job = await client.publish(first, { type: 'job' });
       await worker.settle('reject', await worker.lease(1));
       expect(await client.timeline(job)).toMatchObject({
         ended: false,
         totals: { failed: 1, running: 1 },
       });
-      await limit(100_000);
+      await millrace().createTopic({}, second);
       expect((await client.waitForTimeline(job)).events).toMatchObject([
         { topic: first },
         { topic: second, depth: 1 },

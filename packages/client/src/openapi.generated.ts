@@ -1,6 +1,10 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
+<<<<<<< HEAD
  * Source: 6b8054200e35c908af2b01f22a7bdd90fdc311f69ac5f74b0bc49d92821a08e3
+=======
+ * Source: 07578e778a7fff11160c8c6dba7ad8d1479551d5582eb0c904d95432689cca4c
+>>>>>>> main
  */
 export interface paths {
     "/livez": {
@@ -3143,7 +3147,7 @@ export interface components {
              */
             payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
             /**
-             * @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.
+             * @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's.
              * @default null
              */
             traceHeaders?: boolean | null;
@@ -3398,7 +3402,7 @@ export interface components {
              */
             payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
             /**
-             * @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.
+             * @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's.
              * @default null
              */
             traceHeaders?: boolean | null;
@@ -4576,7 +4580,7 @@ export interface components {
             timeoutSeconds: number;
             /** @enum {string} */
             payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
-            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+            /** @description Whether requests have the headers `traceparent` and `tracestate`, and the event's correlation and causation ids. Null: yes, unless the subscription is a tenant's. */
             traceHeaders: boolean | null;
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitView"] | null;

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { getRouteApi, Link } from '@tanstack/react-router';
+import { getRouteApi, Link, useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import {
   Button,
@@ -92,7 +92,7 @@ function Findings({ timeline }: { timeline: Timeline }) {
 
 function Lookup({ id }: { id: string }) {
   const { tenant, view, from, cursor } = route.useSearch();
-  const navigate = route.useNavigate();
+  const navigate = useNavigate();
   const [typed, setTyped] = useState(id);
   const [found, setFound] = useState<number>();
   const query = useQuery(timelineQuery(id, { tenant, view, from, cursor }, setFound));
@@ -102,7 +102,9 @@ function Lookup({ id }: { id: string }) {
         className="toolbar"
         onSubmit={(event) => {
           event.preventDefault();
-          void (id && typed === id ? query.refetch() : navigate({ search: { id: typed.trim() } }));
+          void (id && typed === id
+            ? query.refetch()
+            : navigate({ to: '/timelines', search: { id: typed.trim() } }));
         }}
       >
         <SearchInput label="Correlation id or message id" value={typed} onChange={setTyped} />

@@ -1,4 +1,4 @@
-import { Link } from '@tanstack/react-router';
+import { Link, useSearch } from '@tanstack/react-router';
 import { Chip, EventLink, Time } from '../../components';
 import { formatSeconds, formatTime, plural } from '../../lib/format';
 import { PanelLink, placeText } from './event-name';
@@ -71,7 +71,8 @@ export function TimelineRow({
 }) {
   const { type, topic, depth, at, position, reminder, causationId, foldedAfter } = event;
   const seconds = (Date.parse(at) - Date.parse(start)) / 1000;
-  const unfolded = { view: 'all', from: event.messageId, cursor: undefined };
+  const { id, tenant } = useSearch({ from: '/app/timelines' });
+  const unfolded = { id, tenant, view: 'all', from: event.messageId };
   return (
     <li className="timeline-row" aria-level={depth + 1}>
       <div className="timeline-branch">
@@ -124,9 +125,9 @@ export function TimelineRow({
           {foldedAfter > 0 && (
             <Link
               className="button small"
-              from="/timelines"
-              to="."
-              search={(old) => ({ ...old, ...unfolded })}
+
+              to="/timelines"
+              search={unfolded}
             >
               Show {plural(foldedAfter, 'more event')}
             </Link>
