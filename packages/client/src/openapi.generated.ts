@@ -1,10 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
-<<<<<<< HEAD
- * Source: 6b8054200e35c908af2b01f22a7bdd90fdc311f69ac5f74b0bc49d92821a08e3
-=======
- * Source: 07578e778a7fff11160c8c6dba7ad8d1479551d5582eb0c904d95432689cca4c
->>>>>>> main
+ * Source: 4a0f6594fb955eeb7176955ed011ba4d2250ad5bbc031789e794adda328caa7c
  */
 export interface paths {
     "/livez": {
