@@ -67,7 +67,7 @@ async function takeAll(millrace) {
       await take(browser, millrace, picture);
     // It comes last, so that its queues are in no other picture.
     const path = `/console/timelines?id=${await refundOrder(millrace)}`;
-    await take(browser, millrace, { name: 'timeline', path, height: 860 });
+    await take(browser, millrace, { name: 'timeline', path, height: 640 });
   } finally {
     await browser.close();
   }

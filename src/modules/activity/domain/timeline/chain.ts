@@ -1,9 +1,6 @@
 import type { EventPosition } from '#kafka/contracts/delivery-status.js';
 import type { Reminder } from '#kafka/contracts/scheduler.contracts.js';
 
-/** A chain holds so many entries at most. */
-export const MAX_ENTRIES = 250_000;
-
 /** One copy of an event: a record in the log, or a row of the scheduler. It has no payload. */
 export interface Entry {
   readonly messageId: string;
@@ -33,11 +30,12 @@ export class Chain {
   /**
    * @param askedId a correlation id, or the message id of any event in the chain
    * @param tenant undefined: the events decide whose chain it is
+   * @param capacity the most entries that it holds
    */
   constructor(
     readonly askedId: string,
     public tenant: string | undefined,
-    private readonly capacity = MAX_ENTRIES,
+    private readonly capacity: number,
   ) {
     this.correlationId = askedId;
   }

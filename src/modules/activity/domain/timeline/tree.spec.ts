@@ -2,7 +2,7 @@ import { Chain } from './chain.js';
 import { fold, treeOf } from './tree.js';
 
 /** @param lines `id<cause@tenant`, in the order of their times */
-function chainOf(lines: readonly string[], chain = new Chain('1042', undefined)): Chain {
+function chainOf(lines: readonly string[], chain = new Chain('1042', undefined, Infinity)): Chain {
   lines.forEach((line, at) => {
     const [, messageId = '', causationId = null, tenant = null] =
       /^(\w+)(?:<(\w+))?(?:@(\w+))?$/.exec(line)!;
@@ -33,11 +33,11 @@ describe('the tree of a chain', () => {
 
   it("shows the operator one tenant's part", () => {
     const lines = 'r a<r@A b<r@B c<b d<a other'.split(' ');
-    expect(drawn(chainOf(lines, new Chain('1042', 'A')))).toBe('r -a --d');
+    expect(drawn(chainOf(lines, new Chain('1042', 'A', 10)))).toBe('r -a --d');
   });
 
   it('takes the tenant from the ancestors of the asked event', () => {
-    const chain = chainOf(['m<a'], new Chain('m', undefined));
+    const chain = chainOf(['m<a'], new Chain('m', undefined, 10));
     expect(drawn(chainOf(['x@B', 'a@A', 'm<a'], chain))).toBe('a -m');
   });
 

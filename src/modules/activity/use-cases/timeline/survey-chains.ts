@@ -1,16 +1,19 @@
 import { Injectable } from '@nestjs/common';
+import { getHeapStatistics } from 'node:v8';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { Chain, MAX_ENTRIES, type Entry } from '../../domain/timeline/chain.js';
+import { Chain, type Entry } from '../../domain/timeline/chain.js';
 import { eventStates, fold, treeOf, type EventState } from '../../domain/timeline/tree.js';
 import { CheckDeliveries, type Check, type Inquiry } from './check-deliveries.js';
 import { GatherChain } from './gather-chain.js';
 
 /** A request begins no further step after this time. */
 const WORK_MS = 1_000;
+/** An entry takes under 1 kB with its survey, and a chain may fill a quarter of the heap. */
+const MAX_ENTRIES = Math.min(250_000, getHeapStatistics().heap_size_limit / 4_000);
 const KEPT = { ms: 60_000, entries: 1.5 * MAX_ENTRIES, entriesPerChain: 200 };
 
 /** One finished look at a chain: its tree, with the state of each event. */
@@ -90,7 +93,7 @@ export class SurveyChains {
     since: number,
   ) {
     const key = JSON.stringify([principal, asked]);
-    const fresh = new Chain(asked.id, tenantFor(principal, asked.tenant) ?? undefined);
+    const fresh = new Chain(asked.id, tenantFor(principal, asked.tenant) ?? undefined, MAX_ENTRIES);
     const work = this.kept.get(key) ?? { key, holder: principal.tenant, chain: fresh, usedAt: 0 };
     this.kept.set(key, work);
     work.usedAt = performance.now();
