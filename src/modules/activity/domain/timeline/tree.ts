@@ -52,7 +52,7 @@ function depthFirst(entries: readonly Entry[]): TreeNode[] {
   const order: TreeNode[] = [];
   const stack = linked(entries)
     .filter(({ parent }) => !parent)
-    .reverse();
+    .toReversed();
   for (let node = stack.pop(); node; node = stack.pop()) {
     const { parent, copies, children = [] } = node;
     node.owner = copies[0].tenant ?? parent?.owner ?? null;
@@ -60,7 +60,7 @@ function depthFirst(entries: readonly Entry[]): TreeNode[] {
     node.depth = parent ? parent.depth + 1 : 0;
     node.children = undefined;
     order.push(node);
-    for (const child of children.reverse()) stack.push(child);
+    for (const child of children.toReversed()) stack.push(child);
   }
   return order;
 }
