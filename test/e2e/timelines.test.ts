@@ -159,6 +159,7 @@ describe('a timeline', () => {
       events: [],
       ended: false,
     });
+    expect((await b.timeline(booked)).correlationId).toBe(booked.messageId);
     expect(drawn(await b.timeline(id))).toBe('forged late');
     await expect(b.timeline(id, { tenant })).rejects.toMatchObject({ status: 403 });
     expect(drawn(await (await clientWith({ topics: [second] })).timeline(id))).toBe(
