@@ -20,6 +20,7 @@ const EXAMPLES = {
   offset: '0',
   deadLetterId: '1',
   eventId: 'none',
+  correlationId: 'none',
   deliveryId: 'none',
   messageId: `msg_${'a'.repeat(26)}`,
 };

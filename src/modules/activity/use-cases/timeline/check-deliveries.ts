@@ -101,7 +101,8 @@ export class CheckDeliveries {
       const find = await this.fates.finder(principal, topic, positions).catch(unlessLost);
       for (const entry of sorted) {
         const found = await find?.(entry.position!, entry.messageId).catch(unlessLost);
-        if (found?.stored.event) yield { entry, ...found };
+        if (found?.stored.event && found.stored.position.topicId === entry.position!.topicId)
+          yield { entry, ...found };
       }
     }
   }
