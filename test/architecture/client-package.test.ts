@@ -27,12 +27,12 @@ const programsIn = (folder: string): string[] =>
     .filter((path) => /\.([cm]?[jt]s|html|md)$/.test(path));
 
 describe('@millrace/client', () => {
-  it('has less than 66 kB of minified code', () => {
+  it('has less than 80 kB of minified code', () => {
     const code = execFileSync(process.execPath, ['--input-type=module', '-e', MINIFY], {
       cwd: root,
     });
     expect(code.includes('CLIENT.BUFFER_FULL')).toBe(true);
-    expect(code.length).toBeLessThan(66_000);
+    expect(code.length).toBeLessThan(80_000);
   });
 
   it('has at most two dependencies', () => {

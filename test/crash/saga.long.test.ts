@@ -11,7 +11,7 @@ import { freshDatabase } from '../support/fresh-database.js';
 import { RealMillrace } from './support/real-millrace.js';
 
 const SAGA = join(import.meta.dirname, '../../examples/shop/saga');
-const VICTIMS = [...Array(4).fill(['payments', 'shipping']).flat(), 'millrace', 'millrace'];
+const VICTIMS = [1, 2].flatMap(() => ['payments', 'shipping', 'payments', 'shipping', 'millrace']);
 /** The carrier refuses every tenth order. */
 const ORDERS = Array.from({ length: 1_000 }, (_, index) => ({
   id: String(index),

@@ -153,14 +153,30 @@ describe("a reminder in the client's outbox", () => {
     expect(reports).toEqual([expect.stringContaining('did not cancel "r"')]);
   });
 
+  it('reports a taken or an ambiguous id once, and leaves no row for it', async () => {
+    relay();
+    await schedule(1);
+    await schedule(2);
+    await schedule(3, LATER, { source: '/other' });
+    await drained();
+    await cancel();
+    await cancel({ source: '/other' });
+    await drained();
+    expect(reports).toMatchObject([
+      { code: 'SCHEDULER.ID_TAKEN' },
+      { code: 'SCHEDULER.ID_AMBIGUOUS' },
+    ]);
+    expect(await state()).toMatchObject({ event: { data: 1 } });
+  });
+
   it("stays if it is rejected, but blocks neither its cancellation nor another tenant's", async () => {
     const [acme, other] = [{ tenant: 'acme' }, { tenant: 'other' }];
-    await schedule(1, LATER, acme);
-    await schedule(2, LATER, acme);
+    await schedule('x'.repeat(2_000_000), LATER, acme);
     await schedule(3, LATER, other);
     relay();
-    await eventually(() => reports.length, Boolean);
-    expect(await rows()).toMatchObject([{ error: expect.stringContaining('replace') }]);
+    expect(await eventually(rows, ({ length }) => length === 1)).toMatchObject([
+      { error: expect.stringContaining('maxEventBytes') },
+    ]);
     await cancel(acme);
     await drained();
     expect([await state(acme), await state(other)]).toMatchObject([GONE, { event: { data: 3 } }]);

@@ -102,7 +102,7 @@ describe('commands over Kafka', () => {
       let replied: Promise<unknown> | undefined;
       @Controller()
       class Listener {
-        @EventPattern(topic)
+        @EventPattern([topic])
         onEvent(@Payload() event: CloudEvent): void {
           if (events.push(event) > 1) return;
           kafka.emit(topic, 'next');

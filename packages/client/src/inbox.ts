@@ -111,6 +111,7 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
         requireThat(call.isAlone, OVERLAP);
         try {
           const isNew = (await query(sql.mark, [...key, seconds])).length > 0;
+          requireThat(call.isAlone, OVERLAP);
           if (isNew) await handler(transaction);
           // It may still become a dead letter, which can be redriven at any age.
           if (message.lastDelivery && message.deliveryCount !== 1) await query(sql.keep, key);

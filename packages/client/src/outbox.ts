@@ -2,6 +2,7 @@
 import { withChain } from './cause.js';
 import { connect } from './database.js';
 import type { Database, Queryable, TableOptions, Transaction } from './database.js';
+import { requireThat } from './errors.js';
 import type { AnyEvents, NewEventOf } from './event-map.js';
 import { encodeEvent, refuseList, type NewEvent } from './events.js';
 import type { Millrace } from './millrace.js';
@@ -79,6 +80,10 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
   const { schema, query, inside } = connect(database, known(tables, 'schema'));
   const sql = statementsFor(schema);
   const oldTable = schema ? new OldTable(query, schema) : undefined;
+  function addReminder(transaction: Transaction, row: unknown[]): Promise<unknown> {
+    requireThat('connection' in millrace, 'For reminders, pass the client itself to outbox().');
+    return inside(transaction)(sql.reminders.add, row);
+  }
   return {
     async setup(...surplus) {
       noMore(surplus);
@@ -88,18 +93,22 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
     async add(transaction, topic, event, ...surplus) {
       noMore(surplus, ' To publish later, call schedule().');
       const { id, json } = encodeCheckedEvent(topic, event);
-      await inside(transaction)(sql.add, [topic, event.key ?? event.keyBase64 ?? null, json]);
+      await inside(transaction)(sql.add, [
+        topic,
+        event.key ?? event.uniqueKey ?? event.keyBase64 ?? null,
+        json,
+      ]);
       return id;
     },
     async schedule(transaction, topic, event, timing, ...surplus) {
       noMore(surplus);
       const { id, json } = encodeCheckedEvent(topic, event);
-      await inside(transaction)(sql.reminders.add, scheduling(topic, event, json, timing));
+      await addReminder(transaction, scheduling(topic, event, json, timing));
       return id;
     },
     async cancel(transaction, topic, id, options = {}, ...surplus) {
       noMore(surplus);
-      await inside(transaction)(sql.reminders.add, cancellation(topic, id, options));
+      await addReminder(transaction, cancellation(topic, id, options));
     },
     relay: (options = {}) => relay(query, sql, millrace as Client & Millrace, options, oldTable),
   };

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { Millrace } from '@millrace/client';
+import { Millrace, withCause } from '@millrace/client';
 import { inbox } from '@millrace/client/inbox';
 import { outbox, type Transaction } from '@millrace/client/outbox';
 import {
@@ -106,6 +106,17 @@ void it('schedules, replaces and cancels', async () => {
   });
   const { event } = (await log.next()).value!;
   assert.deepEqual([event.id, event.data], [id, 'due']);
+});
+
+void it("keeps each handler's cause while they wait for connections", async () => {
+  const ids = Array.from({ length: 30 }, (_, index) => `cause-${index}`);
+  const handle = (messageId: string) =>
+    withCause({ messageId, event: {} }, () => db.transaction((tx) => add(tx, messageId)));
+  await Promise.all(ids.map(handle));
+  for (const _ of ids) {
+    const { event } = (await log.next()).value!;
+    assert.equal(event.causationid, event.data);
+  }
 });
 
 void it('handles one of several concurrent deliveries', async () => {

@@ -30,7 +30,7 @@ export class OldTable {
     if ((await this.query(waiting(own.hasReminders), [own.isNew])).length === 0) return undefined;
     const error = new MillraceError(
       'CLIENT.ARGUMENT_INVALID',
-      `Events wait in millrace_outbox of the default schema, but the outbox now uses "${this.schema}". Give it the old schema, mostly 'public', until they are published.`,
+      `Events wait in millrace_outbox of the default schema, but the outbox now uses "${this.schema}". If they are this service's, give it the old schema, mostly 'public', until they are published. If they are another's, start again when they are gone.`,
     );
     if (own.isNew) throw error;
     return error;

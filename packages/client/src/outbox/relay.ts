@@ -148,9 +148,10 @@ export async function relay(
   // Separate loops, because the scheduler may be down while publishing works.
   const loops = [
     drain(sql, (row, event, limit) => millrace.publish(row.topic, event, { signal: limit })),
-    drain(sql.reminders, reminderSender(millrace, query, sql) as Send),
-    ...(oldTable ? [watch(oldTable)] : []),
   ];
+  if ('connection' in millrace)
+    loops.push(drain(sql.reminders, reminderSender(millrace, query, sql, onError) as Send));
+  if (oldTable) loops.push(watch(oldTable));
   // If `onError` throws in one loop, the others end too.
   await Promise.allSettled(loops.map((loop) => loop.finally(() => stop.abort())));
   stopListening();

@@ -72,7 +72,12 @@ export function cancellation(topic: string, id: string, options: CancelOptions) 
 }
 
 /** Returns the function that takes a row to Millrace. A repeated or late call changes nothing. */
-export function reminderSender(millrace: Millrace, query: Query, sql: Statements) {
+export function reminderSender(
+  millrace: Millrace,
+  query: Query,
+  sql: Statements,
+  onError: (error: unknown, row: Row) => void,
+) {
   const connection = millrace['connection'];
   let hasWarned = false;
 
@@ -117,5 +122,11 @@ export function reminderSender(millrace: Millrace, query: Query, sql: Statements
   }
 
   return (row: Reminder, event: NewEvent, signal: AbortSignal): Promise<void> =>
-    (row.action === 'cancel' ? cancel : schedule)(row, event, signal);
+    (row.action === 'cancel' ? cancel : schedule)(row, event, signal).catch(
+      (error: MillraceError) => {
+        // A retry would block the id, or revive a reminder that somebody else has cancelled.
+        if (!/^SCHEDULER\.ID_(TAKEN|AMBIGUOUS)$/.test(error?.code)) throw error;
+        onError(error, row);
+      },
+    );
 }
