@@ -155,6 +155,17 @@ describe('topics', () => {
     await expectText(page, /not searched yet.*exactly this id or key/);
   });
 
+  it("keeps the palette's hits if the lookup of older events fails", async () => {
+    const topic = await topicWith(numbered(8).map(() => ({ type: 'mention', data: 'order-8' })));
+    const page = await harness.open(`/topics/${topic}/search`, { allowErrors: /status of 502/ });
+    await expectRows(page, 'Events', 8);
+    await page.route('**/v1/events?exact=*', (route) => route.fulfill({ status: 502 }));
+    await page.keyboard.press('Control+k');
+    await page.getByRole('dialog').getByRole('textbox', { name: 'Search' }).fill('order-8');
+    await expectText(page.getByRole('dialog'), 'Could not search older events.');
+    expect(await page.getByRole('option', { name: 'mention' }).count()).toBe(5);
+  });
+
   it('pages back through large events in several partitions, and shows each once', async () => {
     const events = numbered(90).map(({ type }) => ({ type, data: 'x'.repeat(90_000) }));
     const page = await harness.open(`/topics/${await topicWith(events, 2)}/search`);

@@ -72,8 +72,9 @@ async function keys(text: string, signal: AbortSignal): Promise<Found[]> {
 /** The newest events with a text. Older ones must have it as an id or key. The page Events goes further. */
 export async function recentEvents(q: string, signal: AbortSignal) {
   const page = await api('GET', '/v1/events', { query: { q, limit }, signal });
-  const exact =
-    page.nextCursor && (await api('GET', '/v1/events', { query: { exact: q, limit }, signal }));
+  let error: unknown;
+  const lookUp = () => api('GET', '/v1/events', { query: { exact: q, limit }, signal });
+  const exact = page.nextCursor && (await lookUp().catch((cause: unknown) => void (error = cause)));
   const found = rowsOf(exact ? [exact, page] : [page]).map(
     ({ topic, partition, offset, type, tenant, key, excerpt }): Found => ({
       id: `${topic}/${partition}/${offset}`,
@@ -86,7 +87,7 @@ export async function recentEvents(q: string, signal: AbortSignal) {
       }),
     }),
   );
-  return { found, isComplete: !page.nextCursor && page.searched.skippedTopics.length === 0 };
+  return { found, error, isComplete: !page.nextCursor && page.searched.skippedTopics.length === 0 };
 }
 
 /** The searches that run as one types. */

@@ -47,6 +47,7 @@ function useEventScan(text: string) {
   function status() {
     if (error) return explain(error);
     if (!data) return 'Reading the newest events…';
+    if (data.error) return `Could not search older events. ${explain(data.error)}`;
     if (data.found.length > 0) return undefined;
     return data.isComplete ? 'No event has this text.' : 'Not among the newest events.';
   }
