@@ -9,3 +9,4 @@ import '../streams.test.js';
 import '../queue-settings.test.js';
 import '../queues.test.js';
 import '../sqs.test.js';
+import '../lookups.test.js';
