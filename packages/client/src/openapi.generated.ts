@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 979e4e336ec83aecce2f01aa702c45e5b136c00bc0370a8008dd6a6c12b329c9
+ * Source: 1871cfa1f29ad4c039d55935a3686ef9eeae1ba73565aa39fa5e8bc9477cb52d
  */
 export interface paths {
     "/livez": {
@@ -1824,7 +1824,7 @@ export interface paths {
         };
         /**
          * Find an event by its message id
-         * @description Searches for all stored copies of an event, newest first. Without `from`, it goes back 24 hours. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
+         * @description Searches for all stored copies of an event, newest first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
          */
         get: operations["FateController_find"];
         put?: never;

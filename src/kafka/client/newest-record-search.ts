@@ -8,6 +8,8 @@ import { without, type OffsetRange } from './offset-ranges.js';
 const FIRST_STEP = 128;
 /** A search that gets to this step is not for a recent record. */
 const EXCLUDE_FROM_STEP = 512;
+/** With many partitions, even the first steps cost more than asking. */
+const EXCLUDE_FROM_OFFSETS = 1_000;
 /** Deliveries share the thread. */
 const RECORDS_PER_TURN = 200;
 
@@ -31,6 +33,7 @@ export interface SearchProgress {
 export class NewestRecordSearch {
   private unread: Unread[] = [];
   private found: Found | undefined;
+  private offsetsRead = 0;
   private excluding: Promise<unknown> | undefined;
   /** The result of `exclude`, until `unread` is reduced by it. */
   private excluded: readonly OffsetRange[] = [];
@@ -84,9 +87,10 @@ export class NewestRecordSearch {
 
   /** Reads the end of a range. @returns false if the time is up, or the range has just expired */
   private async readStep(range: Unread, timeUp: AbortSignal): Promise<boolean> {
-    if (range.step >= EXCLUDE_FROM_STEP)
-      this.excluding ??= this.exclude().then((ranges) => (this.excluded = ranges));
     const from = Math.max(range.from, range.to - range.step);
+    this.offsetsRead += range.to - from;
+    if (range.step >= EXCLUDE_FROM_STEP || this.offsetsRead >= EXCLUDE_FROM_OFFSETS)
+      this.excluding ??= this.exclude().then((ranges) => (this.excluded = ranges));
     const scan = new BoundedScan(this.log, this.topic, { ...range, from });
     let { before } = range;
     try {

@@ -113,7 +113,7 @@ export const excludeBlocks = defineRequest({
   name: 'activity.blocks.exclude.v1',
   owner: 'activity',
   access: 'internal',
-  description: 'Returns ranges of a topic in which no event has this id, key or correlation id.',
+  description: 'Returns ranges of a topic in which no event has this id or correlation id.',
   schema: s.closed({ topic: s.string(), topicId: s.string(), term: s.string() }),
   replySchema: s.object({
     ranges: s.array(s.object({ partition: count(), from: count(), to: count('Exclusive.') })),

@@ -116,6 +116,11 @@ export class RecordDecoder {
     return this.decoding.has(topic) || this.deleted.has(topic);
   }
 
+  /** Whether a topic also decodes its keys now. */
+  decodesKeys(topic: string): boolean {
+    return this.decodes(topic) && !this.plainKeys.has(topic);
+  }
+
   /** Reports each topic for which `decodes` has changed. @returns a function that ends this */
   onChange(listener: (topic: string) => void): () => void {
     this.listeners.add(listener);

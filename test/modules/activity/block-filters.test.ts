@@ -7,6 +7,7 @@ import { chunksOf } from '#common/collections/chunks-of.js';
 import { messageId } from '#common/events/message-id.js';
 import { BoundedScan } from '#kafka/client/bounded-scan.js';
 import { LogUnreadable } from '#kafka/client/log.errors.js';
+import { NewestRecordSearch } from '#kafka/client/newest-record-search.js';
 import { offsetsIn } from '#kafka/client/offset-ranges.js';
 import { PulledReader } from '#kafka/client/read/pulled-reader.js';
 import { ReverseScan } from '#kafka/client/reverse-scan.js';
@@ -53,10 +54,10 @@ async function store(...messages: Message[]): Promise<void> {
 }
 
 /** How many offsets a lookup must read. */
-async function toRead(term = 'absent'): Promise<number> {
+async function toRead(term = 'absent', mayBeKey = true): Promise<number> {
   const ends = await app.log.admin.offsets(topic.name, 'highWatermark');
   const ranges = [...ends].map(([partition, to]) => ({ partition, from: 0, to }));
-  return offsetsIn(await get(BlockFilters).narrow(await described(), ranges, term));
+  return offsetsIn(await get(BlockFilters).narrow(await described(), ranges, term, { mayBeKey }));
 }
 
 async function runBuilder(): Promise<void> {
@@ -87,7 +88,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   topic = await app.createTopic({ partitions: 2 });
-  get(BlockFilters)['retryAt'] = 0;
+  get(BlockFilters)['paused'].clear();
 });
 afterEach(() => {
   jest.restoreAllMocks();
@@ -131,6 +132,42 @@ describe('an exact lookup', () => {
     const lacking = jest.spyOn(get(BlockStore), 'lacking').mockRejectedValue(new Error('Down.'));
     expect([await find('a-1'), await find('a-2')]).toEqual([['a-1'], ['a-2']]);
     expect(lacking).toHaveBeenCalledTimes(1);
+  });
+
+  it('gives up the filters of all topics only after three have failed in a row', async () => {
+    const lacking = jest.spyOn(get(BlockStore), 'lacking').mockRejectedValue(new Error('Down.'));
+    lacking.mockResolvedValueOnce([]);
+    const ranges = [{ partition: 0, from: 0, to: 5_000 }];
+    for (const id of 'abbcde')
+      await get(BlockFilters).narrow({ ...(await described()), id }, ranges, 'x');
+    expect(lacking.mock.calls.map(([id]) => id).join('')).toBe('abcd');
+  });
+
+  it('checks earlier epochs side by side, each once', async () => {
+    await store(...many('a', 1_000));
+    const runs = [0, 0, 1].map((partition, from) => ({
+      partition,
+      from,
+      to: from + 1,
+      leaderEpoch: 99,
+    }));
+    jest.spyOn(get(BlockStore), 'lacking').mockResolvedValue(runs);
+    const asked: number[] = [];
+    jest.spyOn(app.log.admin, 'epochEnd').mockImplementation(async (_, partition) => {
+      asked.push(partition);
+      await eventually(() => asked.includes(1), Boolean);
+      return { leaderEpoch: 99, endOffset: 9 };
+    });
+    expect([await toRead(), asked]).toEqual([998, [0, 1]]);
+  });
+
+  it('finds the chain of a message id, unless the path names the message', async () => {
+    const id = messageId(topic.name, { id: 'first', source: '/s' });
+    await store(event('first', { ce_source: '/s' }), event('next', { ce_correlationid: id }));
+    expect(await find(id, `&q=${id}`)).toEqual(['next', 'first']);
+    expect(await app.client.must('GET', `/v1/events/${id}`)).toMatchObject({
+      data: [{ eventId: 'first' }],
+    });
   });
 
   it('finds the events of a log that was cut and has grown again', async () => {
@@ -206,6 +243,18 @@ describe('an exact lookup', () => {
     expect(await find('order-7')).toEqual(['known']);
     await build();
     expect([await toRead(), await find('order-7')]).toEqual([1, ['known']]);
+    expect(await toRead('an id', false)).toBe(0);
+  });
+
+  it('uses all filters while a topic decodes only values', async () => {
+    app.apply(topicsState, topic.uid, { ...topic, decode: 'registry-values' });
+    await store({ ...event('known'), key: registry.avro('string').frame('order-7') }, ...many('a'));
+    await build();
+    expect(await toRead()).toBe(0);
+    app.apply(topicsState, topic.uid, { ...topic, decode: 'registry' });
+    expect(await find('order-7')).toEqual(['known']);
+    await build();
+    expect([await toRead(), await find('order-7')]).toEqual([0, ['known']]);
   });
 });
 
@@ -235,6 +284,40 @@ describe('the builder', () => {
     await slow.next();
     await slow.return(undefined);
     expect([await toRead(), await find('a-2100')]).toEqual([0, ['a-2100']]);
+  });
+
+  it('is woken once by repeated searches', async () => {
+    await store(...many('a', 1_000));
+    const wake = jest.spyOn(get(BlockFilters), 'onUnfiltered');
+    await toRead().then(() => toRead());
+    expect(wake).toHaveBeenCalledTimes(1);
+  });
+
+  it('reads one row for a few new events, and writes none', async () => {
+    topic = await app.createTopic({ partitions: 32 });
+    const large = many('large', 5, 1).map((each) => ({ ...each, value: 'x'.repeat(10_000) }));
+    await store(...many('a', 1_500));
+    await expire(topic.name, 1, kafka.address);
+    await store(...large);
+    await build();
+    await store(...large);
+    const spies = (['last', 'delete', 'save'] as const).map((name) =>
+      jest.spyOn(get(BlockStore), name),
+    );
+    await runBuilder();
+    expect(spies.map(({ mock }) => mock.calls.length)).toEqual([1, 0, 0]);
+  });
+
+  it('keeps the blocks that another builder has saved just before its lease', async () => {
+    await store(...many('a', 1_500));
+    jest.spyOn(get(BlockStore), 'lease').mockImplementationOnce(async () => {
+      await store(...many('b'));
+      await runBuilder();
+      get(BuildFilters)['finished'].clear();
+      return true;
+    });
+    await build();
+    expect(await toRead()).toBe(0);
   });
 
   it('leaves a topic to the process that has its lease', async () => {
@@ -298,6 +381,18 @@ describe('the search for a job', () => {
     });
     expect([await statusOf('a-3'), await statusOf('absent')]).toEqual([200, 404]);
     expect(read).toBeLessThan(4_000);
+  });
+
+  it('asks early in a topic with many partitions', async () => {
+    topic = await app.createTopic({ partitions: 20 });
+    await store(...Array.from({ length: 20 }, (_, at) => many('a', 130, at)).flat());
+    const isWanted = jest.fn(() => false);
+    const description = await described();
+    const all = description.partitions.map(({ partition }) => ({ partition, from: 0, to: 130 }));
+    await new NewestRecordSearch(app.log, description, isWanted, async () => all).run(
+      new AbortController().signal,
+    );
+    expect(isWanted.mock.calls.length).toBeLessThan(1_000);
   });
 
   it('does not wait for the module activity', async () => {

@@ -262,7 +262,7 @@ describe('the search', () => {
     await store('b', { partition: 1, hours: -0.5 });
     await store('a', { partition: 1, hours: -0.1 });
     const { pages, places } = await search();
-    expect(places).toEqual(['1/1', '0/3', '0/2', '0/1']);
+    expect(places).toEqual(['1/1', '0/3', '0/2', '0/1', '0/0']);
     const { from, to } = pages[0]!.searched;
     expect([pages[0]!.searched.backTo, pages.at(-1)!.searched.backTo]).toEqual([to, from]);
     expect((await search(`&topic=${topic.name}&to=${hoursAgo(10).toISOString()}`)).places).toEqual([

@@ -50,7 +50,6 @@ const foundExample = {
     skippedTopics: [],
   },
 };
-const DAY_MS = 24 * 3_600_000;
 
 /** Finds an event, and shows what became of it. */
 @ApiTags('activity')
@@ -182,7 +181,7 @@ export class FateController {
   @Explain({
     summary: 'Find an event by its message id',
     description:
-      'Searches for all stored copies of an event, newest first. Without `from`, it goes back 24 hours. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.',
+      'Searches for all stored copies of an event, newest first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.',
     response: foundExample,
   })
   @ApiOkResponse({ schema: foundSchema })
@@ -196,7 +195,7 @@ export class FateController {
       throw new RequestInvalid('A message id is msg_ and 26 characters from a-z and 2-7.');
     const range = { from: timeOf(query, 'from'), to: timeOf(query, 'to') };
     return this.quotas.scan(holderOf(principal), gone, () =>
-      this.listEvents.execute(principal, { ...query, ...range, text: messageId, rangeMs: DAY_MS }),
+      this.listEvents.execute(principal, { ...query, ...range, messageId }),
     );
   }
 }

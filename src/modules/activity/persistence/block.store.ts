@@ -33,6 +33,9 @@ const SAVE = `
     (to_offset, leader_epoch, bytes, has_decoded_keys, set_bits, filter) = ($4, $5, $6, $7, $8, $9)
   WHERE block_filters.to_offset < $4`;
 
+/** Adjacent blocks of one leader epoch. */
+export type Run = OffsetRange & Pick<Block, 'leaderEpoch'>;
+
 /** A topic that gets filters. */
 export interface SearchedTopic {
   readonly topicId: string;
@@ -50,7 +53,7 @@ export class BlockStore {
 
   /** The runs of blocks that touch the ranges and lack a term. The caller must check their epochs. */
   lacking(topicId: string, ranges: readonly OffsetRange[], term: string, decodes: boolean) {
-    return this.dataSource.query<(OffsetRange & Pick<Block, 'leaderEpoch'>)[]>(LACKING, [
+    return this.dataSource.query<Run[]>(LACKING, [
       topicId,
       ...columnsOf(ranges, 'partition', 'from', 'to'),
       decodes,

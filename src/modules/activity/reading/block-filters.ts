@@ -1,18 +1,26 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
+import { LRUCache } from 'lru-cache';
+import pLimit from 'p-limit';
 
 import { within } from '#common/async/wait.js';
 import { boundedMap } from '#common/collections/bounded-map.js';
+import { groupBy } from '#common/collections/group-by.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { offsetsIn, without, type OffsetRange } from '#kafka/client/offset-ranges.js';
 import { MIN_FILTERED_OFFSETS } from '#kafka/contracts/activity.contracts.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { Block } from '../domain/blocks/block.js';
-import { BlockStore } from '../persistence/block.store.js';
+import { BlockStore, type Run } from '../persistence/block.store.js';
 
 const ANSWER_WITHIN_MS = 3_000;
-/** After a failure, lookups read the log for this long without asking Postgres. */
+/** After a failure, lookups read the topic for this long without asking Postgres. */
 const RETRY_AFTER_MS = 10_000;
+/** If so many topics fail in a row, all pause. Otherwise a search would wait for each in turn. */
+const TOPICS_OF_OUTAGE = 3;
+const ALL_TOPICS = '*';
+const WAKE_EVERY_MS = 60_000;
+const PARALLEL_CHECKS = 16;
 const REMEMBERED_EPOCHS = 20_000;
 
 /** Says where in a topic an event may be (ADR 281). A term is one of an event's `termsOf`. */
@@ -24,7 +32,9 @@ export class BlockFilters {
   onUnfiltered = (): void => undefined;
   private readonly logger = new Logger('BlockFilters');
   private readonly epochEnds = boundedMap<number>(REMEMBERED_EPOCHS);
-  private retryAt = 0;
+  private readonly failedInRow = new Set<string>();
+  private readonly paused = new LRUCache<string, true>({ max: 1_000, ttl: RETRY_AFTER_MS });
+  private readonly wokenFor = new LRUCache<string, true>({ max: 1_000, ttl: WAKE_EVERY_MS });
 
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
@@ -37,24 +47,34 @@ export class BlockFilters {
    * as searched. Few offsets cost no query, and others one. Never rejects: without filters, it
    * returns the whole ranges.
    * @param topic a fresh description, because its leader epochs reveal a truncated log
+   * @param mayBeKey a search for keys must set it, to get the blocks with undecoded keys too
    */
   async narrow(
     topic: TopicDescription,
     ranges: readonly OffsetRange[],
     term: string,
+    { mayBeKey = false } = {},
   ): Promise<OffsetRange[]> {
     this.searched.add(topic.id);
-    if (offsetsIn(ranges) < MIN_FILTERED_OFFSETS || performance.now() < this.retryAt)
-      return without(ranges, []);
+    const isPaused = this.paused.has(topic.id) || this.paused.has(ALL_TOPICS);
+    if (isPaused || offsetsIn(ranges) < MIN_FILTERED_OFFSETS) return without(ranges, []);
     try {
       const late = () => new Error(`No answer within ${ANSWER_WITHIN_MS} ms.`);
-      return without(
-        ranges,
-        await within(ANSWER_WITHIN_MS, this.lacking(topic, ranges, term), late),
-      );
+      const decodes = mayBeKey && this.decoder.decodesKeys(topic.name);
+      const lacking = this.store.lacking(topic.id, ranges, term, decodes);
+      const checked = lacking.then((runs) => this.validParts(topic, runs));
+      const excluded = await within(ANSWER_WITHIN_MS, checked, late);
+      this.failedInRow.clear();
+      if (excluded.length === 0 && !this.wokenFor.has(topic.id)) {
+        this.wokenFor.set(topic.id, true);
+        this.onUnfiltered();
+      }
+      return without(ranges, excluded);
     } catch (error) {
-      this.retryAt = performance.now() + RETRY_AFTER_MS;
-      this.logger.warn(`Lookups read the whole log for now: ${messageOf(error)}`);
+      const isOutage = this.failedInRow.add(topic.id).size >= TOPICS_OF_OUTAGE;
+      this.paused.set(isOutage ? ALL_TOPICS : topic.id, true);
+      const where = isOutage ? 'all topics' : topic.name;
+      this.logger.warn(`Lookups in ${where} read the whole log for now: ${messageOf(error)}`);
       return without(ranges, []);
     }
   }
@@ -81,12 +101,13 @@ export class BlockFilters {
     return offset;
   }
 
-  private async lacking(topic: TopicDescription, ranges: readonly OffsetRange[], term: string) {
-    const runs = await this.store.lacking(topic.id, ranges, term, this.decoder.decodes(topic.name));
-    if (runs.length === 0) this.onUnfiltered();
-    const valid: OffsetRange[] = [];
-    for (const run of runs)
-      valid.push({ ...run, to: Math.min(run.to, await this.validUntil(topic, run)) });
-    return valid;
+  private async validParts(topic: TopicDescription, runs: readonly Run[]) {
+    const limit = pLimit(PARALLEL_CHECKS);
+    const epochs = groupBy(runs, ({ partition, leaderEpoch }) => `${partition}/${leaderEpoch}`);
+    const parts = [...epochs.values()].map(async (ofEpoch) => {
+      const end = await limit(() => this.validUntil(topic, ofEpoch[0]!));
+      return ofEpoch.map((run) => ({ ...run, to: Math.min(run.to, end) }));
+    });
+    return (await Promise.all(parts)).flat();
   }
 }

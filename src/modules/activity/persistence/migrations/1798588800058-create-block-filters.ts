@@ -9,7 +9,7 @@ export class CreateBlockFilters1798588800058 implements MigrationInterface {
       CREATE TABLE searched_topics (
         topic_id text COLLATE "C" PRIMARY KEY,
         searched_at timestamptz NOT NULL DEFAULT now(),
-        -- When its filters were last deleted, and whether the topic decoded its records then.
+        -- When its filters were last deleted, and whether the topic decoded its keys then.
         reset_at timestamptz NOT NULL DEFAULT now(),
         decodes boolean NOT NULL DEFAULT false,
         builder uuid,

@@ -30,3 +30,26 @@ it('asks for four statuses of a tenant at once, and stops asking a module that i
   expect(await Promise.all(lists)).toMatchObject(lists.map(() => ({ isPartial: true })));
   expect(requests).toHaveLength(8);
 });
+
+it.each([
+  ['messageId', `msg_${'a'.repeat(26)}`],
+  ['exact', 'order-7'],
+])('searches by %s for %s', async (condition, q) => {
+  const queries: object[] = [];
+  const execute = async (_viewer: unknown, _topics: unknown, query: object) => {
+    queries.push(query);
+    return { data: [], nextCursor: null, searched: { skippedTopics: [] } };
+  };
+  const unused = {} as never;
+  const clock = { now: () => new Date(1), monotonicMs: () => 1 };
+  const deliveries = new ListDeliveries(
+    { webhooksOf: () => [] } as never,
+    { execute } as never,
+    unused,
+    unused,
+    unused,
+    clock,
+  );
+  await deliveries.execute({ tenant: 'acme' } as Principal, { q, limit: 1 });
+  expect(queries).toMatchObject([{ [condition]: q }]);
+});

@@ -4,7 +4,7 @@ import pLimit, { type LimitFunction } from 'p-limit';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { decodePageCursor, encodePageCursor, type Page } from '#common/collections/paging.js';
-import { messageId } from '#common/events/message-id.js';
+import { isMessageId, messageId } from '#common/events/message-id.js';
 import { recordTime } from '#common/events/record-time.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -142,7 +142,7 @@ export class ListDeliveries {
     const { data, nextCursor, searched } = await this.search.execute(
       { tenant },
       [...byTopic.keys()],
-      { ...query, exact: q, firstOffset },
+      { ...query, ...(q && isMessageId(q) ? { messageId: q } : { exact: q }), firstOffset },
       candidateOf,
     );
     return { data, nextCursor, isPartial: searched.skippedTopics.length > 0 };

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { isDeepStrictEqual } from 'node:util';
 import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
@@ -7,7 +8,7 @@ import { messageOf } from '#common/errors/message-of.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { offsetsIn, type OffsetRange } from '#kafka/client/offset-ranges.js';
 import { MIN_FILTERED_OFFSETS } from '#kafka/contracts/activity.contracts.js';
-import { topicsState, usesRegistry, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { BlockStore, type SearchedTopic } from '../../persistence/block.store.js';
@@ -27,13 +28,16 @@ const BUSY_UTILIZATION = 0.3;
 
 type Topic = SearchedTopic & { readonly state: TopicState };
 
+const isSmall = ({ state }: Topic, bounds: readonly OffsetRange[]): boolean =>
+  bounds.length === state.partitions && offsetsIn(bounds) < MIN_FILTERED_OFFSETS;
+
 /** Builds the block filters of searched topics in the background, and deletes needless ones. */
 @Injectable()
 export class BuildFilters {
   private pauseMs = EVERY_MS;
   private savedBlocks = 0;
-  /** How each topic was at its last complete turn. A topic that stays so costs no query. */
-  private readonly finished = new Map<string, string>();
+  /** The bounds of each topic's finished partitions. One that keeps them costs no query. */
+  private readonly finished = new Map<string, { setup: string; done: Map<number, OffsetRange> }>();
   private readonly task = this.tasks.add({
     name: 'Building block filters',
     run: (stopped) => this.execute(stopped),
@@ -56,19 +60,12 @@ export class BuildFilters {
     this.pauseMs = EVERY_MS;
     const topics = await this.searchedTopics();
     if (topics.length === 0) return void (this.pauseMs = IDLE_EVERY_MS);
-    const names = topics.map(({ state }) => state.name);
-    const starts = await this.log.admin.offsetsOfTopics(names, 'earliest');
-    const ends = await this.log.admin.offsetsOfTopics(names, 'latest');
+    const boundsOf = await this.readBounds(topics);
     const failures: string[] = [];
     for (const topic of topics) {
       if (stopped.aborted) return;
-      const { name } = topic.state;
-      const bounds = [...(ends.get(name)?.offsets ?? [])].flatMap(([partition, to]) => {
-        const from = starts.get(name)?.offsets.get(partition);
-        return from === undefined ? [] : { partition, from, to };
-      });
-      await this.takeTurn(topic, bounds, stopped).catch((error: unknown) =>
-        failures.push(`${name}: ${messageOf(error)}`),
+      await this.takeTurn(topic, boundsOf(topic), stopped).catch((error: unknown) =>
+        failures.push(`${topic.state.name}: ${messageOf(error)}`),
       );
     }
     if (failures.length > 0) throw new AggregateError(failures, failures.join(' '));
@@ -93,29 +90,52 @@ export class BuildFilters {
     return [...kept.values()];
   }
 
-  private async takeTurn(searched: Topic, bounds: readonly OffsetRange[], stopped: AbortSignal) {
+  private async readBounds(topics: readonly Topic[]) {
+    const names = topics.map(({ state }) => state.name);
+    const starts = await this.log.admin.offsetsOfTopics(names, 'earliest');
+    const ends = await this.log.admin.offsetsOfTopics(names, 'latest');
+    return ({ state: { name } }: Topic): OffsetRange[] =>
+      [...(ends.get(name)?.offsets ?? [])].flatMap(([partition, to]) => {
+        const from = starts.get(name)?.offsets.get(partition);
+        return from === undefined ? [] : { partition, from, to };
+      });
+  }
+
+  private async takeTurn(searched: Topic, earlier: readonly OffsetRange[], stopped: AbortSignal) {
     const { topicId, state, daysSinceReset } = searched;
-    const decodes = usesRegistry(state);
-    const isSmall = bounds.length === state.partitions && offsetsIn(bounds) < MIN_FILTERED_OFFSETS;
-    const seen = JSON.stringify(isSmall || [bounds, decodes, daysSinceReset]);
-    if (this.finished.get(topicId) === seen || !(await this.store.lease(topicId))) return;
+    const decodes = state.decode === 'registry';
+    const setup = isSmall(searched, earlier) ? 'small' : [decodes, daysSinceReset].join();
+    const known = this.finished.get(topicId);
+    const done = known?.setup === setup ? known.done : new Map<number, OffsetRange>();
+    const isNew = (range: OffsetRange) => !isDeepStrictEqual(done.get(range.partition), range);
+    if (known?.setup === setup && (setup === 'small' || !earlier.some(isNew))) return;
+    if (!(await this.store.lease(topicId))) return;
+    // Another builder may have gone beyond the earlier bounds, and its blocks would look cut off.
+    const bounds = (await this.readBounds([searched]))(searched);
     const topic = await this.log.admin.describeTopic(state.name);
     if (topic?.id !== topicId) return;
-    if (isSmall || decodes !== searched.decodes || (await this.hasErasedEvents(searched)))
+    const needsNone = isSmall(searched, bounds);
+    if (needsNone || decodes !== searched.decodes || (await this.hasErasedEvents(searched))) {
+      done.clear();
       await this.store.reset(topicId, decodes);
+    }
+    this.finished.set(topicId, { setup, done });
+    if (needsNone) return;
     const endsAt = performance.now() + TURN_MS;
     // Without a leader no block counts as valid, which is no reason to delete it.
     const led = bounds.filter(({ partition }) => (topic.partitions[partition]?.leader ?? -1) >= 0);
     for (const { partition, from } of bounds)
-      if (from > 0) await this.store.delete(topicId, { partition, from: 0, to: from });
+      if (from > (done.get(partition)?.from ?? 0))
+        await this.store.delete(topic.id, { partition, from: 0, to: from });
     // A turn may end early, so the same partitions must not always come first.
     led.push(...led.splice(0, Math.floor(Math.random() * led.length)));
-    for (const range of isSmall ? [] : led)
+    for (const range of led.filter(isNew)) {
       for await (const _ of this.partition.execute(topic, range)) {
         await this.giveWay(stopped);
         if (stopped.aborted || performance.now() > endsAt) return void (this.pauseMs = 0);
       }
-    this.finished.set(topicId, seen);
+      done.set(range.partition, range);
+    }
   }
 
   /** Compaction erases events without moving the log's start, so such filters last only a day. */

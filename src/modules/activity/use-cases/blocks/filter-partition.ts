@@ -20,7 +20,8 @@ import { BlockFilters } from '../../reading/block-filters.js';
 
 /** A topic's newest events stay without a filter up to this size, because each save writes a page. */
 const TAIL_BYTES = 512 * 1024;
-const MIN_PARTITION_TAIL_BYTES = 16 * 1024;
+const MIN_PARTITION_TAIL_BYTES = 32 * 1024;
+const MIN_TAIL_EVENTS = 16;
 /** Ends a read that waits for offsets which the log has lost meanwhile. */
 const READ_WITHIN_MS = 30_000;
 /** Deliveries share the thread. */
@@ -47,6 +48,7 @@ export class FilterPartition {
     const tailBytes = last ? ((bounds.to - from) * last.bytes) / (last.to - last.from) : Infinity;
     if (tailBytes < Math.max(MIN_PARTITION_TAIL_BYTES, TAIL_BYTES / topic.partitions.length))
       return;
+    if (tailBytes < TAIL_BYTES && bounds.to - from < MIN_TAIL_EVENTS) return;
     const scan = new BoundedScan(this.log, topic, { ...bounds, from });
     try {
       for await (const block of this.blocksOf(scan, last?.to === from ? last : undefined)) {
@@ -83,7 +85,7 @@ export class FilterPartition {
         block = emptyBlock(partition, block && follows ? block.to : offset, leaderEpoch);
       }
       for (const term of termsOf(record.topic, fromRecord(record))) addTerm(block, term);
-      if (this.decoder.decodes(record.topic)) await this.addDecodedKey(block, record, scan);
+      if (this.decoder.decodesKeys(record.topic)) await this.addDecodedKey(block, record, scan);
       else block.hasDecodedKeys = false;
       block.to = offset + 1;
       block.bytes += record.bytes;

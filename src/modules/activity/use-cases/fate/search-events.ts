@@ -23,13 +23,13 @@ export interface SearchQuery extends Pick<SearchTask<Hit>, 'firstOffset'> {
   readonly text?: string;
   /** An event's whole id, key, message id or correlation id. Block filters make this quick. */
   readonly exact?: string;
+  /** Only the copies of this event, without the chain that it begins. */
+  readonly messageId?: string;
   readonly tenant?: string;
   /** A final `*` stands for any rest. */
   readonly type?: string;
   readonly from?: number;
   readonly to?: number;
-  /** How far a search without `from` goes back. Default: to the start of the log. */
-  readonly rangeMs?: number;
   readonly limit: number;
   readonly cursor?: string;
 }
@@ -73,23 +73,24 @@ export class SearchEvents {
     query: SearchQuery,
     select: (hit: Hit) => Found | undefined,
   ): Promise<SearchResult<Found>> {
-    const { text, exact, limit, cursor, firstOffset, rangeMs = Infinity } = query;
+    const { text, exact, messageId: id, limit, cursor, firstOffset } = query;
     const name =
-      JSON.stringify([text, query.tenant, query.type, query.from, query.to]) + (exact ?? '');
+      JSON.stringify([id ?? text, query.tenant, query.type, query.from, query.to]) + (exact ?? '');
     const resumed = cursor === undefined ? undefined : decodeSearch(name, cursor);
     const to = resumed?.to ?? query.to ?? this.clock.now().getTime();
     // Kafka gives negative times other meanings.
-    const from = Math.max(0, query.from ?? to - rangeMs);
+    const from = Math.max(0, query.from ?? 0);
     if (from >= to) throw new RequestInvalid('`from` must be before `to`, whose default is now.');
     const atEnd = resumed === undefined && query.to === undefined;
-    const term = exact || (text && isMessageId(text) ? text : undefined);
+    const term = id || exact || (text && isMessageId(text) ? text : undefined);
+    const kind = { mayBeKey: !id };
     const task: SearchTask<Found> = {
       topics,
       from,
       atEnd,
       limit,
       firstOffset,
-      narrow: term ? (topic, ranges) => this.filters.narrow(topic, ranges, term) : undefined,
+      narrow: term ? (topic, ranges) => this.filters.narrow(topic, ranges, term, kind) : undefined,
       pick: this.picker(viewer, query, select),
     };
     const search = new LogSearch(this.log, task, resumed ?? { to, backTo: to, offsets: new Map() });
@@ -109,7 +110,7 @@ export class SearchEvents {
 
   private picker<Found>(
     viewer: RecordView,
-    { text, exact, tenant, type }: SearchQuery,
+    { text, exact, messageId: id, tenant, type }: SearchQuery,
     select: (hit: Hit) => Found | undefined,
   ): SearchTask<Found>['pick'] {
     const isId = text !== undefined && isMessageId(text);
@@ -117,12 +118,12 @@ export class SearchEvents {
       const { topic, partition, offset } = record;
       // Decoding changes neither the tenant nor the message id, so other records do not need it.
       if (tenant && !isOfTenant(tenant, record)) return undefined;
-      if (isId && messageId(topic, fromRecord(record)) !== text) return undefined;
+      if (id && messageId(topic, fromRecord(record)) !== id) return undefined;
       // A match on the record's bytes would reveal fields that are hidden from the viewer.
       const event = await readOnce(this.decoder, record, viewer, ahead);
       if (event === undefined || (type && !hasType(event, type))) return undefined;
       if (exact && !hasTerm(topic, event, exact)) return undefined;
-      if (text && !isId && !hasText(event, text) && !hasTerm(topic, event, text)) return undefined;
+      if (text && (isId || !hasText(event, text)) && !hasTerm(topic, event, text)) return undefined;
       return select({ record, event, position: { topic, topicId, partition, offset } });
     };
   }
