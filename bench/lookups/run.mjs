@@ -9,13 +9,13 @@ import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { median } from '../support/statistics.mjs';
 import { Platform } from '../webhooks/platform.mjs';
-import { formatTable } from '../webhooks/table.mjs';
+import { formatTable, showSpread } from '../webhooks/table.mjs';
 
 const BATCH = 500;
 const EVENTS_PER_ORDER = 4;
 const LOOKUPS = 15;
 /** The builder notices a lost lease only after its turn. */
-const TURN_MS = 8_000;
+const TURN_MS = 10_000;
 
 const option = (value) => ({ type: 'string', default: value });
 const { values } = parseArgs({
@@ -187,9 +187,8 @@ async function compareRates(topicId) {
   const asText = (row) => Object.entries(row).map(([name, value]) => [name, String(value)]);
   say(formatTable(rows.map((row) => Object.fromEntries(asText(row)))));
   for (const name of ['published', 'acked']) {
-    const of = (isOn) =>
-      median(rows.filter((row) => row.building === isOn).map((row) => row[name]));
-    say(`Events ${name} a second while building: ${(of(true) / of(false)).toFixed(2)} of the rate`);
+    const ratios = rows.flatMap((row, at) => (row.building ? row[name] / rows[at - 1][name] : []));
+    say(`Events ${name} a second while building: ${showSpread(ratios)} of the rate`);
   }
 }
 

@@ -20,10 +20,10 @@ const IDLE_EVERY_MS = 60_000;
 /** Then the next topic has its turn. */
 const TURN_MS = 5_000;
 const KEPT_DAYS = 30;
-/** Four blocks take about 50 ms. So the builder uses half of an idle thread, and 3 % of a busy one. */
+/** Four blocks take about 50 ms. So the builder uses half of an idle thread, and under 2 % of a busy one. */
 const BLOCKS_PER_PAUSE = 4;
 const PAUSE_MS = 50;
-const BUSY_PAUSE_MS = 2_000;
+const BUSY_PAUSE_MS = 4_000;
 const BUSY_UTILIZATION = 0.3;
 
 type Topic = SearchedTopic & { readonly state: TopicState };
