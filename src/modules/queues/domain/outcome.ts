@@ -1,6 +1,11 @@
 /** The outcomes of a queue: as rows store them, and as events. Pure. See docs/queues.md. */
 import { noExtensions, type CloudEvent } from '#common/events/cloud-event.js';
-import { CAUSATION_ID, CAUSATION_SUBSCRIPTION, causedBy } from '#common/events/correlation.js';
+import {
+  CAUSATION_ID,
+  CAUSATION_SUBSCRIPTION,
+  causedBy,
+  CORRELATION_ID,
+} from '#common/events/correlation.js';
 import { EventData } from '#common/events/event-data.js';
 import { TOMBSTONE, UNIQUE_KEY } from '#common/events/event-key.js';
 import { RESERVED_EXTENSIONS } from '#common/events/reserved-sources.js';
@@ -38,6 +43,8 @@ export interface MessageOutcome {
   /** With `inLog`: the job's tenant. Null: it has none; undefined: unknown. */
   readonly tenant?: string | null | undefined;
   readonly shortened?: true;
+  /** Even the extensions that link it to its job do not fit. */
+  readonly unlinked?: true;
   readonly result?: AckResult | undefined;
   readonly error?: Pick<AttemptFault, 'code' | 'message'> | undefined;
 }
@@ -78,8 +85,10 @@ export function asRange(outcome: MessageOutcome, reason: RangeOutcome['reason'])
 /** The next smaller form of an outcome that is too large for its topic. */
 export function shorten(outcome: MessageOutcome): Outcome {
   if (outcome.result?.json !== undefined) return { ...outcome, result: { error: TOO_LARGE } };
-  if (outcome.shortened) return asRange(outcome, 'too-large');
-  const job = { ...outcome.job!, subject: undefined, extensions: undefined };
+  if (outcome.unlinked) return asRange(outcome, 'too-large');
+  if (outcome.shortened) return { ...outcome, unlinked: true };
+  const id = outcome.job!.extensions?.[CORRELATION_ID] ?? '';
+  const job = { ...outcome.job!, subject: undefined, extensions: { [CORRELATION_ID]: id } };
   const error = outcome.error && { ...outcome.error, message: TOO_LARGE };
   const result = outcome.result && { error: TOO_LARGE };
   return { ...outcome, job, error, result, shortened: true };
@@ -136,7 +145,7 @@ export function outcomeEvent(outcome: Outcome, queue: Queue, partition: number):
     subject: job?.subject,
     partitionkey: job?.partitionkey,
     tenant: job?.tenant ?? outcome.tenant ?? queue.tenant ?? undefined,
-    extensions: job && !('shortened' in outcome) ? extensionsOf(job, queue) : noExtensions,
+    extensions: job && !('unlinked' in outcome) ? extensionsOf(job, queue) : noExtensions,
     datacontenttype: 'application/json',
     data: EventData.provedJson(Buffer.from(dataOf(outcome, queue, partition))),
   };

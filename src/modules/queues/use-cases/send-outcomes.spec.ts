@@ -1,5 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord } from '#common/events/codec/to-record.js';
+import { messageId } from '#common/events/message-id.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { EventTooLarge } from '#shared/publishing/domain/admission.errors.js';
@@ -67,6 +68,24 @@ describe('an outcome that is too large', () => {
       data: [data],
     });
   });
+
+  it.each([
+    [
+      'keeps its chain',
+      1,
+      { correlationid: 'c'.repeat(250), causationid: 'm', causationsubscription: 'q' },
+    ],
+    ['loses its chain before the name of its job', 550, {}],
+  ])('%s', async (_, length, links) => {
+    const own = {
+      id: 'j'.repeat(length),
+      messageId: 'm',
+      extensions: { long, correlationid: 'c'.repeat(250) },
+    };
+    const { event, data } = await send({ job: { ...job, ...own }, inLog: undefined });
+    expect(data).toMatchObject([{ id: own.id, shortened: true }]);
+    expect(event.extensions).toEqual(links);
+  });
 });
 
 describe('a gap', () => {
@@ -81,7 +100,9 @@ describe('a gap', () => {
 describe('an outcome whose job is only in the log', () => {
   it("gets the job's own extensions, and keeps all digits of its result", async () => {
     const { event } = await send({ result: { json: '12345678901234567890', tenant: 'a' } });
-    expect([event.tenant, event.extensions]).toEqual(['a', { own: 'kept' }]);
+    const id = messageId('jobs', job);
+    const links = { correlationid: id, causationid: id, causationsubscription: 'q' };
+    expect([event.tenant, event.extensions]).toEqual(['a', { own: 'kept', ...links }]);
     expect(String(event.data!.bytes)).toContain('"result":12345678901234567890}');
   });
 
