@@ -50,6 +50,13 @@ export function describeBatches(app: () => SchedulerApp): void {
       expect(body).toMatchObject({ code: 'SCHEDULER.TIME_INVALID', index: 1 });
     });
 
+    it('an ordinary event is in no index for timelines', async () => {
+      await send([eventOf('a'), eventOf('b', { correlationid: '1042' })]);
+      const indexed = `SELECT id, alias FROM scheduled_events
+        WHERE topic = $1 AND coalesce(chain, alias) IS NOT NULL`;
+      expect(await app().sql(indexed, topic)).toEqual([{ id: 'b', alias: null }]);
+    });
+
     it('locating an event reads no rounds of distant events', async () => {
       await app().scheduleBatch(topic, NOW, [eventOf('a')]);
       const store = app().app.get(ScheduledEventStore, { strict: false });

@@ -66,12 +66,12 @@ const ADD = prepared(
       unnest($16::float8[]) AS at_ms, unnest($17::float8[]) AS delay_seconds,
       unnest($18::text[]) AS event_id, unnest($19::integer[]) AS start,
       unnest($20::integer[]) AS attribute_bytes, unnest($21::integer[]) AS data_bytes,
-      unnest($22::uuid[]) AS chain) AS columns
+      unnest($22::uuid[]) AS chain, unnest($23::uuid[]) AS alias) AS columns
   ), named AS (
     INSERT INTO scheduled_events (message_id, seq, uid, topic, topic_uid, tenant, source, id,
-      type, key, fingerprint, key_id, publish_at, sweep_at, event_id, chain)
+      type, key, fingerprint, key_id, publish_at, sweep_at, event_id, chain, alias)
     SELECT DISTINCT ON (message_id) message_id, seq, uid, topic, topic_uid, tenant, source, id,
-      type, key, fingerprint, key_id, at, at + ${REMEMBER}, event_id, chain
+      type, key, fingerprint, key_id, at, at + ${REMEMBER}, event_id, chain, alias
     FROM given ORDER BY message_id, seq
     ON CONFLICT (message_id) DO UPDATE SET version = 0 WHERE false
     RETURNING seq
@@ -104,9 +104,9 @@ const ADD_ONE = prepared(
   `
   WITH named AS (
     INSERT INTO scheduled_events (message_id, seq, uid, topic, topic_uid, tenant, source, id,
-      type, key, fingerprint, key_id, publish_at, sweep_at, event_id, chain)
+      type, key, fingerprint, key_id, publish_at, sweep_at, event_id, chain, alias)
     SELECT $1, nextval('event_order'), $2, $4, $5, $8, $9, $10, $11, $12, $13, $14,
-      at, at + ${REMEMBER}, $17, $21
+      at, at + ${REMEMBER}, $17, $21, $22
     FROM (SELECT ${timeOf('to_timestamp($15::float8 / 1000)', '$16::float8')} AS at) AS given
     ON CONFLICT (message_id) DO NOTHING
     RETURNING seq, publish_at, created_at
@@ -139,14 +139,14 @@ export const rowOf = (given: NewScheduledEvent) => ({
 /** An event with its identities. */
 export type Row = ReturnType<typeof rowOf>;
 
-/** The column `chain`. A correlation id may be too long for an index. */
+/** The form of an id in `chain` and `alias`. A correlation id may be too long for an index. */
 export const chainKey = (correlationId: string): string =>
   hash('sha256', correlationId).slice(0, 32);
 
-/** The primary key finds an event that begins a chain, unless `replace` gives it another id. */
-function chainOf({ given: { topic, event, eventId } }: Row): string | null {
-  const id = correlationIdOf(event, eventId ? messageId(topic, asPublished(event, eventId)) : '');
-  return id ? chainKey(id) : null;
+/** `chain` and `alias`. The primary key is the message id, unless `replace` gives it another. */
+function keysOf({ given: { topic, event, eventId } }: Row): (string | null)[] {
+  const alias = eventId && messageId(topic, asPublished(event, eventId));
+  return [correlationIdOf(event, ''), alias].map((id) => (id ? chainKey(id) : null));
 }
 
 /** The parameters that both statements have, in their order. */
@@ -184,7 +184,7 @@ function parametersOf(rows: readonly Row[]): unknown[] {
     content.push(text);
     if (data !== null) content.push(data);
     end += text.length + (data?.length ?? 0);
-    return [...fieldsOf(row), start, text.length, data?.length, chainOf(row)];
+    return [...fieldsOf(row), start, text.length, data?.length, ...keysOf(row)];
   });
   return [
     Buffer.concat(content),
@@ -213,7 +213,7 @@ export async function insertEvent(
   const bytes = Buffer.byteLength(attributes) + (data?.length ?? 0);
   const [added] = await manager.query<Pick<ScheduledEvent, 'seq' | 'publishAt' | 'createdAt'>[]>(
     ADD_ONE,
-    [...fieldsOf(row), bytes, attributes, data, chainOf(row)],
+    [...fieldsOf(row), bytes, attributes, data, ...keysOf(row)],
   );
   return added && waitingEventOf(row, added.seq, added.publishAt.getTime(), added.createdAt);
 }

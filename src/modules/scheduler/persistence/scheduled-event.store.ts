@@ -84,6 +84,7 @@ const LOCATE = `
 const CHAIN_ROWS = 200;
 const OF_CHAIN = `
   SELECT ${FIELDS}, e.attributes FROM ${EVENTS} WHERE s.message_id = ANY($1::text || ARRAY(
+    SELECT message_id FROM scheduled_events WHERE alias = $2) || ARRAY(
     SELECT message_id FROM scheduled_events
     WHERE chain = $2 AND ($3::text IS NULL OR tenant = $3) AND (tenant, seq) > ($4, $5)
     ORDER BY tenant, seq LIMIT ${CHAIN_ROWS}))
