@@ -50,7 +50,7 @@ describe('the page of a timeline', () => {
     await expectText(page.getByRole('list', name), story);
   });
 
-  it('asks for the tenant, unfolds and pages', async () => {
+  it('asks for the tenant, unfolds, pages, and refreshes a later page', async () => {
     const client = harness.millrace.library();
     const topic = await harness.millrace.createTopic();
     const publish = (tenant: string, type: string, cause?: { messageId: string }) =>
@@ -66,5 +66,9 @@ describe('the page of a timeline', () => {
     await more.click();
     await page.getByRole('button', { name: 'Next page' }).click();
     await page.locator('.timeline-row:nth-child(16):last-child').waitFor();
+
+    await publish('acme', 'row', root);
+    await page.getByRole('button', { name: 'Show', exact: true }).click();
+    await expectText(page.locator('.timeline'), '122 events');
   });
 });

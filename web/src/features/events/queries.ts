@@ -66,7 +66,7 @@ export function rowsOf(pages: SearchPage[]): SearchPage['data'] {
 /** A page of a timeline. */
 export type Timeline = ResponseOf<'GET', typeof TIMELINE>;
 
-/** Asks until Millrace has finished its search. Only a timeline that is cheap to check refreshes. */
+/** Asks until Millrace has finished its search. Only a small timeline that goes on refreshes. */
 export const timelineQuery = (
   correlationId: string,
   view: Record<string, string | undefined>,
@@ -74,8 +74,10 @@ export const timelineQuery = (
 ) =>
   queryOptions({
     queryKey: ['timeline', correlationId, view],
-    queryFn: async ({ signal }): Promise<Timeline> => {
-      for (let query = view; ;) {
+    queryFn: async ({ signal, client, queryKey }): Promise<Timeline> => {
+      // A cursor accepts the survey of its first page, so a refresh names its first event instead.
+      const from = view['cursor'] && client.getQueryData<Timeline>(queryKey)?.data[0]?.messageId;
+      for (let query: typeof view = from ? { ...view, from, cursor: undefined } : view; ;) {
         const page = await api('GET', TIMELINE, { params: { correlationId }, query, signal });
         if (page.complete) return page;
         onProgress(page.totals.events);
@@ -83,6 +85,7 @@ export const timelineQuery = (
       }
     },
     enabled: correlationId !== '',
-    refetchInterval: ({ state }) => (state.data?.totals.events ?? Infinity) < 1000 && REFRESH_MS,
+    refetchInterval: ({ state: { data } }) =>
+      data?.ended === false && data.totals.events > 0 && data.totals.events < 1000 && REFRESH_MS,
     gcTime: 0,
   });
