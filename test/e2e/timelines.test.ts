@@ -1,6 +1,9 @@
 import type { Timeline } from '@millrace/client';
 
 import { uniqueName } from '../support/client.js';
+import { latch } from '../support/labelled-receiver.js';
+import { Receiver } from '../support/receiver.js';
+import { S3StandIn } from '../support/s3-stand-in.js';
 import { untilPasses } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { QueueWorker } from './support/queue-worker.js';
@@ -121,6 +124,83 @@ describe('a timeline', () => {
       ]);
     },
   );
+
+  it('is found by a replacing reminder in its middle', async () => {
+    const { client, first, event } = await setUp();
+    const placed = await client.publish(first, event('placed'));
+    for (const type of ['due', 'later']) {
+      const due = await client.schedule(first, event(type, placed, { id: 'a' }), {
+        delaySeconds: 600,
+        replace: true,
+      });
+      expect(drawn(await client.timeline(due))).toBe(`placed -${type}`);
+    }
+  });
+
+  it('can end without the tenants that have joined it', async () => {
+    const { client, clientWith, first, event } = await setUp();
+    const intruder = await clientWith({ tenant: uniqueName('cus') });
+    const placed = await client.publish(first, event('placed'));
+    await intruder.schedule(first, event('never', placed), { delaySeconds: 600 });
+    expect((await client.timeline(placed)).ended).toBe(false);
+    expect(await client.timeline(placed, { tenant: '' })).toMatchObject({
+      ended: true,
+      tenant: null,
+      events: [{}],
+    });
+    await expect(intruder.timeline(placed, { tenant: '' })).rejects.toMatchObject({ status: 403 });
+  });
+
+  it('refuses a view in a wait', async () => {
+    const options = { view: 'failed', ...AT_ONCE };
+    await expect(millrace().library().waitForTimeline('a', options)).rejects.toThrow('view');
+  });
+
+  it('waits for a webhook, a stream and a batch', async () => {
+    const { client, first: topic } = await setUp();
+    const [receiver, s3] = [await Receiver.listen(), await S3StandIn.start()];
+    const answer = latch();
+    receiver.respond(() => answer.opened.then(() => ({ status: 204 })));
+    const webhook = await millrace().createWebhook(topic, { url: receiver.url });
+    const [stream, lake] = [await millrace().createStream(topic), uniqueName('lake')];
+    const batch = {
+      maxSeconds: 3_600,
+      files: { url: 's3://lake/events', format: 'ndjson', s3: s3.settings },
+    };
+    await millrace().must('PUT', `/v1/subscriptions/${lake}`, {
+      json: { topic, kind: 'batch', batch },
+    });
+    try {
+      const placed = await client.publish(topic, { type: 'placed' });
+      const waitsFor = (...ids: string[]) =>
+        untilPasses(async () => {
+          const { ended, events, unavailableModules } = await client.timeline(placed);
+          const open = events[0]!.deliveries.filter(({ finished }) => !finished);
+          expect(open.map(({ subscription }) => subscription.id).sort()).toEqual(ids);
+          expect([ended, unavailableModules]).toEqual([false, []]);
+        });
+      await waitsFor(lake, stream, webhook);
+      answer.open();
+      await waitsFor(lake, stream);
+      const { cursor } = await millrace().must<{ cursor: string }>(
+        'GET',
+        `/v1/streams/${stream}/events?waitSeconds=10`,
+      );
+      await millrace().must('POST', `/v1/streams/${stream}/commit`, { json: { cursor } });
+      await waitsFor(lake);
+      await millrace().must('POST', `/v1/subscriptions/${lake}/flush`);
+      const { deliveries } = (await client.waitForTimeline(placed)).events[0]!;
+      expect(deliveries.map(({ state }) => state).sort()).toEqual([
+        'committed',
+        'delivered',
+        'written',
+      ]);
+    } finally {
+      answer.open();
+      for (const id of [webhook, lake]) await millrace().must('DELETE', `/v1/subscriptions/${id}`);
+      await Promise.all([receiver.close(), s3.stop()]);
+    }
+  });
 
   it('waits for each copy of an event', async () => {
     const { client, first, id, event, workerOf } = await setUp();

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 979e4e336ec83aecce2f01aa702c45e5b136c00bc0370a8008dd6a6c12b329c9
+ * Source: 7d89e4cb18a4a04c027a242b3cd17990e24d9fbac4861f687e8eb5e33fac25ac
  */
 export interface paths {
     "/livez": {
@@ -14965,7 +14965,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description Each tenant has its own correlation ids. */
+                /** @description Each tenant has its own correlation ids. Empty: omit all tenants. */
                 tenant?: string;
                 /** @description Only the deliveries of these subscriptions, separated by commas. */
                 subscription?: string;
@@ -15091,8 +15091,6 @@ export interface operations {
                                      */
                                     at: string | null;
                                 } | null;
-                                /** @enum {string} */
-                                heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
                                 error?: components["schemas"]["AttemptFaultView"];
                                 /**
                                  * Format: date-time

@@ -5,7 +5,7 @@ import { request, type ResponseOf } from './request.js';
 import { onAbort, sleep } from './signals.js';
 
 const PATH = '/v1/timelines/{correlationId}';
-const OPTIONS = ['tenant', 'subscriptions', 'reminderSeconds', 'view', 'signal'] as const;
+const OPTIONS = ['tenant', 'subscriptions', 'reminderSeconds', 'signal'] as const;
 /** The time for the last look, which says what is unfinished. */
 const GRACE_MS = 5_000;
 type Page = ResponseOf<'GET', typeof PATH>;
@@ -19,7 +19,7 @@ export type TimelineRef = string | { readonly messageId: string };
 
 /** See `Millrace.timeline`. */
 export interface TimelineOptions {
-  /** Needed if several tenants use the correlation id. */
+  /** Needed if several tenants use the correlation id. `''` omits all tenants' branches. */
   readonly tenant?: string;
   /** Only their deliveries count. Default: all. */
   readonly subscriptions?: readonly string[];
@@ -31,7 +31,7 @@ export interface TimelineOptions {
 }
 
 /** See `Millrace.waitForTimeline`. */
-export interface TimelineWaitOptions extends TimelineOptions {
+export interface TimelineWaitOptions extends Omit<TimelineOptions, 'view'> {
   /** The ended timeline must also have an event of this type in a topic, or pass this test. */
   readonly until?: string | ((timeline: Timeline) => boolean);
   /** Default: 30. */
@@ -45,7 +45,7 @@ export async function timeline(
   options: TimelineOptions,
   isWaiting = false,
 ): Promise<Timeline> {
-  const { signal, subscriptions, view = 'all', ...rest } = known(options, ...OPTIONS);
+  const { signal, subscriptions, view = 'all', ...rest } = known(options, ...OPTIONS, 'view');
   const params = { correlationId: typeof of === 'string' ? of : of?.messageId };
   requireThat(params.correlationId, 'Pass an id, or the result of publish.');
   const query = { ...rest, view, subscription: subscriptions?.join(), limit: 200 };

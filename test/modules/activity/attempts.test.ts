@@ -275,12 +275,13 @@ describe('the attempts of an event', () => {
       ...groupsOf(harness.subscribe(), [single(7)]),
     ]);
     await waitForAttempts(harness.client, own.id, 1);
-    const found = (offset: number) =>
-      harness.app.get(AttemptLog).ofEvent({ ...success, offset }, [own.uid]);
-    expect((await found(0)).get(own.uid)).toHaveLength(ends.length);
-    for (const offset of ends)
-      expect((await found(offset)).get(own.uid)).toMatchObject([{ offset }]);
-    expect((await found(7)).size).toBe(0);
+    const found = async (offset: number) => {
+      const position = { ...success, offset };
+      return (await harness.app.get(AttemptLog).ofEvents([position], [own.uid]))(position, own.uid);
+    };
+    expect(await found(0)).toHaveLength(ends.length);
+    for (const offset of ends) expect(await found(offset)).toMatchObject([{ offset }]);
+    expect(await found(7)).toEqual([]);
   });
 });
 

@@ -1,6 +1,7 @@
 import { jest } from '@jest/globals';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 
+import { encodePageCursor } from '#common/collections/paging.js';
 import { newUid } from '#common/entities/ids.js';
 import { messageId } from '#common/events/message-id.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
@@ -131,6 +132,17 @@ describe('a timeline', () => {
       nextCursor: expect.any(String),
     });
     expect(await timeline()).toMatchObject({ ended: true, events: [{}] });
+  });
+
+  it('surveys once for a cursor from the future', async () => {
+    let surveys = 0;
+    reply((asked) => asked === 'reminders' && (surveys += 1));
+    let cursor: string | null = encodePageCursor([Date.now() + 1e9, '', 0]);
+    while (cursor) {
+      const path: string = `/v1/timelines/${root()}?cursor=${cursor}`;
+      cursor = (await app.client.must<{ nextCursor: string | null }>('GET', path)).nextCursor;
+      expect(surveys).toBeLessThan(2);
+    }
   });
 
   it('finds the failure among 2,000 events with few requests', async () => {

@@ -13,7 +13,7 @@ export function addTimeline(program: Command, session: () => Session): void {
     .command('timeline <id>')
     .summary('show all that an event has caused')
     .description('The id is a correlation id, or the message id of any event in the chain.')
-    .option('--tenant <tenant>', 'needed if several tenants use the correlation id')
+    .option('--tenant <tenant>', 'needed if several tenants use the id; "" for no tenant')
     .option('--view <view>', 'folded, all or failed', 'folded')
     .addHelpText('after', examples('timeline order-1042 --tenant acme'))
     .action((id, options) => show(session(), id, options));

@@ -6,8 +6,8 @@ import { attemptSchema } from '../domain/attempts/attempt.js';
 import { eventStates } from '../domain/timeline/tree.js';
 import { subscriptionFateFields } from './fate.dto.js';
 
-const { subscription, state, next, heldBy, error, deliveredAt } = subscriptionFateFields;
-const ofFate = { subscription, state, next, heldBy, error, deliveredAt };
+const { subscription, state, next, error, deliveredAt } = subscriptionFateFields;
+const ofFate = { subscription, state, next, error, deliveredAt };
 const delivery = s.object({
   ...ofFate,
   finished: s.boolean('False also while a queue has yet to publish its outcome or dead letter.'),
@@ -63,7 +63,7 @@ export class TimelineQuery extends PageQuery {
   @QueryInteger({ minimum: 1, maximum: 200, default: 100 })
   override readonly limit: number = 100;
 
-  @OptionalText(249, 'Each tenant has its own correlation ids.')
+  @OptionalText(249, 'Each tenant has its own correlation ids. Empty: omit all tenants.')
   readonly tenant?: string;
 
   @OptionalText(6_500, 'Only the deliveries of these subscriptions, separated by commas.')

@@ -47,21 +47,18 @@ const COLUMNS = `a.id::float8, a.subscription_uid AS "subscriptionUid", a.topic_
   a.partition, a.status, a.last_at::float8 AS "lastAt", a.facts, a.ranges, a.names`;
 
 /** `OFFSET 0` keeps the planner from walking through all rows of the subscriptions instead. */
-const around = (topicId: string, partition: string, offset: string): string => `
-  SELECT ${COLUMNS} FROM (
+const AROUND_EVENTS = `
+  SELECT DISTINCT ON (a.id) ${COLUMNS}
+  FROM unnest($1::text[], $2::int[], $3::bigint[]) AS e (t, p, o), LATERAL (
     SELECT near.*, row_number() OVER (
       PARTITION BY subscription_uid, width ORDER BY last_at DESC, id DESC) AS age
     FROM unnest($4::int[]) AS reach, LATERAL (
       SELECT * FROM attempts
-      WHERE topic_id = ${topicId} AND partition = ${partition} AND width = reach
-        AND first_offset BETWEEN ${offset} - reach + 1 AND ${offset} AND last_offset >= ${offset}
+      WHERE topic_id = e.t AND partition = e.p AND width = reach
+        AND first_offset BETWEEN e.o - reach + 1 AND e.o AND last_offset >= e.o
       OFFSET 0) near
     WHERE subscription_uid = ANY($5::uuid[])) a
   WHERE width > 1 OR age <= $6`;
-const AROUND_EVENT = around('$1', '$2', '$3::bigint');
-const AROUND_EVENTS = `
-  SELECT DISTINCT ON (packs.id) packs.* FROM unnest($1::text[], $2::int[], $3::bigint[]) AS e (t, p, o),
-    LATERAL (${around('e.t', 'e.p', 'e.o')}) packs`;
 
 /** Whether a pack contains all texts of $7. They may still belong to different events. */
 const HAS_TEXTS = `NOT EXISTS (
@@ -106,29 +103,12 @@ export class AttemptStore implements AttemptLog {
     @Inject(attemptsConfig.KEY) private readonly settings: ConfigType<typeof attemptsConfig>,
   ) {}
 
-  async ofEvent(
-    position: EventOffset,
-    subscriptionUids: readonly string[],
-  ): Promise<ReadonlyMap<string, readonly Attempt[]>> {
-    const limit = MAX_ATTEMPTS_OF_EVENT;
-    const packs = await this.packsAround(position, subscriptionUids, limit);
-    const attempts = new Map<string, readonly Attempt[]>();
-    for (const [uid, own] of groupBy(packs, (pack) => pack.subscriptionUid)) {
-      const found = newestAttempts(own, {
-        before: LAST_KEY,
-        since: 0,
-        offset: position.offset,
-        limit,
-      });
-      if (found.length > 0) attempts.set(uid, found.map((each) => attemptOf(each)).toReversed());
-    }
-    return attempts;
-  }
-
-  /** Like `ofEvent` for many events, with one statement. @returns the lookup of their attempts */
-  async ofEvents(positions: readonly EventOffset[], uids: readonly string[], limit: number) {
-    const values = [...columnsOf(positions, 'topicId', 'partition', 'offset'), WIDTHS, uids, limit];
-    const packs = (await this.dataSource.query<Row[]>(AROUND_EVENTS, values)).map(packOf);
+  async ofEvents(
+    positions: readonly EventOffset[],
+    uids: readonly string[],
+    limit = MAX_ATTEMPTS_OF_EVENT,
+  ) {
+    const packs = await this.packsAround(positions, uids, limit);
     const lanes = groupBy(
       packs,
       ({ subscriptionUid: uid, facts }) => `${uid} ${facts.topicId} ${facts.partition}`,
@@ -151,14 +131,10 @@ export class AttemptStore implements AttemptLog {
     return since;
   }
 
-  /** Packs that contain an event's newest `limit` attempts of each subscription, and others. */
-  async packsAround(
-    { topicId, partition, offset }: EventOffset,
-    subscriptionUids: readonly string[],
-    limit: number,
-  ): Promise<readonly AttemptPack[]> {
-    const parameters = [topicId, partition, offset, WIDTHS, subscriptionUids, limit];
-    return (await this.dataSource.query<Row[]>(AROUND_EVENT, parameters)).map(packOf);
+  /** Packs that contain each event's newest `limit` attempts of each subscription, and others. */
+  async packsAround(positions: readonly EventOffset[], uids: readonly string[], limit: number) {
+    const values = [...columnsOf(positions, 'topicId', 'partition', 'offset'), WIDTHS, uids, limit];
+    return (await this.dataSource.query<Row[]>(AROUND_EVENTS, values)).map(packOf);
   }
 
   /**

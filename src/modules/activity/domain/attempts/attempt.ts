@@ -42,19 +42,19 @@ export interface EventOffset {
   readonly offset: number;
 }
 
-/** `ofEvent` returns at most so many attempts per subscription: the newest. */
+/** `ofEvents` returns at most so many attempts per subscription: the newest. */
 export const MAX_ATTEMPTS_OF_EVENT = 100;
 
 /** Reads the attempt log. It checks no rights. The class is its own injection token. */
 export abstract class AttemptLog {
   /**
-   * The attempts of one event by subscription uid, oldest first. Subscriptions without attempts
-   * have no entry. An attempt arrives after about 1 s; at a wide fan-out, a success takes 30 s.
+   * Returns a lookup of the events' attempts, oldest first. An attempt arrives after about 1 s; at
+   * a wide fan-out, a success takes 30 s.
    */
-  abstract ofEvent(
-    position: EventOffset,
+  abstract ofEvents(
+    positions: readonly EventOffset[],
     subscriptionUids: readonly string[],
-  ): Promise<ReadonlyMap<string, readonly Attempt[]>>;
+  ): Promise<(position: EventOffset, subscriptionUid: string) => Attempt[]>;
 
   /**
    * No attempt after this time has expired or is known to be lost; null: the log is switched off.

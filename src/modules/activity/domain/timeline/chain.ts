@@ -1,3 +1,4 @@
+import { maxBy } from '#common/collections/max-by.js';
 import type { EventPosition } from '#kafka/contracts/delivery-status.js';
 import type { Reminder } from '#kafka/contracts/scheduler.contracts.js';
 
@@ -14,6 +15,9 @@ export interface Entry {
   readonly reminder?: Reminder;
 }
 
+const weightOf = (entries: readonly Entry[]): number =>
+  entries.reduce((sum, { reminder }) => sum + (reminder ? 2.5 : 1), 0);
+
 /** The events that claim a correlation id, and how far the search for them has come. */
 export class Chain {
   correlationId: string;
@@ -23,14 +27,17 @@ export class Chain {
   readonly damagedTopics = new Set<string>();
   /** The tenants of which entries were left out. */
   readonly cut = new Set<string | null>();
-  size = 0;
+  /** The memory that its entries take with their survey, in kB. */
+  weight = 0;
+  /** It grows with each change that can affect the tree. */
+  version = 0;
   private readonly byTenant = new Map<string | null, Entry[]>();
   private isResolved = false;
 
   /**
    * @param askedId a correlation id, or the message id of any event in the chain
-   * @param tenant undefined: the events decide whose chain it is
-   * @param capacity the most entries that it holds
+   * @param tenant undefined: the events decide whose chain it is; empty: no tenant's
+   * @param capacity its highest weight
    */
   constructor(
     readonly askedId: string,
@@ -46,7 +53,7 @@ export class Chain {
 
   /** Takes an event that belongs here. The asked event can change the id, which restarts the search. */
   offer(entry: Entry, correlationId: string): void {
-    if (!this.admits(entry)) return;
+    this.version += 1;
     if (
       entry.messageId === this.askedId &&
       !this.isResolved &&
@@ -57,16 +64,15 @@ export class Chain {
       if (correlationId !== this.correlationId) {
         this.correlationId = correlationId;
         for (const each of [this.searched, this.cut, this.byTenant]) each.clear();
-        this.size = 0;
+        this.weight = 0;
         return;
       }
-      this.remove((each) => !this.admits(each));
     }
     if (correlationId !== this.correlationId || this.cut.has(entry.tenant)) return;
     if (!this.byTenant.has(entry.tenant)) this.byTenant.set(entry.tenant, []);
     this.byTenant.get(entry.tenant)!.push(entry);
-    this.size += 1;
-    if (this.size > this.capacity) this.cutLargest();
+    this.weight += weightOf([entry]);
+    while (this.weight > this.capacity) this.cutLargest();
   }
 
   /** A partition's entry in `searched`. A new leader may have cut the log, so it begins again. */
@@ -83,18 +89,15 @@ export class Chain {
     for (const [tenant, own] of this.byTenant) {
       const kept = own.filter((entry) => !isGone(entry));
       this.byTenant.set(tenant, kept);
-      this.size -= own.length - kept.length;
+      this.weight -= weightOf(own) - weightOf(kept);
+      this.version += own.length - kept.length;
     }
-  }
-
-  private admits({ tenant }: Entry): boolean {
-    return tenant === null || tenant === (this.tenant ?? tenant);
   }
 
   /** A tenant that floods a correlation id loses its own entries. */
   private cutLargest(): void {
-    const [tenant, own] = [...this.byTenant].reduce((a, b) => (b[1].length > a[1].length ? b : a));
-    this.size -= own.splice(Math.floor(own.length * 0.9)).length;
+    const [tenant, own] = maxBy([...this.byTenant], ([, each]) => weightOf(each));
+    this.weight -= weightOf(own.splice(Math.floor(own.length * 0.9)));
     this.cut.add(tenant);
   }
 }

@@ -31,9 +31,26 @@ describe('the tree of a chain', () => {
     expect(drawn(chainOf(lines.split(' ')))).toBe(expected);
   });
 
-  it("shows the operator one tenant's part", () => {
-    const lines = 'r a<r@A b<r@B c<b d<a other'.split(' ');
-    expect(drawn(chainOf(lines, new Chain('1042', 'A', 10)))).toBe('r -a --d');
+  it.each([
+    ['its branch', 'A', 'r a<r@A b<r@B c<b d<a other', 'r -a --d'],
+    ["nothing of another's", 'B', 'a@A b<a c<b y<b@B z<y', 'y -z'],
+    ['nothing that another has caused', 'A', 'a@A b@B x<b@A y<x', 'a'],
+    ['no branch of a tenant', '', 'r s<r x<r@B y<x', 'r -s'],
+  ])('shows %s for the tenant "%s"', (_, tenant, lines, expected) => {
+    const chain = chainOf(lines.split(' '), new Chain('1042', tenant, 10));
+    expect([drawn(chain), treeOf(chain).otherTenants]).toEqual([expected, []]);
+  });
+
+  it('begins anew at an asked event that another tenant has caused', () => {
+    const chain = chainOf(['x<b@A'], new Chain('x', undefined, 10));
+    expect(drawn(chainOf('a@A b@B x<b@A y<x'.split(' '), chain))).toBe('x -y');
+  });
+
+  it('holds fewer reminders than records', () => {
+    const chain = new Chain('1042', undefined, 10);
+    for (const messageId of 'abcdef')
+      chain.offer({ messageId, tenant: null, reminder: {} } as never, '1042');
+    expect(chain.entries).toHaveLength(4);
   });
 
   it('takes the tenant from the ancestors of the asked event', () => {
@@ -45,7 +62,7 @@ describe('the tree of a chain', () => {
     const flood = Array.from({ length: 500 }, (_, n) => `x${n}<a@B`);
     const chain = chainOf([...flood, 'a@A', 'b<a@A', 'c<a@A'], new Chain('1042', undefined, 10));
     expect([drawn(chain), [...chain.cut]]).toEqual(['a -b -c', ['B']]);
-    expect(chain.size).toBeLessThanOrEqual(10);
+    expect(chain.entries.length).toBeLessThanOrEqual(10);
   });
 
   it.each([

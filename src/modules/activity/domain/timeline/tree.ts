@@ -57,7 +57,7 @@ function depthFirst(entries: readonly Entry[]): TreeNode[] {
     const { parent, copies, children = [] } = node;
     node.owner = copies[0].tenant ?? parent?.owner ?? null;
     node.root = parent && (parent.owner ?? node.owner) === node.owner ? parent.root : node;
-    node.depth = parent ? parent.depth + 1 : 0;
+    node.depth = node.root === node ? 0 : parent!.depth + 1;
     node.children = undefined;
     order.push(node);
     for (const child of children.toReversed()) stack.push(child);
@@ -69,22 +69,26 @@ function depthFirst(entries: readonly Entry[]): TreeNode[] {
  * The events of one tenant's chain, or of the chain that began without a tenant. If several
  * tenants use the id and nothing decides between them, the result has only `otherTenants`.
  */
-export function treeOf({ entries, askedId, tenant: named }: Chain) {
+export function treeOf({ entries, askedId, tenant: named, version }: Chain) {
   const all = depthFirst(entries);
   const starters = new Set(all.filter(({ parent }) => !parent).map(({ owner }) => owner));
   const asked = all.find(({ copies }) => copies[0].messageId === askedId);
   const sole = starters.size === 1 ? [...starters][0]! : null;
-  const tenant = named ?? (asked ? asked.owner : sole);
-  const owners = new Set(all.map(({ root }) => root!.owner));
-  const otherTenants = [...owners]
-    .filter((each) => each !== tenant)
-    .filter((each) => each !== null);
-  if (tenant === null)
-    return { tenant, otherTenants, nodes: all.filter(({ root }) => root!.owner === null) };
-  const own = entries.filter((entry) => (entry.tenant ?? tenant) === tenant);
-  const nodes = own.length === entries.length ? all : depthFirst(own);
-  const roots = new Set(nodes.filter(({ owner }) => owner === tenant).map(({ root }) => root));
-  return { tenant, otherTenants, nodes: nodes.filter(({ root }) => roots.has(root)) };
+  const tenant = (named ?? (asked ? asked.owner : sole)) || null;
+  const owners = new Set(named === undefined ? all.map(({ root }) => root!.owner) : []);
+  const otherTenants = [...owners].filter((each): each is string => !!each && each !== tenant);
+  const own = all.filter(({ owner }) => owner === tenant);
+  // The trees that other tenants have caused stay apart from the tenant's own chain.
+  const isStray = ({ root }: TreeNode) => root!.parent !== undefined;
+  const showsStrays = asked?.owner === tenant ? isStray(asked) : own.every(isStray);
+  const roots = new Set(
+    own.filter((each) => isStray(each) === showsStrays).map(({ root }) => root),
+  );
+  const showsBranches = tenant === null && named === undefined;
+  const nodes = all.filter(
+    ({ root, owner }) => roots.has(root) && (showsBranches || (owner ?? tenant) === tenant),
+  );
+  return { tenant, otherTenants, nodes, asked, version };
 }
 
 /** The states of an event in a timeline, the most notable first. */

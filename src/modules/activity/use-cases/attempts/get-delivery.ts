@@ -50,7 +50,7 @@ export class GetDelivery {
     const { uid, topic, kind } = subscription;
     if (kind !== 'webhook') throw new SubscriptionNotFound(id, 'webhook');
     const position = { topic, topicId: this.subscriptions.topicIdOf(subscription), ...chosen };
-    const all = (await this.attempts.ofEvent(position, [uid])).get(uid) ?? [];
+    const all = (await this.attempts.ofEvents([position], [uid]))(position, uid);
     const newest = listedAs
       ? (all.findLast((each) => each.messageId === listedAs) ?? {
           type: null,

@@ -117,7 +117,7 @@ export class ListAttempts {
     if (event === undefined) return this.list(caller, [subscription], filter);
     const view = requireTopic(subscription, event.topic);
     const position = { ...event, topicId: this.subscriptions.topicIdOf(view) };
-    const around = await this.store.packsAround(position, [subscription.uid], MAX_OF_EVENT);
+    const around = await this.store.packsAround([position], [subscription.uid], MAX_OF_EVENT);
     const statuses = statusesOf(filter.status);
     const packs = around.filter(({ facts }) => statuses.includes(facts.status));
     return this.show(caller, [subscription], pageIn({ packs }, selection));

@@ -16,7 +16,7 @@ it('asks for four statuses of a tenant at once, and stops asking a module that i
       failedEvents: async () => ({ rows, next: null }),
       statuses: () => new Promise((resolve) => requests.push(resolve)),
     } as never,
-    { ofEvent: async () => new Map() } as never,
+    { ofEvents: async () => () => [] } as never,
     { now: () => new Date(now), monotonicMs: () => now },
   );
   const lists = ['acme', 'acme', 'acme', 'globex'].map((tenant) =>

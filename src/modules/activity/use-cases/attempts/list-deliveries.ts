@@ -215,15 +215,15 @@ export class ListDeliveries {
   /** It applies the rules of an event's fate, so the portal and the console agree. */
   private async statuses(stored: StoredEvent, webhooks: readonly SubscriptionState[]) {
     const uids = webhooks.map(({ uid }) => uid);
-    const [statuses, attempts] = await Promise.all([
+    const [statuses, attemptsOf] = await Promise.all([
       this.modules.statuses(stored.position, webhooks),
-      this.attempts.ofEvent(stored.position, uids),
+      this.attempts.ofEvents([stored.position], uids),
     ]);
     return webhooks.map((subscription) => {
       const match = explainMatch(subscription, stored, false);
       const status = statuses[subscription.uid];
       const checked = status && checkedStatus(subscription, stored, match, status);
-      const logged = attempts.get(subscription.uid) ?? [];
+      const logged = attemptsOf(stored.position, subscription.uid);
       return customerStatus(
         subscriptionFate({ subscription, match }, checked, logged),
         checked?.until,

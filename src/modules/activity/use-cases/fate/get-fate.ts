@@ -187,10 +187,10 @@ export class GetFate {
       match: explainMatch(subscription, located, showsValues),
     }));
     const asked = matched.filter(mayGetEvent).map(({ subscription }) => subscription);
-    const [statuses, attempts] = await Promise.all([
+    const [statuses, attemptsOf] = await Promise.all([
       this.modules.statuses(position, asked),
-      this.attempts.ofEvent(
-        position,
+      this.attempts.ofEvents(
+        [position],
         asked.map(({ uid }) => uid),
       ),
     ]);
@@ -198,8 +198,8 @@ export class GetFate {
       const { uid } = each.subscription;
       const status = statuses[uid];
       const checked = status && checkedStatus(each.subscription, located, each.match, status);
-      const shown = attempts.get(uid)?.map((attempt) => withVisibleDebugInfo(principal, attempt));
-      return subscriptionFate(each, checked, shown ?? []);
+      const shown = attemptsOf(position, uid).map((one) => withVisibleDebugInfo(principal, one));
+      return subscriptionFate(each, checked, shown);
     });
   }
 }

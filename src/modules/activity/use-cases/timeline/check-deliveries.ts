@@ -53,11 +53,11 @@ export function stepOf(delivery: Delivery, status?: ListedStatus, logged: Attemp
     status && checkedStatus(own, delivery, match, status),
     logged,
   );
-  const { subscription, state, next, heldBy, error, deliveredAt, attempts } = fate;
+  const { subscription, state, next, error, deliveredAt, attempts } = fate;
   const willMove = state === 'dead-letter' && own.kind === 'queue' && own.settings.deadLetterTopic;
   const finished = (fate.finished || !!fate.isOnlyWatched) && !willMove && !status?.owesOutcome;
   const failed = FAILURES.has(state) || (!fate.finished && error !== undefined);
-  return { subscription, state, finished, failed, next, heldBy, error, deliveredAt, attempts };
+  return { subscription, state, finished, failed, next, error, deliveredAt, attempts };
 }
 
 /** Finds the fates of many events, in batches. */

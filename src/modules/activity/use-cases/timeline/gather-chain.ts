@@ -65,7 +65,7 @@ export class GatherChain {
     const { correlationId: id, tenant: own = null } = chain;
     chain.remove(({ reminder }) => reminder !== undefined);
     const pages: RequestOf<typeof listReminders>[] = [{ id, tenant: own }];
-    if (own !== principal.tenant) pages.push({ id, tenant: '' });
+    if (own && own !== principal.tenant) pages.push({ id, tenant: '' });
     try {
       for (const page of pages) {
         const { events, next } = await this.client.request(listReminders, page);

@@ -88,8 +88,10 @@ export class GetTimeline {
     const cursor = query.cursor
       ? decodePageCursor(query.cursor, 3)
       : [Date.now(), query.from ?? '', 0];
-    const [since, from, place] = cursor as [number, string, number];
-    if (![since, place].every((n) => Number.isSafeInteger(n) && n >= 0)) throw new CursorInvalid();
+    const [began, from, place] = cursor as [number, string, number];
+    if (![began, place].every((n) => Number.isSafeInteger(n) && n >= 0)) throw new CursorInvalid();
+    // No survey could satisfy a time in the future, such as one from another process's clock.
+    const since = Math.min(began, Date.now());
     const subscriptions = query.subscription?.split(',');
     for (const each of subscriptions ?? []) await this.visible.require(principal, each);
     const asked = { id, tenant: query.tenant, subscriptions };
@@ -98,14 +100,21 @@ export class GetTimeline {
     const silent = new Set(survey?.silent);
     const data = survey ? await this.rows({ principal, silent }, survey, page, query.limit) : [];
     const last = page[query.limit];
-    const next = survey ? last && [since, survey.notable[last]!.messageId, last] : cursor;
+    const next = survey
+      ? last && [since, survey.notable[last]!.messageId, last]
+      : [since, from, place];
     return {
       correlationId: chain.correlationId,
-      tenant: survey?.tenant ?? chain.tenant ?? null,
+      tenant: survey?.tenant ?? (chain.tenant || null),
       otherTenants: survey?.otherTenants.slice(0, SHOWN.tenants) ?? [],
       complete: survey !== undefined,
       ended: survey !== undefined && hasEnded({ ...survey, silent }, query.reminderSeconds),
-      totals: survey?.totals ?? { events: chain.size, failed: 0, running: 0, scheduled: 0 },
+      totals: survey?.totals ?? {
+        events: chain.entries.length,
+        failed: 0,
+        running: 0,
+        scheduled: 0,
+      },
       truncated: survey?.truncated ?? false,
       skippedTopics: [...new Set([...(survey?.skippedTopics ?? []), ...chain.damagedTopics])],
       unavailableModules: [...silent],

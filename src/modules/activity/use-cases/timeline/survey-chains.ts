@@ -3,6 +3,7 @@ import { getHeapStatistics } from 'node:v8';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { groupBy } from '#common/collections/group-by.js';
+import { maxBy } from '#common/collections/max-by.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { Chain, type Entry } from '../../domain/timeline/chain.js';
@@ -12,9 +13,9 @@ import { GatherChain } from './gather-chain.js';
 
 /** A request begins no further step after this time. */
 const WORK_MS = 1_000;
-/** An entry takes under 1 kB with its survey, and a chain may fill a quarter of the heap. */
-const MAX_ENTRIES = Math.min(250_000, getHeapStatistics().heap_size_limit / 4_000);
-const KEPT = { ms: 60_000, entries: 1.5 * MAX_ENTRIES, entriesPerChain: 200 };
+/** Weights are in kB. A chain may fill a quarter of the heap. */
+const MAX_WEIGHT = Math.min(250_000, getHeapStatistics().heap_size_limit / 4_000);
+const KEPT = { ms: 60_000, weight: 1.5 * MAX_WEIGHT, weightPerChain: 200 };
 
 /** One finished look at a chain: its tree, with the state of each event. */
 export type Survey = ReturnType<typeof surveyOf> & {
@@ -26,12 +27,21 @@ export type Survey = ReturnType<typeof surveyOf> & {
 };
 
 interface Work {
-  readonly key: string;
+  /** The caller and its options. */
+  readonly scope: string;
   readonly holder: string | null;
   readonly chain: Chain;
   usedAt: number;
   steps?: AsyncGenerator<void>;
+  tree?: ReturnType<typeof treeOf>;
   survey?: Survey;
+}
+
+/** The events of one owner in one tree have the same timeline. */
+function covers({ chain, survey }: Work, id: string): boolean {
+  if (chain.askedId === id) return true;
+  const node = survey?.nodes.find(({ copies }) => copies[0].messageId === id);
+  return !!node && node.root === survey!.asked?.root && node.owner === survey!.asked?.owner;
 }
 
 function stateOf({ reminder }: Entry, check?: Check): EventState {
@@ -63,12 +73,12 @@ function surveyOf(chain: Chain, tree: ReturnType<typeof treeOf>, checks: Map<Ent
 }
 
 const weightOf = (all: readonly Work[]): number =>
-  all.reduce((sum, { chain }) => sum + chain.size + chain.searched.size + KEPT.entriesPerChain, 0);
+  all.reduce((sum, { chain }) => sum + chain.weight + chain.searched.size + KEPT.weightPerChain, 0);
 
 /** Surveys chains in steps. Only requests drive the work, and memory keeps it in between (ADR 280). */
 @Injectable()
 export class SurveyChains {
-  private readonly kept = new Map<string, Work>();
+  private readonly kept = new Set<Work>();
 
   constructor(
     private readonly gather: GatherChain,
@@ -89,22 +99,23 @@ export class SurveyChains {
    */
   async execute(
     principal: Principal,
-    asked: { id: string; tenant?: string; subscriptions?: string[] },
+    { id, ...asked }: { id: string; tenant?: string; subscriptions?: string[] },
     since: number,
   ) {
-    const key = JSON.stringify([principal, asked]);
-    const fresh = new Chain(asked.id, tenantFor(principal, asked.tenant) ?? undefined, MAX_ENTRIES);
-    const work = this.kept.get(key) ?? { key, holder: principal.tenant, chain: fresh, usedAt: 0 };
-    this.kept.set(key, work);
+    const scope = JSON.stringify([principal, asked]);
+    const fresh = new Chain(id, tenantFor(principal, asked.tenant) ?? undefined, MAX_WEIGHT);
+    const known = [...this.kept].find((each) => each.scope === scope && covers(each, id));
+    const work = known ?? { scope, holder: principal.tenant, chain: fresh, usedAt: 0 };
+    this.kept.add(work);
     work.usedAt = performance.now();
     const endsAt = work.usedAt + WORK_MS;
     const current = () => (work.survey && work.survey.startedAt >= since ? work.survey : undefined);
-    while (!current() && performance.now() < endsAt && this.kept.get(key) === work) {
+    while (!current() && performance.now() < endsAt && this.kept.has(work)) {
       work.steps ??= this.survey(work, { ...asked, principal, silent: new Set() });
       await work.steps.next();
       this.trim();
     }
-    return { chain: work.chain, survey: current() };
+    return { chain: work.chain, survey: covers(work, id) ? current() : undefined };
   }
 
   /**
@@ -118,11 +129,11 @@ export class SurveyChains {
     const skipped = new Set<string>();
     try {
       yield* this.gather.records(inquiry, chain, skipped);
-      yield* this.check(inquiry, chain, checks);
+      yield* this.check(inquiry, work, checks);
       const [checked, id] = [checks.size, chain.correlationId];
       yield* this.gather.reminders(inquiry, chain);
       yield* this.gather.records(inquiry, chain, skipped);
-      const tree = yield* this.check(inquiry, chain, checks);
+      const tree = yield* this.check(inquiry, work, checks);
       const isSteady = checks.size === checked && chain.correlationId === id;
       const facts = { startedAt, isSteady, skippedTopics: [...skipped], silent: inquiry.silent };
       work.survey = { ...surveyOf(chain, tree, checks), ...facts };
@@ -132,10 +143,11 @@ export class SurveyChains {
   }
 
   /** Checks the tree's new records, and drops those that the log has lost. @returns the tree */
-  private async *check(inquiry: Inquiry, chain: Chain, checks: Map<Entry, Check>) {
+  private async *check(inquiry: Inquiry, work: Work, checks: Map<Entry, Check>) {
     const isUnchecked = (entry: Entry) => entry.position !== undefined && !checks.has(entry);
     for (;;) {
-      const tree = treeOf(chain);
+      if (work.tree?.version !== work.chain.version) work.tree = treeOf(work.chain);
+      const { chain, tree } = work;
       const entries = tree.nodes.flatMap(({ copies }) => copies.filter(isUnchecked));
       yield* this.deliveries.execute(inquiry, entries, checks);
       const lost = new Set(entries.filter(isUnchecked));
@@ -144,14 +156,14 @@ export class SurveyChains {
     }
   }
 
-  /** The tenant that holds most gives way. Its oldest running survey stays, so that one finishes. */
+  /** Finished surveys go first, from the tenant that holds most. The oldest running one stays. */
   private trim(): void {
-    for (const { key, usedAt } of this.kept.values())
-      if (performance.now() - usedAt > KEPT.ms) this.kept.delete(key);
-    while (this.kept.size > 1 && weightOf([...this.kept.values()]) > KEPT.entries) {
-      const shares = [...groupBy([...this.kept.values()], ({ holder }) => holder).values()];
-      const largest = shares.reduce((a, b) => (weightOf(b) > weightOf(a) ? b : a));
-      this.kept.delete((largest.find(({ steps }) => !steps) ?? largest.at(-1)!).key);
+    for (const work of this.kept)
+      if (performance.now() - work.usedAt > KEPT.ms) this.kept.delete(work);
+    while (this.kept.size > 1 && weightOf([...this.kept]) > KEPT.weight) {
+      const idle = [...this.kept].filter(({ steps }) => !steps).sort((a, b) => b.usedAt - a.usedAt);
+      const shares = groupBy(idle[0] ? idle : [...this.kept].slice(1), ({ holder }) => holder);
+      this.kept.delete(maxBy([...shares.values()], weightOf).at(-1)!);
     }
   }
 }
