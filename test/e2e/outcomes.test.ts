@@ -89,6 +89,9 @@ describe('the outcomes of a queue', () => {
       expect(dead!.data).toEqual({ ...job, state: 'dead', error } satisfies JobOutcome);
       expect(delivered).toEqual({
         specversion: '1.0',
+        correlationid: job.messageId,
+        causationid: job.messageId,
+        causationsubscription: id,
         id: expect.not.stringContaining(dead!.id),
         source: `/millrace/queues/${id}`,
         type: 'millrace.message.delivered',
