@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 1871cfa1f29ad4c039d55935a3686ef9eeae1ba73565aa39fa5e8bc9477cb52d
+ * Source: a1d1a3256efee593d5cbd49222901c51c85116ad0ebfe1ec31773f52dc523f69
  */
 export interface paths {
     "/livez": {
@@ -14965,7 +14965,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description Each tenant has its own correlation ids. */
+                /** @description Each tenant has its own correlation ids. Empty: omit all tenants. */
                 tenant?: string;
                 /** @description Only the deliveries of these subscriptions, separated by commas. */
                 subscription?: string;
@@ -15091,8 +15091,6 @@ export interface operations {
                                      */
                                     at: string | null;
                                 } | null;
-                                /** @enum {string} */
-                                heldBy?: "breaker" | "backlog" | "no-reader" | "destination" | "perTenant.concurrency" | "perTenant.maxPerSecond" | "perKey.concurrency" | "perKey.maxPerSecond";
                                 error?: components["schemas"]["AttemptFaultView"];
                                 /**
                                  * Format: date-time
