@@ -87,7 +87,7 @@ it('charges 1,000 orders once, and ships or refunds each once, through kills', a
       (rows) => rows >= chargesAtKill,
       120,
     );
-    await Promise.all([placing, crash(victims.splice(randomInt(victims.length), 1)[0])]);
+    await Promise.all([placing, crash(victims.splice(randomInt(victims.length), 1)[0]!)]);
   }
   await eventually(
     () => rowsIn('shipping.orders'),

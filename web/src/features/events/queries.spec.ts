@@ -1,7 +1,7 @@
 describe('a timeline in the console', () => {
   it.each([
     [false, 3, 3000],
-    [true, 3, false],
+    [true, 3, 15_000],
     [false, 0, false],
     [false, 1000, false],
   ])('ended: %s, with %i events, refreshes: %s', async (ended, events, expected) => {

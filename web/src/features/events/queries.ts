@@ -85,7 +85,10 @@ export const timelineQuery = (
       }
     },
     enabled: correlationId !== '',
-    refetchInterval: ({ state: { data } }) =>
-      data?.ended === false && data.totals.events > 0 && data.totals.events < 1000 && REFRESH_MS,
+    refetchInterval({ state: { data } }) {
+      if (!data?.totals.events || data.totals.events >= 1000) return false;
+      // An ended timeline can go on, for example from an application's outbox.
+      return data.ended ? 5 * REFRESH_MS : REFRESH_MS;
+    },
     gcTime: 0,
   });
