@@ -73,6 +73,29 @@ describe('the cause of an event', () => {
     });
   });
 
+  it.each([true, undefined])(
+    "shows its webhook handler's error with exposeErrors: %s",
+    async (exposeErrors) => {
+      const { client, topic } = await setUp();
+      const fail = () => Promise.reject(new Error('No room.'));
+      const server = express()
+        .use(expressWebhook(secret, fail, { exposeErrors, onError() {} }))
+        .listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      try {
+        const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+        const id = await millrace().createWebhook(topic, { url, secret });
+        const booked = await client.publish(topic, {});
+        const look = async () => (await client.timeline(booked)).events[0]?.deliveries[0]?.error;
+        const { answer = '' } = (await eventually(look, Boolean))!;
+        await client.subscriptions.delete(id);
+        expect(answer).toBe(exposeErrors ? '{"detail":"No room."}' : '');
+      } finally {
+        server.close().closeAllConnections();
+      }
+    },
+  );
+
   it('may differ in a repeat', async () => {
     const { client, topic } = await setUp();
     const send = (messageId: string) => {

@@ -169,6 +169,27 @@ describe("a reminder in the client's outbox", () => {
     expect(await state()).toMatchObject({ event: { data: 1 } });
   });
 
+  it('keeps its time if its replacement is rejected', async () => {
+    const publishAt = new Date(Date.now() + 86_400_000).toISOString();
+    await schedule(1, { publishAt });
+    await schedule('x'.repeat(2_000_000), { ...LATER, replace: true });
+    relay();
+    await eventually(() => reports.length, Boolean);
+    expect(await state()).toMatchObject({ publishAt });
+    await cancel();
+    await drained();
+  });
+
+  it('does not free a fired id by a scheduling that is cancelled at once', async () => {
+    await millrace().library().schedule(topic, { id: 'r' }, { delaySeconds: 0 });
+    await eventually(state, ({ status }) => status === 'published');
+    await schedule(2);
+    await cancel();
+    relay();
+    await drained();
+    expect(await state()).toMatchObject({ status: 'published' });
+  });
+
   it("stays if it is rejected, but blocks neither its cancellation nor another tenant's", async () => {
     const [acme, other] = [{ tenant: 'acme' }, { tenant: 'other' }];
     await schedule('x'.repeat(2_000_000), LATER, acme);

@@ -264,6 +264,9 @@ describe('a queue with a dead-letter topic', () => {
       ...event,
       deadlettersource: first.id,
       deadletterdeliveries: '1',
+      correlationid: expect.any(String),
+      causationid: expect.any(String),
+      causationsubscription: expect.any(String),
     });
     await deadLetters(first, 0);
     await second.settle('reject', moved);

@@ -77,6 +77,12 @@ describe('millrace find', () => {
     expect(stdout).toContain('paid-7');
     expect(stderr).toContain('refunds');
   });
+
+  it('does not claim that there is none if a topic is unread', async () => {
+    const page = { data: [], nextCursor: null, searched: { skippedTopics: ['refunds'] } };
+    const result = await millrace('find order-7', { fetch: async () => Response.json(page) });
+    expect(result).toMatchObject({ stdout: '', stderr: expect.stringContaining('Try again') });
+  });
 });
 
 describe('millrace jobs show', () => {

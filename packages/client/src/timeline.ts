@@ -71,7 +71,9 @@ export async function timeline(
 function reasonsOf({ ended, events, skippedTopics, unavailableModules, totals }: Timeline) {
   if (ended) return ['Nothing runs, but `until` is not met.'];
   return [
-    `It has ${totals.events} events.`,
+    totals.events
+      ? `It has ${totals.events} events.`
+      : "It has 0 events. Pass a correlation id or a message id, not an event's id or key.",
     ...[...skippedTopics, ...unavailableModules].map((name) => `${name} is unavailable.`),
     ...events.flatMap(({ type, state, at, deliveries }) =>
       state === 'scheduled'

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 
+import { Failure } from '../failure.js';
 import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples } from '../text.js';
@@ -31,19 +32,33 @@ export function addFind(program: Command, session: () => Session): void {
 
 function find(session: Session, text: string, { contains, limit: left, ...scope }: FindOptions) {
   const search = { ...scope, ...(contains ? { q: text } : { exact: text }) };
+  let [isPartial, isEmpty] = [false, true];
   return session.list(
     async ({ cursor, limit }) => {
       const query = { ...search, cursor, limit: Math.min(limit, left) };
       const { data, nextCursor, searched } = await session.request('GET', '/v1/events', { query });
       for (const topic of searched.skippedTopics)
         session.note(`Millrace could not read all of ${topic}, so events may be missing.`);
+      isPartial ||= searched.skippedTopics.length > 0;
+      isEmpty &&= data.length === 0;
+      if (isPartial && isEmpty && !nextCursor)
+        throw new Failure('failed', 'The readable parts have no such event. Try again.');
       left -= data.length;
       if (left <= 0 && nextCursor) session.note('There may be more. Raise --limit to see them.');
       return { data, nextCursor: left > 0 ? nextCursor : null };
     },
     (event) => {
-      const { storedAt: stored, topic, partition, offset, type, eventId: id, tenant } = event;
-      return { stored, topic, partition, offset, type, id, key: keyCellOf(event), tenant };
+      const {
+        storedAt: stored,
+        topic,
+        partition,
+        offset,
+        type,
+        eventId: id,
+        tenant,
+        messageId: message,
+      } = event;
+      return { stored, topic, partition, offset, type, id, key: keyCellOf(event), tenant, message };
     },
   );
 }

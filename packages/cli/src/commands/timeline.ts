@@ -28,7 +28,7 @@ function linesOf(event: TimelineEvent, start: number): string[] {
     reminder && `- reminder: ${position ? 'fired' : (reminder.error ?? `waits until ${event.at}`)}`,
     ...event.deliveries.map(({ subscription, state, attempts, ...rest }) => {
       const error = rest.error ?? attempts.findLast((attempt) => attempt.error)?.error;
-      return `- ${subscription.id}: ${state}${error ? `, after: ${error.message}` : ''}`;
+      return `- ${subscription.id}: ${state}${error ? `, after: ${error.message} ${error.answer?.slice(0, 200) ?? ''}` : ''}`.trimEnd();
     }),
     event.moreDeliveries > 0 && `- ${event.moreDeliveries} more subscriptions`,
     event.foldedAfter > 0 && `... ${event.foldedAfter} more events (--view all)`,
@@ -42,13 +42,18 @@ function linesOf(event: TimelineEvent, start: number): string[] {
 async function show(session: Session, id: string, options: TimelineOptions): Promise<void> {
   const timeline = await session.client.timeline(id, { ...options, signal: session.signal });
   const { correlationId, events, totals, ended, otherTenants } = timeline;
-  for (const name of [...timeline.skippedTopics, ...timeline.unavailableModules])
-    session.note(`Parts may be missing, because ${name} is unavailable.`);
+  const unread = [...timeline.skippedTopics, ...timeline.unavailableModules];
+  for (const name of unread) session.note(`Parts may be missing, because ${name} is unavailable.`);
   if (timeline.truncated) session.note('The chain is too large, so events are missing.');
   if (otherTenants.length > 0)
     session.note(printable(`See also --tenant ${otherTenants.join(', ')}.`));
   if (totals.events === 0)
-    throw new Failure('failed', 'No event has this correlation id or message id.');
+    throw new Failure(
+      'failed',
+      unread.length > 0
+        ? 'The readable parts have no such event. Try again.'
+        : 'No event has this correlation id or message id. For a key or an id, use "millrace find".',
+    );
   const counts = Object.entries(totals).map(([name, count]) => `${count} ${name}`);
   const head = `${correlationId} has ${ended ? '' : 'not '}ended: ${counts.join(', ')}`;
   const lines = events.flatMap((event) => linesOf(event, Date.parse(events[0]!.at)));

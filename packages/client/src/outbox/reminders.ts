@@ -26,6 +26,8 @@ export interface Reminder extends Row {
 }
 
 const MAX_DELAY_SECONDS = 3_653 * 86_400;
+/** The time for a later row to take effect. If Millrace rejects that one, the event still fires. */
+const OBSOLETE_WAITS_MS = 3_600_000;
 const PATH = '/v1/topics/{topic}/scheduled-events/{id}';
 
 /** The first values of a row. It repeats the scheduler's rules for names. */
@@ -84,9 +86,8 @@ export function reminderSender(
   async function schedule(row: Reminder, event: NewEvent, signal: AbortSignal): Promise<void> {
     // An obsolete event must not fire, even if it is due. It still has to use up its idempotency
     // key, because another relay's request may be under way.
-    const timing = row.obsolete
-      ? { delaySeconds: MAX_DELAY_SECONDS, replace: true }
-      : { publishAt: new Date(Number(row.at)), replace: row.action === 'replace' };
+    const at = Math.max(Number(row.at), row.obsolete ? Date.now() + OBSOLETE_WAITS_MS : 0);
+    const timing = { publishAt: new Date(at), replace: row.action === 'replace' };
     try {
       await millrace.schedule(row.topic, event, { ...timing, idempotencyKey: row.uid, signal });
     } catch (error) {

@@ -1,5 +1,5 @@
 import { withCause } from '../cause.js';
-import { logError, MillraceError } from '../errors.js';
+import { logError, messageOf, MillraceError } from '../errors.js';
 import { known } from '../options.js';
 import type { WebhookMessage } from './messages.js';
 import {
@@ -19,6 +19,8 @@ export interface WebhookOptions extends VerifyOptions {
   readonly maxBytes?: number;
   /** False: the handler's events get no cause. Default: true. */
   readonly correlation?: boolean;
+  /** Puts the text of the handler's error into the response, for the timeline. Default: false. */
+  readonly exposeErrors?: boolean;
   /** Gets the handler's errors. Default: `console.error`. */
   readonly onError?: (error: unknown, message: WebhookMessage) => void;
 }
@@ -35,7 +37,14 @@ export function receiver<Data>(
   handler: WebhookHandler<Data>,
   options: WebhookOptions,
 ): Receiver {
-  const { allowBinary } = known(options, 'allowBinary', 'maxBytes', 'correlation', 'onError');
+  const { allowBinary } = known(
+    options,
+    'allowBinary',
+    'maxBytes',
+    'correlation',
+    'exposeErrors',
+    'onError',
+  );
   requireSecrets(secrets);
   return async (headers, body) => {
     let messages: WebhookMessage<Data>[];
@@ -53,17 +62,21 @@ export function receiver<Data>(
 async function handleAll<Data>(
   messages: WebhookMessage<Data>[],
   handler: WebhookHandler<Data>,
-  { onError = logError, correlation = true }: WebhookOptions,
+  { onError = logError, correlation = true, exposeErrors }: WebhookOptions,
 ): Promise<Reply> {
   const batchItemFailures = [];
+  let problem: object | undefined;
   for (const [itemIdentifier, message] of messages.entries()) {
     try {
       await (correlation ? withCause(message, () => handler(message)) : handler(message));
     } catch (error) {
       batchItemFailures.push({ itemIdentifier });
+      if (exposeErrors) problem ??= { detail: messageOf(error).slice(0, 500) };
       onError(error, message);
     }
   }
   if (batchItemFailures.length === 0) return [204];
-  return batchItemFailures.length === messages.length ? [500] : [200, { batchItemFailures }];
+  return batchItemFailures.length === messages.length
+    ? [500, problem]
+    : [200, { batchItemFailures }];
 }

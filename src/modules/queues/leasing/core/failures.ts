@@ -6,7 +6,7 @@ import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 export const EXPIRED: AttemptFault = {
   code: 'QUEUES.LEASE_EXPIRED',
   message:
-    'The worker did not settle the message before its lease ended. For long work, raise leaseSeconds.',
+    'The worker did not settle the message before its lease ended. It may have crashed. For long work, raise leaseSeconds.',
 };
 /** A lease has run out although the message had a response to itself. See `comesAlone`. */
 export const EXPIRED_ALONE: AttemptFault = {
