@@ -86,8 +86,8 @@ describe('the cause of an event', () => {
         const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
         const id = await millrace().createWebhook(topic, { url, secret });
         const booked = await client.publish(topic, {});
-        const look = async () => (await client.timeline(booked)).events[0]?.deliveries[0]?.error;
-        const { answer = '' } = (await eventually(look, Boolean))!;
+        const look = async () => (await client.timeline(booked)).events[0]?.deliveries[0];
+        const { answer = '' } = (await eventually(look, (step) => Boolean(step?.attempts.length)))!;
         await client.subscriptions.delete(id);
         expect(answer).toBe(exposeErrors ? '{"detail":"No room."}' : '');
       } finally {

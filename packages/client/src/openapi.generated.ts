@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: a1d1a3256efee593d5cbd49222901c51c85116ad0ebfe1ec31773f52dc523f69
+ * Source: eaf243744b4353e594c27db854f2f9b2b88066873940fb9ce3211773d9a0dd61
  */
 export interface paths {
     "/livez": {
@@ -15100,6 +15100,8 @@ export interface operations {
                                 /** @description False also while a queue has yet to publish its outcome or dead letter. */
                                 finished: boolean;
                                 failed: boolean;
+                                /** @description The start of the response to a webhook's last failed attempt. */
+                                answer?: string;
                                 /** @description The newest three, oldest first. */
                                 attempts: components["schemas"]["AttemptView"][];
                             }[];

@@ -28,7 +28,7 @@ function linesOf(event: TimelineEvent, start: number): string[] {
     reminder && `- reminder: ${position ? 'fired' : (reminder.error ?? `waits until ${event.at}`)}`,
     ...event.deliveries.map(({ subscription, state, attempts, ...rest }) => {
       const error = rest.error ?? attempts.findLast((attempt) => attempt.error)?.error;
-      return `- ${subscription.id}: ${state}${error ? `, after: ${error.message} ${error.answer?.slice(0, 200) ?? ''}` : ''}`.trimEnd();
+      return `- ${subscription.id}: ${state}${error ? `, after: ${error.message} ${rest.answer ?? ''}` : ''}`.trimEnd();
     }),
     event.moreDeliveries > 0 && `- ${event.moreDeliveries} more subscriptions`,
     event.foldedAfter > 0 && `... ${event.foldedAfter} more events (--view all)`,

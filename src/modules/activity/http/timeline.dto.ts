@@ -12,6 +12,7 @@ const delivery = s.object({
   ...ofFate,
   finished: s.boolean('False also while a queue has yet to publish its outcome or dead letter.'),
   failed: s.boolean(),
+  answer: s.optional(s.string("The start of the response to a webhook's last failed attempt.")),
   attempts: s.array(attemptSchema, 'The newest three, oldest first.'),
 });
 

@@ -31,7 +31,7 @@ function Step({ step }: { step: Event['deliveries'][number] }) {
       {error && (
         <span className={failed ? 'timeline-error' : 'muted'}>
           {!failed && 'Earlier: '}
-          {error.message} {error.answer?.slice(0, 200)}
+          {error.message} {step.answer}
         </span>
       )}
       {next && (

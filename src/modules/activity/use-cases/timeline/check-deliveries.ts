@@ -57,7 +57,8 @@ export function stepOf(delivery: Delivery, status?: ListedStatus, logged: Attemp
   const willMove = state === 'dead-letter' && own.kind === 'queue' && own.settings.deadLetterTopic;
   const finished = (fate.finished || !!fate.isOnlyWatched) && !willMove && !status?.owesOutcome;
   const failed = FAILURES.has(state) || (!fate.finished && error !== undefined);
-  return { subscription, state, finished, failed, next, error, deliveredAt, attempts };
+  const answer = attempts.findLast((each) => each.error)?.error?.answer?.slice(0, 200);
+  return { subscription, state, finished, failed, next, error, answer, deliveredAt, attempts };
 }
 
 /** Finds the fates of many events, in batches. */
