@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+
 import { Millrace } from './millrace.js';
 import { outbox } from './outbox.js';
 import { statementsFor } from './outbox/sql.js';
@@ -20,6 +22,24 @@ describe('the outbox', () => {
     const stop = new AbortController();
     await box.relay({ signal: stop.signal, onError: () => stop.abort() });
     expect(sent).toEqual(['first']);
+  });
+
+  afterEach(() => jest.useRealTimers());
+
+  it('reports a query without an answer, and goes on', async () => {
+    jest.useFakeTimers();
+    const stop = new AbortController();
+    const errors: unknown[] = [];
+    let takes = 0;
+    const query = (sql: string): Promise<unknown> =>
+      sql === statementsFor().take && ++takes === 1 ? new Promise(() => {}) : Promise.resolve([]);
+    const onError = (error: unknown) => errors.push(String(error));
+    const running = outbox({ query }, new Millrace()).relay({ signal: stop.signal, onError });
+    await jest.advanceTimersByTimeAsync(61_000);
+    stop.abort();
+    expect(errors).toEqual(['Error: Postgres has not answered the outbox.']);
+    expect(takes).toBeGreaterThan(1);
+    await running;
   });
 
   it("gives errors to the client's logger", async () => {

@@ -9,7 +9,7 @@ import type { Millrace } from './millrace.js';
 import { known, noMore } from './options.js';
 import { checkEvent } from './outbox/check-event.js';
 import { OldTable } from './outbox/old-table.js';
-import { relay, type RelayOptions } from './outbox/relay.js';
+import { relay, withTimeLimit, type RelayOptions } from './outbox/relay.js';
 import { cancellation, scheduling, type CancelOptions } from './outbox/reminders.js';
 import { statementsFor } from './outbox/sql.js';
 import type { Timing } from './timing.js';
@@ -79,7 +79,7 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
 ): Outbox<Client extends Millrace<infer Events> ? Events : AnyEvents> {
   const { schema, query, inside } = connect(database, known(tables, 'schema'));
   const sql = statementsFor(schema);
-  const oldTable = schema ? new OldTable(query, schema) : undefined;
+  const oldTable = schema ? new OldTable(withTimeLimit(query), schema) : undefined;
   function addReminder(transaction: Transaction, row: unknown[]): Promise<unknown> {
     requireThat('connection' in millrace, 'For reminders, pass the client itself to outbox().');
     return inside(transaction)(sql.reminders.add, row);
@@ -110,6 +110,7 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
       noMore(surplus);
       await addReminder(transaction, cancellation(topic, id, options));
     },
-    relay: (options = {}) => relay(query, sql, millrace as Client & Millrace, options, oldTable),
+    relay: (options = {}) =>
+      relay(withTimeLimit(query), sql, millrace as Client & Millrace, options, oldTable),
   };
 }

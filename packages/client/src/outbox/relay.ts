@@ -3,7 +3,7 @@ import { consoleLogger, messageOf, requireThat } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import type { Millrace } from '../millrace.js';
 import { known } from '../options.js';
-import { onAbort, sleep, within } from '../signals.js';
+import { abortable, onAbort, sleep, within } from '../signals.js';
 import { outsideTrace } from '../trace.js';
 import type { OldTable } from './old-table.js';
 import { reminderSender, type Reminder } from './reminders.js';
@@ -25,6 +25,22 @@ type Send = (row: Row, event: NewEvent, signal: AbortSignal) => Promise<unknown>
 
 /** During a deployment, an earlier version of the application may still fill the old table. */
 const CHECK_EVERY_MS = 60_000;
+
+const QUERY_WITHIN_MS = 60_000;
+
+/** A silent connection must not hold a relay for good. Each of its statements may arrive late. */
+export const withTimeLimit =
+  (query: Query): Query =>
+  (sql, values) => {
+    const limit = new AbortController();
+    return within(QUERY_WITHIN_MS, limit, abortable(query<never>(sql, values), limit.signal)).catch(
+      (cause) => {
+        throw limit.signal.aborted
+          ? new Error('Postgres has not answered the outbox.', { cause })
+          : cause;
+      },
+    );
+  };
 
 interface Round {
   readonly published: string[];
