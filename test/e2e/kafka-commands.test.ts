@@ -96,13 +96,15 @@ describe('commands over Kafka', () => {
     const services = useServices();
 
     it('@EventPattern makes its event the cause of an emit and a command that it does not await', async () => {
-      const topic = await millrace().createTopic({ partitions: 1 });
+      const topic = uniqueName('orders');
+      await services().createTopics(topic);
+      await millrace().createTopic({}, topic);
       const kafka = await services().connect();
       const events: CloudEvent[] = [];
       let replied: Promise<unknown> | undefined;
       @Controller()
       class Listener {
-        @EventPattern([topic])
+        @EventPattern<string>(topic)
         onEvent(@Payload() event: CloudEvent): void {
           if (events.push(event) > 1) return;
           kafka.emit(topic, 'next');
