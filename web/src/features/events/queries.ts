@@ -66,7 +66,7 @@ export function rowsOf(pages: SearchPage[]): SearchPage['data'] {
 /** A page of a timeline. */
 export type Timeline = ResponseOf<'GET', typeof TIMELINE>;
 
-/** Asks until Millrace has finished its search. Only a small timeline that goes on refreshes. */
+/** Asks until Millrace has finished its search. Only a small timeline refreshes. */
 export const timelineQuery = (
   correlationId: string,
   view: Record<string, string | undefined>,
