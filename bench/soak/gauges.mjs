@@ -1,8 +1,9 @@
-/** The sizes of a Millrace with embedded servers: memory, tables and topics. Linux only. */
+/** What an installation takes: memory, handles, connections, time, tables and topics. Linux only. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { connect } from '../support/embedded-database.mjs';
-import { brokerPid, residentMegabytes } from '../support/meters.mjs';
+import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
+import { brokerPid, residentMegabytes, usageOfAll } from '../support/meters.mjs';
+import { percentile } from '../support/statistics.mjs';
 
 /** A partitioned table counts as one. */
 const TABLES = `
@@ -11,29 +12,68 @@ const TABLES = `
   FROM pg_class
   WHERE relkind = 'r' AND relnamespace::regnamespace::text !~ '^(pg_|information_schema)'
   GROUP BY 1 ORDER BY 1`;
+const POSTGRES = `
+  SELECT (SELECT count(*)::int FROM pg_stat_activity WHERE datname = 'millrace') AS "Postgres, connections",
+    (SELECT sum(n_dead_tup)::int FROM pg_stat_user_tables) AS "Postgres, dead rows",
+    pg_database_size('millrace')::float8 / 2 ^ 20 AS "database, MB"`;
 
-async function processes(platform) {
-  const { origin, authorization, pid } = platform;
-  const metrics = await (await fetch(`${origin}/metrics`, { headers: { authorization } })).text();
+/** The latencies since the last sample. */
+export class Latencies {
+  #times = { publish: [], webhook: [], job: [], console: [] };
+
+  /** @param since Unix milliseconds */
+  add(name, since) {
+    this.#times[name].push(Date.now() - since);
+  }
+
+  take() {
+    const p99 = ([name, times]) => [`p99 of ${name}, ms`, percentile(times.splice(0), 0.99)];
+    return Object.fromEntries(Object.entries(this.#times).map(p99));
+  }
+}
+
+const totals = new Map();
+
+/** How much a total has risen since the last sample. */
+function riseOf(key, total) {
+  const before = totals.get(key) ?? 0;
+  totals.set(key, total);
+  return total - before;
+}
+
+async function processes({ instances, servers, retries }) {
+  const seconds = riseOf('time', performance.now() / 1000);
+  const percent = (key, cpuSeconds) => (100 * riseOf(key, cpuSeconds)) / seconds;
+  const gauges = {};
+  const all = {
+    'instance 1': instances[0],
+    'instance 2': instances[1],
+    broker: { pid: await brokerPid(servers) },
+  };
+  for (const [name, { pid, origin }] of Object.entries(all)) {
+    gauges[`${name}: memory, MB`] = await residentMegabytes({ pid });
+    gauges[`${name}: files and sockets, handles`] = readdirSync(`/proc/${pid}/fd`).length;
+    gauges[`${name}: processor, %`] = percent(pid, await cpuSecondsOf(pid));
+    if (origin === undefined) continue;
+    const headers = { authorization: servers.authorization };
+    const metrics = await (await fetch(`${origin}/metrics`, { headers })).text();
+    gauges[`${name}: heap, MB`] =
+      /^nodejs_heap_size_used_bytes\S* (\d+)/m.exec(metrics)[1] / 2 ** 20;
+  }
+  const others = (await cpuSecondsOf(all.broker.pid)) + (await cpuSecondsOf(servers.pid));
   return {
-    'application, MB': await residentMegabytes(platform),
-    'heap in use, MB': /^nodejs_heap_size_used_bytes\S* (\d+)/m.exec(metrics)[1] / 2 ** 20,
-    'broker, MB': await residentMegabytes({ pid: await brokerPid(platform) }),
-    'application, files': readdirSync(`/proc/${pid}/fd`).length,
+    ...gauges,
+    'retried, calls': riseOf('retries', retries),
+    'Postgres: processor, %': percent('Postgres', (await usageOfAll(servers)).cpuSeconds - others),
   };
 }
 
-async function tables(platform) {
-  const database = await connect(platform, 'public');
-  const sizes = {};
-  try {
-    for (const { name, bytes } of (await database.query(TABLES)).rows) {
-      const { rows } = await database.query(`SELECT count(*) FROM ${name}`);
-      sizes[`table ${name}, rows`] = Number(rows[0].count);
-      sizes[`table ${name}, kB`] = bytes / 1024;
-    }
-  } finally {
-    await database.end();
+async function tables(database) {
+  const [sizes] = (await database.query(POSTGRES)).rows;
+  for (const { name, bytes } of (await database.query(TABLES)).rows) {
+    const { rows } = await database.query(`SELECT count(*) FROM ${name}`);
+    sizes[`table ${name}, rows`] = Number(rows[0].count);
+    sizes[`table ${name}, kB`] = bytes / 1024;
   }
   return sizes;
 }
@@ -55,6 +95,11 @@ function topics({ dataDir }) {
 }
 
 /** @returns each gauge's value, by a name that ends with its unit */
-export async function sample(platform) {
-  return { ...(await processes(platform)), ...(await tables(platform)), ...topics(platform) };
+export async function sample({ installation, latencies }) {
+  return {
+    ...latencies.take(),
+    ...(await processes(installation)),
+    ...(await installation.inDatabase('millrace', tables)),
+    ...topics(installation.servers),
+  };
 }

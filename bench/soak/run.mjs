@@ -1,109 +1,143 @@
 /**
- * `npm run bench -- soak [minutes] [--rate 30] [--samples FILE]`: a mixed load through every module.
- * It checks every event, and shows which sizes level off. `--samples` appends each sample as JSON.
+ * `npm run bench -- soak [minutes] [--customers 10000] [--rate 10] [--out FOLDER]`: everything at once
+ * on two instances. It checks every event, and shows which sizes level off.
  */
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import kafkajs from 'kafkajs';
 import { bundlePackages } from '../../scripts/bundle-packages.mjs';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
-import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
-import { Platform } from '../webhooks/platform.mjs';
 import { formatTable } from '../webhooks/table.mjs';
 import { Ledger } from './ledger.mjs';
+import { Loops } from './loops.mjs';
+import { plotOf } from './plot.mjs';
 import { trendsOf } from './trends.mjs';
 
-const PREFIX = 'millrace.';
-const DRAINED_WITHIN_MS = 180_000;
+const DRAINED_WITHIN_MS = 360_000;
 /** The other receivers get an event at least once. */
-const EXACT = ['files'];
+const EXACT = ['files', 'charges', 'refunds'];
+/** Times are shares of the run. All lie in its first third, so the other two can be compared. */
+const FAULTS = {
+  restarts: [
+    { at: 2 / 90, instance: 0, signal: 'SIGTERM' },
+    { at: 4 / 90, instance: 1, signal: 'SIGKILL' },
+    { at: 6 / 90, instance: 0, signal: 'SIGKILL' },
+    { at: 8 / 90, instance: 1, signal: 'SIGTERM' },
+  ],
+  transaction: { from: 15 / 90, to: 25 / 90 },
+};
 
-const { positionals, values } = parseArgs({
+const { positionals, values: options } = parseArgs({
   allowPositionals: true,
-  options: { rate: { type: 'string', default: '30' }, samples: { type: 'string' } },
+  options: {
+    customers: { type: 'string', default: '10000' },
+    rate: { type: 'string', default: '10' },
+    out: { type: 'string' },
+  },
 });
-const minutes = Number(positionals[0] ?? 60);
-if (!(minutes >= 1 && values.rate >= 1)) throw new Error('Minutes and rate must be at least 1.');
+const minutes = Number(positionals[0] ?? 90);
+if (!(minutes >= 1 && options.rate >= 1 && options.customers >= 100))
+  throw new Error('Minutes and rate must be at least 1, and customers at least 100.');
+const out = options.out ?? mkdtempSync(join(tmpdir(), 'millrace-soak-'));
+mkdirSync(out, { recursive: true });
+writeFileSync(join(out, 'samples.ndjson'), '');
 
 await getReadyToRun();
 await bundlePackages();
-const { MixedLoad, RETENTION_SECONDS } = await import('./load.mjs');
-const { sample } = await import('./gauges.mjs');
+const { RejectMessage, RetryMessage } = await import('@millrace/client');
+const { Installation } = await import('./installation.mjs');
+const { Latencies, sample } = await import('./gauges.mjs');
 
-/** Shortens the retention of the internal topics, as an operator may. Compaction stays as it is. */
-async function shortenRetentions({ environment }) {
-  const { Kafka, ConfigResourceTypes, ConfigSource, logLevel } = kafkajs;
-  const brokers = [`127.0.0.1:${environment.MILLRACE_KAFKA_PORT}`];
-  const admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();
-  const type = ConfigResourceTypes.TOPIC;
-  const short = { 'retention.ms': RETENTION_SECONDS * 1000, 'segment.ms': 60_000 };
-  await admin.connect();
-  try {
-    for (const topic of (await admin.listTopics()).filter((name) => name.startsWith(PREFIX))) {
-      const { resources } = await admin.describeConfigs({ resources: [{ type, name: topic }] });
-      const configEntries = resources[0].configEntries
-        .filter(({ configSource }) => configSource === ConfigSource.TOPIC_CONFIG)
-        .map(({ configName: name, configValue }) => ({
-          name,
-          value: String(short[name] ?? configValue),
-        }));
-      if (configEntries.some(({ name }) => name === 'retention.ms'))
-        await admin.alterConfigs({ resources: [{ type, name: topic, configEntries }] });
-    }
-  } finally {
-    await admin.disconnect();
-  }
+const errors = [];
+function fail(error) {
+  console.error(`Failed: ${error}`);
+  errors.push(String(error));
+}
+/** What all loads share. */
+const run = {
+  options,
+  installation: new Installation(),
+  ledger: new Ledger(),
+  latencies: new Latencies(),
+  sending: new Loops(fail),
+  receiving: new Loops(fail),
+  fail,
+  failUnlessPlanned(error) {
+    // A restart may end a lease. The ledger shows whether its message comes again.
+    if (error.code?.startsWith('QUEUES.LEASE')) console.error(String(error));
+    else if (!(error instanceof RetryMessage || error instanceof RejectMessage)) fail(error);
+  },
+};
+const { installation, ledger, sending, receiving } = run;
+
+/** Holds a snapshot, as a backup or a report does. Vacuum can then remove no newer row version. */
+async function holdTransaction(until) {
+  await until(FAULTS.transaction.from);
+  await installation.inDatabase('millrace', async (database) => {
+    await database.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM pg_class');
+    await until(FAULTS.transaction.to);
+  });
 }
 
-/** Takes about one sample a minute. */
-async function watch(platform, load) {
-  const [samples, count, began] = [[], Math.ceil(minutes / 6) * 6, performance.now()];
+/** Takes about one sample a minute, and restarts instances between two samples. */
+async function watch() {
+  const [samples, count, began] = [[], Math.ceil(minutes / 3) * 3, performance.now()];
+  const until = (share) => pause(Math.max(0, began + share * minutes * 60_000 - performance.now()));
+  const restarts = [...FAULTS.restarts];
+  sending.add(holdTransaction(until));
+  await sample(run);
   while (samples.length < count) {
-    const minute = ((samples.length + 1) * minutes) / count;
-    await pause(Math.max(0, began + minute * 60_000 - performance.now()));
-    const sizes = await sample(platform);
-    samples.push(sizes);
-    if (values.samples) appendFileSync(values.samples, `${JSON.stringify(sizes)}\n`);
-    const [memory, cpu] = [sizes['application, MB'], await cpuSecondsOf(platform.pid)];
+    const share = (samples.length + 1) / count;
+    await until(share);
+    samples.push(await sample(run));
+    appendFileSync(join(out, 'samples.ndjson'), `${JSON.stringify(samples.at(-1))}\n`);
+    const open = ledger.balance().reduce((sum, { lost }) => sum + lost.length, 0);
     console.error(
-      `${minute.toFixed(1)} min: ${memory.toFixed(0)} MB, ${cpu} s of CPU, ${load.errors.length} failed calls`,
+      `${(share * minutes).toFixed(1)} min: ${open} under way, ${errors.length} errors`,
     );
+    if (restarts[0]?.at <= share) {
+      const { instance, signal } = restarts.shift();
+      await installation.restart(instance, signal);
+    }
   }
   return samples;
 }
 
-const platform = await Platform.create({
-  without: ['KAFKA_BROKERS', 'DATABASE_URL'],
-  variables: { MILLRACE_KAFKA_PREFIX: PREFIX, MILLRACE_ATTEMPTS_BYTES: '10000000' },
-});
-const ledger = new Ledger();
-const load = new MixedLoad(platform, ledger);
-try {
-  await load.start(Number(values.rate));
-  await shortenRetentions(platform);
-  const samples = await watch(platform, load);
-  await load.stopSending();
-  const deadline = performance.now() + DRAINED_WITHIN_MS;
-  while (ledger.faults(EXACT).length > 0 && performance.now() < deadline) await pause(2_000);
-
-  const trends = trendsOf(samples, minutes);
+function report(samples) {
+  const trends = trendsOf(samples);
+  const plots = { processes: /^(?!table |topic )/, storage: /^(table |topic millrace\.).*kB$/ };
+  for (const [name, pattern] of Object.entries(plots)) {
+    const gauges = trends.map(({ gauge }) => gauge).filter((gauge) => pattern.test(gauge));
+    writeFileSync(join(out, `soak-${name}.svg`), plotOf(gauges, samples, minutes, FAULTS));
+  }
   const counts = ledger.balance().map(({ receiver, expected, lost, repeated }) => ({
     receiver,
     events: String(expected),
     lost: String(lost.length),
     repeated: String(repeated),
   }));
-  const faults = [...new Set(load.errors), ...ledger.faults(EXACT)];
-  const report = [
+  const faults = [...new Set(errors), ...ledger.faults(EXACT)];
+  if (faults.length > 0) process.exitCode = 1;
+  return [
     formatTable(trends),
-    `${Object.keys(samples.at(-1)).length - trends.length} other gauges have hardly changed.`,
+    `${Object.keys(samples.at(-1)).length - trends.length} other gauges have hardly changed. Samples and plots are in ${out}.`,
     formatTable(counts),
     faults.length > 0 ? `FAILED\n${faults.join('\n')}` : 'Every event has arrived.',
-  ];
-  console.log(report.join('\n\n'));
-  if (faults.length > 0) process.exitCode = 1;
+  ].join('\n\n');
+}
+
+try {
+  await installation.start();
+  for (const name of ['customers', 'orders', 'jobs', 'saga', 'console'])
+    await (await import(`./loads/${name}.mjs`)).start(run);
+  const samples = await watch();
+  await sending.end();
+  const deadline = performance.now() + DRAINED_WITHIN_MS;
+  while (ledger.faults(EXACT).length > 0 && performance.now() < deadline) await pause(2_000);
+  console.log(report(samples));
 } finally {
-  await load.stop();
-  await platform.remove();
+  await Promise.all([sending.end(), receiving.end()]);
+  await installation.remove();
 }

@@ -1,16 +1,16 @@
-/** A steady load through every module. Each event has a `name` in its data, for the ledger. */
+/** One topic that is filled and read in every way. Each event has a `name` in its data, for the ledger. */
 import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { setTimeout as pause } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { SQS } from '@aws-sdk/client-sqs';
-import { Millrace, RejectMessage, RetryMessage } from '@millrace/client';
+import { RejectMessage, RetryMessage } from '@millrace/client';
+import { RETENTION_SECONDS } from '../installation.mjs';
 
-export const RETENTION_SECONDS = 300;
+const PER_SECOND = 10;
 const TOPIC = 'orders';
 const KINDS = ['stream', 'queue', 'webhook', 'files'];
 const TENANTS = ['north', 'south'];
@@ -20,26 +20,19 @@ const CRON_SECONDS = 10;
 /** One in so many events fails once, or becomes a dead letter that is then redriven. */
 const [RETRIED, DEAD] = [20, 500];
 
-/** The publishers, receivers and operators of one Millrace. */
-export class MixedLoad {
-  /** The failed calls. */
-  errors = [];
-  #sending = { stop: new AbortController(), loops: [] };
-  #receiving = { stop: new AbortController(), loops: [] };
+export const start = (run) => new Orders(run).start();
+
+class Orders {
   #count = 0;
   #readFiles = new Set();
   #failures = new Map();
 
-  constructor(platform, ledger) {
-    this.platform = platform;
-    this.ledger = ledger;
-    this.call = platform.call.bind(platform);
-    const apiKey = platform.authorization.replace('Bearer ', '');
-    this.client = new Millrace({ url: platform.origin, apiKey });
+  constructor(run) {
+    const { call, client } = run.installation;
+    Object.assign(this, run, { call, client });
   }
 
-  /** @param perSecond the events that are published over REST; the other ways add about 4 */
-  async start(perSecond) {
+  async start() {
     const topic = { partitions: 4, retentionSeconds: RETENTION_SECONDS, deduplicationSeconds: 120 };
     await this.call('PUT', `/v1/topics/${TOPIC}`, topic);
     for (const tenant of TENANTS) await this.call('PUT', `/v1/tenants/${tenant}`, {});
@@ -47,45 +40,9 @@ export class MixedLoad {
     await this.#startSource();
     await this.#startSqs();
     await this.#startCron();
-    this.#every(this.#sending, 1, () => this.#publish(perSecond));
-    this.#every(this.#sending, 2, () => this.#schedule());
-    this.#every(this.#sending, 60, (round) => this.#operate(round));
-  }
-
-  async stopSending() {
-    await this.#end(this.#sending);
-    for (let run = this.firstRun; run < Date.now() - 5_000; run += CRON_SECONDS * 1000)
-      this.ledger.expect('cron', run);
-  }
-
-  async stop() {
-    await Promise.all([this.#end(this.#sending), this.#end(this.#receiving)]);
-    this.server?.close().closeAllConnections();
-    this.sqs?.destroy();
-  }
-
-  #fail(error) {
-    console.error(String(error));
-    this.errors.push(String(error));
-  }
-
-  #end({ stop, loops }) {
-    stop.abort();
-    return Promise.all(loops);
-  }
-
-  /** Repeats `work` at a steady pace until its side ends. */
-  #every({ stop: { signal }, loops }, seconds, work) {
-    const loop = async () => {
-      for (let [round, due] = [0, performance.now()]; !signal.aborted;) {
-        if (performance.now() < due) await pause(Math.min(1000, due - performance.now()));
-        else {
-          await work(round, signal).catch((error) => this.#fail(error));
-          [round, due] = [round + 1, due + seconds * 1000];
-        }
-      }
-    };
-    loops.push(loop());
+    this.sending.every(1, () => this.#publish(PER_SECOND));
+    this.sending.every(5, () => this.#schedule());
+    this.sending.every(60, (round) => this.#operate(round));
   }
 
   /** Keys never repeat after their ten events, so state that stays for each key would show. */
@@ -118,7 +75,7 @@ export class MixedLoad {
   async #schedule() {
     const events = [this.#next('cancelled', []), this.#next('later'), this.#next('later')];
     await Promise.all(
-      events.map((each) => this.client.schedule(TOPIC, each, { delaySeconds: 30 })),
+      events.map((each) => this.client.schedule(TOPIC, each, { delaySeconds: 60 })),
     );
     await this.client.scheduledEvents.cancel(TOPIC, events[0].id);
   }
@@ -130,13 +87,18 @@ export class MixedLoad {
 
   async #startReceivers() {
     this.server = createServer(async (request, response) => {
-      const { data } = await json(request);
+      // A kill may cut a request off.
+      const { data } = await json(request).catch(() => ({}));
+      if (!data) return void response.destroy();
       const times = data.number % DEAD === 0 ? 2 : Number(data.number % RETRIED === 0);
       const fails = this.#fails('webhook', data, times);
       if (!fails) this.ledger.arrive('webhook', data.name);
       response.writeHead(fails ? 500 : 204).end();
     });
     await once(this.server.listen(0, '127.0.0.1'), 'listening');
+    this.receiving.signal.addEventListener('abort', () =>
+      this.server.close().closeAllConnections(),
+    );
     const url = `http://127.0.0.1:${this.server.address().port}/`;
     const files = { url: 'file:lake', format: 'ndjson', partitionBy: 'none' };
     await this.#subscribe('webhook', 'webhook', { url, retry: { scheduleSeconds: [2] } });
@@ -151,23 +113,20 @@ export class MixedLoad {
       this.ledger.arrive('queue', data.name);
       return data.number;
     };
-    const onError = (error) => {
-      if (!(error instanceof RetryMessage || error instanceof RejectMessage)) this.#fail(error);
-    };
-    const side = this.#receiving;
-    this.#every(side, 1, (_, signal) => this.client.subscribe('stream', read, { signal }));
-    this.#every(side, 1, (_, signal) =>
+    const onError = this.failUnlessPlanned;
+    this.receiving.every(1, (_, signal) => this.client.subscribe('stream', read, { signal }));
+    this.receiving.every(1, (_, signal) =>
       this.client.work('queue', work, { signal, concurrency: 64, onError }),
     );
-    this.#every(side, 5, async () => this.#takeFiles());
+    this.receiving.every(5, async () => this.#takeFiles());
     for (const id of ['queue', 'webhook'])
-      this.#every(side, 60, () =>
+      this.receiving.every(60, () =>
         this.call('POST', `/v1/subscriptions/${id}/dead-letters/redrive`, {}),
       );
   }
 
   #takeFiles() {
-    const folder = join(this.platform.dataDir, 'files/lake/files');
+    const folder = join(this.installation.servers.dataDir, 'files/lake/files');
     const names = existsSync(folder) ? readdirSync(folder) : [];
     for (const name of names.filter((each) => each.endsWith('.ndjson.gz'))) {
       if (this.#readFiles.has(name)) continue;
@@ -184,7 +143,7 @@ export class MixedLoad {
       provider: 'github',
       secrets: [SECRET],
     });
-    this.#every(this.#sending, 2, async (round) => {
+    this.sending.every(5, async (round) => {
       const isForged = round % RETRIED === RETRIED - 1;
       const { id, data } = this.#next('source', isForged ? [] : KINDS);
       const body = JSON.stringify(data);
@@ -195,19 +154,8 @@ export class MixedLoad {
         'x-github-delivery': id,
         'x-hub-signature-256': `sha256=${signature.digest('hex')}`,
       };
-      for (let attempt = 1; ; attempt += 1) {
-        const answer = await fetch(`${this.platform.origin}/in/github`, {
-          method: 'POST',
-          headers,
-          body,
-        });
-        const text = `${id}: ${answer.status} ${await answer.text()}`;
-        if (answer.ok !== isForged) return;
-        // Providers retry, as the clients do.
-        if (answer.status !== 503 || attempt === 10) throw new Error(text);
-        console.error(text);
-        await pause(1000);
-      }
+      const answer = await this.installation.fetch('/in/github', { method: 'POST', headers, body });
+      if (answer.ok === isForged) throw new Error(`${id}: ${answer.status} ${answer.text}`);
     });
   }
 
@@ -215,20 +163,25 @@ export class MixedLoad {
     const key = { scopes: ['publish', 'consume', 'manage'], sqs: true };
     const { accessKeyId, secretAccessKey } = await this.call('POST', '/v1/keys', key);
     const credentials = { accessKeyId, secretAccessKey };
-    this.sqs = new SQS({ endpoint: this.platform.origin, region: 'us-east-1', credentials });
+    this.sqs = new SQS({
+      endpoint: this.installation.origin,
+      region: 'us-east-1',
+      credentials,
+      maxAttempts: 12,
+    });
     const Attributes = { FifoQueue: 'true', MessageRetentionPeriod: String(RETENTION_SECONDS) };
     const { QueueUrl } = await this.sqs.createQueue({ QueueName: 'mails.fifo', Attributes });
     const assertAll = ({ Failed = [] }) => {
       if (Failed.length > 0) throw new Error(JSON.stringify(Failed));
     };
-    this.#every(this.#sending, 2, async () => {
+    this.sending.every(5, async () => {
       const Entries = Array.from({ length: 5 }, () => {
         const { id } = this.#next('sqs', ['sqs']);
         return { Id: id, MessageBody: id, MessageGroupId: id, MessageDeduplicationId: id };
       });
       assertAll(await this.sqs.sendMessageBatch({ QueueUrl, Entries }));
     });
-    this.#every(this.#receiving, 1, async () => {
+    this.receiving.every(1, async () => {
       const request = { QueueUrl, MaxNumberOfMessages: 10, WaitTimeSeconds: 5 };
       const { Messages = [] } = await this.sqs.receiveMessage(request);
       for (const { Body } of Messages) this.ledger.arrive('sqs', Body);
@@ -237,7 +190,7 @@ export class MixedLoad {
     });
   }
 
-  /** A run's name is its time. `stopSending` expects all runs up to then. */
+  /** A run's name is its time. */
   async #startCron() {
     await this.call('PUT', '/v1/topics/ticks', { retentionSeconds: RETENTION_SECONDS });
     await this.#subscribe('ticks', 'stream', undefined, 'ticks');
@@ -248,19 +201,19 @@ export class MixedLoad {
       event: {},
     };
     await this.call('PUT', '/v1/schedules/tick', schedule);
-    this.firstRun = Math.ceil(Date.now() / 1000 / CRON_SECONDS) * CRON_SECONDS * 1000;
+    const first = Math.ceil(Date.now() / 1000 / CRON_SECONDS) * CRON_SECONDS;
+    this.sending.every(CRON_SECONDS, async (round) =>
+      this.ledger.expect('cron', (first + round * CRON_SECONDS) * 1000),
+    );
     const read = ({ event }) => {
       this.ledger.expect('cron', Date.parse(event.time));
       this.ledger.arrive('cron', Date.parse(event.time));
     };
-    this.#every(this.#receiving, 1, (_, signal) =>
-      this.client.subscribe('ticks', read, { signal }),
-    );
+    this.receiving.every(1, (_, signal) => this.client.subscribe('ticks', read, { signal }));
   }
 
   /** Looks around as an operator does, and replaces a short-lived queue and an export. */
   async #operate(round) {
-    await this.call('GET', '/v1/cluster');
     if (round > 0) {
       const { partition, offset } = this.latest;
       await this.call('GET', `/v1/topics/${TOPIC}/events/${partition}/${offset}/fate`);
