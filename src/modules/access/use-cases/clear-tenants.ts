@@ -88,8 +88,11 @@ export class ClearTenants {
       this.waiting.set({ module }, waitedMs / 1_000);
       if (part === undefined) return;
       const cleared = await this.ask(contract, part).catch(async (error: unknown) => {
-        if (!stopped.aborted)
-          await this.saveProgress(part, module, { deleted: 0, done: false }, messageOf(error));
+        if (stopped.aborted) throw error;
+        // A module refuses the request if another process has just finished the deletion.
+        if (finishOf(await this.deletions.partsOf(part.uid)) !== null)
+          return { deleted: 0, done: true };
+        await this.saveProgress(part, module, { deleted: 0, done: false }, messageOf(error));
         throw error;
       });
       await this.saveProgress(part, module, cleared, null);
