@@ -274,10 +274,13 @@ export class PullSubscriber extends Subscriber {
    */
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
     this.largestDemand = Math.max(this.largestDemand, demand.maxEvents + (demand.prefetch ?? 0));
-    // Otherwise, the first poll after a quiet time would get the events of one partition only.
-    if (!this.readsOn) await this.readAhead();
+    // Otherwise, the first poll after a quiet time would get the events of one partition only,
+    // or a unique job whose duplicate is in the log already.
+    const isFirst = !this.readsOn;
+    if (isFirst) await this.readAhead();
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
-    if (demand.isShortPoll) await this.readToEnd(demand.maxEvents);
+    if (isFirst) await this.readToEnd();
+    else if (demand.isShortPoll) await this.readToEnd(demand.maxEvents);
     for (let { waitMs } = demand; ; waitMs = CHECK_AGAIN_MS) {
       const turn = this.polls.wait(demand, waitMs, signal);
       this.readFor(waitMs);

@@ -15,6 +15,7 @@ describe('a queue that has read one event, while Kafka has two', () => {
   beforeEach(async () => {
     ({ simulation } = new QueueRun({ ordered: false, maxOutstanding: 1_000 }));
     await simulation.takeOver();
+    simulation.saveOnlyOnRequest();
     simulation.publish(EVENT);
     await simulation.owner.subscriber.whenReady(600_000);
     ({ promise: simulation.fetching, resolve: endFetch } = pDefer<void>());
@@ -53,6 +54,12 @@ describe('a queue that has read one event, while Kafka has two', () => {
 
   it('gives both to a short poll', async () => {
     expect(await during(receive(10), endFetch)).toBe(2);
+  });
+
+  it('gives both to the first long poll after a quiet time', async () => {
+    simulation.now += 3_600_000;
+    simulation.owner.subscriber.pump();
+    expect(await during(receive(10, false), endFetch)).toBe(2);
   });
 
   it('counts and shows both, and asks Kafka once for that', async () => {

@@ -128,6 +128,11 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     this.owner.engine.useFailureShares(this.shares);
   }
 
+  /** Stops the owner's timed checkpoints. They follow the real clock, so they can come at any step. */
+  saveOnlyOnRequest(): void {
+    this.owner.engine['checkpointer'].stop();
+  }
+
   /** Ends a process without saving anything. */
   kill({ engine }: SimulatedProcess<Kind> = this.owner): Promise<void> {
     engine.onLost([PARTITION]);
