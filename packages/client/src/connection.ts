@@ -8,6 +8,7 @@ import {
   unexpectedResponse,
   type Logger,
 } from './errors.js';
+import { explainAge } from './server-version.js';
 import { onAbort, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';
 
@@ -159,7 +160,7 @@ export class Connection {
       });
     } catch (error) {
       signal?.throwIfAborted();
-      throw connectionFailed(this.url, error);
+      throw explainAge(connectionFailed(this.url, error), call.path, call.method);
     } finally {
       clearTimeout(timer);
       stopListening?.();

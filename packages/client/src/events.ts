@@ -151,6 +151,7 @@ const isOption = (name: string): boolean => /^(publishAt|delaySeconds|idempotenc
 
 /**
  * Writes an event in the JSON format of CloudEvents.
+ * @param options given only for a request to Millrace, which may have members beside attributes
  * @throws MillraceError CLIENT.EVENT_INVALID
  */
 export function encodeEvent(
@@ -209,6 +210,9 @@ export function encodeEvent(
     own['uniquekey'] = uniqueKey;
     own['millracetombstone'] = event.tombstone || undefined;
     const { delayseconds: delay } = Object.assign(own, extensions, options);
+    // 0.1.0 would store the extension and merge nothing. It refuses this spelling.
+    if (options && own['uniquekey'] != null)
+      [own['uniqueKey'], own['uniquekey']] = [own['uniquekey'], undefined];
     // CloudEvents has no numbers with fractions.
     if (typeof delay === 'number' && delay % 1) own['delayseconds'] = delay.toFixed(3);
     return JSON.stringify(own);

@@ -1,5 +1,6 @@
 import type { Connection } from './connection.js';
 import { errorOfProblem, MillraceError, unexpectedResponse } from './errors.js';
+import { explainAge } from './server-version.js';
 import { nextTurn } from './signals.js';
 import { outsideTrace } from './trace.js';
 
@@ -40,7 +41,7 @@ const MAX_BATCH_BYTES = 512 * 1024;
  */
 export class TopicSender {
   readonly #connection: Connection;
-  readonly #route: Route;
+  readonly #path: string;
   readonly #topic: string;
   readonly #onEmpty: () => void;
   readonly #waiting = new Set<Pending>();
@@ -54,7 +55,7 @@ export class TopicSender {
   /** @param onEmpty is called when the last event has left; add none after that */
   constructor(connection: Connection, route: Route, topic: string, onEmpty: () => void) {
     this.#connection = connection;
-    this.#route = route;
+    this.#path = `/v1/topics/{topic}/${route}`;
     this.#topic = topic;
     this.#onEmpty = onEmpty;
     void Promise.resolve()
@@ -125,7 +126,7 @@ export class TopicSender {
     const answer = await this.#connection.attempt<{ events?: Outcome[] } | undefined>({
       method: 'POST',
       // The error of a single event stays the response's status, which logs and proxies show.
-      path: `/v1/topics/{topic}/${this.#route}${batch.length > 1 ? '?partial=true' : ''}`,
+      path: `${this.#path}${batch.length > 1 ? '?partial=true' : ''}`,
       params: { topic: this.#topic },
       headers: { 'content-type': 'application/cloudevents-batch+json' },
       body: `[${batch.map(({ json }) => json).join(',')}]`,
@@ -148,7 +149,7 @@ export class TopicSender {
       const error = errorOfProblem(this.#connection.url, { status, problem, retryAfterMs });
       if (!error.mayBeStored) pending.doubts -= 1;
       if (status === 429 || status === 503) deferred.push([pending, error]);
-      else this.fail(pending, error);
+      else this.fail(pending, explainAge(error, this.#path, 'POST'));
     });
     return deferred;
   }

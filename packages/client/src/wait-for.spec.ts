@@ -117,10 +117,4 @@ describe('waitFor', () => {
     await millrace.waitFor(at(0), { timeoutSeconds: 0.05 });
     expect(hasLeft).toBe(true);
   });
-
-  it('says that it needs a newer server', async () => {
-    const problem = { code: 'REQUEST.ROUTE_NOT_FOUND', detail: '' };
-    const { millrace } = serving(() => Response.json(problem, { status: 404 }));
-    await expect(millrace.waitFor(at(0))).rejects.toThrow('newer than 0.1.0');
-  });
 });

@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js';
-import { errorOfProblem, MillraceError } from './errors.js';
+import { errorOfProblem } from './errors.js';
 import { request, type ResponseOf } from './request.js';
 import { isEdge } from './runtime.js';
 import { nextTurn, sleep } from './signals.js';
@@ -133,7 +133,7 @@ class WaitSender {
       if (data.length === 0) await sleep(50, signal);
       for (const wait of left.values()) this.add(Object.assign(wait, { failures: 0 }));
     } catch (error) {
-      await this.#retry([...left.values()], explained(error));
+      await this.#retry([...left.values()], error);
     }
   }
 
@@ -147,12 +147,3 @@ class WaitSender {
     );
   }
 }
-
-const explained = (error: unknown): unknown =>
-  error instanceof MillraceError && error.code === 'REQUEST.ROUTE_NOT_FOUND'
-    ? new MillraceError(
-        error.code,
-        `waitFor needs a Millrace newer than 0.1.0, with the module activity. ${error.message}`,
-        error,
-      )
-    : error;

@@ -31,6 +31,17 @@ describe('the events of a request', () => {
     expect(times).toEqual([{ delaySeconds: 5 }]);
   });
 
+  it('may spell the extension uniquekey as uniqueKey', () => {
+    const [alias, plain] = ['uniqueKey', 'uniquekey'].map((name) =>
+      read(['é"', 'b'].map((id) => ({ ...keyed, id, [name]: id }))),
+    );
+    expect(alias!.events.map(({ extensions }) => extensions)).toEqual([
+      { uniquekey: 'é"' },
+      { uniquekey: 'b' },
+    ]);
+    expect(alias!.keys).toEqual(plain!.keys);
+  });
+
   it('have the fingerprint that earlier versions stored for the header', () => {
     const stored = { key: 'k', fingerprint: '614df5295f6894bd667a51323dc7dd39' };
     expect(read([event], { delaySeconds: '5' }, header).idempotency).toEqual(stored);

@@ -45,7 +45,7 @@ async function tryFilter(session: Session, topic: string, trial: Trial) {
     facts({ [effect]: `${partition}:${offset} ${type}`, ...texts, truncated: isTruncated || null }),
   );
   const parts = transform
-    ? [facts({ ...counts, unmatched: result.unmatched.join(', ') || null }), ...samples]
+    ? [facts({ ...counts, unmatched: result.unmatched?.join(', ') || null }), ...samples]
     : [facts({ tried: counts.tried, matched: counts.matched }, events)];
   await session.show(result, parts.join('\n\n'));
 }
