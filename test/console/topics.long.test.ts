@@ -150,9 +150,18 @@ describe('topics', () => {
   it('shows an old event with exactly this key before the text search gets there', async () => {
     const mentions = numbered(160).map(({ type }) => ({ type, data: 'about order-7' }));
     const topic = await topicWith([{ type: 'oldest', key: 'order-7', data: 1 }, ...mentions]);
-    const page = await harness.open(`/topics/${topic}/search?q=order-7`);
+    const page = await harness.open(`/topics/${topic}/search?q=order-7`, {
+      allowErrors: /status of 400/,
+    });
     await shown(page, 'oldest');
     await expectText(page, /not searched yet.*exactly this id or key/);
+
+    await page.route(/[?&]exact=/, (route) => route.fulfill({ status: 400 }));
+    await page.reload();
+    await expectText(page, 'Could not look up older events');
+    await page.unrouteAll();
+    await press(page, 'Try again');
+    await shown(page, 'oldest');
   });
 
   it("keeps the palette's hits if the lookup of older events fails", async () => {

@@ -68,7 +68,11 @@ describe('millrace dev', () => {
     for (const stream of [child.stdout!, child.stderr!])
       stream.on('data', (chunk) => (output += chunk));
     closed = once(child, 'close');
-    await printed('Millrace listens');
+    // Clients read the address before the server listens.
+    const record = join(cwd, '.millrace/dev.json');
+    await eventually(() => existsSync(record), Boolean);
+    const { url } = JSON.parse(await readFile(record, 'utf8'));
+    await printed(`Millrace listens on ${url} `);
   });
   afterAll(async () => {
     child.kill();

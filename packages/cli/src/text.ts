@@ -43,3 +43,7 @@ export function size(bytes: number | null): string {
 /** The end of a command's help. */
 export const examples = (...commands: readonly string[]): string =>
   `\nExamples:\n${commands.map((command) => `  millrace ${command}`).join('\n')}`;
+
+/** A number with its noun: 1 event, 2 events. */
+export const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? '' : 's'}`;

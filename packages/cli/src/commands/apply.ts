@@ -13,7 +13,7 @@ import { lowerRetentions } from '../apply/retention.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
 import { readInput } from '../input-file.js';
 import type { Session } from '../session.js';
-import { examples, printable } from '../text.js';
+import { counted, examples, printable } from '../text.js';
 
 interface ApplyOptions extends Permissions {
   readonly file: string;
@@ -64,7 +64,7 @@ export async function applyFile(
   if (refusals.length > 0) throw new Failure('failed', file.explain(refusals));
   for (const note of notes) session.note(printable(note));
   const count = await (options.dryRun ? preview : perform)(session, file, changes);
-  const amount = count === 1 ? '1 change' : `${count} changes`;
+  const amount = counted(count, 'change');
   if (count === 0) session.note('Nothing to change.');
   else session.note(options.dryRun ? `Dry run: ${amount} to make.` : `Made ${amount}.`);
 }

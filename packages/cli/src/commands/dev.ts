@@ -1,6 +1,7 @@
 import { findDevServer, Millrace } from '@millrace/client';
 import type { Command } from 'commander';
 import { fork, type ChildProcess } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -68,7 +69,10 @@ async function dev(host: Host, { env, ignored }: Environment): Promise<void> {
   const other = findDevServer();
   if (other?.folder === process.cwd() && (await isInUse(Number(new URL(other.url).port))))
     throw new Failure('failed', `millrace dev already runs in this folder, at ${other.url}.`);
-  env['MILLRACE_HTTP_PORT'] = await portFor('--port', env['MILLRACE_HTTP_PORT'], 8080);
+  // The record needs the port before the server listens. The system hands out only higher ones.
+  env['MILLRACE_HTTP_PORT'] = await (env['MILLRACE_HTTP_PORT'] === '0'
+    ? portFor('--port', undefined, randomInt(20_000, 30_000))
+    : portFor('--port', env['MILLRACE_HTTP_PORT'], 8080));
   env['MILLRACE_KAFKA_PORT'] = await portFor('--kafka-port', env['MILLRACE_KAFKA_PORT'], 9092);
   host.signal.throwIfAborted();
   host.stderr.write('Starting Millrace…\n');

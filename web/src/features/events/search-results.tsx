@@ -1,6 +1,16 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
-import { Button, Empty, Loaded, Notice, Panel, Table, Time, type Column } from '../../components';
+import {
+  Button,
+  Empty,
+  Failure,
+  Loaded,
+  Notice,
+  Panel,
+  Table,
+  Time,
+  type Column,
+} from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { plural } from '../../lib/format';
 import { useSession } from '../session/session';
@@ -115,7 +125,7 @@ function useExactLookup({ q, ...search }: Search, isNeeded: boolean, isRunning: 
   useEffect(() => {
     if (goesOn && !isFetching) void fetchNextPage({ cancelRefetch: false });
   }, [goesOn, isFetching, fetchNextPage, pages.length]);
-  return { pages, isComplete: pages.length > 0 && !hasNextPage };
+  return { pages, error, retry: fetchNextPage, isComplete: pages.length > 0 && !hasNextPage };
 }
 
 /** Runs a search request by request, and shows how far it has come. */
@@ -153,6 +163,13 @@ export function SearchResults({ search }: { search: Search }) {
       <Loaded query={{ data, error, refetch: fetchNextPage }} what="the events">
         {() => <Findings pages={all} search={search} hasMore={hasNextPage} />}
       </Loaded>
+      {canGoOn && exact.error && (
+        <Failure
+          error={exact.error}
+          title="Could not look up older events with exactly this id or key."
+          onRetry={exact.retry}
+        />
+      )}
       {canGoOn && (
         <div>
           <Button onClick={() => allow(isRunning ? { requests, rows } : further)}>
