@@ -39,7 +39,7 @@ EXPOSE 8080
 STOPSIGNAL SIGTERM
 # Whether the process lives: some orchestrators restart what is unhealthy, and a restart does not
 # bring back Kafka or Postgres. Whether it can do its work now is /readyz.
-HEALTHCHECK --interval=30s --timeout=5s --start-period=90s \
+HEALTHCHECK --interval=30s --timeout=5s --start-period=6h \
   CMD ["node", "-e", "fetch('http://127.0.0.1:' + process.env.MILLRACE_HTTP_PORT + '/livez').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
 # No shell and no npm in between: signals reach the program.
 CMD ["millrace", "serve"]

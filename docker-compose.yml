@@ -116,7 +116,8 @@ services:
         - "fetch('http://127.0.0.1:8080/readyz').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"
       interval: 10s
       timeout: 5s
-      start_period: 90s
+      # For long migrations. The first success ends it.
+      start_period: 6h
       start_interval: 2s
     init: true
     # Longer than the 25 s that draining may take.

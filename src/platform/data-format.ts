@@ -1,17 +1,23 @@
 import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { escapeIdentifier } from 'pg';
 import { keepSecret } from '#common/config/key-files.js';
 import { StartRefused } from '#common/config/start-refused.js';
+import { FORMAT } from '#common/database/format-mark.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 
 /** The content of the file `format` in a data directory with embedded servers. */
-export const DIRECTORY_FORMAT = '2';
+export const DIRECTORY_FORMAT = '3';
+/** The contents that this build can read. 0.1.0 wrote the first. */
+export const READABLE_FORMATS: readonly string[] = ['2', DIRECTORY_FORMAT];
 /** Its content while `millrace restore` fills the directory. */
 export const RESTORING = 'restoring';
-/** No migration has a lower timestamp. */
+/** No migration has a lower timestamp, except the marks of formats. */
 export const FIRST_MIGRATION = 1_798_588_800_000;
+const LAST_FORMAT = 999;
+const USE_NEWER = 'start the newer Millrace that wrote it, or restore a backup of this version';
 
 const refusal = (where: string, remedy: string): StartRefused =>
   new StartRefused(
@@ -32,13 +38,22 @@ export async function requireDirectoryFormat(dataDir: string): Promise<void> {
     throw new StartRefused(
       `${dataDir} has an unfinished restore. Unless it still runs, delete the directory and restore again.`,
     );
-  if (mark?.value !== DIRECTORY_FORMAT)
+  if (Number(mark?.value) > Number(DIRECTORY_FORMAT)) throw refusal(dataDir, USE_NEWER);
+  if (!READABLE_FORMATS.includes(mark?.value ?? ''))
     throw refusal(dataDir, 'move it away, or set MILLRACE_DATA_DIR to another directory');
+}
+
+/** Makes older builds refuse the directory. Call it with its lock, before the first migration. */
+export async function raiseDirectoryFormat(dataDir: string): Promise<void> {
+  const path = join(dataDir, 'format');
+  if ((await readFile(path, 'utf8')).trim() === DIRECTORY_FORMAT) return;
+  // In place, so that neither a crash nor a full disk leaves an empty file.
+  await writeFile(path, `${DIRECTORY_FORMAT}\n`, { flag: 'r+', flush: true });
 }
 
 /**
  * Checks the schemas of all modules, also of those that this process does not run. Only reads.
- * @throws StartRefused if a schema was made by migrations before the first one of this Millrace
+ * @throws StartRefused if a schema is older than 0.1.0, or has the mark of a later format
  */
 export async function requireDatabaseFormat(databaseUrl: string, session: Session): Promise<void> {
   const rows = await session.query<{ schema: string }[]>(
@@ -47,11 +62,16 @@ export async function requireDatabaseFormat(databaseUrl: string, session: Sessio
     [moduleNames],
   );
   for (const { schema } of rows) {
-    const unknown = await session.query<unknown[]>(
-      `SELECT FROM ${escapeIdentifier(schema)}.migrations WHERE timestamp < $1`,
-      [FIRST_MIGRATION],
+    const [unknown] = await session.query<{ timestamp: string }[]>(
+      `SELECT timestamp FROM ${escapeIdentifier(schema)}.migrations
+       WHERE timestamp > $1 AND timestamp < $2`,
+      [FORMAT, FIRST_MIGRATION],
     );
-    if (unknown.length > 0)
-      throw refusal(describeDatabase(databaseUrl), 'set DATABASE_URL to an empty database');
+    if (unknown === undefined) continue;
+    const isNewer = Number(unknown.timestamp) <= LAST_FORMAT;
+    throw refusal(
+      describeDatabase(databaseUrl),
+      isNewer ? USE_NEWER : 'set DATABASE_URL to an empty database',
+    );
   }
 }

@@ -8,7 +8,7 @@ import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import { completeRestore } from './backup/after-restore.js';
 import { lockDataDir, type DataDirLock } from './data-dir-lock.js';
 import { dataDirFailure, makeDataDir } from './data-dir.js';
-import { requireDirectoryFormat } from './data-format.js';
+import { raiseDirectoryFormat, requireDirectoryFormat } from './data-format.js';
 import { EncryptionKeyRefused } from './database/own-keys.js';
 import { startEmbeddedBroker, type EmbeddedBroker } from './embedded-broker.js';
 import { refuseMovedData } from './migrate/move-files.js';
@@ -182,6 +182,7 @@ export async function startPlatform(
         : error;
     });
     const { poolSizes, restores, moved } = await unlessAborted(bound, stopping);
+    if (hasEmbeddedServer(requested)) await raiseDirectoryFormat(dataDir);
     await completeRestore(dataDir, url, log);
     const kafka = { ...settings.kafka, restores, moved };
     return {

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 
 import { loadSettings } from '#common/config/load-settings.js';
+import { FORMAT } from '#common/database/format-mark.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import { readPages } from '../docs/support/blocks.js';
 import { environmentWith, hasPython, npmPackages } from '../kafka/cached-tools.mjs';
@@ -200,6 +201,18 @@ describe("the Helm chart's files", () => {
     expect(
       new Set([startupProbe, readinessProbe, livenessProbe].map(({ httpGet }) => httpGet.path)),
     ).toEqual(probes);
+  });
+
+  it.each([
+    [REQUIRED, ['millrace']],
+    [SPLIT, moduleNames.map((module) => `millrace-${module}`).toSorted()],
+  ])('replaces the Deployments of 0.1.0 when the image leaves that version', (values, former) => {
+    const namesWith = (tag: string) =>
+      ofKind(render({ ...values, image: { ...values.image, tag } }), 'Deployment')
+        .map(({ metadata }) => metadata.name)
+        .filter((name) => name !== 'millrace-gateway');
+    expect(namesWith('0.1.0')).toEqual(former);
+    expect(namesWith('')).toEqual(former.map((name) => `${name}-v${FORMAT}`));
   });
 
   it('gives each Deployment one Service and one budget, also under the longest name', () => {

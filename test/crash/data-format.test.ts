@@ -1,7 +1,7 @@
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createScratchDatabase } from '../modules/database/scratch-database.js';
-import { MillraceProcess, withDataDir } from './millrace-process.js';
+import { MillraceProcess, withDataDir, withInstallation } from './millrace-process.js';
 
 const ONE_SENTENCE =
   /^millrace: The data in \S+ has a format that this Millrace cannot read, so it is left unchanged: [^.\n]+\.\n$/;
@@ -17,6 +17,15 @@ async function startOn(dataDir: string, more: Record<string, string> = {}) {
 
 const refused = { exitCode: 1, text: expect.stringMatching(ONE_SENTENCE), added: [] };
 
+describe('a data directory of 0.1.0', () => {
+  it('gets a format that 0.1.0 refuses', () =>
+    withInstallation(async (dataDir) => {
+      await writeFile(join(dataDir, 'format'), '2\n');
+      await (await MillraceProcess.start(dataDir)).end();
+      expect(await readFile(join(dataDir, 'format'), 'utf8')).toBe('3\n');
+    }));
+});
+
 describe('data in another format', () => {
   it.each(['postgres', 'kafka'])('is refused in the folder %s of a data directory', (folder) =>
     withDataDir(async (dataDir) => {
@@ -25,28 +34,32 @@ describe('data in another format', () => {
     }),
   );
 
-  it('is refused in a data directory that names another format', () =>
+  it.each([1, 4])('is refused in a data directory that names the format %i', (format) =>
     withDataDir(async (dataDir) => {
-      await writeFile(join(dataDir, 'format'), '1\n');
+      await writeFile(join(dataDir, 'format'), `${format}\n`);
       expect(await startOn(dataDir)).toEqual(refused);
-    }));
+    }),
+  );
 
-  it('is refused in the schema of a module that does not run', () =>
-    withDataDir(async (dataDir) => {
-      const database = await createScratchDatabase();
-      try {
-        await database.query(`CREATE SCHEMA webhooks`);
-        await database.query(
-          `CREATE TABLE webhooks.migrations AS SELECT 1798228800002 AS timestamp`,
-        );
-        expect(
-          await startOn(dataDir, { DATABASE_URL: database.url, MILLRACE_MODULES: 'catalog' }),
-        ).toEqual(refused);
-        expect(await database.query(`SELECT FROM pg_namespace WHERE nspname = 'catalog'`)).toEqual(
-          [],
-        );
-      } finally {
-        await database.drop();
-      }
-    }));
+  it.each([1798228800002, 3])(
+    'is refused in the schema of a module that does not run: %i',
+    (mark) =>
+      withDataDir(async (dataDir) => {
+        const database = await createScratchDatabase();
+        try {
+          await database.query(`CREATE SCHEMA webhooks`);
+          await database.query(
+            `CREATE TABLE webhooks.migrations AS SELECT ${mark}::bigint AS timestamp`,
+          );
+          expect(
+            await startOn(dataDir, { DATABASE_URL: database.url, MILLRACE_MODULES: 'catalog' }),
+          ).toEqual(refused);
+          expect(
+            await database.query(`SELECT FROM pg_namespace WHERE nspname = 'catalog'`),
+          ).toEqual([]);
+        } finally {
+          await database.drop();
+        }
+      }),
+  );
 });

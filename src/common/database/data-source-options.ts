@@ -5,6 +5,7 @@ import type { DataSourceOptions, Logger, MigrationInterface, ObjectLiteral } fro
 import { messageOf } from '#common/errors/message-of.js';
 import { ConnectionPool } from './connection-pool.js';
 import { SnakeCaseColumns } from './entities.js';
+import { FORMAT } from './format-mark.js';
 import {
   configureSession,
   CONNECT_TIMEOUT_MS,
@@ -72,7 +73,8 @@ function connection(url: string, module: string, timeoutMs: number) {
     // Otherwise, TypeORM looks for `pg-native` for each data source.
     nativeDriver: false,
     schema: module,
-    applicationName: `millrace-${module}`,
+    // A newer build recognizes the sessions of an older one by this.
+    applicationName: `millrace-${module}/${FORMAT}`,
     connectTimeoutMS: CONNECT_TIMEOUT_MS,
     installExtensions: false,
     logger: new DatabaseLogger(module),

@@ -18,6 +18,7 @@ import { HealthRegistry } from '#common/health/health-registry.js';
 import { poolOf } from './connection-pool.js';
 import { dataSourceOptions, type EntityClass, type ModuleSchema } from './data-source-options.js';
 import { translateDatabaseError } from './database.errors.js';
+import { MarkFormat0000000000002 } from './format-mark.js';
 import { migrateSchema } from './migrate-schema.js';
 import { RowProbe } from './row-probe.js';
 import { waitForPostgres } from './wait-for-postgres.js';
@@ -67,7 +68,8 @@ export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
     @Optional() private readonly health?: HealthRegistry,
   ) {}
 
-  static forModule(schema: ModuleSchema): DynamicModule {
+  static forModule(own: ModuleSchema): DynamicModule {
+    const schema = { ...own, migrations: [MarkFormat0000000000002, ...own.migrations] };
     DatabaseModule.schemas.set(schema.module, schema);
     const token = getDataSourceToken(schema.module);
     const shared: Provider[] = [

@@ -18,6 +18,23 @@ export const NO_PRIVILEGE = '42501';
 const createdMeanwhile: ReadonlySet<string | undefined> = new Set(['42P06', '23505']);
 /** A table, a column or another object exists already. */
 const duplicateStates: ReadonlySet<string | undefined> = new Set(['42P07', '42701', '42710']);
+/**
+ * No default of the server may end a long migration. But Postgres must end it when its process or
+ * its host has died. Otherwise it would hold the lock until the statement ends, or for hours.
+ */
+const SESSION_SETTINGS = `
+  SET lock_timeout = 0;
+  SELECT set_config('transaction_timeout', '0', false)
+    WHERE current_setting('transaction_timeout', true) IS NOT NULL;
+  SET tcp_keepalives_idle = 10;
+  SET tcp_keepalives_interval = 5;
+  SET tcp_keepalives_count = 4;
+  SET tcp_user_timeout = 30000;
+  DO $$ BEGIN
+    SET client_connection_check_interval = 1000;
+  EXCEPTION WHEN invalid_parameter_value THEN
+    -- Postgres lacks this check on some systems, such as Windows.
+  END $$`;
 const logger = new Logger('Database');
 
 /** A schema or its tables belong to another user, as after a restore by an administrator. */
@@ -38,7 +55,7 @@ async function reportLockHolder(session: Session, schema: string): Promise<void>
   );
   if (holder === undefined) return;
   logger.warn(
-    `Waiting for the Postgres session ${holder.pid}, which has locked the schema ${schema}. If no other Millrace is migrating it, run SELECT pg_terminate_backend(${holder.pid}).`,
+    `Waiting for the Postgres session ${holder.pid}, which has locked the schema ${schema}. Another Millrace is probably migrating it, and logs its progress. If none is, run SELECT pg_terminate_backend(${holder.pid}).`,
   );
 }
 
@@ -77,16 +94,43 @@ export async function requireSchema(session: Session, schema: string): Promise<v
   });
 }
 
-async function migrate(session: Session, schema: string, executor: MigrationExecutor) {
-  await requireSchema(session, schema);
+/**
+ * Logs each migration of an existing schema. The reports of a long run are warnings, so that
+ * `millrace dev` shows them too.
+ */
+async function executeWithProgress(schema: ModuleSchema, executor: MigrationExecutor) {
+  const pending = await executor.getPendingMigrations();
+  const startedAt = performance.now();
+  const elapsed = () => `${Math.round((performance.now() - startedAt) / 1_000)} s`;
+  let level: 'debug' | 'log' | 'warn' = pending.length < schema.migrations.length ? 'log' : 'debug';
+  let step = `Migrating the schema ${schema.module}`;
+  // TypeORM has no event for the start of a migration.
+  for (const [index, { name, instance }] of pending.entries()) {
+    const up = instance!.up.bind(instance);
+    instance!.up = (runner) => {
+      step = `Migrating the schema ${schema.module}: ${index + 1} of ${pending.length}, ${name}`;
+      logger[level](step);
+      return up(runner);
+    };
+  }
+  const timer = setInterval(() => {
+    level = 'warn';
+    logger.warn(`${step}, still running after ${elapsed()}`);
+  }, REPORT_EVERY_MS);
+  await executor.executePendingMigrations().finally(() => clearInterval(timer));
+  if (pending.length > 0) logger[level](`Migrated the schema ${schema.module} in ${elapsed()}`);
+}
+
+async function migrate(session: Session, schema: ModuleSchema, executor: MigrationExecutor) {
+  await requireSchema(session, schema.module);
   executor.transaction = 'each';
-  await executor.executePendingMigrations().catch((cause: unknown) => {
+  await executeWithProgress(schema, executor).catch((cause: unknown) => {
     // `refuseMixedSchema` sees only tables with a mark.
     if (duplicateStates.has(errorCode(cause)))
-      throw new MixedSchema(schema, messageOf(cause), { cause });
+      throw new MixedSchema(schema.module, messageOf(cause), { cause });
     throw cause;
   });
-  await markNewTables(session, schema);
+  await markNewTables(session, schema.module);
 }
 
 /**
@@ -99,8 +143,9 @@ export async function migrateSchema(databaseUrl: string, schema: ModuleSchema): 
   await dataSource.initialize();
   const runner = dataSource.createQueryRunner();
   try {
+    await runner.query(SESSION_SETTINGS);
     await lockSchema(runner, schema.module);
-    await migrate(runner, schema.module, new MigrationExecutor(dataSource, runner));
+    await migrate(runner, schema, new MigrationExecutor(dataSource, runner));
   } finally {
     // A pooler keeps the session, and may not reset it. A lost session has no lock any more.
     await runner.query('SELECT pg_advisory_unlock_all()').catch(() => undefined);

@@ -2,9 +2,10 @@ import { Client, DatabaseError, type ClientBase, type ClientConfig, type QueryRe
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { DatabaseReadOnly, meansDatabaseUnavailable } from './database.errors.js';
+import { FORMAT } from './format-mark.js';
 
 /** Says which tables this build understands. Triggers refuse some writes of older builds (ADR 265). */
-export const DATA_FORMAT = `SET millrace.data_format = 2`;
+export const DATA_FORMAT = `SET millrace.data_format = ${FORMAT}`;
 
 /** Long, because a loaded machine is no outage. A server that is down refuses at once. */
 export const CONNECT_TIMEOUT_MS = 10_000;

@@ -11,7 +11,7 @@ import tar from 'tar-stream';
 
 import { errorCode } from '#common/errors/error-code.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { DIRECTORY_FORMAT } from '../data-format.js';
+import { READABLE_FORMATS } from '../data-format.js';
 import { ArchiveDamaged, BackupFailed } from './backup.errors.js';
 
 const DESCRIPTION = 'millrace-backup.json';
@@ -68,16 +68,25 @@ async function pack(archive: tar.Pack, { path, mode, modifiedAt, content }: Entr
   return checksumLine(path, hash);
 }
 
-/** What an archive is made of, and where it goes. */
-export interface ArchivePlan {
+/** What an archive says about itself. */
+export interface Description {
   readonly startedAt: Date;
+  /** That of the data, so that an older Millrace can use a backup from before its upgrade. */
+  readonly directoryFormat: string;
+}
+
+/** What an archive is made of, and where it goes. */
+export interface ArchivePlan extends Description {
   readonly fill: (add: EntrySink) => Promise<void>;
   readonly store: (chunks: AsyncIterable<Buffer>) => Promise<void>;
   readonly signal: AbortSignal;
 }
 
-async function packAll(archive: tar.Pack, { startedAt, fill }: ArchivePlan): Promise<void> {
-  const description = { format: FORMAT, directoryFormat: DIRECTORY_FORMAT, startedAt };
+async function packAll(
+  archive: tar.Pack,
+  { startedAt, directoryFormat, fill }: ArchivePlan,
+): Promise<void> {
+  const description = { format: FORMAT, directoryFormat, startedAt };
   let checksums = await pack(
     archive,
     entryOf(DESCRIPTION, Buffer.from(JSON.stringify(description))),
@@ -108,7 +117,7 @@ export async function writeArchive(plan: ArchivePlan): Promise<void> {
 /** Reads one archive, and checks it on the way. */
 class ArchiveReader {
   private readonly checksums = createHash('sha256');
-  private startedAt: Date | undefined;
+  private description: Description | undefined;
   private isComplete = false;
 
   constructor(
@@ -118,30 +127,29 @@ class ArchiveReader {
 
   async take(entry: tar.Entry): Promise<void> {
     const { name } = entry.header;
-    if (this.startedAt === undefined) this.startedAt = await this.describe(entry);
+    if (this.description === undefined) this.description = await this.describe(entry);
     else if (this.isComplete) throw this.damaged(`${JSON.stringify(name)} follows its checksums`);
     else if (name === CHECKSUMS) await this.compare(entry);
     else await this.passOn(entry);
   }
 
-  /** @returns when the backup began */
-  finish(): Date {
-    if (!this.isComplete || this.startedAt === undefined) throw this.damaged('it ends too early');
-    return this.startedAt;
+  finish(): Description {
+    if (!this.isComplete || this.description === undefined) throw this.damaged('it ends too early');
+    return this.description;
   }
 
-  private async describe(entry: tar.Entry): Promise<Date> {
+  private async describe(entry: tar.Entry): Promise<Description> {
     const { name, size = 0 } = entry.header;
     if (name !== DESCRIPTION || size > MAX_DESCRIPTION_BYTES)
       throw this.damaged(`it does not begin with ${DESCRIPTION}`);
     const json = await text(entry);
     this.checksums.update(checksumLine(name, createHash('sha256').update(json)));
     const { format, directoryFormat, startedAt } = JSON.parse(json) as Record<string, unknown>;
-    if (format !== FORMAT || directoryFormat !== DIRECTORY_FORMAT)
+    if (format !== FORMAT || !READABLE_FORMATS.includes(String(directoryFormat)))
       throw new BackupFailed(
         `${this.file} has a format that this Millrace cannot read: use the version that wrote it.`,
       );
-    return new Date(String(startedAt));
+    return { startedAt: new Date(String(startedAt)), directoryFormat: String(directoryFormat) };
   }
 
   private async passOn(entry: tar.Entry): Promise<void> {
@@ -173,14 +181,13 @@ class ArchiveReader {
 /**
  * Passes the entries of an archive to `sink`. They can be trusted only once this has resolved.
  * @param file for messages
- * @returns when the backup began
  * @throws ArchiveDamaged, BackupFailed for another format, and the errors of the file system
  */
 export async function readArchive(
   file: string,
   chunks: AsyncIterable<Buffer>,
   sink: EntrySink,
-): Promise<Date> {
+): Promise<Description> {
   const archive = tar.extract();
   const reader = new ArchiveReader(file, sink);
   const takeAll = async (): Promise<void> => {

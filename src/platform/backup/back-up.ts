@@ -7,7 +7,7 @@ import { StartRefused } from '#common/config/start-refused.js';
 import type { StorageSettings } from '#common/config/storage.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { lockDataDir } from '../data-dir-lock.js';
-import { DIRECTORY_FORMAT } from '../data-format.js';
+import { READABLE_FORMATS } from '../data-format.js';
 import { hasMoved } from '../migrate/move-files.js';
 import { RESTORED } from './after-restore.js';
 import { ArchiveFile, ArchiveStream } from './archive-file.js';
@@ -90,7 +90,8 @@ async function stoppedServers(dataDir: string, silence: unknown): Promise<Server
   return { copy, release: () => lock.release() };
 }
 
-async function requireInstallation(dataDir: string): Promise<void> {
+/** @returns the directory's format */
+async function requireInstallation(dataDir: string): Promise<string> {
   const names = (await readdir(dataDir).catch(unlessMissing)) ?? [];
   if (!SERVERS.every((name) => names.includes(name)))
     throw new BackupFailed(
@@ -100,8 +101,9 @@ async function requireInstallation(dataDir: string): Promise<void> {
   if (hasMoved(dataDir, 'kafka') || hasMoved(dataDir, 'postgres'))
     throw new BackupFailed(`${dataDir} has moved: back up your own servers with their tools.`);
   const format = await readFile(join(dataDir, 'format'), 'utf8').catch(unlessMissing);
-  if (format?.trim() !== DIRECTORY_FORMAT)
+  if (format === undefined || !READABLE_FORMATS.includes(format.trim()))
     throw new BackupFailed(`${dataDir} has a format that this Millrace cannot read.`);
+  return format.trim();
 }
 
 /**
@@ -117,7 +119,7 @@ export async function backUp(
 ): Promise<Backup> {
   const { dataDir } = storage;
   const startedAt = new Date();
-  await requireInstallation(dataDir);
+  const directoryFormat = await requireInstallation(dataDir);
   const file =
     typeof target === 'string'
       ? await ArchiveFile.at(target, storage, startedAt)
@@ -136,7 +138,13 @@ export async function backUp(
     await copier.copy('Copying keys and other files', sources.flat(), { mayVanish: true });
   };
   try {
-    await writeArchive({ startedAt, fill, store: (chunks) => file.write(chunks), signal });
+    await writeArchive({
+      startedAt,
+      directoryFormat,
+      fill,
+      store: (chunks) => file.write(chunks),
+      signal,
+    });
     if (file instanceof ArchiveFile) await file.publish();
     return { file: file.path, sizeBytes: file.sizeBytes, startedAt };
   } finally {

@@ -182,6 +182,7 @@ describe('a restore', () => {
   it('writes nothing outside the data directory', async () => {
     await writeArchive({
       startedAt: new Date(),
+      directoryFormat: '2',
       fill: (add) => add(entryOf('../../escaped', Buffer.from('!'))),
       store: (chunks) => fs.promises.writeFile(file, chunks),
       signal: watching().signal,

@@ -17,7 +17,7 @@ import { finished } from 'node:stream/promises';
 
 import { errorCode } from '#common/errors/error-code.js';
 import { syncDirectory } from '#common/files/durable-directory.js';
-import { DIRECTORY_FORMAT, RESTORING } from '../data-format.js';
+import { RESTORING } from '../data-format.js';
 import { unprivilegedUser, type SystemUser } from '../postgres/unprivileged-user.js';
 import { RESTORED } from './after-restore.js';
 import { entryOf, readArchive, type Entry, type EntrySink } from './archive.js';
@@ -92,10 +92,10 @@ class NewDirectory {
   }
 
   /** Brings all names to the disk, and then allows a start. */
-  async complete(): Promise<void> {
+  async complete(format: string): Promise<void> {
     const { dataDir } = this;
     await this.add(entryOf(RESTORED, Buffer.alloc(0)));
-    await this.add(entryOf('format.new', Buffer.from(`${DIRECTORY_FORMAT}\n`)));
+    await this.add(entryOf('format.new', Buffer.from(`${format}\n`)));
     for (const folder of this.folders) await syncDirectory(join(dataDir, folder));
     await rename(join(dataDir, 'format.new'), join(dataDir, 'format'));
     await syncDirectory(dataDir);
@@ -147,7 +147,7 @@ async function read(
   step: string,
   watch: Watch,
   sink: EntrySink,
-): Promise<Backup> {
+): Promise<{ backup: Backup; directoryFormat: string }> {
   const { file, name, stream, totalBytes } = await openArchive(from);
   let doneBytes = 0;
   async function* chunks(): AsyncGenerator<Buffer> {
@@ -157,18 +157,18 @@ async function read(
       yield chunk as Buffer;
     }
   }
-  const startedAt = await readArchive(name, chunks(), sink).finally(() => {
+  const { startedAt, directoryFormat } = await readArchive(name, chunks(), sink).finally(() => {
     // An abort is no damage.
     watch.signal.throwIfAborted();
   });
-  return { file, sizeBytes: doneBytes, startedAt };
+  return { backup: { file, sizeBytes: doneBytes, startedAt }, directoryFormat };
 }
 
 /** Reads a whole backup, and writes nothing. @throws BackupFailed, and the errors of the file system */
 export const check = (file: string | Readable, watch: Watch): Promise<Backup> =>
   read(file, 'Checking', watch, async ({ content }) => {
     if (content !== undefined) await finished(Readable.from(content.chunks).resume());
-  });
+  }).then(({ backup }) => backup);
 
 /**
  * Checks a backup, and unpacks it into a data directory that is missing or empty. After a failure
@@ -184,8 +184,10 @@ export async function restore(
   const directory = new NewDirectory(dataDir);
   try {
     await directory.occupy();
-    const backup = await read(file, 'Restoring', watch, (entry) => directory.add(entry));
-    await directory.complete();
+    const { backup, directoryFormat } = await read(file, 'Restoring', watch, (entry) =>
+      directory.add(entry),
+    );
+    await directory.complete(directoryFormat);
     return backup;
   } catch (error) {
     await directory.undo();

@@ -17,6 +17,7 @@ import { checkEncryptionKey } from './encryption-key.js';
 import { InstallationTopic } from './installation-topic.js';
 import { KafkaCheck } from './kafka-check.js';
 import { checkHomes, nextHome, type Home, type ModuleFacts } from './module-homes.js';
+import { waitForOlderProcesses } from './older-processes.js';
 import { OwnKeys, unreadableFor } from './own-keys.js';
 import { schemasAmong } from './pool-sizes.js';
 import { prepareDatabase, whenAvailable } from './prepare-database.js';
@@ -136,7 +137,7 @@ export function changedHomes(
 /**
  * Compares the database and the encryption key with what Kafka knows of the installation, prepares
  * the database, and makes it the home of the process's modules (docs/design/start.md).
- * @param stopping ends the waiting for Kafka
+ * @param stopping ends the waiting for Kafka, and for the processes of an older version
  * @throws StartRefused if a module's rows are in another database or belong to another Kafka, and
  *   as `prepareDatabase` does
  */
@@ -147,7 +148,11 @@ export async function bindDatabase(
 ): Promise<Binding> {
   const topic = new InstallationTopic(settings.kafka, log, stopping);
   try {
-    const { known, keys, abandoning } = await check(topic, settings, log);
+    // A wrong setting must show before the operator stops the older version.
+    let checked = await check(topic, settings, log);
+    if (await waitForOlderProcesses(topic, settings.database.url, log, stopping))
+      checked = await check(topic, settings, log);
+    const { known, keys, abandoning } = checked;
     if (keys !== undefined) await checkProcesses(topic, known, keys);
     const poolSizes = await prepareDatabase(settings, log, known.keys?.retired);
     const { schemas, marks } = await whenAvailable(settings.database.url, log, async (session) => ({

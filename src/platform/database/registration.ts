@@ -2,11 +2,13 @@ import { hostname } from 'node:os';
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { waitAtMost } from '#common/async/wait.js';
 import type { Settings } from '#common/config/settings.js';
+import { FORMAT } from '#common/database/format-mark.js';
 import { newUid } from '#common/entities/ids.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { SharedKeys } from '#kafka/transport/installation/installation-log.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { InstallationTopic } from './installation-topic.js';
+import { olderProcessesIn } from './older-processes.js';
 import { EncryptionKeyRefused, OwnKeys } from './own-keys.js';
 
 const RETRY_MS = 1_000;
@@ -74,10 +76,19 @@ export class Registration {
     this.tokenSalt = facts.tokenSalt ?? '';
     if (!records.hasAnswered(this.id)) {
       const { modules } = this.settings;
-      const self = { host: hostname(), pid: process.pid, modules, keys: this.own.all };
+      const self = {
+        host: hostname(),
+        pid: process.pid,
+        modules,
+        keys: this.own.all,
+        format: FORMAT,
+      };
       await records.write({ processes: new Map([[this.id, self]]) });
       facts = await records.read();
     }
+    // It was frozen or just starting when this process looked for it.
+    for (const older of olderProcessesIn(facts))
+      this.log.error(`An older Millrace has joined, and holds up deliveries. Stop ${older}.`);
     const { keys, soleKey } = facts;
     const isContradicted = soleKey !== undefined && soleKey.fingerprint !== this.own.writing;
     if (isContradicted) await records.write({ soleKey: null });

@@ -3,6 +3,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Logger } from '@nestjs/common';
+import { Client } from 'pg';
 import { keysConfig } from '#common/config/keys.config.js';
 import { loadSettings } from '#common/config/load-settings.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
@@ -32,7 +33,11 @@ beforeEach(async () => {
 afterEach(() => Promise.all([first.drop(), second.drop()]));
 
 /** The platform's part of a start. @returns its refusal, or `started` */
-async function start({ url }: ScratchDatabase, more: Record<string, string> = {}): Promise<string> {
+async function start(
+  { url }: ScratchDatabase,
+  more: Record<string, string> = {},
+  log = keptLog(),
+): Promise<string> {
   const starting = withScratchDirectory(async (dataDir) => {
     const env = {
       MILLRACE_DATA_DIR: dataDir,
@@ -44,7 +49,7 @@ async function start({ url }: ScratchDatabase, more: Record<string, string> = {}
       ...more,
     };
     const { settings } = loadSettings(env, moduleNames);
-    await startPlatform(settings, keptLog(), new AbortController().signal);
+    await startPlatform(settings, log, new AbortController().signal);
   });
   return starting.then(() => 'started', String);
 }
@@ -111,6 +116,55 @@ describe('a module that has run', () => {
     expect(refusal).toContain('The encryption key is not the one of the installation');
     expect(await start(second, { ...other, ...adviceOf(refusal) })).toBe('started');
     expect(await start(first)).toContain('The encryption key is not the one of the installation');
+  });
+});
+
+describe('a process of 0.1.0', () => {
+  const { signal } = new AbortController();
+  const old = { host: 'old', pid: 7, modules: ['cluster'], keys: [] };
+
+  async function expectToWaitFor(name: string, stop: () => Promise<void>): Promise<void> {
+    const log = keptLog();
+    const starting = start(first, {}, log);
+    await eventually(
+      () => log.lines.join(),
+      (all) => all.includes(`to stop: ${name}`),
+    );
+    expect(await first.query(`SELECT FROM pg_namespace WHERE nspname = 'catalog'`)).toEqual([]);
+    await stop();
+    expect(await starting).toBe('started');
+  }
+
+  it('holds up a start while it answers the roll call', async () => {
+    let answers = Promise.resolve();
+    let self: typeof old | null = old;
+    const register = () => topic.write({ processes: new Map([['old', self]]) });
+    const topic: InstallationTopic = new InstallationTopic(
+      { brokers: [broker], ssl: false, prefix },
+      keptLog(),
+      signal,
+      () => {
+        if (self && !topic.records.hasAnswered('old')) answers = answers.then(register);
+      },
+    );
+    await topic.read();
+    await register();
+    await expectToWaitFor('process 7 on old', () => {
+      self = null;
+      return answers.then(register);
+    }).finally(() => topic.close());
+  });
+
+  it('holds up a start while it uses the same database', async () => {
+    const [same, other] = [first, second].map(
+      ({ url }) => new Client({ connectionString: url, application_name: 'millrace-queues' }),
+    ) as [Client, Client];
+    await Promise.all([same.connect(), other.connect()]);
+    await expectToWaitFor('a client of Postgres', () => same.end());
+    const log = keptLog();
+    await other.query('SELECT');
+    await start(first, {}, log).finally(() => other.end());
+    expect(log.lines).toEqual([]);
   });
 });
 

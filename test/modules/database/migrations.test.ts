@@ -1,9 +1,13 @@
 import { Logger } from '@nestjs/common';
+import type { Client } from 'pg';
+import type { QueryRunner } from 'typeorm';
 import { migrateSchema } from '#common/database/migrate-schema.js';
 import { withSession } from '#common/database/session.js';
 import { waitForPostgres } from '#common/database/wait-for-postgres.js';
+import { eventually } from '../../support/eventually.js';
+import { keptLog } from '../platform/scratch-directory.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
-import { toySchema } from './toy-schema.js';
+import { CreateNotes1700000000000, toySchema } from './toy-schema.js';
 
 describe('preparing a schema', () => {
   beforeAll(() => Logger.overrideLogger(false));
@@ -22,6 +26,41 @@ describe('preparing a schema', () => {
     expect(ran.map((row) => row['name'])).toEqual([
       'CreateNotes1700000000000',
       'FillNotes1700000000001',
+    ]);
+  });
+
+  it('reports a long migration, and repeats only that one when its process has died', async () => {
+    const clients: Client[] = [];
+    class Long1700000000002 {
+      async up(runner: QueryRunner): Promise<void> {
+        await runner.query('CREATE TABLE half (id int)');
+        if (clients.push(await runner.connect()) === 1) await runner.query('SELECT pg_sleep(600)');
+      }
+
+      async down(): Promise<void> {}
+    }
+    const toy = toySchema('slow');
+    const schema = { ...toy, migrations: [...toy.migrations, Long1700000000002] };
+    await migrateSchema(database.url, { ...toy, migrations: [CreateNotes1700000000000] });
+    await database.query(`ALTER DATABASE ${database.name} SET statement_timeout = '3s'`);
+    const log = keptLog();
+    const logged = (text: string) =>
+      eventually(
+        () => log.lines.join(),
+        (all) => all.includes(text),
+      );
+    Logger.overrideLogger(log);
+    const killed = migrateSchema(database.url, schema).catch(String);
+    await logged('slow: 1 of 2, FillNotes');
+    const second = migrateSchema(database.url, schema);
+    await logged('slow: 2 of 2, Long1700000000002, still running');
+    await logged('Another Millrace is probably migrating it');
+    // Postgres sees no more than this of a kill.
+    clients[0]!.connection.stream.destroy();
+    await Promise.all([killed, second]);
+    expect(log.lines.slice(-2)).toEqual([
+      'Migrating the schema slow: 1 of 1, Long1700000000002',
+      expect.stringContaining('Migrated the schema slow'),
     ]);
   });
 

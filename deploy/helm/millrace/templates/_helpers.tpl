@@ -25,12 +25,12 @@ metadata:
     {{- merge (include "millrace.selector" . | fromYaml) $standard (.labels | default dict) | toYaml | nindent 4 }}
 {{- end }}
 
-{{/* The start of a Deployment, up to the pod's spec. Also takes `replicas` and `annotations`. */}}
+{{/* The start of a Deployment, up to the pod's spec. Also takes `replicas`, `annotations` and the name's `suffix`. */}}
 {{- define "millrace.deployment" -}}
 {{- $values := .root.Values -}}
 apiVersion: apps/v1
 kind: Deployment
-{{ include "millrace.metadata" (dict "root" .root "component" .component "name" (include "millrace.componentName" .)) }}
+{{ include "millrace.metadata" (dict "root" .root "component" .component "name" (print (include "millrace.componentName" .) (.suffix | default ""))) }}
 spec:
   replicas: {{ .replicas }}
   strategy:

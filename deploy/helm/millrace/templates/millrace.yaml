@@ -17,11 +17,16 @@ kind: ServiceAccount
 {{- else if $account.annotations }}
 {{- fail "`serviceAccount.annotations` need `serviceAccount.create: true`." }}
 {{- end }}
+{{- /*
+Versions with different formats of the data cannot run side by side, so a rolling update would never
+end. With the format in its name, Helm replaces a Deployment instead (ADR 282).
+*/}}
+{{- $suffix := regexMatch "^v?0\\.1\\." (toString .Values.image.tag) | ternary "" "-v2" }}
 {{- range $component, $own := $split | ternary .Values.modules (dict "all" dict) }}
 {{- $values := mergeOverwrite (pick $.Values "replicas" "resources" "settings" "secrets" | deepCopy) $own }}
 {{- $part := dict "root" $ "component" $component }}
 ---
-{{ include "millrace.deployment" (dict "root" $ "component" $component "replicas" $values.replicas) }}
+{{ include "millrace.deployment" (dict "root" $ "component" $component "replicas" $values.replicas "suffix" $suffix) }}
       {{- with $accountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}
@@ -32,12 +37,13 @@ kind: ServiceAccount
           env: {{- include "millrace.environment" (dict "component" $component "ipv6" $.Values.ipv6 "settings" $values.settings "secrets" $values.secrets) | trim | nindent 12 }}
           resources: {{- $values.resources | default dict | toYaml | nindent 12 }}
           {{- include "millrace.container" $ | nindent 10 }}
-          # Ten minutes for migrations, and for Kafka and Postgres to respond.
+          # Six hours, because a killed migration begins anew. Without Kafka or Postgres, the process
+          # ends by itself.
           startupProbe:
             httpGet: { path: /readyz, port: http }
             periodSeconds: 2
             timeoutSeconds: 5
-            failureThreshold: 300
+            failureThreshold: 10800
           readinessProbe:
             httpGet: { path: {{ $.Values.readinessPath }}, port: http }
             periodSeconds: 5

@@ -47,7 +47,13 @@ const movedSchema = s.object({
   copiedIn: s.integer(),
 });
 const homeSchema = s.object({ place: s.string(), database: s.string(), left: texts });
-const processSchema = s.object({ host: s.string(), pid: s.integer(), modules: texts, keys: texts });
+const processSchema = s.object({
+  host: s.string(),
+  pid: s.integer(),
+  modules: texts,
+  keys: texts,
+  format: s.optional(s.integer('The format of its data. 0.1.0 names none.')),
+});
 
 type RestoreRecord = s.Infer<typeof restoreSchema>;
 type Home = s.Infer<typeof homeSchema>;

@@ -52,6 +52,11 @@ export const encryptionView = (rotation: Rotation): EncryptionView => ({
   key: rotation.key,
   formerKeys: rotation.former,
   signaturesEndAt: signaturesEndOf(rotation)?.toISOString() ?? null,
-  processes: rotation.processes,
+  processes: rotation.processes.map(({ host, pid, modules, keys }) => ({
+    host,
+    pid,
+    modules,
+    keys,
+  })),
   modules: rotation.modules,
 });
