@@ -152,7 +152,8 @@ describe('a process of 0.1.0', () => {
     await expectToWaitFor('process 7 on old', () => {
       self = null;
       return answers.then(register);
-    }).finally(() => topic.close());
+    });
+    await topic.close();
   });
 
   it('holds up a start while it uses the same database', async () => {
