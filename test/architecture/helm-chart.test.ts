@@ -119,7 +119,7 @@ describe("the Helm chart's files", () => {
       { settings: { database: { connections: 24 }, kafka: { ssl: true } } },
     ]);
     const stopped = ofKind(render(values), 'Deployment').filter(({ spec }) => spec.replicas === 0);
-    expect(stopped.map(({ metadata }) => metadata.name)).toEqual(['millrace-access']);
+    expect(stopped.map(({ metadata }) => metadata.name)).toEqual([`millrace-access-v${FORMAT}`]);
   });
 
   it('is a dependency that a parent chart switches on and off', () => {

@@ -33,6 +33,8 @@ kind: Deployment
 {{ include "millrace.metadata" (dict "root" .root "component" .component "name" (print (include "millrace.componentName" .) (.suffix | default ""))) }}
 spec:
   replicas: {{ .replicas }}
+  # As long as a migration may take. A failed rollout invites a rollback, which cannot undo it.
+  progressDeadlineSeconds: 21600
   strategy:
     rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
   selector:

@@ -3,7 +3,10 @@ import type { DataSource, EntityManager } from 'typeorm';
 import { groupBy } from '#common/collections/group-by.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
-import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import {
+  expireDeleted,
+  keepSubscriptions,
+} from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
 import {
@@ -301,6 +304,8 @@ export class DelayedStore implements DelayedRows {
       while (await removePending(this.dataSource.manager, uid));
       while (await removeEarlyEnds(this.dataSource.manager, uid));
     }
+    // Otherwise, each sweep would read the marks of a mass deletion until the next deletion.
+    await expireDeleted(this.dataSource.manager);
   }
 }
 

@@ -35,15 +35,20 @@ export async function keepSubscriptions(manager: EntityManager): Promise<void> {
  */
 export const KEEP_SUBSCRIPTIONS = `SELECT FROM deleted_subscriptions WHERE false FOR SHARE`;
 
+/** Drops the marks of subscriptions that were deleted over a day ago. */
+export async function expireDeleted(manager: EntityManager): Promise<void> {
+  await manager.query(
+    `DELETE FROM deleted_subscriptions WHERE deleted_at < now() - interval '1 day'`,
+  );
+}
+
 /**
  * Remembers a deleted subscription for a day, far longer than any process needs to learn of it. It
  * waits for all transactions that may insert rows, and blocks new ones until this one ends.
  */
 async function rememberDeleted(manager: EntityManager, subscriptionUid: string): Promise<void> {
   await manager.query(`LOCK TABLE deleted_subscriptions IN EXCLUSIVE MODE`);
-  await manager.query(
-    `DELETE FROM deleted_subscriptions WHERE deleted_at < now() - interval '1 day'`,
-  );
+  await expireDeleted(manager);
   await manager.query(
     `INSERT INTO deleted_subscriptions (uid) VALUES ($1) ON CONFLICT DO NOTHING`,
     [subscriptionUid],

@@ -265,6 +265,11 @@ describe('delayed rows', () => {
     expect(await left()).toBe(1);
     await delayed.sweepDeleted();
     expect(await left()).toBe(0);
+
+    const age = `UPDATE deleted_subscriptions SET deleted_at = now() - interval '25 hours' WHERE uid = $1`;
+    expect(await schema.dataSource.query(age, [uid])).toEqual([[], 1]);
+    await delayed.sweepDeleted();
+    expect(await schema.dataSource.query(age, [uid])).toEqual([[], 0]);
   });
 });
 

@@ -90,6 +90,8 @@ export class PullSubscriber extends Subscriber {
   private passedOver: LaneLeases | undefined;
   /** Monotonic: until when lanes read; undefined: they do not. */
   private readsUntil: number | undefined;
+  /** The first polls since lanes began to read wait for it together. */
+  private firstRead: Promise<void> | undefined;
   /** The most events that a worker has asked for since lanes began to read. */
   private largestDemand = 0;
   /** Calls that wait until lanes have read as far ahead as they may. */
@@ -274,13 +276,12 @@ export class PullSubscriber extends Subscriber {
    */
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
     this.largestDemand = Math.max(this.largestDemand, demand.maxEvents + (demand.prefetch ?? 0));
-    // Otherwise, the first poll after a quiet time would get the events of one partition only,
-    // or a unique job whose duplicate is in the log already.
-    const isFirst = !this.readsOn;
-    if (isFirst) await this.readAhead();
+    // Otherwise, the first poll after a quiet time would get the events of one partition only.
+    if (!this.readsOn) await this.readAhead();
+    // Or it would get a unique job whose duplicate is in the log already.
+    await (this.firstRead ??= this.readToEnd());
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
-    if (isFirst) await this.readToEnd();
-    else if (demand.isShortPoll) await this.readToEnd(demand.maxEvents);
+    if (demand.isShortPoll) await this.readToEnd(demand.maxEvents);
     for (let { waitMs } = demand; ; waitMs = CHECK_AGAIN_MS) {
       const turn = this.polls.wait(demand, waitMs, signal);
       this.readFor(waitMs);
@@ -422,6 +423,7 @@ export class PullSubscriber extends Subscriber {
   /** Without workers, waiting events stay in the log instead of in memory. */
   private stopReading(): void {
     this.readsUntil = undefined;
+    this.firstRead = undefined;
     this.largestDemand = 0;
     for (const owned of this.lanes) {
       const { reason } = owned.lane.position;

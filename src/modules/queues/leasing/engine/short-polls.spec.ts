@@ -16,6 +16,7 @@ describe('a queue that has read one event, while Kafka has two', () => {
     ({ simulation } = new QueueRun({ ordered: false, maxOutstanding: 1_000 }));
     await simulation.takeOver();
     simulation.saveOnlyOnRequest();
+    await receive(1, false);
     simulation.publish(EVENT);
     await simulation.owner.subscriber.whenReady(600_000);
     ({ promise: simulation.fetching, resolve: endFetch } = pDefer<void>());
@@ -56,10 +57,11 @@ describe('a queue that has read one event, while Kafka has two', () => {
     expect(await during(receive(10), endFetch)).toBe(2);
   });
 
-  it('gives both to the first long poll after a quiet time', async () => {
+  it('gives both to one of the first long polls after a quiet time', async () => {
     simulation.now += 3_600_000;
     simulation.owner.subscriber.pump();
-    expect(await during(receive(10, false), endFetch)).toBe(2);
+    const polls = Promise.all([receive(10, false), receive(10, false)]);
+    expect(await during(polls, endFetch)).toContain(2);
   });
 
   it('counts and shows both, and asks Kafka once for that', async () => {
