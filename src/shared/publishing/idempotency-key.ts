@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 
 import { errorClass } from '#common/errors/millrace-error.js';
 import { contentTypeOf, type CloudEvent } from '#common/events/cloud-event.js';
-import { isContextExtension } from '#common/events/correlation.js';
+import { isContextExtension, isTraceExtension } from '#common/events/correlation.js';
 import { eventErrorClass } from '#common/events/event.errors.js';
 
 /** For how long a key is remembered. */
@@ -34,7 +34,14 @@ export interface Idempotency {
   readonly key: string;
   /** 16 bytes in hex. Equal for requests with the same events and parameters. */
   readonly fingerprint: string;
+  /** Computes the fingerprint of 0.1.0, which included the events' causes. */
+  readonly formerFingerprint?: () => string;
 }
+
+/** Whether a request repeats the one whose fingerprint is stored. */
+export const repeats = (request: Partial<Idempotency>, stored: string | undefined): boolean =>
+  stored === request.fingerprint ||
+  (stored !== undefined && stored === request.formerFingerprint?.());
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -52,14 +59,17 @@ interface Content {
 }
 
 /** Takes extensions, or query parameters. */
-const withoutContext = (fields: Fields): readonly unknown[] =>
+const without = (isIgnored: (name: string) => boolean, fields: Fields): readonly unknown[] =>
   Object.keys(fields)
-    .filter((name) => !isContextExtension(name.replace(/^ext\./, '')))
+    .filter((name) => !isIgnored(name.replace(/^ext\./, '')))
     .sort()
     .map((name) => [name, fields[name]]);
 
 /** Postgres keeps fingerprints across an upgrade, so the hashed bytes must not change. */
-function fingerprintOf({ query, events, generatedIds, isPlain, times }: Content): string {
+function fingerprintOf(
+  { query, events, generatedIds, isPlain, times }: Content,
+  isIgnored = isContextExtension,
+): string {
   const parts: Buffer[] = [];
   events.forEach((event, index) => {
     const { source, type, subject, dataschema, partitionkey, tenant } = event;
@@ -67,10 +77,10 @@ function fingerprintOf({ query, events, generatedIds, isPlain, times }: Content)
     const attributes = [
       isPlain ? [] : [generatedIds.has(event.id) ? null : event.id, event.time],
       [source, type, subject, dataschema, partitionkey, tenant, contentTypeOf(event)],
-      withoutContext(event.extensions),
+      without(isIgnored, event.extensions),
     ];
-    if (times?.[index] !== undefined) attributes.push(withoutContext(times[index]));
-    const start = index === 0 ? JSON.stringify(withoutContext(query)) : '';
+    if (times?.[index] !== undefined) attributes.push(without(isIgnored, times[index]));
+    const start = index === 0 ? JSON.stringify(without(isIgnored, query)) : '';
     parts.push(Buffer.from(start + JSON.stringify([attributes, data?.length ?? 0])));
     if (data !== undefined) parts.push(data);
   });
@@ -85,5 +95,11 @@ function fingerprintOf({ query, events, generatedIds, isPlain, times }: Content)
 export function idempotencyOf(key: unknown, content: Content): Idempotency {
   if (typeof key !== 'string' || !VALID_KEY.test(key))
     throw new IdempotencyKeyInvalid('An idempotency key must have 1 to 255 ASCII characters.');
-  return { key, fingerprint: fingerprintOf(content) };
+  // Each event of a batch may ask for it.
+  let former: string | undefined;
+  return {
+    key,
+    fingerprint: fingerprintOf(content),
+    formerFingerprint: () => (former ??= fingerprintOf(content, isTraceExtension)),
+  };
 }

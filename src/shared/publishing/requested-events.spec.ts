@@ -33,17 +33,22 @@ describe('the events of a request', () => {
 
   it('have the fingerprint that earlier versions stored for the header', () => {
     const stored = { key: 'k', fingerprint: '614df5295f6894bd667a51323dc7dd39' };
-    expect(read([event], { delaySeconds: '5' }, header).idempotency).toEqual(stored);
-    expect(read([{ ...event, delaySeconds: 5 }], {}, header).idempotency).toEqual(stored);
-    expect(read([keyed], { delaySeconds: '5', ...partial }).keys).toEqual([stored]);
-    expect(read([{ ...keyed, delaySeconds: 5 }], { publishAt: 'x' }).keys).toEqual([stored]);
+    expect(read([event], { delaySeconds: '5' }, header).idempotency).toMatchObject(stored);
+    expect(read([{ ...event, delaySeconds: 5 }], {}, header).idempotency).toMatchObject(stored);
+    expect(read([keyed], { delaySeconds: '5', ...partial }).keys).toMatchObject([stored]);
+    expect(read([{ ...keyed, delaySeconds: 5 }], { publishAt: 'x' }).keys).toMatchObject([stored]);
+  });
+
+  it('know the fingerprint that 0.1.0 stored for an event with a cause', () => {
+    const { idempotency } = read([{ ...event, correlationid: 'c' }], {}, header);
+    expect(idempotency!.formerFingerprint!()).toBe('644a8a97414631fb4bceef4f58191f4b');
   });
 
   it("change the header's fingerprint with their times", () => {
     const [one, other] = [1, 2].map((delaySeconds) =>
       read([event, { ...event, delaySeconds }], {}, header),
     );
-    expect(one!.idempotency).not.toEqual(other!.idempotency);
+    expect(one!.idempotency!.fingerprint).not.toBe(other!.idempotency!.fingerprint);
   });
 
   it('fail alone if the request asks for it', () => {

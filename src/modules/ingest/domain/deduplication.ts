@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { IdempotencyKeyReused } from '#shared/publishing/idempotency-key.js';
+import { IdempotencyKeyReused, repeats } from '#shared/publishing/idempotency-key.js';
 
 /** A caller's own name for an event. The event is stored once for this name, its topic and tenant. */
 export interface Deduplication {
@@ -11,6 +11,8 @@ export interface Deduplication {
   readonly windowSeconds: number;
   /** 16 bytes in hex. If set, a repeat with another fingerprint is refused. */
   readonly fingerprint?: string;
+  /** See `Idempotency`. */
+  readonly formerFingerprint?: () => string;
   /**
    * The key names only an event that was stored with it. So the caller can tell its own repeat from
    * another publisher's event with the same source and id, also after a crash.
@@ -78,9 +80,9 @@ export function identitiesOf(
     // Keys with a fingerprint come from outside. They must not be able to name a module's event.
     const kind = own.fingerprint === undefined ? 'key' : 'request';
     const eventId = id.length <= MAX_KEPT_ID_LENGTH ? id : undefined;
-    const { windowSeconds, fingerprint, exclusive } = own;
+    const { windowSeconds, fingerprint, formerFingerprint, exclusive } = own;
     const key = digestOf(`${scope}${kind}:${own.key}`);
-    identities.push({ key, windowSeconds, fingerprint, exclusive, eventId });
+    identities.push({ key, windowSeconds, fingerprint, formerFingerprint, exclusive, eventId });
   }
   if (topicSeconds > 0) {
     const key = digestOf(`${scope}id:${source.length}:${source}${id}`);
@@ -110,7 +112,7 @@ export function planOf(
     if (heldBack[own] !== undefined) return heldBack[own];
     const match = names.find(({ key }) => known.has(key));
     const earlier = match && known.get(match.key);
-    if (earlier?.fingerprint !== match?.fingerprint) return new IdempotencyKeyReused();
+    if (match && !repeats(match, earlier?.fingerprint)) return new IdempotencyKeyReused();
     const representative = earlier?.representative ?? own;
     const index = typeof representative === 'number' ? representative : own;
     for (const identity of names) {

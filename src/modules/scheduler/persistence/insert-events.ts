@@ -6,7 +6,7 @@ import { arrayOf } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { correlationIdOf } from '#common/events/correlation.js';
+import { correlationIdOf, isTraceExtension } from '#common/events/correlation.js';
 import { messageId } from '#common/events/message-id.js';
 import {
   asPublished,
@@ -134,6 +134,8 @@ export const rowOf = (given: NewScheduledEvent) => ({
   messageId: messageId(given.topic, given.event),
   uid: newUid(),
   fingerprint: fingerprintOf(given.event, given.timing, given.topicUid),
+  formerFingerprint: () =>
+    fingerprintOf(given.event, given.timing, given.topicUid, isTraceExtension),
 });
 
 /** An event with its identities. */

@@ -5,6 +5,7 @@ import { DataSource, type EntityManager } from 'typeorm';
 import { prepared } from '#common/database/session.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import { repeats } from '#shared/publishing/idempotency-key.js';
 import {
   fromKept,
   dueListOf,
@@ -170,7 +171,7 @@ function additionsOf(
     const owner = owners.get(row.messageId);
     if (owner !== undefined && row.given.eventId === undefined) {
       const { fingerprint, ...scheduled } = owner;
-      return { outcome: fingerprint === row.fingerprint ? 'duplicate' : 'taken', scheduled };
+      return { outcome: repeats(row, fingerprint) ? 'duplicate' : 'taken', scheduled };
     }
     const { fingerprint: _, ...last } = stored.get(row.messageId)!;
     const scheduled = last.uid === row.uid ? last : replacedAtOnce(row, last);

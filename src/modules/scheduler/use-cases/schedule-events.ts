@@ -82,7 +82,7 @@ function entryOf(events: readonly NewScheduledEvent[], given: Idempotency | unde
   if (given === undefined) return { events, idempotency: undefined };
   const { topicUid, event } = events[0]!;
   const key = `${dueListOf(topicUid, event.tenant ?? null)} ${given.key}`;
-  return { events, idempotency: { key, fingerprint: given.fingerprint } };
+  return { events, idempotency: { ...given, key } };
 }
 
 const outcomesOf = ({ entries }: Checked, answers: Answers): Outcome[] =>

@@ -6,7 +6,11 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
-import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idempotency-key.js';
+import {
+  IdempotencyKeyReused,
+  repeats,
+  type Idempotency,
+} from '#shared/publishing/idempotency-key.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { MAX_DAILY_BYTES, tenantLimits, type ScheduledEvent } from '../domain/scheduled-event.js';
@@ -161,7 +165,7 @@ export class StoreScheduledEvents {
     if (!(await this.store.saveAnswers(manager, toSave))) throw new Rollback();
     for (const entry of entries.filter((each) => !answers.has(each))) {
       const { fingerprint, answer } = firsts.get(entry.idempotency!.key)!;
-      const isRepeat = fingerprint === entry.idempotency!.fingerprint;
+      const isRepeat = repeats(entry.idempotency!, fingerprint);
       answers.set(entry, isRepeat ? answer.map(asDuplicate) : [new IdempotencyKeyReused()]);
     }
     return { answers, remembered, additions };

@@ -1,7 +1,7 @@
 import { backOffMs } from '#common/async/back-off.js';
 import type { Clock } from '#common/time/clock.js';
 import type { AcceptedEvent } from '#shared/publishing/domain/accept-event.js';
-import { IdempotencyKeyReused } from '#shared/publishing/idempotency-key.js';
+import { IdempotencyKeyReused, repeats } from '#shared/publishing/idempotency-key.js';
 import { planOf, type Identity } from '../../domain/deduplication.js';
 import { RepeatUndecided } from '#shared/publishing/domain/ingest.errors.js';
 import type { Position, PublishOutcome } from '#shared/publishing/domain/stored-events.js';
@@ -114,7 +114,7 @@ export class Deduplicator {
       const match = own.find(({ key }) => originals.found.has(key));
       if (match === undefined) return undefined;
       const original = originals.found.get(match.key)!;
-      if (original.fingerprint === match.fingerprint)
+      if (repeats(match, original.fingerprint))
         return duplicateOf(original, original.eventId, accepted[index]!);
       if (partial) return undefined;
       throw new IdempotencyKeyReused(accepted.length > 1 ? index : undefined);
