@@ -24,6 +24,7 @@ const benchmarks = {
   soak: './soak/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   customers: './customers/run.mjs',
+  upgrade: './upgrade/run.mjs',
   failures: './failures/run.mjs',
   sizes: './sizes/run.mjs',
   fate: './fate/run.mjs',

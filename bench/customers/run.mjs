@@ -22,7 +22,6 @@ const { values, positionals } = parseArgs({
     against: { type: 'string' },
     traffic: { type: 'boolean' },
     tls: { type: 'boolean' },
-    upgrade: { type: 'boolean' },
   },
   allowPositionals: true,
 });
@@ -43,8 +42,6 @@ const names = Object.keys(phases);
 const unknown = positionals.find((name) => !names.includes(name));
 if (unknown) throw new Error(`There is no phase ${unknown}: ${names.join(', ')}`);
 const chosen = names.filter((name) => positionals.length === 0 || positionals.includes(name));
-if (values.upgrade && !(values.against && ['stop', 'kill'].some((name) => chosen.includes(name))))
-  throw new Error('--upgrade needs --against, and the phase stop or kill.');
 
 const say = (text) => process.stdout.write(`${text}\n`);
 const show = (value) => (value === Infinity ? 'never' : showSpread([value]));
@@ -73,7 +70,6 @@ async function measure(title, size, root) {
     const warmUp = await customers.load(WARM_UP_SECONDS);
     if (warmUp.every(({ error }) => error)) throw warmUp[0].error;
     await customers.arrivalOf(warmUp);
-    if (values.upgrade) platform.use();
     for (const name of chosen) record(title, await phases[name](customers, options));
     await customers.recover();
     const due = await customers.arrivalOf();
@@ -108,11 +104,10 @@ const certificates = values.tls
 const former = values.against ? await checkOut(values.against) : undefined;
 try {
   for (const size of sizes) {
-    const isComplete = await measure(titleOf(size), size, values.upgrade && former.folder);
+    const isComplete = await measure(titleOf(size), size);
     if (!isComplete) process.exitCode = 1;
   }
-  if (former && !values.upgrade)
-    await measure(titleOf(sizes.at(-1), 'former'), sizes.at(-1), former.folder);
+  if (former) await measure(titleOf(sizes.at(-1), 'former'), sizes.at(-1), former.folder);
 } finally {
   const figures = new Set([...columns.values()].flatMap(Object.keys));
   if (figures.size > 0) say(`\n${formatTable([...figures].map(rowOf))}`);

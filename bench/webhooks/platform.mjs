@@ -88,9 +88,13 @@ export class Platform {
   }
 
   /** Starts, or starts again after a kill: on the same ports and the same directory. */
-  async start() {
+  async start(forkOptions) {
     const program = join(this.root, 'scripts/start.mjs');
-    this.child = fork(program, [], { env: this.environment, execArgv: nodeFlags(this.root) });
+    this.child = fork(program, [], {
+      env: this.environment,
+      execArgv: nodeFlags(this.root),
+      ...forkOptions,
+    });
     this.origin = await new Promise((resolve, reject) => {
       this.child.once('message', ({ url }) => resolve(url));
       this.child.once('exit', (code) => reject(new Error(`Millrace ended with ${code}`)));
@@ -110,13 +114,13 @@ export class Platform {
     return answered ? JSON.parse(answered) : undefined;
   }
 
-  /** `kill -9` of the application, its broker and its Postgres. */
+  /** `kill -9` of the application, and of its broker and its Postgres if they are embedded. */
   async kill() {
     const pids = await Promise.all([
       numberIn(join(this.dataDir, 'broker.pid')),
       numberIn(join(this.dataDir, 'postgres/postmaster.pid')),
     ]);
-    for (const pid of [this.child.pid, ...pids]) process.kill(pid, 'SIGKILL');
+    for (const pid of [this.child.pid, ...pids.filter(Boolean)]) process.kill(pid, 'SIGKILL');
     await ended(this.child);
   }
 
