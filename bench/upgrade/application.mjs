@@ -54,7 +54,11 @@ export class Application {
   }
 
   call(method, path, body) {
-    const send = () => this.client.request(method, `/v1/${path}`, { body });
+    const send = () =>
+      this.client.request(method, `/v1/${path}`, {
+        body,
+        signal: AbortSignal.timeout(PATIENCE_MS),
+      });
     return until(send, (error) => error.transient);
   }
 
