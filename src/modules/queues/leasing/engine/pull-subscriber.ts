@@ -90,8 +90,8 @@ export class PullSubscriber extends Subscriber {
   private passedOver: LaneLeases | undefined;
   /** Monotonic: until when lanes read; undefined: they do not. */
   private readsUntil: number | undefined;
-  /** The first polls since lanes began to read wait for it together. */
-  private firstRead: Promise<void> | undefined;
+  /** Whether a poll has waited for the topic's end since lanes began to read. */
+  private hasReadToEnd = false;
   /** The most events that a worker has asked for since lanes began to read. */
   private largestDemand = 0;
   /** Calls that wait until lanes have read as far ahead as they may. */
@@ -279,7 +279,10 @@ export class PullSubscriber extends Subscriber {
     // Otherwise, the first poll after a quiet time would get the events of one partition only.
     if (!this.readsOn) await this.readAhead();
     // Or it would get a unique job whose duplicate is in the log already.
-    await (this.firstRead ??= this.readToEnd());
+    if (!this.hasReadToEnd && this.isComplete) {
+      await this.readToEnd();
+      this.hasReadToEnd = true;
+    }
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
     if (demand.isShortPoll) await this.readToEnd(demand.maxEvents);
     for (let { waitMs } = demand; ; waitMs = CHECK_AGAIN_MS) {
@@ -423,7 +426,7 @@ export class PullSubscriber extends Subscriber {
   /** Without workers, waiting events stay in the log instead of in memory. */
   private stopReading(): void {
     this.readsUntil = undefined;
-    this.firstRead = undefined;
+    this.hasReadToEnd = false;
     this.largestDemand = 0;
     for (const owned of this.lanes) {
       const { reason } = owned.lane.position;

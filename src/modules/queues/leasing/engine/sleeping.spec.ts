@@ -63,8 +63,7 @@ describe('an idle queue', () => {
     run.simulation.fetching = new Promise((resolve) => (respond = resolve));
     await run.publish([JOB]);
     const polling = queue().receive({ ...LONG_POLL, waitMs: 0, isShortPoll: true });
-    for (const _ of [1, 2, 3]) await run.receive(1);
-    await turn();
+    for (const _ of [1, 2, 3, 4]) await turn();
     respond();
     expect(await polling).toHaveLength(1);
   });
