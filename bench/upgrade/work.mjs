@@ -239,7 +239,7 @@ async function files(app) {
       await until(async () =>
         assert.equal((await app.call('GET', `operations/${id}`)).status, 'done'),
       );
-      for (const line of lines()) app.arrive('lake', JSON.parse(line).data);
+      for (const line of lines()) app.arrive('lake', JSON.parse(JSON.parse(line).data));
     },
   };
 }
