@@ -176,7 +176,8 @@ async function prove(scenario, defer) {
   const postgres = await startTestPostgres();
   defer(() => postgres.stop());
   const pool = new Pool({ connectionString: postgres.url });
-  defer(() => pool.end());
+  // `end` resolves before the connections have closed, so the stop of Postgres may break them.
+  defer(() => pool.on('error', () => {}).end());
   const { serving, upgrade } = await scenario(defer, postgres.url);
   const app = await openApplication(serving, pool);
   defer(() => app.close());

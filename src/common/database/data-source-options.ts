@@ -114,7 +114,8 @@ export function dataSourceOptions(
 export function migrationOptions(databaseUrl: string, schema: ModuleSchema): DataSourceOptions {
   return {
     ...connection(databaseUrl, schema.module, 0),
-    poolSize: 1,
+    // The second connection opens only to report what a long migration waits for.
+    poolSize: 2,
     migrations: [...schema.migrations],
     migrationsTableName: 'migrations',
     migrationsTransactionMode: 'each',

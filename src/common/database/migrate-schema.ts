@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Logger } from '@nestjs/common';
 import { escapeIdentifier } from 'pg';
-import { DataSource, MigrationExecutor } from 'typeorm';
+import { DataSource, MigrationExecutor, type QueryRunner } from 'typeorm';
 import { StartRefused } from '#common/config/start-refused.js';
 import { errorCode } from '#common/errors/error-code.js';
 import { messageOf } from '#common/errors/message-of.js';
@@ -94,12 +94,36 @@ export async function requireSchema(session: Session, schema: string): Promise<v
   });
 }
 
+/** Names the sessions whose locks a migration waits for, such as a dump's. Never rejects. */
+function describeBlockers({ connection }: QueryRunner, pid: number): Promise<string> {
+  return connection.query<[{ pids: number[] }]>('SELECT pg_blocking_pids($1) AS pids', [pid]).then(
+    ([{ pids }]) =>
+      pids.length > 0 ? `. It waits for the Postgres session ${pids.join(' and ')}` : '',
+    (error: unknown) => `. Postgres does not say whether it waits: ${messageOf(error)}`,
+  );
+}
+
+/** New columns and indexes on expressions have no statistics until many rows have changed. */
+async function analyzeLargeTables(session: Session): Promise<void> {
+  const tables = await session.query<{ name: string }[]>(
+    `SELECT oid::regclass::text AS name FROM pg_class
+     WHERE relnamespace = quote_ident(current_schema())::regnamespace AND relkind = 'r' AND pg_relation_size(oid) > 100000`,
+  );
+  for (const { name } of tables) await session.query(`ANALYZE ${name}`);
+}
+
 /**
  * Logs each migration of an existing schema. The reports of a long run are warnings, so that
  * `millrace dev` shows them too.
  */
-async function executeWithProgress(schema: ModuleSchema, executor: MigrationExecutor) {
+async function executeWithProgress(
+  session: QueryRunner,
+  schema: ModuleSchema,
+  executor: MigrationExecutor,
+) {
   const pending = await executor.getPendingMigrations();
+  if (pending.length === 0) return;
+  const [{ pid }] = (await session.query('SELECT pg_backend_pid() AS pid')) as [{ pid: number }];
   const startedAt = performance.now();
   const elapsed = () => `${Math.round((performance.now() - startedAt) / 1_000)} s`;
   let level: 'debug' | 'log' | 'warn' = pending.length < schema.migrations.length ? 'log' : 'debug';
@@ -113,18 +137,24 @@ async function executeWithProgress(schema: ModuleSchema, executor: MigrationExec
       return up(runner);
     };
   }
+  let reporting: Promise<void> | undefined;
   const timer = setInterval(() => {
     level = 'warn';
-    logger.warn(`${step}, still running after ${elapsed()}`);
+    const report = `${step}, still running after ${elapsed()}`;
+    reporting = describeBlockers(session, pid).then((blockers) => logger.warn(report + blockers));
   }, REPORT_EVERY_MS);
-  await executor.executePendingMigrations().finally(() => clearInterval(timer));
-  if (pending.length > 0) logger[level](`Migrated the schema ${schema.module} in ${elapsed()}`);
+  await executor
+    .executePendingMigrations()
+    .then(() => analyzeLargeTables(session))
+    .finally(() => clearInterval(timer));
+  await reporting;
+  logger[level](`Migrated the schema ${schema.module} in ${elapsed()}`);
 }
 
-async function migrate(session: Session, schema: ModuleSchema, executor: MigrationExecutor) {
+async function migrate(session: QueryRunner, schema: ModuleSchema, executor: MigrationExecutor) {
   await requireSchema(session, schema.module);
   executor.transaction = 'each';
-  await executeWithProgress(schema, executor).catch((cause: unknown) => {
+  await executeWithProgress(session, schema, executor).catch((cause: unknown) => {
     // `refuseMixedSchema` sees only tables with a mark.
     if (duplicateStates.has(errorCode(cause)))
       throw new MixedSchema(schema.module, messageOf(cause), { cause });

@@ -103,6 +103,7 @@ export async function configureSession(
      SET search_path = ${client.escapeIdentifier(schema)};
      SET default_transaction_isolation = 'read committed';
      SET DateStyle = 'ISO';
+     SET standard_conforming_strings = on;
      SET statement_timeout = ${timeoutMs};
      SET idle_in_transaction_session_timeout = ${timeoutMs};
      SHOW transaction_read_only`,

@@ -64,6 +64,39 @@ describe('preparing a schema', () => {
     ]);
   });
 
+  it('names the session that blocks a migration, and gives new columns statistics', async () => {
+    class AddPath1700000000002 {
+      async up(runner: QueryRunner): Promise<void> {
+        await runner.query(String.raw`ALTER TABLE large ADD path text DEFAULT 'a\b'`);
+      }
+
+      async down(): Promise<void> {}
+    }
+    const toy = toySchema('held');
+    await migrateSchema(database.url, toy);
+    await database.query(`ALTER DATABASE ${database.name} SET standard_conforming_strings = off`);
+    await database.query(
+      'CREATE TABLE held.large WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 9999)',
+    );
+    const log = keptLog();
+    Logger.overrideLogger(log);
+    await withSession(database.url, async (dump) => {
+      const [{ pid }] = await dump.query<[{ pid: number }]>('SELECT pg_backend_pid() AS pid');
+      await dump.query('BEGIN');
+      await dump.query('LOCK held.large IN ACCESS SHARE MODE');
+      const migrations = [...toy.migrations, AddPath1700000000002];
+      const migrating = migrateSchema(database.url, { ...toy, migrations });
+      await eventually(
+        () => log.lines.join(),
+        (all) => all.includes(`It waits for the Postgres session ${pid}`),
+      );
+      await dump.query('COMMIT');
+      await migrating;
+    });
+    const common = `SELECT most_common_vals::text::text[] AS paths FROM pg_stats WHERE attname = 'path'`;
+    expect(await database.query(common)).toEqual([{ paths: [String.raw`a\b`] }]);
+  });
+
   it('rolls back a failed migration, keeps the previous ones, and continues next time', async () => {
     class Broken1700000000002 {
       async up(runner: { query(sql: string): Promise<unknown> }): Promise<void> {
