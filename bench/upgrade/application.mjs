@@ -35,7 +35,10 @@ export class Application {
   #newest = new Map();
   #loops = [];
   #stop = new AbortController();
-  #server = createServer((request, response) => void this.#receive(request, response));
+  #server = createServer(
+    { keepAliveTimeout: 0 },
+    (request, response) => void this.#receive(request, response),
+  );
 
   /** @param parts `client` and `outbox` of the former release, the same as `next`, and a `pool` */
   constructor(parts) {

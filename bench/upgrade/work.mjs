@@ -82,8 +82,14 @@ export async function customers(app) {
       { topics: TOPICS, tenant: `tenant-${at}` },
     ),
   );
-  await round('history', all);
-  await until(() => checkHistory(app));
+  // In parts, because a burst can make 0.1.0 repeat events before the upgrade has begun.
+  async function addHistory(some) {
+    for (let first = 0; first < some.length; first += 200) {
+      await round('history', some.slice(first, first + 200));
+      await until(() => checkHistory(app));
+    }
+  }
+  await addHistory(all);
   await forEach(troubled, async ({ id, status }) => {
     if (status) return app.refusals.set(id, status);
     await app.call('POST', `subscriptions/${id}/pause`);
@@ -94,10 +100,7 @@ export async function customers(app) {
   await forEach(troubled, ({ at, kind, events = 6, keys = 3 }) =>
     Promise.all(range(events).map((each) => publishFor(app, at, kind, each % keys))),
   );
-  await round(
-    'history',
-    all.filter(({ kind }) => !kind),
-  );
+  await addHistory(all.filter(({ kind }) => !kind));
   const isBehind = {
     partitions: (partitions) => partitions.some(({ behind, lag }) => behind && lag > 0),
   };

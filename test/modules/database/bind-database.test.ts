@@ -123,7 +123,7 @@ describe('a process of 0.1.0', () => {
   const { signal } = new AbortController();
   const old = { host: 'old', pid: 7, modules: ['cluster'], keys: [] };
 
-  async function expectToWaitFor(name: string, stop: () => Promise<void>): Promise<void> {
+  async function startAfter(name: string, stop: () => Promise<void>): Promise<string> {
     const log = keptLog();
     const starting = start(first, {}, log);
     await eventually(
@@ -132,7 +132,7 @@ describe('a process of 0.1.0', () => {
     );
     expect(await first.query(`SELECT FROM pg_namespace WHERE nspname = 'catalog'`)).toEqual([]);
     await stop();
-    expect(await starting).toBe('started');
+    return starting;
   }
 
   it('holds up a start while it answers the roll call', async () => {
@@ -149,11 +149,12 @@ describe('a process of 0.1.0', () => {
     );
     await topic.read();
     await register();
-    await expectToWaitFor('process 7 on old', () => {
+    const outcome = await startAfter('process 7 on old', () => {
       self = null;
       return answers.then(register);
     });
     await topic.close();
+    expect(outcome).toBe('started');
   });
 
   it('holds up a start while it uses the same database', async () => {
@@ -161,7 +162,7 @@ describe('a process of 0.1.0', () => {
       ({ url }) => new Client({ connectionString: url, application_name: 'millrace-queues' }),
     ) as [Client, Client];
     await Promise.all([same.connect(), other.connect()]);
-    await expectToWaitFor('a client of Postgres', () => same.end());
+    expect(await startAfter('a client of Postgres', () => same.end())).toBe('started');
     const log = keptLog();
     await other.query('SELECT');
     await start(first, {}, log).finally(() => other.end());
