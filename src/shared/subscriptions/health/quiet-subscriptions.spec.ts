@@ -79,7 +79,7 @@ function worldOf(kind: 'webhook' | 'queue' = 'webhook', quietAbove = 0, sampleSi
     }
     return reads;
   };
-  return { log, rows, topics, quiet, define, check, wait: (ms: number) => (now += ms) };
+  return { log, rows, directory, topics, quiet, define, check, wait: (ms: number) => (now += ms) };
 }
 
 type Case = [string, (world: ReturnType<typeof worldOf>) => unknown];
@@ -188,6 +188,18 @@ describe('a quiet subscription', () => {
     log.end += 1;
     await quiet.refresh();
     expect(quiet.has('uid')).toBe(false);
+  });
+
+  it.each([
+    ['leaves', null, false],
+    ['stays in', { at: '', reasons: [], events: 0 }, true],
+  ])('%s the lists after its recovery, if its last gap is %j', async (_, lastGap, isListed) => {
+    const { quiet, define, check, directory } = worldOf();
+    define({ tenant: 'acme' });
+    await check();
+    const health = { reason: null, message: null, since: '', losesAt: null, lastGap };
+    expect(quiet.checked(directory.find('uid')!, [], { state: 'healthy', ...health })).toBe(true);
+    expect(quiet.notable.has('uid')).toBe(isListed);
   });
 
   it('is forgotten with its definition', async () => {

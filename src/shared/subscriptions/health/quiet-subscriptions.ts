@@ -21,6 +21,10 @@ export const CHECKS_PER_ROUND = 100;
 
 type Floors = ReadonlyMap<string, FloorReading>;
 
+/** A past failure is none. Otherwise, each list and scrape would in time carry all customers. */
+const hasWarning = (health: DeliveryHealth | undefined): boolean =>
+  Boolean(health?.lastGap ?? health?.losesAt ?? health?.storageWarning);
+
 /**
  * Knows which subscriptions need no reading: the healthy ones that only follow the floors of their
  * topics. It watches these floors for them, and wakes them at the first sign of trouble (ADR 264).
@@ -64,7 +68,7 @@ export class QuietSubscriptions {
     return this.awake.size + this.quiet.size;
   }
 
-  /** The uids of all but those quiet subscriptions that have a tenant and no stored health. */
+  /** The uids of all but those quiet subscriptions that have a tenant and no warning. */
   get notable(): ReadonlySet<string> {
     return this.notableUids;
   }
@@ -131,7 +135,7 @@ export class QuietSubscriptions {
     if (state.kind === 'queue' && parts.some((part) => lagOf(part) > 0)) return false;
     this.awake.delete(uid);
     this.quiet.set(uid, health);
-    if (tenant !== null && health === undefined) this.notableUids.delete(uid);
+    if (tenant !== null && !hasWarning(health)) this.notableUids.delete(uid);
     return true;
   }
 
