@@ -75,6 +75,8 @@ export async function start(run) {
 
   async function readDeadLetters(customer) {
     const { data } = await call('GET', `/v1/subscriptions/${customer.id}/dead-letters`);
+    if (data.some(({ eventId }) => !eventId.endsWith(customer.id)))
+      run.fail(`${customer.id} has a dead letter of another tenant`);
     for (const { eventId } of data.filter((each) => customer.open.delete(each.eventId))) {
       ledger.arrive('dead letters', eventId);
       if ((customer.deadLetters += 1) === DEAD_LETTERS) await join(customer.slot);

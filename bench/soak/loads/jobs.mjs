@@ -16,6 +16,7 @@ export async function start(run) {
     queue: { resultSeconds: 120, perTenant: { concurrency: 2 } },
   });
 
+  let uniqueRuns = 0;
   const handlers = {
     async mail({ event: { data }, deliveryCount }) {
       if (deliveryCount === 1) latencies.add('job', data.at);
@@ -31,6 +32,9 @@ export async function start(run) {
     },
     async reindex({ event: { data } }) {
       await pause(200);
+      uniqueRuns += 1;
+      // The first version may have started, but the second must usually give way to the third.
+      if (uniqueRuns > 2.5 * data.round + 10) run.fail('Unique jobs are not merged.');
       if (data.version === VERSIONS.at(-1)) ledger.arrive('unique jobs', data.round);
     },
   };

@@ -43,12 +43,15 @@ export async function start(run) {
     // Somebody follows an order in the console.
     if (round % 12 === 0) sending.add(client.timeline(placed));
   });
+  const charged = { shipped: 0, cancelled: 0 };
   receiving.every(10, async () => {
     const { rows } = await installation.inDatabase('shop', (shop) => shop.query(TAKE_BOOKINGS));
     for (const { id, state, isCharge } of rows) {
       // During a restart, the timeout may also cancel an order that the carrier would take.
       if (state === 'cancelled') ledger.expect('refunds', id);
       ledger.arrive(isCharge ? 'charges' : 'refunds', id);
+      if (isCharge) charged[state] += 1;
     }
+    if (charged.cancelled > charged.shipped + 10) run.fail('The saga ships too few orders.');
   });
 }

@@ -279,7 +279,7 @@ export class PullSubscriber extends Subscriber {
     // Otherwise, the first poll after a quiet time would get the events of one partition only.
     if (!this.readsOn) await this.readAhead();
     // Or it would get a unique job whose duplicate is in the log already.
-    if (!this.hasReadToEnd && this.isComplete) {
+    if (!this.hasReadToEnd) {
       await this.readToEnd();
       this.hasReadToEnd = true;
     }

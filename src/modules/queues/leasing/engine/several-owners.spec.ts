@@ -35,6 +35,8 @@ describe('a queue with partitions in other processes', () => {
     simulation.leasesElsewhere = [19_998];
     simulation.store.acquire = () => new Promise(() => {});
     await queue().counts();
+    // A first poll would wait a second for the new partition, and this clock stands still.
+    await queue().receive({ ...DEMAND, maxEvents: 0 });
     simulation.owner.engine.onAssigned([{ topic: queue().state.topic, partition: 1 }]);
     expect(await received()).toEqual([0, 1]);
   });
