@@ -39,7 +39,7 @@ describe('the events of a request', () => {
       { uniquekey: 'é"' },
       { uniquekey: 'b' },
     ]);
-    expect(alias!.keys).toEqual(plain!.keys);
+    expect(JSON.stringify(alias!.keys)).toBe(JSON.stringify(plain!.keys));
   });
 
   it('have the fingerprint that earlier versions stored for the header', () => {
