@@ -469,3 +469,20 @@ describe('a queue', () => {
     ).resolves.toBeUndefined();
   });
 });
+
+it('repeats no acknowledged message that lies behind events which a lane reads again', async () => {
+  const perTenant = { concurrency: 1, maxPerSecond: null };
+  const job = (delayMs: number) => ({ ...PLAIN, tenant: 'x', delayMs });
+  const playing = play({ ordered: false, maxOutstanding: 1_000, perTenant }, async (run) => {
+    await run.publish([job(2_000), PLAIN]);
+    await run.publish([PLAIN, job(6_000)]);
+    await run.receive(2);
+    await run.fillShare('all');
+    await run.settleMany([3, 0], { verb: 'ack' });
+    await run.wait(11_000, null);
+    await run.publish([job(0)]);
+    await run.finishAndSleep(0);
+    await run.receive(1);
+  });
+  await expect(playing).resolves.toBeUndefined();
+});

@@ -270,7 +270,9 @@ export class LaneFloods implements LaneRule {
     }
     if (!this.has(event)) {
       let flood = this.endingBefore('perTenant', event) ?? this.endingBefore('perKey', event);
-      if (offset >= this.startsFrom)
+      // No flood starts at an event that is read again. The position could jump over the settled
+      // events after it, so these would get no exception, and the flood would feed them later.
+      if (offset >= Math.max(this.startsFrom, this.parts.position.readUntil))
         flood ??=
           this.startIfStopped(event) ??
           this.startIfFull('perKey', event) ??
