@@ -68,14 +68,14 @@ async function pack(archive: tar.Pack, { path, mode, modifiedAt, content }: Entr
   return checksumLine(path, hash);
 }
 
-/** What an archive says about itself. */
+/** The metadata of an archive. */
 export interface Description {
   readonly startedAt: Date;
   /** That of the data, so that an older Millrace can use a backup from before its upgrade. */
   readonly directoryFormat: string;
 }
 
-/** What an archive is made of, and where it goes. */
+/** The content and the destination of an archive. */
 export interface ArchivePlan extends Description {
   readonly fill: (add: EntrySink) => Promise<void>;
   readonly store: (chunks: AsyncIterable<Buffer>) => Promise<void>;
