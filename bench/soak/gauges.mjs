@@ -19,7 +19,7 @@ const POSTGRES = `
 
 /** The latencies since the last sample. */
 export class Latencies {
-  #times = { publish: [], webhook: [], job: [], console: [] };
+  #times = { publish: [], webhook: [], job: [], console: [], 'a bare write': [] };
 
   /** @param since Unix milliseconds */
   add(name, since) {
