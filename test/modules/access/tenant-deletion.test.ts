@@ -1,5 +1,7 @@
 import { jest } from '@jest/globals';
+import { Logger } from '@nestjs/common';
 import { getDataSourceToken } from '@nestjs/typeorm';
+import pDefer from 'p-defer';
 import type { DataSource } from 'typeorm';
 
 import type { ModuleName } from '#kafka/contracts/module-names.js';
@@ -8,6 +10,7 @@ import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { requestClientOf } from '#kafka/transport/tokens.js';
 import type { TenantDeletionView } from '#modules/access/http/tenant-deletion.dto.js';
+import { TenantDeletionStore } from '#modules/access/persistence/tenant-deletion.store.js';
 import { ScheduleStore } from '#modules/scheduler/persistence/schedule.store.js';
 import { SurveyRotation } from '#modules/access/use-cases/survey-rotation.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
@@ -23,6 +26,7 @@ describe('the deletion of a tenant', () => {
   let access: ModuleApp;
   let others: ModuleApp;
   let queues: ModuleApp | undefined;
+  let secondAccess: ModuleApp | undefined;
   let topic: string;
 
   const start = async (...modules: ModuleName[]) =>
@@ -62,7 +66,11 @@ describe('the deletion of a tenant', () => {
       await log.write({ homes });
     });
   });
-  afterEach(() => void jest.restoreAllMocks());
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    await secondAccess?.stop();
+    secondAccess = undefined;
+  });
   afterAll(async () => {
     await Promise.all([access, others, queues].map((app) => app?.stop()));
     await bed.database.drop();
@@ -144,6 +152,35 @@ describe('the deletion of a tenant', () => {
     expect((await others.client.must('GET', `/v1/subscriptions?tenant=${tenant}`))['data']).toEqual(
       [],
     );
+  });
+
+  it('logs no failure if another process finishes it during a request', async () => {
+    queues ??= await start('queues');
+    const tenant = uniqueName('tenant');
+    const warn = jest.spyOn(Logger.prototype, 'warn');
+    const next = jest.spyOn(get<TenantDeletionStore>(access, TenantDeletionStore), 'next');
+    const requests = get<RequestClient>(access, requestClientOf('access'));
+    const request = requests.request.bind(requests);
+    const refusal = pDefer();
+    jest.spyOn(requests, 'request').mockImplementation(async (contract, ...rest) => {
+      if (contract.owner !== 'scheduler') return request(contract, ...rest);
+      secondAccess = await start('access');
+      await finished(tenant);
+      await eventually(
+        () => get<TenantDirectory>(others, TenantDirectory).current(tenant),
+        (state) => state?.status === 'deleted',
+      );
+      return request(contract, ...rest).catch((error: unknown) => {
+        next.mockClear();
+        refusal.resolve();
+        throw error;
+      });
+    });
+
+    await remove(tenant);
+    await refusal.promise;
+    await untilPasses(async () => expect(next).toHaveBeenCalledWith('scheduler'));
+    expect(warn).not.toHaveBeenCalledWith(expect.stringContaining('tenants in scheduler failed'));
   });
 
   it("leaves the things of the id's next owner alone, also in a late request", async () => {
