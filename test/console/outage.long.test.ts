@@ -103,10 +103,11 @@ async function expectList(givenUp: number): Promise<void> {
     await more.evaluateAll((buttons) => buttons.forEach((button) => button.click()));
     const statuses = await cell(portal, 'Status').allTextContents();
     const count = (word: RegExp) => statuses.filter((status) => word.test(status)).length;
-    expect([/Delivered/, /Waiting|Retrying/, /Given up/].map(count)).toEqual([
+    expect([/Delivered/, /Waiting|Retrying/, /Given up/, /Unknown/].map(count)).toEqual([
       accepted.length,
       missing() - givenUp,
       givenUp,
+      0,
     ]);
   });
   expect(new Set(await cell(portal, 'Key').allTextContents()).size).toBe(published);
