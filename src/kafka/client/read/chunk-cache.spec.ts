@@ -31,6 +31,20 @@ describe('the chunk cache', () => {
     expect([chunks.find(0), cache.heldBytes]).toEqual([undefined, 0]);
   });
 
+  it('evicts the expired chunks that nobody asks for, although it has room', () => {
+    let now = 0;
+    const cache = new ChunkCache(100, () => now);
+    const [quiet, busy] = [cache.partition(), cache.partition()];
+    quiet.add(chunk(0, 1));
+    quiet.add(chunk(1, 2));
+    now = 1;
+    quiet.add(chunk(2, 3));
+    now += FRESH_MS;
+    busy.add(chunk(0, 1));
+    expect([quiet.bytesAfter(0), cache.heldBytes]).toEqual([10, 20]);
+    expect(quiet.find(2)).toBeDefined();
+  });
+
   it('evicts the least recently used chunk of all partitions', () => {
     const cache = new ChunkCache(20);
     const [a, b] = [cache.partition(), cache.partition()];

@@ -55,7 +55,9 @@ export class ChunkCache {
     this.owners.set(chunk, owner);
     this.heldBytes += chunk.bytes;
     for (const [oldest, holder] of this.owners) {
-      if (this.heldBytes <= this.maxBytes || oldest === chunk) break;
+      if (oldest === chunk) break;
+      // The reader for which an expired chunk was kept may never come for it.
+      if (this.heldBytes <= this.maxBytes && !holder.isExpired(oldest)) break;
       holder.remove(oldest);
     }
   }
@@ -93,12 +95,17 @@ export class PartitionChunks {
   find(offset: number): Chunk | undefined {
     const chunk = this.chunks[this.lastFrom(offset)];
     if (chunk === undefined || chunk.next <= offset) return undefined;
-    if (this.cache.now() - this.addedAt.get(chunk)! > FRESH_MS) {
+    if (this.isExpired(chunk)) {
       this.remove(chunk);
       return undefined;
     }
     this.cache.touch(chunk, this);
     return chunk;
+  }
+
+  /** Whether one of these chunks is too old to be used. */
+  isExpired(chunk: Chunk): boolean {
+    return this.cache.now() - this.addedAt.get(chunk)! > FRESH_MS;
   }
 
   add(chunk: Chunk): void {
