@@ -164,13 +164,14 @@ describe('the deletion of a tenant', () => {
     const refusal = pDefer();
     jest.spyOn(requests, 'request').mockImplementation(async (contract, ...rest) => {
       if (contract.owner !== 'scheduler') return request(contract, ...rest);
-      secondAccess = await start('access');
+      secondAccess ??= await start('access');
       await finished(tenant);
       await eventually(
         () => get<TenantDirectory>(others, TenantDirectory).current(tenant),
         (state) => state?.status === 'deleted',
       );
       return request(contract, ...rest).catch((error: unknown) => {
+        warn.mockClear();
         next.mockClear();
         refusal.resolve();
         throw error;
