@@ -103,6 +103,7 @@ const SLOW = [
   'conformance/bad-peers',
   'crash/abuse',
   'crash/customers',
+  'crash/failovers',
   'crash/failures',
   'crash/full-memory',
   'crash/shop',

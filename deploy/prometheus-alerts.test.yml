@@ -404,3 +404,19 @@ tests:
         expr: count by (alertname, instance) (ALERTS{alertstate="firing",module="webhooks"})
         exp_samples:
           - { value: 1, labels: '{alertname="MillracePartitionsUnserved",instance="stuck"}' }
+
+  - name: a failover of Postgres raises one alert for an hour, whatever the number of processes
+    interval: 1m
+    input_series:
+      - series: 'millrace_database_failover_timestamp_seconds{job="db",instance="a",since="S",until="U"}'
+        values: '60x90'
+      - series: 'millrace_database_failover_timestamp_seconds{job="db",instance="b",since="S",until="T"}'
+        values: '59x90'
+    promql_expr_test:
+      - eval_time: 2m
+        expr: count by (alertname, since, until) (ALERTS{alertstate="firing",job="db"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceDatabaseFailedOver",since="S",until="U"}' }
+      - eval_time: 70m
+        expr: ALERTS{job="db"}
+        exp_samples: []

@@ -502,6 +502,20 @@ groups:
             GET /v1/tenants?status=deleting names the tenants, and GET /v1/tenants/{id}/deletion the
             error. Start the module that it names. The deletion then continues by itself.
 
+      - alert: MillraceDatabaseFailedOver
+        expr: |
+          topk by (namespace, job) (1, max by (namespace, job, since, until)
+            (millrace_database_failover_timestamp_seconds > time() - 3600))
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Postgres may have lost what it stored from {{ $labels.since }} to {{ $labels.until }}.'
+          description: >-
+            It has failed over. Events are delivered again. Scheduled events, cancellations,
+            idempotency keys, seeks, redrives and changes of schedules and batch jobs may be missing.
+            GET /v1/activity/audit?action=change.lost names the lost changes of definitions, and
+            Millrace has paused the subscriptions among them. See docs/failover.md.
+
       - alert: MillraceOutboxStuck
         expr: max by (namespace, job, module) (millrace_outbox_oldest_age_seconds) > 60
         for: 2m

@@ -9,6 +9,7 @@ import { LogModule } from '#kafka/client/log.module.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
 import { DiskWatch } from '#platform/disk-watch.js';
+import { FailoverReport } from '#platform/failover-report.js';
 import { KeyGauge } from '#platform/key-gauge.js';
 import { AdoptionModule } from '#shared/publishing/adoption/adoption.module.js';
 import { DocumentsModule } from '#platform/api-docs/documents.controller.js';
@@ -58,7 +59,7 @@ export class AppModule {
       chosen.push((await import('#platform/dev/dev.module.js')).DevModule);
     return {
       module: AppModule,
-      providers: [DiskWatch, KeyGauge, showModules(settings.modules)],
+      providers: [DiskWatch, FailoverReport, KeyGauge, showModules(settings.modules)],
       imports: [
         ConfigurationModule.forRoot(settings),
         CommonModule,

@@ -29,10 +29,8 @@ async function start(
   const spawned = new Promise<void>((resolve) => {
     running.platform = startPlatform(requested, logger, stopping, resolve);
   });
-  const [platform, { startApp, releaseClients, stopApp, urlOf, hasNoTopics }] = await Promise.all([
-    running.platform!,
-    spawned.then(() => import('#platform/application.js')),
-  ]);
+  const [platform, { startApp, releaseClients, stopApp, urlOf, hasNoTopics, heartbeatsOf }] =
+    await Promise.all([running.platform!, spawned.then(() => import('#platform/application.js'))]);
   const { Registration } = await import('#platform/database/registration.js');
   const registration = new Registration(platform.settings, logger, stopping, drainAndFail);
   running.registration = registration;
@@ -50,7 +48,13 @@ async function start(
     await stopApp(app);
   };
   const { KafkaWatch } = await import('#platform/database/kafka-watch.js');
-  running.kafkaWatch = new KafkaWatch(platform.settings, logger, stopping, drainAndFail);
+  running.kafkaWatch = new KafkaWatch(
+    platform.settings,
+    logger,
+    stopping,
+    drainAndFail,
+    heartbeatsOf(app),
+  );
   running.kafkaWatch.task.start();
   tuneHeap();
   announce(requested, platform, { url: urlOf(app), envFile, isEmpty: hasNoTopics(app) });

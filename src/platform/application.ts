@@ -10,6 +10,8 @@ import { TaskRunner } from '#common/async/task-runner.js';
 import { httpConfig } from '#common/config/http.config.js';
 import { logConfig } from '#common/config/log.config.js';
 import type { AppSettings } from '#common/config/settings.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
+import type { Heartbeat } from '#common/database/failover/heartbeat.js';
 import { LISTEN_BACKLOG } from '#common/http/accept-queue.js';
 import { configureHttp } from '#common/http/configure-http.js';
 import { httpAdapter } from '#common/http/http-adapter.js';
@@ -99,6 +101,10 @@ export function urlOf(app: NestFastifyApplication): string {
 /** Whether the catalog is empty, as in a new installation. */
 export const hasNoTopics = (app: NestFastifyApplication): boolean =>
   [...app.get<StateTable<TopicState>>(stateTableOf(topicsState)).uids()].length === 0;
+
+/** The newest heartbeat of each module's schema. The map stays current. */
+export const heartbeatsOf = (app: NestFastifyApplication): ReadonlyMap<string, Heartbeat> =>
+  app.get(FailoverWatch).heartbeats;
 
 const RELEASE_CLIENTS_MS = 250;
 

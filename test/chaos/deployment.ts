@@ -11,7 +11,7 @@ import { grantDocumentedPermissions, grantOptionalPermissions } from '../kafka/p
 import { ThreeNodes } from '../kafka/three-nodes.mjs';
 import { foreignKafka } from '../support/kafka-groups.js';
 import { untilPasses } from '../support/until-passes.js';
-import { databaseUrlAt, ReplicatedPostgres } from './replicated-postgres.js';
+import { databaseUrlAt, ReplicatedPostgres } from '../support/replicated-postgres.js';
 
 const HOST = '127.0.0.1';
 /** Two instances share the 80 connections of Postgres. */
@@ -107,7 +107,7 @@ export class Deployment implements Target {
   untilWhole(): Promise<number> {
     return untilPasses(async () => {
       for (const instance of this.instances) await call(instance, 'GET', '/readyz');
-      await this.postgres.untilSynchronous();
+      await this.postgres.untilStreaming();
       const { brokers, quorum, partitions } = await call<Cluster>(this, 'GET', '/v1/cluster');
       const unhealthy = partitions.underReplicated + partitions.belowMinimum + partitions.offline;
       if (quorum === null || unhealthy > 0 || brokers.some(({ state }) => state !== 'up'))

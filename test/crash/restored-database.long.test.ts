@@ -11,9 +11,10 @@ const stream = { topic: 'orders', kind: 'stream', start: 'earliest' };
 const filterOf = (type: string) => ({ filter: { exact: { type } } });
 
 describe('a database that is restored from a backup', () => {
+  const settings: Record<string, string> = {};
   let millrace: RealMillrace;
   beforeAll(async () => {
-    millrace = await RealMillrace.create();
+    millrace = await RealMillrace.create(undefined, settings);
   });
   afterAll(() => millrace.remove());
 
@@ -30,7 +31,7 @@ describe('a database that is restored from a backup', () => {
       ({ length }) => length === count,
     );
 
-  it('is valid for all modules, whatever changed since', async () => {
+  it('is valid for all modules if the operator declares it, whatever changed since', async () => {
     await ask('PUT', TOPIC, { partitions: 1, maxEventBytes: 5_000 });
     for (const id of ['changed', 'deleted'])
       await ask('POST', '/v1/subscriptions', { ...stream, ...filterOf('old'), id });
@@ -49,6 +50,7 @@ describe('a database that is restored from a backup', () => {
     await millrace.stop();
     await restore();
 
+    settings['MILLRACE_DATABASE_RESTORED'] = 'last-night';
     await millrace.start();
     const publisher = { url: millrace.url, adminKey: key };
     const publish = (type: string) => () =>
@@ -63,5 +65,42 @@ describe('a database that is restored from a backup', () => {
     await ask('PATCH', '/v1/subscriptions/changed', filterOf('last'));
     await eventually(publish('last'), Boolean);
     expect(await typesIn('changed', 2)).toEqual(['old', 'last']);
+    await expect(ask('GET', '/v1/keys/revoked')).resolves.toBeDefined();
+  });
+
+  const failovers = async () =>
+    (await ask<{ data: unknown[] }>('GET', '/v1/activity/audit?action=database.failed-over')).data
+      .length;
+
+  /** Takes a snapshot, does the work, ends Millrace, and starts it on the snapshot. */
+  async function goBackOver(work: () => Promise<unknown>, signal: NodeJS.Signals): Promise<void> {
+    const before = await failovers();
+    await millrace.stop();
+    const restore = await millrace.backUpDatabase();
+    await millrace.start();
+    await work();
+    await (signal === 'SIGKILL' ? millrace.kill('everything') : millrace.stop(signal));
+    await restore();
+    await millrace.start();
+    await eventually(failovers, (count) => count === before + 1);
+  }
+
+  it('counts as a failover otherwise, also if only a state topic shows it', async () => {
+    const { key } = await ask<{ key: string }>('POST', '/v1/keys', {
+      id: 'leaked',
+      scopes: ['manage'],
+    });
+    await goBackOver(() => ask('DELETE', '/v1/keys/leaked'), 'SIGKILL');
+    await expect(ask('GET', '/v1/keys/leaked')).rejects.toThrow('404');
+    await expect(call({ url: millrace.url, adminKey: key }, 'GET', '/v1/topics')).rejects.toThrow(
+      '401',
+    );
+  });
+
+  it('counts as a failover if only Postgres had the lost data, and its declaration is an old one', async () => {
+    await ask('PUT', '/v1/topics/reminders', { partitions: 1 });
+    settings['MILLRACE_DATABASE_RESTORED'] = 'last-night';
+    const path = '/v1/topics/reminders/scheduled-events?type=reminder&delaySeconds=3600';
+    await goBackOver(() => ask('POST', path, {}), 'SIGTERM');
   });
 });

@@ -425,15 +425,15 @@ describe('millrace', () => {
     ]);
   });
 
-  it('fails for a schema registry that a ready process warns of', async () => {
-    const checks = [{ name: 'schema-registry', ok: true, detail: 'Warning: It refuses.' }];
-    const fetch = async () => Response.json({ ...HEALTHY, checks });
-    const { code, stdout } = await millrace('doctor --json', { fetch });
-    expect([code, jsonLines(stdout)[1]]).toEqual([
-      1,
-      { name: 'schema-registry', ok: false, detail: 'It refuses.' },
-    ]);
-  });
+  it.each(['schema-registry', 'failover'])(
+    'fails if a ready process warns in its check %s',
+    async (name) => {
+      const checks = [{ name, ok: true, detail: 'Warning: It refuses.' }];
+      const fetch = async () => Response.json({ ...HEALTHY, checks });
+      const { code, stdout } = await millrace('doctor --json', { fetch });
+      expect([code, jsonLines(stdout)[1]]).toEqual([1, { name, ok: false, detail: 'It refuses.' }]);
+    },
+  );
 
   it('waits for partitions that are not served, and fails if that is not the only fault', async () => {
     const unserved = { name: 'queues.delivery', ok: true, detail: 'Warning: 2 are not served.' };

@@ -12,6 +12,10 @@ export interface DatabaseSettings {
   readonly connections?: number;
   /** The codes of refused starts, with which modules give up the rows of another database. */
   readonly abandoned?: readonly string[];
+  /** The name under which the operator declares that the database was restored on purpose. */
+  readonly declaredRestore?: string;
+  /** Kafka's copy of each module's heartbeat, which the platform reads. The database must have it. */
+  readonly heartbeats?: ReadonlyMap<string, { readonly epoch: number; readonly number: number }>;
   /** The connections of each module, which the platform derives; undefined: 5. */
   readonly poolSizes?: Readonly<Record<string, number>>;
 }
@@ -34,6 +38,7 @@ export function requestedDatabase(env: Environment): Partial<DatabaseSettings> {
     url: loadDatabaseUrl(variables),
     connections: variables.integer('MILLRACE_DATABASE_CONNECTIONS', MIN_DATABASE_CONNECTIONS),
     abandoned: variables.list('MILLRACE_ABANDON_DATABASE'),
+    declaredRestore: variables.optional('MILLRACE_DATABASE_RESTORED'),
   };
 }
 

@@ -14,10 +14,12 @@ const MOVING_WITHIN_MS = 2_000;
 const TOO_MANY_CONNECTIONS = '53300';
 const RETRY_AFTER_MS = 250;
 
-/** The options of pg's pool, and one more. */
+/** The options of pg's pool, and more. */
 export interface ConnectionPoolConfig extends PoolConfig {
   /** How long a caller waits while all connections are in use; default: 15 s. */
   readonly busyTimeoutMs?: number;
+  /** Called when a connection returns that may have changed rows. */
+  readonly onWrite?: () => void;
 }
 
 type Release = (error?: Error) => void;
@@ -32,6 +34,9 @@ export class ConnectionPool {
   private readonly pool: Pool;
   private readonly waiting = new WaitQueue<undefined, Turn>();
   private readonly busyTimeoutMs: number;
+  private readonly onWrite: (() => void) | undefined;
+  private readonly open = new Set<PoolClient>();
+  private readonly retired = new WeakSet<PoolClient>();
   private free: number;
   private releasedAt = -Infinity;
   /** The error that showed an outage, while it lasts. */
@@ -41,6 +46,9 @@ export class ConnectionPool {
     this.pool = new Pool({ ...config, Client: TimelyClient });
     this.free = this.pool.options.max;
     this.busyTimeoutMs = config.busyTimeoutMs ?? BUSY_TIMEOUT_MS;
+    this.onWrite = config.onWrite;
+    this.pool.on('connect', (client) => this.open.add(client));
+    this.pool.on('remove', (client) => this.open.delete(client));
   }
 
   /** Whether all connections are in use, and Postgres has just served one of them. */
@@ -74,6 +82,11 @@ export class ConnectionPool {
     return work(client).finally(() => this.release(client));
   }
 
+  /** Lends no present connection again. After a failover, it may still lead to the former primary. */
+  retireConnections(): void {
+    for (const client of this.open) this.retired.add(client);
+  }
+
   /** Closes the connections when they are released. Waiting callers fail. */
   end(done: () => void): void {
     this.pool.end(done);
@@ -86,7 +99,8 @@ export class ConnectionPool {
       if (this.free > 0) this.free -= 1;
       else await this.waitForTurn(deadline);
       try {
-        const client = await this.pool.connect();
+        let client = await this.pool.connect();
+        for (; this.retired.has(client); client = await this.pool.connect()) client.release(true);
         this.outage = undefined;
         return client;
       } catch (error) {
@@ -122,8 +136,11 @@ export class ConnectionPool {
   private release(client: PoolClient, error?: Error): void {
     client.release(error);
     this.releasedAt = performance.now();
-    if (client instanceof TimelyClient && client.timeout !== undefined)
-      this.beginOutage(client.timeout);
+    if (client instanceof TimelyClient) {
+      if (client.timeout !== undefined) this.beginOutage(client.timeout);
+      if (client.hasWritten) this.onWrite?.();
+      client.hasWritten = false;
+    }
     this.endTurn();
   }
 

@@ -60,12 +60,25 @@ export interface ModuleSchema {
   readonly migrations: readonly MigrationClass[];
   /** Whether `RowProbe` uses this module's pool. That suits one with light, regular queries. */
   readonly hostsProbe?: boolean;
+  /**
+   * SQL that runs once after a failover, before any other statement: see `raiseEpochsIn`. Sequences
+   * need none.
+   * @param epoch above every epoch that Postgres may have lost
+   */
+  readonly afterFailover?: (epoch: number) => string;
+}
+
+/** Lets `FailoverWatch` follow a module's pool. */
+export interface PoolListener {
+  /** Gets each new connection before it is lent. If it rejects, the connection has failed. */
+  readonly onConnect: (client: ClientBase) => Promise<void>;
+  readonly onWrite: () => void;
 }
 
 const driver = { ...pg, Pool: ConnectionPool };
 
 /** @param timeoutMs of a statement; 0: none */
-function connection(url: string, module: string, timeoutMs: number) {
+function connection(url: string, module: string, timeoutMs: number, listener?: PoolListener) {
   return {
     type: 'postgres',
     url,
@@ -83,7 +96,11 @@ function connection(url: string, module: string, timeoutMs: number) {
       keepAlive: true,
       idleTimeoutMillis: 30_000,
       query_timeout: timeoutMs === 0 ? undefined : RESPONSE_TIMEOUT_MS,
-      onConnect: (client: ClientBase) => configureSession(client, module, timeoutMs),
+      onConnect: async (client: ClientBase) => {
+        await configureSession(client, module, timeoutMs);
+        await listener?.onConnect(client);
+      },
+      onWrite: listener?.onWrite,
     },
   } as const;
 }
@@ -98,9 +115,10 @@ export function dataSourceOptions(
   schema: ModuleSchema,
   onConnectionLost: (error: Error) => void,
   poolSize = 5,
+  listener?: PoolListener,
 ): DataSourceOptions {
   return {
-    ...connection(databaseUrl, schema.module, STATEMENT_TIMEOUT_MS),
+    ...connection(databaseUrl, schema.module, STATEMENT_TIMEOUT_MS, listener),
     poolSize,
     entities: [...schema.entities],
     namingStrategy: new SnakeCaseColumns(),

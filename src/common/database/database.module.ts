@@ -1,4 +1,5 @@
 import {
+  Global,
   Inject,
   Logger,
   Module,
@@ -18,6 +19,8 @@ import { HealthRegistry } from '#common/health/health-registry.js';
 import { poolOf } from './connection-pool.js';
 import { dataSourceOptions, type EntityClass, type ModuleSchema } from './data-source-options.js';
 import { translateDatabaseError } from './database.errors.js';
+import { FailoverWatch } from './failover/failover-watch.js';
+import { CreateHeartbeat1798588800080 } from './failover/heartbeat-table.js';
 import { MarkFormat0000000000002 } from './format-mark.js';
 import { migrateSchema } from './migrate-schema.js';
 import { RowProbe } from './row-probe.js';
@@ -30,10 +33,14 @@ const logger = new Logger('Database');
 function openDataSource(
   { url, poolSizes }: ConfigType<typeof databaseConfig>,
   schema: ModuleSchema,
+  failovers: FailoverWatch,
 ): Promise<DataSource> {
   const lost = (error: unknown) =>
     logger.warn(`${schema.module} lost a connection to Postgres: ${messageOf(error)}`);
-  const options = dataSourceOptions(url, schema, lost, poolSizes?.[schema.module]);
+  const options = dataSourceOptions(url, schema, lost, poolSizes?.[schema.module], {
+    onConnect: (client) => failovers.admit(client, schema),
+    onWrite: () => failovers.noteWrite(),
+  });
   const open = async () => {
     await migrateSchema(url, schema);
     return new DataSource(options).initialize();
@@ -41,9 +48,10 @@ function openDataSource(
   return waitForPostgres(url, open, { onWaiting: (message) => logger.warn(message) });
 }
 
-/** Gives all modules of a process the same probe. */
-@Module({ providers: [RowProbe], exports: [RowProbe] })
-class RowProbeModule {}
+/** What all modules of a process share, because they have the same database. */
+@Global()
+@Module({ providers: [RowProbe, FailoverWatch], exports: [RowProbe, FailoverWatch] })
+export class SharedDatabaseModule {}
 
 const repository = (entity: EntityClass, module: string): Provider => ({
   provide: getRepositoryToken(entity, module),
@@ -69,25 +77,31 @@ export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
   ) {}
 
   static forModule(own: ModuleSchema): DynamicModule {
-    const schema = { ...own, migrations: [MarkFormat0000000000002, ...own.migrations] };
+    const migrations = [MarkFormat0000000000002, CreateHeartbeat1798588800080, ...own.migrations];
+    const schema = { ...own, migrations };
     DatabaseModule.schemas.set(schema.module, schema);
     const token = getDataSourceToken(schema.module);
     const shared: Provider[] = [
       {
         provide: token,
-        useFactory: async (database: ConfigType<typeof databaseConfig>, probe: RowProbe) => {
-          const dataSource = await openDataSource(database, schema);
+        useFactory: async (
+          database: ConfigType<typeof databaseConfig>,
+          probe: RowProbe,
+          failovers: FailoverWatch,
+        ) => {
+          const dataSource = await openDataSource(database, schema, failovers);
+          failovers.onFailover(schema.module, () => poolOf(dataSource)?.retireConnections());
           probe.add(dataSource, schema.hostsProbe);
           return dataSource;
         },
-        inject: [databaseConfig.KEY, RowProbe],
+        inject: [databaseConfig.KEY, RowProbe, FailoverWatch],
       },
       ...schema.entities.map((entity) => repository(entity, schema.module)),
     ];
     return {
       module: DatabaseModule,
       global: true,
-      imports: [RowProbeModule],
+      imports: [SharedDatabaseModule],
       providers: [
         ...shared,
         { provide: OWN_DATA_SOURCE, useExisting: token },

@@ -7,6 +7,13 @@ import { FORMAT } from './format-mark.js';
 /** Says which tables this build understands. Triggers refuse some writes of older builds (ADR 265). */
 export const DATA_FORMAT = `SET millrace.data_format = ${FORMAT}`;
 
+/**
+ * With `off`, a crash of Postgres loses commits that it has confirmed. Any other level stays, and is
+ * set too, so that a reload of the server's configuration cannot lower it.
+ */
+const DURABLE_COMMITS = `SELECT set_config('synchronous_commit',
+  replace(current_setting('synchronous_commit'), 'off', 'on'), false)`;
+
 /** Long, because a loaded machine is no outage. A server that is down refuses at once. */
 export const CONNECT_TIMEOUT_MS = 10_000;
 /** The limit of a statement, and of a pause within a transaction. */
@@ -20,6 +27,7 @@ const READ_ONLY = '25006';
 const poolerRejection =
   /unsupported startup parameter|authentication failed|no such (?:database|user)|does not exist|SSL required/;
 
+const WRITES = /\b(?:INSERT|UPDATE|DELETE)\b/;
 const PREPARED = /^\/\* prepared as ([\w-]+) \*\//;
 
 /**
@@ -55,6 +63,8 @@ export interface StartupSession extends Session {
 export class TimelyClient extends Client {
   /** The timeout that has closed the connection. */
   timeout: Error | undefined;
+  /** Whether a statement may have changed rows. The pool reads and resets it. */
+  hasWritten = false;
 
   constructor(config?: string | ClientConfig) {
     super(config);
@@ -62,8 +72,10 @@ export class TimelyClient extends Client {
     // next query of the connection reports the loss.
     this.on('error', () => undefined);
     const query = this.query as (...parts: unknown[]) => unknown;
-    this.query = ((statement: unknown, ...rest: unknown[]) =>
-      this.closeIfUseless(query.call(this, named(statement), ...rest))) as Client['query'];
+    this.query = ((statement: unknown, ...rest: unknown[]) => {
+      this.hasWritten ||= typeof statement === 'string' && WRITES.test(statement);
+      return this.closeIfUseless(query.call(this, named(statement), ...rest));
+    }) as Client['query'];
   }
 
   private closeIfUseless(result: unknown): unknown {
@@ -104,6 +116,7 @@ export async function configureSession(
      SET default_transaction_isolation = 'read committed';
      SET DateStyle = 'ISO';
      SET standard_conforming_strings = on;
+     ${DURABLE_COMMITS};
      SET statement_timeout = ${timeoutMs};
      SET idle_in_transaction_session_timeout = ${timeoutMs};
      SHOW transaction_read_only`,

@@ -23,6 +23,7 @@ export const auditActions = [
   ...(['source.created', 'source.changed', 'source.deleted'] as const),
   ...(['job.created', 'job.retried', 'job.cancelled', 'job.deleted'] as const),
   ...(['scheduled-event.retried', 'scheduled-event.deleted'] as const),
+  ...(['database.failed-over', 'change.lost'] as const),
 ] as const;
 export type AuditAction = (typeof auditActions)[number];
 
@@ -32,6 +33,9 @@ export const auditActorSchema = s.object({
   keyUid: s.string(),
   tenant: s.nullable(s.string()),
 });
+
+/** The actor of what Millrace does after a failover of Postgres. */
+export const FAILOVER_ACTOR = { keyId: '(failover)', keyUid: 'failover', tenant: null };
 
 const subject = s.object({
   type: s.choice([
@@ -44,6 +48,7 @@ const subject = s.object({
     'scheduled-event',
     'schedule',
     'tenant',
+    'database',
   ]),
   uid: s.string(),
   id: s.string('For a topic, its name. For an encryption key, its fingerprint.'),
@@ -70,6 +75,14 @@ const details = s.object({
   now: s.optional(s.boolean('Whether an encryption key was retired with `now`.')),
   force: s.optional(s.boolean("Whether a tenant's id was released with `force`.")),
   isExport: s.optional(s.boolean('Whether a new job writes files.')),
+  since: s.optional(s.time('The start of the time that a failover may have lost.')),
+  until: s.optional(s.time('The end of that time.')),
+  change: s.optional(
+    s.choice(
+      ['created', 'changed', 'deleted', 'missing'],
+      'What a failover has lost. `missing`: Kafka no longer has the entity, so it was probably deleted.',
+    ),
+  ),
 });
 export type AuditDetails = s.Infer<typeof details>;
 

@@ -113,6 +113,7 @@ export const schemasState = defineState({
 
 /** A topic was removed from the catalog. If it was managed, its data was deleted too. */
 export const topicDeleted = defineEvent({
+  deletes: topicsState,
   name: 'catalog.topic.deleted.v1',
   owner: 'catalog',
   description: 'A topic was removed from the catalog.',

@@ -37,6 +37,8 @@ export interface EventContract<Payload> extends ContractBase {
    * first attempt has neither a transaction nor a row in the inbox.
    */
   readonly unordered?: true;
+  /** The state whose deletion the event announces. The event's key is then the entity's uid. */
+  readonly deletes?: StateContract<unknown>;
   /** For /asyncapi.json. */
   readonly example?: Payload;
   /** Type carrier only; never set. */

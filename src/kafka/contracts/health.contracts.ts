@@ -15,7 +15,7 @@ export const healthReasons = [
   ...(['slow', 'limited', 'retrying', 'short-retention', 'topic-replaced'] as const),
   ...(['endpoint', 'destination', 'undecodable', 'transform', 'hidden-field'] as const),
   ...stallReasons,
-  ...(['requested', 'gone', 'failing', 'topic-deleted'] as const),
+  ...(['requested', 'failover', 'gone', 'failing', 'topic-deleted'] as const),
 ] as const;
 export type HealthReason = (typeof healthReasons)[number];
 

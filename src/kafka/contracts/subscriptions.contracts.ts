@@ -1,7 +1,13 @@
 import * as s from '#common/json/schema.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import type { CustomerTransform } from './catalog.contracts.js';
-import { defineEvent, defineRequest, defineState, type JsonSchema } from './contract.js';
+import {
+  defineEvent,
+  defineRequest,
+  defineState,
+  type EventContract,
+  type JsonSchema,
+} from './contract.js';
 import type { FlowSettings } from './flow-settings.js';
 import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
 import * as sample from './samples.js';
@@ -40,6 +46,9 @@ export const flowSettingsOf = ({ kind, settings }: KindAndSettings): FlowSetting
 /** `broken`: its topic was deleted; `disabled`: its receiver said that it is gone. */
 export const subscriptionStatuses = ['active', 'paused', 'disabled', 'broken'] as const;
 export type SubscriptionStatus = (typeof subscriptionStatuses)[number];
+
+/** The `reason` of a subscription that Millrace has paused, because Postgres has lost its last change. */
+export const PAUSED_BY_FAILOVER = 'failover';
 
 /** Offsets by partition number, as in JSON. */
 const offsets = s.record(s.integer({ minimum: 0 }));
@@ -182,7 +191,10 @@ export const subscriptionDisabled = lifecycle(
   'disabled',
 );
 export const subscriptionBroken = lifecycle('broken', 'A subscription lost its topic.', 'broken');
-export const subscriptionDeleted = lifecycle('deleted', 'A subscription was deleted.');
+export const subscriptionDeleted: EventContract<SubscriptionLifecycle> = {
+  ...lifecycle('deleted', 'A subscription was deleted.'),
+  deletes: subscriptionsState,
+};
 
 /** Returns the number of a topic's subscriptions from the owner's database. */
 export const countSubscriptions = defineRequest({

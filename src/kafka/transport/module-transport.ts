@@ -1,6 +1,7 @@
 import type { DataSource } from 'typeorm';
 
 import type { TaskRunner } from '#common/async/task-runner.js';
+import type { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import type { HealthState } from '#common/health/health-registry.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { RequestClient } from './client/request-client.js';
@@ -37,6 +38,7 @@ export interface ModuleTransportParts {
   readonly dataSource: DataSource;
   readonly tasks: TaskRunner;
   readonly tables: StateTables;
+  readonly failovers: FailoverWatch;
   readonly sendsRequests: boolean;
   /** Ends all transports of the process in order. Nest calls it through any of the servers. */
   readonly closeAll: () => Promise<void>;
@@ -63,7 +65,14 @@ export class ModuleTransport {
       topics,
       purposeOf: (topic) => names.purposeOf(topic),
     });
-    this.unitOfWork = new UnitOfWork(dataSource, core.messages, this.relay, parts.tables);
+    const isRecovering = () => parts.failovers.standingOf(module) === 'failed-over';
+    this.unitOfWork = new UnitOfWork(
+      dataSource,
+      core.messages,
+      this.relay,
+      parts.tables,
+      isRecovering,
+    );
     this.deadLetters = new DeadLetterLog(names.deadLetters(module), log, dataSource);
     const writer = new DeadLetterWriter(names.deadLetters(module), module, topics, sender);
     this.events = new EventProcessor({

@@ -2,6 +2,7 @@ import { Module, type DynamicModule, type Provider } from '@nestjs/common';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 import { TaskRunner } from '#common/async/task-runner.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { ModuleTransport } from './module-transport.js';
@@ -27,6 +28,7 @@ const transportProvider = ({ module, sendsRequests = false }: TransportOptions):
     health: HealthRegistry,
     tasks: TaskRunner,
     tables: StateTables,
+    failovers: FailoverWatch,
   ) => {
     const transport = new ModuleTransport({
       module,
@@ -34,6 +36,7 @@ const transportProvider = ({ module, sendsRequests = false }: TransportOptions):
       dataSource,
       tasks,
       tables,
+      failovers,
       sendsRequests,
       closeAll: () => registry.close(),
     });
@@ -48,6 +51,7 @@ const transportProvider = ({ module, sendsRequests = false }: TransportOptions):
     HealthRegistry,
     TaskRunner,
     StateTables,
+    FailoverWatch,
   ],
 });
 

@@ -10,6 +10,8 @@ import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { CreateTransport1798588800001 } from '#kafka/transport/persistence/migrations/1798588800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { tenantSubject } from '#shared/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
 import { keyStateOf } from './domain/api-key-record.js';
 import { tenantStateOf } from './domain/tenant.js';
 import { EncryptionController } from './http/encryption.controller.js';
@@ -19,7 +21,7 @@ import { TenantDeletionController } from './http/tenant-deletion.controller.js';
 import { TenantsController } from './http/tenants.controller.js';
 import { KeysHandlers } from './kafka/keys.handlers.js';
 import { KeyEntity } from './persistence/key.entity.js';
-import { KeyStore } from './persistence/key.store.js';
+import { KeyStore, revokeAgain } from './persistence/key.store.js';
 import { CreateAccess1798588800010 } from './persistence/migrations/1798588800010-create-access.js';
 import { IndexTenantNames1798588800036 } from './persistence/migrations/1798588800036-index-tenant-names.js';
 import { PortalLinkStore } from './persistence/portal-link.store.js';
@@ -51,6 +53,8 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
         CreateAccess1798588800010,
         IndexTenantNames1798588800036,
       ],
+      // A link works once, and Postgres may have forgotten its use.
+      afterFailover: () => 'DELETE FROM portal_links',
     }),
     TransportModule.forModule({ module: 'access', sendsRequests: true }),
   ],
@@ -74,13 +78,15 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     SurveyRotation,
     KeyStore,
     TenantDeletionStore,
-    tableSource(keysState, KeyEntity, keyStateOf),
+    tableSource(keysState, KeyEntity, keyStateOf, revokeAgain),
     FindTenants,
     PortalLinks,
     PortalLinkStore,
     PutTenant,
     TenantStore,
-    tableSource(tenantsState, TenantEntity, tenantStateOf),
+    tableSource(tenantsState, TenantEntity, tenantStateOf, (tx, change) =>
+      recordLostChange(tx, change, tenantSubject(change.state)),
+    ),
     {
       provide: Cipher,
       useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),

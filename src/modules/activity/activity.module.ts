@@ -73,6 +73,7 @@ import { GetFate } from './use-cases/fate/get-fate.js';
 import { ListEvents } from './use-cases/fate/list-events.js';
 import { OpenWaits } from './use-cases/fate/open-waits.js';
 import { SearchEvents } from './use-cases/fate/search-events.js';
+import { AnnounceFailover } from './use-cases/notifications/announce-failover.js';
 import { SendNotifications } from './use-cases/notifications/send-notifications.js';
 import { CheckDeliveries } from './use-cases/timeline/check-deliveries.js';
 import { GatherChain } from './use-cases/timeline/gather-chain.js';
@@ -167,6 +168,7 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     StoredEvents,
     // Notifications
     IncidentStore,
+    AnnounceFailover,
     SendNotifications,
     // Timelines
     CheckDeliveries,

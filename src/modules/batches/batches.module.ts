@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
 import { batchRequests } from '#kafka/contracts/batches.contracts.js';
 import { batchHealthReported } from '#kafka/contracts/health.contracts.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
@@ -7,6 +8,7 @@ import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persis
 import { batchTables } from './persistence/batch-tables.js';
 import { FileEntity, SubscriptionEntity } from './persistence/batch.entity.js';
 import { jobEntities } from './persistence/jobs/job.entity.js';
+import { freeSlices } from './persistence/jobs/slice.store.js';
 import { BatchAdapter } from './pipeline/batch-adapter.js';
 
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
@@ -33,6 +35,8 @@ import { MarkFolders } from './use-cases/mark-folders.js';
       tables: batchTables,
       entities: [FileEntity, SubscriptionEntity, ...jobEntities],
       migrations: [CreateBatches1798588800015, CreateTenantFence1798588800004],
+      afterFailover: (epoch) =>
+        `${raiseEpochsIn('partitions', 'epoch', epoch)}; ${freeSlices(epoch)}`,
       imports: [PipelineModule, JobsModule, SchemaRegistryModule],
       controllers: [BatchesHandlers],
       providers: [

@@ -10,6 +10,8 @@ import {
   SUBSCRIPTION_KIND,
   SubscriptionDirectory,
 } from '#shared/subscriptions/subscription-directory.js';
+import { topicSubject } from '#shared/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
 import { schemaStateOf } from './domain/event-schema.js';
 import { topicStateOf } from './domain/topic.js';
 import { AdoptableTopicsController } from './http/adoptable-topics.controller.js';
@@ -77,11 +79,26 @@ import { SendExample } from './use-cases/send-example.js';
     TopicStore,
     TopicReconciler,
     // A schema may be large.
-    tableSource(schemasState, SchemaSubjectEntity, schemaStateOf, {
-      pageSize: 50,
-      where: withSchema,
-    }),
-    tableSource(topicsState, TopicEntity, topicStateOf, { where: { status: 'active' } }),
+    tableSource(
+      schemasState,
+      SchemaSubjectEntity,
+      schemaStateOf,
+      (tx, change) => {
+        const { topicUid: uid, topic: name, type: eventType } = change.state;
+        recordLostChange(tx, change, topicSubject({ uid, name }), { eventType });
+      },
+      {
+        pageSize: 50,
+        where: withSchema,
+      },
+    ),
+    tableSource(
+      topicsState,
+      TopicEntity,
+      topicStateOf,
+      (tx, change) => recordLostChange(tx, change, topicSubject(change.state)),
+      { where: { status: 'active' } },
+    ),
   ],
 })
 export class CatalogModule {}

@@ -13,6 +13,8 @@ import { TransportModule } from '#kafka/transport/transport.module.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { CreateTenantFence1798588800004 } from '#shared/auth/tenant-fence/persistence/migrations/1798588800004-create-tenant-fence.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
+import { subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
 import { sourceStateOf } from './domain/source.js';
 import { InboundHttpRoute } from './http/inbound.controller.js';
 import { SourcesController } from './http/sources.controller.js';
@@ -63,7 +65,9 @@ import { ReencryptSources } from './use-cases/reencrypt-sources.js';
     SourceMetrics,
     SourceStore,
     ...ingestClientFor('sources'),
-    tableSource(sourcesState, SourceEntity, sourceStateOf),
+    tableSource(sourcesState, SourceEntity, sourceStateOf, (tx, change) =>
+      recordLostChange(tx, change, subjectOf('source', change.state)),
+    ),
     {
       provide: Cipher,
       useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),

@@ -7,6 +7,8 @@ import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { WritingModule } from '#shared/publishing/writing/writing.module.js';
+import { subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
 import { AccessKeys } from './front/access-keys.js';
 import { Commands } from './front/commands.js';
 import { QueueDirectory } from './front/queue-directory.js';
@@ -60,7 +62,14 @@ import { SettleMessages } from './use-cases/settle-messages.js';
     SqsHttpRoute,
     SqsMetrics,
     ...ingestClientFor('sqs'),
-    tableSource(sqsQueuesState, MetadataEntity, metadataOf),
+    tableSource(sqsQueuesState, MetadataEntity, metadataOf, (tx, change) =>
+      recordLostChange(
+        tx,
+        change,
+        subjectOf('subscription', { ...change.state, topic: change.state.id, tenant: null }),
+        { fields: ['sqs'] },
+      ),
+    ),
   ],
 })
 export class SqsModule {}

@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 
+import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
 import { readSilentPeers } from '#common/net/silent-peers.js';
 import { streamHealthReported } from '#kafka/contracts/health.contracts.js';
 import { streamRequests } from '#kafka/contracts/streams.contracts.js';
@@ -50,6 +51,7 @@ import { PollEvents } from './use-cases/poll-events.js';
     adapter: StreamAdapter,
     tables: streamTables,
     migrations: [CreateStreams1798588800014],
+    afterFailover: (epoch) => raiseEpochsIn('leases', 'epoch', epoch),
     imports: [SchemaRegistryModule],
     controllers: [
       StreamsController,

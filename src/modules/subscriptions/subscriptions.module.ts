@@ -55,6 +55,7 @@ import { DropTopic } from './use-cases/drop-topic.js';
 import { FollowPortal } from './use-cases/follow-portal.js';
 import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
 import { ManageSecrets } from './use-cases/manage-secrets.js';
+import { pauseAfterFailover } from './use-cases/pause-after-failover.js';
 import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
 import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
@@ -135,8 +136,11 @@ const fromSettings: Provider[] = [
     SubscriptionWriter,
     WebhookDefinitions,
     WebhookEncryption,
-    tableSource(subscriptionsState, SubscriptionEntity, (row) =>
-      subscriptionStateOf(row as Subscription),
+    tableSource(
+      subscriptionsState,
+      SubscriptionEntity,
+      (row) => subscriptionStateOf(row as Subscription),
+      pauseAfterFailover,
     ),
   ],
 })

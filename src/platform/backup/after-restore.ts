@@ -2,6 +2,8 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
+import { epochAt } from '#common/database/failover/heartbeat.js';
 import { withSession, DATA_FORMAT } from '#common/database/session.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import type { PlatformLog } from '../supervised-process.js';
@@ -34,14 +36,9 @@ export async function completeRestore(
        WHERE schemaname = ANY ($1) AND tablename = 'partition_floors'`,
       [moduleNames],
     );
-    const epoch = Math.max(1, Math.floor((Date.now() - Date.UTC(2026, 0)) / 1_000));
-    // The default is for a partition whose first owner came after the backup.
+    const epoch = Math.max(1, epochAt(Date.now()));
     for (const { name } of tables)
-      await session.query(
-        `${DATA_FORMAT};
-         UPDATE ${name} SET owner_epoch = greatest(owner_epoch, ${epoch});
-         ALTER TABLE ${name} ALTER COLUMN owner_epoch SET DEFAULT ${epoch}`,
-      );
+      await session.query(`${DATA_FORMAT}; ${raiseEpochsIn(name, 'owner_epoch', epoch)}`);
   });
   await rm(join(dataDir, RESTORED));
   log.warn(

@@ -1,12 +1,15 @@
 import { escapeIdentifier } from 'pg';
 import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
 import type { Settings } from '#common/config/settings.js';
+import { acceptRestore } from '#common/database/failover/heartbeat-table.js';
+import type { Heartbeat } from '#common/database/failover/heartbeat.js';
 import { ForeignSchema, NO_PRIVILEGE } from '#common/database/migrate-schema.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
 import { errorCode } from '#common/errors/error-code.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type {
+  InstallationChange,
   InstallationFacts,
   SharedKeys,
 } from '#kafka/transport/installation/installation-log.js';
@@ -34,6 +37,8 @@ interface Schema {
 export interface Binding {
   /** The size of each module's pool. */
   readonly poolSizes: Readonly<Record<string, number>>;
+  /** Kafka's copy of each module's heartbeat. A schema that lacks it has lost commits. */
+  readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   readonly restores: readonly KafkaRestore[];
   readonly moved: readonly MovedPartition[];
 }
@@ -135,6 +140,37 @@ export function changedHomes(
 }
 
 /**
+ * Lets the rows of the modules that the operator has restored win over Kafka's newer states. Any
+ * other database that has gone back counts as a failover.
+ * @param moved the modules at a new place, as after `pg_restore`
+ * @returns those modules, and what Kafka must learn
+ */
+async function acceptRestores(
+  settings: Settings,
+  log: PlatformLog,
+  known: InstallationFacts,
+  moved: ReadonlyMap<string, Home>,
+) {
+  const { url, declaredRestore: name } = settings.database;
+  const modules = schemasAmong(settings);
+  const declared = modules.filter((each) => name && known.databaseRestores.get(each) !== name);
+  const restored = modules.filter(
+    (each) => moved.has(each) || declared.includes(each) || isRestored(settings.storage.dataDir),
+  );
+  if (restored.length > 0)
+    await whenAvailable(url, log, (session) => acceptRestore(session, restored));
+  if (declared.length > 0)
+    log.warn(`The rows of ${declared.join(', ')} count as restored. ${RESTORE_WARNING}`);
+  const change: InstallationChange = {
+    heartbeats: new Map(
+      restored.filter((each) => known.heartbeats.has(each)).map((each) => [each, null]),
+    ),
+    databaseRestores: new Map(declared.map((each) => [each, name!])),
+  };
+  return { restored, change };
+}
+
+/**
  * Compares the database and the encryption key with what Kafka knows of the installation, prepares
  * the database, and makes it the home of the process's modules (docs/design/start.md).
  * @param stopping ends the waiting for Kafka, and for the processes of an older version
@@ -167,17 +203,19 @@ export async function bindDatabase(
       log.warn(`This process may miss a restore of Kafka: ${messageOf(error)}`);
     });
     const homes = changedHomes(known, schemas);
+    const { restored, change } = await acceptRestores(settings, log, known, homes);
     // Before the homes, because afterwards no start would see that `access` has moved.
-    if (homes.has('access') || isRestored(settings.storage.dataDir))
+    if (restored.includes('access') || isRestored(settings.storage.dataDir))
       await topic.write({ tokenSalt: newUid() });
     if (homes.has('access') && known.homes.has('access'))
       log.warn(`The keys and tenants are in another database now. ${RESTORE_WARNING}`);
-    await topic.write({ keys, homes });
+    await topic.write({ keys, homes, ...change });
     // Processes with different keys may have found the topic empty at the same time.
     if (keys !== undefined) new OwnKeys(settings.keys).requireCurrent((await topic.read()).keys);
     if (abandoning.length > 0)
       log.warn(`The former rows of ${abandoning.join(', ')} are abandoned.`);
-    return { poolSizes, restores, moved: known.moved };
+    const heartbeats = new Map([...known.heartbeats].filter(([each]) => !restored.includes(each)));
+    return { poolSizes, heartbeats, restores, moved: known.moved };
   } finally {
     await topic.close();
   }

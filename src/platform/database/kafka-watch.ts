@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import { PeriodicTask } from '#common/async/periodic-task.js';
-import { unlessAborted } from '#common/async/wait.js';
+import { unlessAborted, waitAtMost } from '#common/async/wait.js';
 import type { KafkaRestore } from '#common/config/kafka.config.js';
 import type { Settings } from '#common/config/settings.js';
+import type { Heartbeat } from '#common/database/failover/heartbeat.js';
 import { withSession } from '#common/database/session.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { PlatformLog } from '../supervised-process.js';
@@ -17,16 +19,22 @@ const PAUSE_PER_PARTITION_MS = 5;
 const LONGEST_PAUSE_MS = 60_000;
 /** A restored Kafka can look unchanged by chance. */
 const CHECK_EVERY_MS = 300_000;
+/** Each copy makes all processes repeat their check. So they copy seldom, and at the same time. */
+const COPY_EVERY_MS = 60_000;
+const LAST_COPY_WITHIN_MS = 500;
 const FAILURES_BEFORE_WARNING = 12;
 
 /**
  * Repeats the `KafkaCheck` of the start when a leader or the topic `installation` has changed.
- * Nothing waits for it, so it stops nothing while Postgres is down.
+ * Nothing waits for it, so it stops nothing while Postgres is down. It also keeps a copy of the
+ * schemas' heartbeats in that topic, so that a later start detects a database that has gone back.
  */
 export class KafkaWatch {
   private readonly topic: InstallationTopic;
   private checked: { readonly state: string; readonly at: number } | undefined;
   private pauseMs = 0;
+  private copied: ReadonlyMap<string, Heartbeat> = new Map();
+  private copiedIn = -1;
   readonly task = new PeriodicTask(
     {
       pauseMs: () => Math.min(Math.max(this.pauseMs, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS),
@@ -35,22 +43,46 @@ export class KafkaWatch {
     { onError: (error, failures) => this.failed(error, failures) },
   );
 
-  /** @param onRestored called once; the process must end, because its epochs are outdated */
+  /**
+   * @param onRestored called once; the process must end, because its epochs are outdated
+   * @param heartbeats by module; the application keeps them current
+   */
   constructor(
     private readonly settings: Pick<Settings, 'modules' | 'kafka' | 'database'>,
     private readonly log: PlatformLog,
     private readonly stopping: AbortSignal,
     private readonly onRestored: (refusal: KafkaRefused) => void,
+    private readonly heartbeats: ReadonlyMap<string, Heartbeat> = new Map(),
   ) {
     this.topic = new InstallationTopic(settings.kafka, log, stopping);
   }
 
   async stop(): Promise<void> {
     await this.task.stop();
+    // Without it, the next start has a copy that is a minute older.
+    await waitAtMost(LAST_COPY_WITHIN_MS, Promise.allSettled([this.copyHeartbeats()]));
     await this.topic.close();
   }
 
   private async poll(): Promise<void> {
+    await this.checkIfChanged();
+    const minute = Math.floor(Date.now() / COPY_EVERY_MS);
+    if (minute !== this.copiedIn) await this.copyHeartbeats();
+    this.copiedIn = minute;
+  }
+
+  private async copyHeartbeats(): Promise<void> {
+    const own = new Map(
+      [...this.heartbeats].filter(([each]) => this.settings.modules.includes(each)),
+    );
+    const changed = [...own].filter(
+      ([each, beat]) => !isDeepStrictEqual(this.copied.get(each), beat),
+    );
+    await this.topic.records.write({ heartbeats: new Map(changed) });
+    this.copied = own;
+  }
+
+  private async checkIfChanged(): Promise<void> {
     const leaders = await this.topic.leaders();
     this.pauseMs = leaders.partitions * PAUSE_PER_PARTITION_MS;
     const state = JSON.stringify([leaders.topicId, leaders.epochs, await this.topic.endOffset()]);

@@ -8,6 +8,7 @@ import {
 import type { ConfigType } from '@nestjs/config';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
@@ -65,6 +66,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     totals: PendingTotals,
     tasks: TaskRunner,
     awaited: AwaitedEvents,
+    failovers: FailoverWatch,
   ) {
     const { module } = options;
     this.logger = new Logger(`Delivery ${module}`);
@@ -88,6 +90,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       awaited,
       lookAhead: quotas.of('look_ahead_bytes'),
     });
+    failovers.onFailover(module, () => this.engine.startOver());
     mode.watch(this.engine);
     partitions.watch(module, this.engine);
     tasks.add({

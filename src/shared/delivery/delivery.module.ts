@@ -1,4 +1,5 @@
 import { Module, type DynamicModule } from '@nestjs/common';
+import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
@@ -75,6 +76,7 @@ export class DeliveryModule {
       adapter: LaneAdapter,
       tables: laneTables,
       migrations: [...deliveryMigrations, ...(options.migrations ?? [])],
+      afterFailover: (epoch) => raiseEpochsIn('partition_floors', 'owner_epoch', epoch),
       sendsRequests: options.sendsRequests,
       imports: [SchemaRegistryModule, ...(options.imports ?? [])],
       controllers: [deliveryHandlers(requests), ...controllers],

@@ -45,6 +45,7 @@ import { CountUndelivered } from './use-cases/count-undelivered.js';
 import { ExpireOperations } from './use-cases/expire-operations.js';
 import { InspectSubscriptions } from './use-cases/inspect-subscriptions.js';
 import { ReadBacklogs } from './use-cases/read-backlogs.js';
+import { ReadmitSubscriptions } from './use-cases/readmit-subscriptions.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
 import { AwaitedEvents } from './waits/awaited-events.js';
 
@@ -62,6 +63,8 @@ export interface KindOptions {
   /** The migrations of the kind's own tables. */
   readonly migrations: ModuleSchema['migrations'];
   readonly entities?: ModuleSchema['entities'];
+  /** Fences the owners of the kind's rows. */
+  readonly afterFailover: ModuleSchema['afterFailover'];
   /** Whether the module needs a RequestClient; default false. */
   readonly sendsRequests?: boolean;
   readonly imports?: ModuleMetadata['imports'];
@@ -96,7 +99,12 @@ export class SubscriptionKitModule {
     ];
     return {
       imports: [
-        DatabaseModule.forModule({ module, entities, migrations }),
+        DatabaseModule.forModule({
+          module,
+          entities,
+          migrations,
+          afterFailover: options.afterFailover,
+        }),
         TransportModule.forModule({ module, sendsRequests }),
         TransformWatchModule,
         ...imports,
@@ -127,6 +135,7 @@ export class SubscriptionKitModule {
         PartitionWatch,
         QuietSubscriptions,
         ReadBacklogs,
+        ReadmitSubscriptions,
         SeekSubscription,
         SubscriptionDirectory,
         SubscriptionGauges,

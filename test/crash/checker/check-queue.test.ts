@@ -86,6 +86,16 @@ describe('the checker of queues', () => {
     expect(faultsOf(steps)).toEqual([fault]);
   });
 
+  it('lets a message come back only if a failover has lost its ack', () => {
+    const steps = [...both, ...done(first, 40), ...done(second, 50)];
+    const received = steps.filter((step) => 'askedAt' in step);
+    const acks = steps.filter((step) => 'sentAt' in step);
+    const after = (from: number) =>
+      checkQueue([first, second], { ordered: true, received, acks, lostTimes: [{ from, to: 30 }] });
+    expect(after(0)).toEqual([]);
+    expect(after(15)).toContain('came back: first at 0/0');
+  });
+
   it('accepts any order if the queue promises none', () => {
     expect(faultsOf([...done(second, 0), ...done(first, 10)], false)).toEqual([]);
   });

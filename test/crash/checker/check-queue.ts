@@ -25,6 +25,8 @@ export interface QueueHistory {
   readonly debounced?: boolean;
   readonly received: readonly Received[];
   readonly acks: readonly Ack[];
+  /** The times whose commits a failover of Postgres has lost. */
+  readonly lostTimes?: readonly { readonly from: number; readonly to: number }[];
 }
 
 /** The times of one message; infinite for what never happened. */
@@ -33,6 +35,12 @@ class Fate {
   lastAskedAt = -Infinity;
   firstAckSentAt = Infinity;
   firstOkAt = Infinity;
+  /** When the first ack was sent that a failover has lost. The message may come again after that. */
+  lostAckAt = Infinity;
+  /** Like `lastAskedAt`, without those repeats. */
+  lastAskedInOrderAt = -Infinity;
+  /** Like `firstOkAt`, for the acks that were not lost. */
+  firstKeptOkAt = Infinity;
 
   constructor(readonly message: Message) {}
 }
@@ -41,17 +49,24 @@ class Fate {
 export const nameOf = ({ messageId, partition, offset }: Message): string =>
   `${messageId} at ${partition}/${offset}`;
 
-function fatesOf(published: readonly Message[], { received, acks }: QueueHistory): Fate[] {
+function fatesOf(published: readonly Message[], history: QueueHistory): Fate[] {
+  const { received, acks, lostTimes = [] } = history;
   const fates = new Map([...published, ...received].map((each) => [nameOf(each), new Fate(each)]));
-  for (const each of received) {
-    const fate = fates.get(nameOf(each))!;
-    fate.firstCameAt = Math.min(fate.firstCameAt, each.cameAt);
-    fate.lastAskedAt = Math.max(fate.lastAskedAt, each.askedAt);
-  }
   for (const each of acks) {
     const fate = fates.get(nameOf(each))!;
     fate.firstAckSentAt = Math.min(fate.firstAckSentAt, each.sentAt);
     fate.firstOkAt = Math.min(fate.firstOkAt, each.okAt ?? Infinity);
+    const { sentAt, okAt = sentAt } = each;
+    if (lostTimes.some(({ from, to }) => okAt >= from && sentAt <= to))
+      fate.lostAckAt = Math.min(fate.lostAckAt, sentAt);
+    else fate.firstKeptOkAt = Math.min(fate.firstKeptOkAt, each.okAt ?? Infinity);
+  }
+  for (const each of received) {
+    const fate = fates.get(nameOf(each))!;
+    fate.firstCameAt = Math.min(fate.firstCameAt, each.cameAt);
+    fate.lastAskedAt = Math.max(fate.lastAskedAt, each.askedAt);
+    if (each.cameAt < fate.lostAckAt)
+      fate.lastAskedInOrderAt = Math.max(fate.lastAskedInOrderAt, each.askedAt);
   }
   return [...fates.values()];
 }
@@ -67,7 +82,7 @@ function orderFaults(fates: readonly Fate[]): string[] {
     const former = latest.get(fate.message.key);
     latest.set(fate.message.key, fate);
     if (former === undefined) return [];
-    if (fate.firstCameAt >= Math.max(former.firstAckSentAt, former.lastAskedAt)) return [];
+    if (fate.firstCameAt >= Math.max(former.firstAckSentAt, former.lastAskedInOrderAt)) return [];
     return `order: ${nameOf(fate.message)} came before ${nameOf(former.message)} was finished`;
   });
 }
@@ -90,7 +105,7 @@ export function checkQueue(published: readonly Message[], history: QueueHistory)
   return [
     ...those('lost', ({ firstOkAt }) => firstOkAt === Infinity),
     // A receive that began earlier may have got the message before the ack.
-    ...those('came back', ({ lastAskedAt, firstOkAt }) => lastAskedAt > firstOkAt),
+    ...those('came back', ({ lastAskedAt, firstKeptOkAt }) => lastAskedAt > firstKeptOkAt),
     ...those('never published', ({ message }) => !ids.has(message.messageId)),
     ...(history.ordered ? orderFaults(fates) : []),
   ];

@@ -57,6 +57,7 @@ export class WatchedQueue {
   /** Responses that no crash or outage excuses. */
   private readonly unexpected = new Set<string>();
   private readonly cancelled = new Set<string>();
+  private readonly lostTimes: { from: number; to: number }[] = [];
   private time = 0;
 
   private constructor(
@@ -181,14 +182,21 @@ export class WatchedQueue {
     return response.ok ? ready + unread + leased + blocked + delayed : undefined;
   }
 
+  /** Postgres is going to lose the commits from now on. @returns a function that ends this time */
+  beginLostTime(): () => void {
+    const lostTime = { from: this.tick(), to: Infinity };
+    this.lostTimes.push(lostTime);
+    return () => void (lostTime.to = this.tick());
+  }
+
   /** The faults so far. Messages that are not finished yet count as lost. */
   faults(published: readonly Message[]): string[] {
-    const { id, ordered, debounced, received, acks, unexpected } = this;
+    const { id, ordered, debounced, received, acks, unexpected, lostTimes } = this;
     const faults = [
       ...unexpected,
       ...this.concurrency.faults,
       ...this.rate.faults,
-      ...checkQueue(published, { ordered, debounced, received, acks }),
+      ...checkQueue(published, { ordered, debounced, received, acks, lostTimes }),
     ];
     return faults.map((fault) => `${id}: ${fault}`);
   }

@@ -27,14 +27,15 @@ describe("the list of a subscription's files", () => {
     await database.drop();
   });
 
-  /** A subscription that has written so many files. Only the oldest three get rows. */
+  /** A subscription that has written so many files. A failover has come after the third. */
   async function subscription(files: number): Promise<string> {
     const uid = newUid();
     await dataSource.query(`INSERT INTO subscriptions VALUES ($1, $2)`, [uid, files]);
     await dataSource.query(
       `INSERT INTO files
-       SELECT $1, id, 'file:' || id, 0, id, id + 1, 1, 1, now() FROM generate_series(1, 3) AS id`,
-      [uid],
+       SELECT $1, CASE WHEN n > 3 THEN n + 1e12 ELSE n END, 'file:' || n, 0, n, n + 1, 1, 1, now()
+       FROM generate_series(1, $2::int) AS n`,
+      [uid, files],
     );
     return uid;
   }
@@ -44,8 +45,8 @@ describe("the list of a subscription's files", () => {
     const store = new FileStore(dataSource);
     await store.sweep();
     const urlsOf = async (subscriptionUid: string) =>
-      (await store.page({ subscriptionUid, limit: 9, after: null })).files.map(({ url }) => url);
+      (await store.page({ subscriptionUid, limit: 3, after: null })).files.map(({ url }) => url);
     expect(await urlsOf(full)).toEqual(['file:1', 'file:2', 'file:3']);
-    expect(await urlsOf(over)).toEqual(['file:3']);
+    expect(await urlsOf(over)).toEqual(['file:3', 'file:4', 'file:5']);
   });
 });

@@ -78,7 +78,7 @@ describe('the database of a module', () => {
     });
     await (await tester.setLogger(quiet).compile()).close();
     expect(runs).toBe(2);
-    expect(await database.query('SELECT FROM green.migrations')).toHaveLength(4);
+    expect(await database.query('SELECT FROM green.migrations')).toHaveLength(5);
   });
 
   it('has its own tables in its own schema', async () => {

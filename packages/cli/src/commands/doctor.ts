@@ -26,9 +26,10 @@ const hasStatus = (error: unknown, status: number): boolean =>
 const isUnserved = ({ name, ok, detail }: Check): boolean =>
   name.endsWith('.delivery') && ok && detail !== undefined;
 
-/** A process stays ready without its schema registry or a partition, but subscriptions will wait. */
+/** A process stays ready after these warnings, but subscriptions will wait, or data may be missing. */
 const assessed = (check: Check): Check =>
-  (check.name === 'schema-registry' || isUnserved(check)) && check.detail?.startsWith('Warning: ')
+  (['schema-registry', 'failover'].includes(check.name) || isUnserved(check)) &&
+  check.detail?.startsWith('Warning: ')
     ? { ...check, ok: false, detail: check.detail.replace('Warning: ', '') }
     : check;
 

@@ -1260,7 +1260,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1631,7 +1631,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -2242,7 +2242,7 @@ export interface components {
                 /** Format: date-time */
                 readonly at: string;
                 /** @enum {string} */
-                readonly action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                readonly action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "dead-letters.deleted" | "dead-letters.expired" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "message.cancelled" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted" | "database.failed-over" | "change.lost";
                 readonly actor: {
                     /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
                     readonly keyId: string;
@@ -2251,7 +2251,7 @@ export interface components {
                 };
                 readonly subject: {
                     /** @enum {string} */
-                    readonly type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant";
+                    readonly type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant" | "database";
                     readonly uid: string;
                     /** @description For a topic, its name. For an encryption key, its fingerprint. */
                     readonly id: string;
@@ -2293,6 +2293,21 @@ export interface components {
                     readonly force?: boolean;
                     /** @description Whether a new job writes files. */
                     readonly isExport?: boolean;
+                    /**
+                     * Format: date-time
+                     * @description The start of the time that a failover may have lost.
+                     */
+                    readonly since?: string;
+                    /**
+                     * Format: date-time
+                     * @description The end of that time.
+                     */
+                    readonly until?: string;
+                    /**
+                     * @description What a failover has lost. `missing`: Kafka no longer has the entity, so it was probably deleted.
+                     * @enum {string}
+                     */
+                    readonly change?: "created" | "changed" | "deleted" | "missing";
                 };
             };
             /** @description Scheduled events have failed, or a source has begun or ceased to refuse requests. */
@@ -2340,7 +2355,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2414,7 +2429,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2472,7 +2487,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -2653,7 +2668,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "limited" | "retrying" | "short-retention" | "topic-replaced" | "endpoint" | "destination" | "undecodable" | "transform" | "hidden-field" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-failures" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "storage-full" | "outcomes-unsent" | "requested" | "failover" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**

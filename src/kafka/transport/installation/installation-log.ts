@@ -1,5 +1,6 @@
 import { sleep } from '#common/async/wait.js';
 import type { ClusterEpochs, KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
+import type { Heartbeat } from '#common/database/failover/heartbeat.js';
 import { newUid } from '#common/entities/ids.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
@@ -17,6 +18,8 @@ const PROCESS = 'process.';
 const MARK = 'mark.';
 const RESTORE = 'restore.';
 const MOVED = 'moved.';
+const HEARTBEAT = 'heartbeat.';
+const DATABASE_RESTORE = 'database-restore.';
 const PROBE = 'probe';
 
 /** A process has this long to answer a roll call. Kafka waits as long for a member of a group. */
@@ -30,7 +33,7 @@ const keysSchema = s.object({
   retired: texts,
 });
 const soleKeySchema = s.object({ fingerprint: s.string(), since: s.time() });
-const tokenSaltSchema = s.string();
+const textSchema = s.string();
 const signalSchema = s.anyObject();
 const epochsSchema = s.record(s.array(s.integer()));
 const restoreSchema = s.object({
@@ -46,6 +49,7 @@ const movedSchema = s.object({
   formerEpochs: s.array(s.object({ leaderEpoch: s.integer(), endOffset: s.integer() })),
   copiedIn: s.integer(),
 });
+const heartbeatSchema = s.object({ epoch: s.integer(), number: s.integer() });
 const homeSchema = s.object({ place: s.string(), database: s.string(), left: texts });
 const processSchema = s.object({
   host: s.string(),
@@ -78,6 +82,10 @@ export interface InstallationFacts {
   readonly tokenSalt?: string;
   /** By module. */
   readonly homes: ReadonlyMap<string, Home>;
+  /** By module: a heartbeat that its schema has had, about a minute old at most. */
+  readonly heartbeats: ReadonlyMap<string, Heartbeat>;
+  /** By module: the name of the last restore of its database that the operator has declared. */
+  readonly databaseRestores: ReadonlyMap<string, string>;
   /** By id. A killed process stays here until the next roll call. */
   readonly processes: ReadonlyMap<string, RegisteredProcess>;
   /** By module: the leader epochs that it saw last, and the offset of that record (ADR 136). */
@@ -96,6 +104,8 @@ export interface InstallationChange {
   readonly soleKey?: SoleKey | null;
   readonly tokenSalt?: string;
   readonly homes?: ReadonlyMap<string, Home>;
+  readonly heartbeats?: ReadonlyMap<string, Heartbeat | null>;
+  readonly databaseRestores?: ReadonlyMap<string, string>;
   readonly processes?: ReadonlyMap<string, RegisteredProcess | null>;
   readonly marks?: ReadonlyMap<string, ClusterEpochs>;
   /** One to add. */
@@ -110,7 +120,12 @@ const prefixed = (prefix: string, entries: Iterable<Entry> = []): readonly Entry
 
 function entriesOf(change: InstallationChange): readonly Entry[] {
   const { keys, soleKey, tokenSalt, homes, processes, marks, restore } = change;
-  const entries: Entry[] = [...(homes ?? [])];
+  // A start that finds a new home, or a restore's name, must not find the heartbeat from before.
+  const entries: Entry[] = [
+    ...prefixed(HEARTBEAT, change.heartbeats),
+    ...prefixed(DATABASE_RESTORE, change.databaseRestores),
+    ...(homes ?? []),
+  ];
   if (keys !== undefined) {
     const [fingerprint, ...others] = keys.needed;
     entries.push([KEYS, { fingerprint, others, retired: keys.retired }]);
@@ -126,7 +141,8 @@ function entriesOf(change: InstallationChange): readonly Entry[] {
 function schemaOf(name: string): s.Schema {
   if (name === KEYS) return keysSchema;
   if (name === SOLE_KEY) return soleKeySchema;
-  if (name === TOKEN_SALT) return tokenSaltSchema;
+  if (name === TOKEN_SALT || name.startsWith(DATABASE_RESTORE)) return textSchema;
+  if (name.startsWith(HEARTBEAT)) return heartbeatSchema;
   if (name === ROLL_CALL || name === PROBE) return signalSchema;
   if (name.startsWith(MARK)) return epochsSchema;
   if (name.startsWith(RESTORE)) return restoreSchema;
@@ -254,12 +270,8 @@ export class InstallationLog {
 
   private facts(): InstallationFacts {
     const homes = new Map<string, Home>();
-    const processes = new Map<string, RegisteredProcess>();
-    for (const [name, { content }] of this.records) {
+    for (const [name, { content }] of this.records)
       if (schemaOf(name) === homeSchema) homes.set(name, content as Home);
-      if (name.startsWith(PROCESS))
-        processes.set(name.slice(PROCESS.length), content as RegisteredProcess);
-    }
     const stored = this.records.get(KEYS)?.content as s.Infer<typeof keysSchema> | undefined;
     const keys = stored && {
       needed: [stored.fingerprint, ...stored.others],
@@ -267,7 +279,24 @@ export class InstallationLog {
     };
     const soleKey = this.records.get(SOLE_KEY)?.content as SoleKey | undefined;
     const tokenSalt = this.records.get(TOKEN_SALT)?.content as string | undefined;
-    return { keys, soleKey, tokenSalt, homes, processes, ...this.history() };
+    return {
+      keys,
+      soleKey,
+      tokenSalt,
+      homes,
+      processes: this.allWith<RegisteredProcess>(PROCESS),
+      heartbeats: this.allWith<Heartbeat>(HEARTBEAT),
+      databaseRestores: this.allWith<string>(DATABASE_RESTORE),
+      ...this.history(),
+    };
+  }
+
+  /** The contents of the records whose keys have a prefix, by the rest of the key. */
+  private allWith<Content>(prefix: string): ReadonlyMap<string, Content> {
+    const found = new Map<string, Content>();
+    for (const [name, { content }] of this.records)
+      if (name.startsWith(prefix)) found.set(name.slice(prefix.length), content as Content);
+    return found;
   }
 
   private history(): Pick<InstallationFacts, 'marks' | 'restores' | 'restoreNames' | 'moved'> {

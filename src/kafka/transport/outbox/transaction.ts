@@ -13,6 +13,7 @@ export interface UnitOfWorkTransaction {
    * with each change under the row's lock, including the deletion.
    * @throws ContractViolated if the state does not fit the contract
    * @throws OutboxRecordTooLarge
+   * @throws DatabaseUnavailable for a moment after a failover
    */
   publishState<State>(
     contract: StateContract<State>,

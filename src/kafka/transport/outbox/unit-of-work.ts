@@ -1,5 +1,6 @@
 import type { DataSource, EntityManager } from 'typeorm';
 import { waitAtMost } from '#common/async/wait.js';
+import { DatabaseUnavailable } from '#common/database/database.errors.js';
 import type { EventContract, StateContract } from '#kafka/contracts/contract.js';
 import type { StateTables } from '../state/state-tables.js';
 import type { OutboxRelay } from './outbox-relay.js';
@@ -10,6 +11,13 @@ import type { UnitOfWorkTransaction } from './transaction.js';
 /** Long, because a slow Kafka is no outage: the client may use the result right after the answer. */
 const ACKNOWLEDGED_WITHIN_MS = 12_000;
 
+/** The rows may lack changes that Kafka has. A new version of a state would hide those. */
+class DatabaseRecovering extends DatabaseUnavailable {
+  constructor() {
+    super(undefined, 'The database has failed over, and its definitions are being checked.');
+  }
+}
+
 /** Changes a module's tables and publishes the messages about that, together or not at all. */
 export class UnitOfWork {
   constructor(
@@ -17,6 +25,8 @@ export class UnitOfWork {
     private readonly messages: OutgoingMessages,
     private readonly relay: OutboxRelay,
     private readonly tables: Pick<StateTables, 'catchUp'>,
+    /** While this is true, `publishState` throws DatabaseUnavailable. */
+    private readonly isRecovering: () => boolean,
   ) {}
 
   /**
@@ -57,10 +67,10 @@ export class UnitOfWork {
    */
   async join(
     manager: EntityManager,
-    publish: (transaction: UnitOfWorkTransaction) => void,
+    publish: (transaction: UnitOfWorkTransaction) => void | Promise<void>,
   ): Promise<void> {
     const outgoing: OutgoingMessage[] = [];
-    publish(this.transactionOf(manager, outgoing));
+    await publish(this.transactionOf(manager, outgoing));
     await appendToOutbox(manager, outgoing);
   }
 
@@ -114,7 +124,10 @@ export class UnitOfWork {
         uid: string,
         version: number,
         state: State | null,
-      ) => void outgoing.push(this.messages.state(contract, uid, version, state)),
+      ) => {
+        if (this.isRecovering()) throw new DatabaseRecovering();
+        outgoing.push(this.messages.state(contract, uid, version, state));
+      },
       publishEvent: <Payload>(contract: EventContract<Payload>, key: string, payload: Payload) =>
         void outgoing.push(this.messages.event(contract, key, payload)),
     };

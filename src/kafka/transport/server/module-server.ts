@@ -139,12 +139,16 @@ export class ModuleServer extends Server<never, never> {
     return this.consumer as T;
   }
 
+  /** The handlers of the module's events. */
+  get eventRoutes(): readonly EventRoute[] {
+    return [...this.routes.values()].flatMap(({ contract, handler }) =>
+      contract.kind === 'event' ? [{ contract, handler }] : [],
+    );
+  }
+
   /** The handler of an event, to redrive its dead letters. */
   eventRoute(contractName: string): EventRoute | undefined {
-    for (const { contract, handler } of this.routes.values()) {
-      if (contract.name === contractName && contract.kind === 'event') return { contract, handler };
-    }
-    return undefined;
+    return this.eventRoutes.find(({ contract }) => contract.name === contractName);
   }
 
   /** The contracts that the module's consumer group reads. */

@@ -4,6 +4,7 @@ import { ModuleRef } from '@nestjs/core';
 import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { within } from '#common/async/wait.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
 import { keyedRecord } from '../connection/record-sender.js';
 import { statesWithSource, stateSourceOf } from '../tokens.js';
@@ -11,7 +12,7 @@ import { TransportCore } from '../transport-core.js';
 import { TransportRegistry } from '../transport-registry.js';
 import { TransportUnavailable } from '../transport.errors.js';
 import { ROLL_KEY, type FollowedTable } from './followed-table.js';
-import { StateReconciler } from './state-reconciler.js';
+import { StateReconciler, TopicAhead } from './state-reconciler.js';
 import { StateTables } from './state-tables.js';
 import type { StateSource } from './table-source.js';
 
@@ -48,6 +49,8 @@ const COMPARE_EVERY_MS = 300_000;
 const ROLL_EVERY_MS = 600_000;
 const SETTLED_WITHIN_MS = 10_000;
 
+type Comparison = 'run' | 'check' | 'refresh';
+
 /** A state topic that is regularly compared with its owner's database. */
 interface Compared {
   readonly table: FollowedTable<unknown>;
@@ -77,6 +80,7 @@ export class Reconciliation implements OnApplicationBootstrap {
     private readonly registry: TransportRegistry,
     private readonly tables: StateTables,
     private readonly modules: ModuleRef,
+    private readonly failovers: FailoverWatch,
     private readonly tasks: TaskRunner,
   ) {
     tasks.add({
@@ -110,7 +114,35 @@ export class Reconciliation implements OnApplicationBootstrap {
 
   /** Compares everything now. Failures are logged. */
   async compareAll(): Promise<void> {
-    for (const each of this.compared) await this.publish(each, 'run');
+    for (const each of this.compared) await this.tryToPublish(each, 'run');
+  }
+
+  /**
+   * Compares the topics of the modules whose Postgres has restarted or failed over.
+   * @returns false if a topic has revealed a failover that must be recorded first
+   * @throws TransportUnavailable, the errors of the database
+   */
+  async compareAfterRestart(): Promise<boolean> {
+    for (const each of this.compared) {
+      const { contract } = each.table;
+      if (this.failovers.isCompared(contract.owner)) continue;
+      // The comparison skips entities with rows in the outbox, and a failover brings old ones back.
+      const { refreshIsDue } = await this.settled(contract);
+      if (refreshIsDue)
+        throw new TransportUnavailable(`A part of ${contract.name} cannot be read.`);
+      try {
+        await this.publish(each, 'check');
+      } catch (error) {
+        if (error instanceof TopicAhead) return false;
+        throw error;
+      }
+    }
+    return true;
+  }
+
+  /** Waits until the tables have all that this process's modules have written. @throws TransportUnavailable */
+  async settleAll(): Promise<void> {
+    for (const { table } of this.compared) await this.settled(table.contract);
   }
 
   /**
@@ -145,8 +177,17 @@ export class Reconciliation implements OnApplicationBootstrap {
     const table = this.tables.of(contract);
     table.onRefreshDue = () => void this.task.run();
     const { names, messages } = this.core;
-    const { dataSource } = transport;
-    const reconciler = new StateReconciler({ table, source, dataSource, names, messages });
+    const { dataSource, unitOfWork } = transport;
+    const standing = () => this.failovers.standingOf(contract.owner);
+    const reconciler = new StateReconciler({
+      table,
+      source,
+      dataSource,
+      names,
+      messages,
+      unitOfWork,
+      standing,
+    });
     const refreshes = new RefreshPace(CHECK_EVERY_MS, COMPARE_EVERY_MS);
     return [{ table, reconciler, refreshes, comparedAt: Number.NEGATIVE_INFINITY }];
   }
@@ -157,25 +198,29 @@ export class Reconciliation implements OnApplicationBootstrap {
       const { table, refreshes } = each;
       if (!table.wasReadToEnd) continue;
       if (table.refreshIsDue) {
-        if (refreshes.mayGoOn(performance.now())) await this.publish(each, 'refresh');
+        if (refreshes.mayGoOn(performance.now())) await this.tryToPublish(each, 'refresh');
         continue;
       }
+      // `FailoverRecovery` makes the first comparison on a server.
+      if (!this.failovers.isCompared(table.contract.owner)) continue;
       const due = performance.now() - each.comparedAt > COMPARE_EVERY_MS;
-      if (due || table.table.displaced.size > 0) await this.publish(each, 'check');
+      if (due || table.table.displaced.size > 0) await this.tryToPublish(each, 'check');
     }
   }
 
-  private async publish(each: Compared, what: 'run' | 'check' | 'refresh'): Promise<void> {
+  private async tryToPublish(each: Compared, what: Comparison): Promise<void> {
+    await this.publish(each, what).catch((error: unknown) =>
+      this.logger.warn(`${each.table.contract.name} could not be compared: ${String(error)}`),
+    );
+  }
+
+  private async publish(each: Compared, what: Comparison): Promise<void> {
     const { contract } = each.table;
-    try {
-      const published = await each.reconciler[what]();
-      each.comparedAt = performance.now();
-      if (published === 0) return;
-      if (what === 'refresh') each.refreshes.published(performance.now());
-      this.logger.log(`${contract.name}: published ${published} missing records`);
-      this.registry.find(contract.owner)?.wakeRelay();
-    } catch (error) {
-      this.logger.warn(`${contract.name} could not be compared: ${String(error)}`);
-    }
+    const published = await each.reconciler[what]();
+    each.comparedAt = performance.now();
+    if (published === 0) return;
+    if (what === 'refresh') each.refreshes.published(performance.now());
+    this.logger.log(`${contract.name}: published ${published} missing records`);
+    this.registry.find(contract.owner)?.wakeRelay();
   }
 }

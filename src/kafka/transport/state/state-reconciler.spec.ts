@@ -1,4 +1,4 @@
-import { differences, suspectsOf } from './state-reconciler.js';
+import { differences, lostChanges, suspectsOf } from './state-reconciler.js';
 import { StateTable } from './state-table.js';
 import type { StateRow, StateSource } from './table-source.js';
 
@@ -76,6 +76,23 @@ describe('differences between a database and its topic', () => {
       { uid: 'deleted', version: 3, state: 'deleted', raisesRow: true },
     ]);
   });
+
+  it('count as lost where the topic is ahead with another state, or has forgotten a row', async () => {
+    const table = tableOf(
+      { uid: 'changed', version: 3, state: 'lost' },
+      { uid: 'deleted', version: 3, state: null },
+      { uid: 'created', version: 1, state: 'created' },
+      { uid: 'undone before', version: 4, state: 'undone before' },
+      { uid: 'behind', version: 1, state: 'older' },
+      { uid: 'upgraded', version: 2, state: 'an older form' },
+    );
+    table.displace('forged');
+    const uids = ['changed', 'deleted', 'missing', 'undone before', 'behind', 'upgraded'];
+    const rows = rowsOf(...uids.map((uid) => ({ uid, version: 2, state: uid })));
+    expect(lostChanges(await differences(rows, table, none), table)).toEqual(
+      ['changed', 'deleted', 'missing', 'created'].map((kind) => ({ kind, state: kind })),
+    );
+  });
 });
 
 describe('the regular check of a large table', () => {
@@ -89,6 +106,7 @@ describe('the regular check of a large table', () => {
     const read: string[] = [];
     const source: StateSource<unknown> = {
       tableName: 'things',
+      onLost: () => {},
       versions: () => rowsOf(...rows.values()),
       rows(_manager, uids = [...rows.keys()]) {
         read.push(...uids);

@@ -5,18 +5,20 @@ import type { DataSource, EntityManager } from 'typeorm';
 import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { within } from '#common/async/wait.js';
 import { chunksOf } from '#common/collections/chunks-of.js';
+import type { Standing } from '#common/database/failover/heartbeat.js';
 import {
   appendToOutbox,
   lockOutboxForReconciliation,
   pendingKeys,
 } from '../outbox/outbox-store.js';
 import type { OutgoingMessage, OutgoingMessages } from '../outbox/outgoing-messages.js';
+import type { UnitOfWork } from '../outbox/unit-of-work.js';
 import { TransportUnavailable } from '../transport.errors.js';
 import type { TopicNames } from '../wire/topic-names.js';
 import type { FollowedTable } from './followed-table.js';
 import type { StateChange } from './state-record.js';
 import type { StateTable } from './state-table.js';
-import type { StateRow, StateSource } from './table-source.js';
+import type { LostChange, StateRow, StateSource } from './table-source.js';
 
 /** A record that a state topic lacks. */
 interface Difference<State> extends StateChange<State> {
@@ -64,9 +66,28 @@ function differenceOf<State>(
   // Only a higher version replaces a newer state or revives a deleted entity.
   if (published > version || inTopic === undefined)
     return [{ uid, version: published + 1, state, raisesRow: true }];
-  const asSent: unknown = JSON.parse(JSON.stringify(state));
-  return table.displaced.has(uid) || !isDeepStrictEqual(inTopic, asSent) ? [row] : [];
+  return table.displaced.has(uid) || !isSameState(inTopic, state) ? [row] : [];
 }
+
+const isSameState = (inTopic: unknown, ofRow: unknown): boolean =>
+  isDeepStrictEqual(inTopic, JSON.parse(JSON.stringify(ofRow)));
+
+/** The differences in which the topic is ahead of the rows, or has forgotten one of them. */
+export function lostChanges<State>(
+  found: readonly Difference<State>[],
+  table: StateTable<State>,
+): readonly LostChange<State>[] {
+  return found.flatMap(({ uid, state, raisesRow }): LostChange<State>[] => {
+    const inTopic = table.get(uid);
+    if (state === null) return inTopic === undefined ? [] : [{ kind: 'created', state: inTopic }];
+    if (table.versionOf(uid) === undefined) return [{ kind: 'missing', state }];
+    if (!raisesRow || isSameState(inTopic, state)) return [];
+    return [{ kind: inTopic === undefined ? 'deleted' : 'changed', state }];
+  });
+}
+
+/** A state topic has a change that the restarted Postgres lacks. No process has recorded that yet. */
+export class TopicAhead extends Error {}
 
 /** Dependencies of a reconciliation. */
 export interface ReconcilerParts<State> {
@@ -75,6 +96,8 @@ export interface ReconcilerParts<State> {
   readonly dataSource: DataSource;
   readonly names: TopicNames;
   readonly messages: OutgoingMessages;
+  readonly unitOfWork: UnitOfWork;
+  readonly standing: () => Standing;
 }
 
 const READ_WITHIN_MS = 2_000;
@@ -129,6 +152,7 @@ export class StateReconciler<State> {
    * differences may already be on their way. The second one blocks writers of the outbox, so it
    * takes a few entities in each transaction. A failure keeps the earlier ones.
    * @returns how many records were written to the outbox
+   * @throws TopicAhead, TransportUnavailable, the errors of the database
    */
   async run(): Promise<number> {
     await this.readToEnd();
@@ -190,7 +214,9 @@ export class StateReconciler<State> {
     await lockOutboxForReconciliation(manager);
     const pending = await pendingKeys(manager, names.of(table.contract), uids);
     await this.readToEnd();
-    const found = await differences(source.rows(manager, uids), table.table, pending, uids);
+    const compare = () => differences(source.rows(manager, uids), table.table, pending, uids);
+    let found = await compare();
+    if (await this.handleLosses(manager, lostChanges(found, table.table))) found = await compare();
     for (const { uid, version } of found.filter(({ raisesRow }) => raisesRow)) {
       const change = `UPDATE ${source.tableName} SET version = $2 WHERE uid = $1`;
       await manager.query(change, [uid, version]);
@@ -200,5 +226,22 @@ export class StateReconciler<State> {
     );
     if (outgoing.length > 0) await appendToOutbox(manager, outgoing);
     return outgoing.length;
+  }
+
+  /** @returns whether the owner may have changed rows */
+  private async handleLosses(
+    manager: EntityManager,
+    lost: readonly LostChange<State>[],
+  ): Promise<boolean> {
+    const { table, source, unitOfWork } = this.parts;
+    const standing = this.parts.standing();
+    // A topic also lacks rows if it was deleted, so that proves no failover.
+    if (standing === 'restarted' && lost.some(({ kind }) => kind !== 'missing'))
+      throw new TopicAhead(`${table.contract.name} has changes that Postgres lacks.`);
+    if (standing !== 'failed-over' || lost.length === 0) return false;
+    await unitOfWork.join(manager, async (transaction) => {
+      for (const change of lost) await source.onLost(transaction, change);
+    });
+    return true;
   }
 }

@@ -1,5 +1,7 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common';
+import { SharedDatabaseModule } from '#common/database/database.module.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
+import { FailoverRecovery } from '../failover/failover-recovery.js';
 import { statesWithSource, stateTableOf, wantedStateTables } from '../tokens.js';
 import { TransportCoreModule } from '../transport-core.module.js';
 import { Reconciliation } from './reconciliation.js';
@@ -22,8 +24,8 @@ export class StateTablesModule {
     return {
       module: StateTablesModule,
       global: true,
-      imports: [TransportCoreModule],
-      providers: [StateTables, Reconciliation, ...wanted.map(tableProvider)],
+      imports: [SharedDatabaseModule, TransportCoreModule],
+      providers: [StateTables, Reconciliation, FailoverRecovery, ...wanted.map(tableProvider)],
       exports: [StateTables, Reconciliation, ...wanted.map(stateTableOf)],
     };
   }

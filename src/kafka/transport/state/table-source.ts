@@ -6,6 +6,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { allRows, type RowSelection } from '#common/database/all-rows.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
+import type { UnitOfWorkTransaction } from '../outbox/transaction.js';
 import { stateSourceOf } from '../tokens.js';
 
 /** An entity in its owner's database. */
@@ -15,6 +16,23 @@ export interface StateRow<State> {
   readonly state: State;
 }
 
+/** A change that the state topic has, and that a failover of Postgres has taken from the rows. */
+export interface LostChange<State> {
+  /** `missing`: the topic has no record of the row. Kafka forgets a deletion after a day. */
+  readonly kind: 'created' | 'changed' | 'deleted' | 'missing';
+  /** The row's state. For `created` it is the topic's, because there is no row. */
+  readonly state: State;
+}
+
+/**
+ * Names a lost change. It may also change or delete the row, and publish events. Afterwards, the
+ * row's state replaces the topic's.
+ */
+export type OnLostChange<State> = (
+  transaction: UnitOfWorkTransaction,
+  change: LostChange<State>,
+) => void | Promise<void>;
+
 /**
  * The owner's data behind a state topic. The transport regularly compares it with the topic,
  * publishes differences, and writes tombstones for deleted entities.
@@ -22,6 +40,7 @@ export interface StateRow<State> {
 export interface StateSource<State> {
   /** A table of the module's schema with an entity in each row, and columns `uid` and `version`. */
   readonly tableName: string;
+  readonly onLost: OnLostChange<State>;
 
   /**
    * All committed entities, or those among `uids`.
@@ -39,6 +58,7 @@ export function tableSource<State, Row extends Omit<StateRow<State>, 'state'>>(
   contract: StateContract<State>,
   entity: new () => Row,
   stateOf: (row: Row) => State,
+  onLost: OnLostChange<State>,
   selection?: RowSelection<Row>,
 ): Provider {
   async function* rows(
@@ -54,6 +74,7 @@ export function tableSource<State, Row extends Omit<StateRow<State>, 'state'>>(
     provide: stateSourceOf(contract),
     useFactory: (dataSource: DataSource): StateSource<State> => ({
       tableName: dataSource.getMetadata(entity).tableName,
+      onLost,
       rows: (manager = dataSource.manager, uids) => rows(manager, uids),
       versions: () =>
         allRows(dataSource.manager, entity, {

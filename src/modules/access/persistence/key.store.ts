@@ -11,12 +11,16 @@ import {
   keyExpiring,
   keysState,
   type ExpiringKey,
+  type KeyState,
   type KeyUse,
 } from '#kafka/contracts/access.contracts.js';
+import { FAILOVER_ACTOR } from '#kafka/contracts/audit.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { LostChange } from '#kafka/transport/state/table-source.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordLostChange } from '#shared/telemetry/audit/lost-changes.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
@@ -33,6 +37,18 @@ async function revoke(tx: UnitOfWorkTransaction, caller: Principal, key: KeyEnti
   await tx.manager.delete(KeyEntity, { uid: key.uid });
   tx.publishState(keysState, key.uid, key.version + 1, null);
   recordAction(tx, auditEntry(caller, 'key.revoked', keySubject(key)));
+}
+
+/** Repeats a revocation that a failover has lost. The record that shows it is signed. */
+export async function revokeAgain(
+  tx: UnitOfWorkTransaction,
+  change: LostChange<KeyState>,
+): Promise<void> {
+  const subject = subjectOf('key', { ...change.state, topic: null });
+  recordLostChange(tx, change, subject);
+  if (change.kind !== 'deleted') return;
+  await tx.manager.delete(KeyEntity, { uid: subject.uid });
+  recordAction(tx, auditEntry(FAILOVER_ACTOR, 'key.revoked', subject));
 }
 
 /** Stores keys and publishes them to every process, both in one transaction. */

@@ -6,6 +6,7 @@ import { HandlesEvent } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { AuditStore } from '../persistence/audit.store.js';
 import { ExpireAuditEntries } from '../use-cases/audit/expire-audit-entries.js';
+import { AnnounceFailover } from '../use-cases/notifications/announce-failover.js';
 
 /** Stores the entries of the audit log that the modules publish. */
 @Controller()
@@ -13,11 +14,17 @@ export class AuditHandlers {
   constructor(
     private readonly store: AuditStore,
     private readonly expiry: ExpireAuditEntries,
+    private readonly announceFailover: AnnounceFailover,
   ) {}
 
   @HandlesEvent(actionRecorded, 'activity')
   onAction(@Payload() entry: AuditEntry, @Ctx() context: MessageContext): Promise<void> {
     this.expiry.noteEntry();
+    if (entry.action === 'database.failed-over')
+      return this.announceFailover.execute(
+        entry,
+        context.hasTransaction ? context.transaction : undefined,
+      );
     // A repeated attempt runs alone, so that a bad entry cannot make dead letters of others.
     return context.hasTransaction
       ? this.store.add(context.manager, entry)

@@ -14,6 +14,7 @@ describe('the reader of reports', () => {
       { name: 'attempts' } as ReportTopic,
       { position: async () => ({ topicId: 'id', offset: 0, leaderEpoch: -1 }) } as ReportStore,
       { execute: () => new Promise(() => storing.wake()) } as unknown as StoreReports,
+      { onFailover() {} } as never,
     );
     await reader.onApplicationBootstrap();
     await storing.wait();

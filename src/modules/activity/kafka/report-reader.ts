@@ -7,6 +7,7 @@ import {
 } from '@nestjs/common';
 
 import { sleep, unlessAborted } from '#common/async/wait.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MESSAGE_LOG, type EventLog, type LogSlice } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnavailable, LogUnreadable } from '#kafka/client/log.errors.js';
@@ -36,6 +37,8 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
   private loop: PartitionLoop | undefined;
   private position!: ReportPosition;
   private slice: LogSlice | undefined;
+  /** Whether a failover may have taken the stored position back. */
+  private isAhead = false;
   private storing: Promise<ReportPosition> | undefined;
 
   constructor(
@@ -43,7 +46,13 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
     private readonly topic: ReportTopic,
     private readonly store: ReportStore,
     private readonly storeReports: StoreReports,
-  ) {}
+    failovers: FailoverWatch,
+  ) {
+    failovers.onFailover('activity', () => {
+      this.isAhead = true;
+      this.loop?.restart();
+    });
+  }
 
   async onApplicationBootstrap(): Promise<void> {
     this.position = await this.store.position();
@@ -70,8 +79,10 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
-    const { slice } = this;
+    const slice = this.isAhead ? undefined : this.slice;
     this.slice = undefined;
+    if (this.isAhead) this.position = await this.store.position();
+    this.isAhead = false;
     if (this.position.topicId === '') await this.findTopic();
     if (slice === undefined || slice.nextOffset === this.position.offset) return true;
     this.storing = this.storeReports.execute(this.position, slice);

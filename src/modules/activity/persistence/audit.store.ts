@@ -40,6 +40,7 @@ const VISIBLE = `(CAST(:ownTenant AS text) IS NULL OR tenant = :ownTenant AND at
   AND CASE subject_type
   WHEN 'key' THEN CAST(:isAdmin AS boolean)
   WHEN 'encryption-key' THEN CAST(:isAdmin AS boolean)
+  WHEN 'database' THEN true
   WHEN 'subscription' THEN
     (CAST(:subscriptions AS text[]) IS NULL OR subject_id = ANY (:subscriptions))
     AND (CAST(:subscriptionTopics AS text[]) IS NULL OR topic = ANY (:subscriptionTopics))

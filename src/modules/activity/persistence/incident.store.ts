@@ -33,11 +33,11 @@ const TAKE = `
 export class IncidentStore {
   constructor(@InjectDataSource('activity') private readonly dataSource: DataSource) {}
 
-  /** Stores an incident, unless it is known. */
-  async add(manager: EntityManager, incident: Incident): Promise<void> {
-    await manager.query(
+  /** Stores an incident, unless it is known. @returns whether it is new */
+  async add(manager: EntityManager, incident: Incident): Promise<boolean> {
+    const rows = await manager.query<unknown[]>(
       `INSERT INTO incidents (subject_uid, at, type, incident) VALUES ($1, $2, $3, $4)
-       ON CONFLICT DO NOTHING`,
+       ON CONFLICT DO NOTHING RETURNING 1`,
       [
         subjectUidOf(incident),
         identifyingTimeOf(incident),
@@ -45,6 +45,7 @@ export class IncidentStore {
         JSON.stringify(incident),
       ],
     );
+    return rows.length > 0;
   }
 
   /** Whether an incident waits for its notification. */

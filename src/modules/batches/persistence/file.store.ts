@@ -68,8 +68,12 @@ export class FileStore {
   /** Removes old files from the lists. They stay at their destinations. */
   async sweep(): Promise<void> {
     await this.dataSource.query(
-      `DELETE FROM files f USING subscriptions s
-       WHERE s.files > $1 AND f.subscription_uid = s.subscription_uid AND f.id <= s.files - $1`,
+      `WITH long AS MATERIALIZED (
+         SELECT subscription_uid, (SELECT id FROM files WHERE subscription_uid = s.subscription_uid
+           ORDER BY id DESC OFFSET $1 LIMIT 1) AS last
+         FROM subscriptions s WHERE s.files > $1)
+       DELETE FROM files f USING long
+       WHERE f.subscription_uid = long.subscription_uid AND f.id <= long.last`,
       [LISTED_FILES],
     );
   }

@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import pLimit from 'p-limit';
 import { Counter } from 'prom-client';
 
+import { FIRST_ID } from '#common/database/failover/heartbeat-table.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { fileWritten, type WrittenFile } from '#kafka/contracts/batches.contracts.js';
@@ -54,7 +55,7 @@ async function addFile(
      )
      INSERT INTO files
        (subscription_uid, id, url, partition, from_offset, to_offset, events, bytes, written_at)
-     SELECT $1, files, $2, $3, $4, $5, $6, $7, $8 FROM counted`,
+     SELECT $1, ${FIRST_ID} + files, $2, $3, $4, $5, $6, $7, $8 FROM counted`,
     [uid, url, partition, fromOffset, toOffset, events, sizeBytes, at],
   );
   transaction.publishEvent(fileWritten, uid, { ...namesOf(subscription), ...file, writtenAt: at });

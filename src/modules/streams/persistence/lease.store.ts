@@ -3,6 +3,7 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
+import { DATABASE_EPOCH } from '#common/database/failover/heartbeat-table.js';
 import type { MatchedPosition } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { assignLeases } from '../domain/lease-assignment.js';
@@ -73,7 +74,7 @@ export class LeaseStore {
       if (generation === undefined) return 'deleted';
       const membersChanged = await syncReaders(manager, local);
       const readers = await readersOf(manager, local.subscriptionUid);
-      const leases = await leasesOf(manager, local.subscriptionUid);
+      const leases = await leasesOf(manager, local);
       const mine = local.readerIds.filter((id) => readers.get(id) === local.instanceId);
       const { changes, held } = planOf(local, new Set(mine), readers, leases);
       await writeLeases(manager, local.subscriptionUid, changes);
@@ -120,12 +121,14 @@ async function readersOf(
   return new Map(rows.map(({ id, instance }) => [id, instance]));
 }
 
-const leasesOf = (manager: EntityManager, uid: string): Promise<readonly Lease[]> =>
+/** The stored leases, and a free one for each further partition. */
+const leasesOf = (manager: EntityManager, local: LocalReaders): Promise<readonly Lease[]> =>
   manager.query<Lease[]>(
-    `SELECT partition, epoch::float8 AS epoch, reader_id AS "readerId",
-       coalesce(sought_epoch, 0)::float8 AS "soughtEpoch" FROM leases
-     WHERE subscription_uid = $1`,
-    [uid],
+    `SELECT partition, coalesce(epoch, ${DATABASE_EPOCH})::float8 AS epoch, reader_id AS "readerId",
+       coalesce(sought_epoch, 0)::float8 AS "soughtEpoch"
+     FROM (SELECT * FROM leases WHERE subscription_uid = $1) AS stored
+       FULL JOIN unnest($2::int[]) AS asked (partition) USING (partition)`,
+    [local.subscriptionUid, local.partitions],
   );
 
 interface Plan {
@@ -148,12 +151,7 @@ function planOf(
   );
   const target = assignLeases(local.partitions, [...readers.keys()], held);
   const changes = local.partitions.flatMap((partition): readonly Lease[] => {
-    const lease = present.get(partition) ?? {
-      partition,
-      epoch: 0,
-      soughtEpoch: 0,
-      readerId: null,
-    };
+    const lease = present.get(partition)!;
     const holder = held.get(partition);
     const wanted = target.get(partition) ?? null;
     if (wanted === (holder ?? null) || (holder !== undefined && !mine.has(holder))) return [];

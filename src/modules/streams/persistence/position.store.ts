@@ -3,6 +3,7 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
+import { DATABASE_EPOCH } from '#common/database/failover/heartbeat-table.js';
 import type { EpochEnd } from '#kafka/client/event-log.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
@@ -33,7 +34,7 @@ async function movePositions(
          AS p (partition, "offset", leader_epoch) ORDER BY partition
      ), raised AS (
        INSERT INTO leases AS l (subscription_uid, partition, epoch, sought_epoch)
-       SELECT $1, partition, 1, 1 FROM sought
+       SELECT $1, partition, ${DATABASE_EPOCH} + 1, ${DATABASE_EPOCH} + 1 FROM sought
        ON CONFLICT (subscription_uid, partition) DO UPDATE
        SET epoch = l.epoch + 1, sought_epoch = l.epoch + 1
        RETURNING partition, epoch

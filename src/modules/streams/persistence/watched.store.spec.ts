@@ -11,7 +11,7 @@ describe('a stream with watchers', () => {
   it('is stored again after a failure, but not after a success', async () => {
     const warn = jest.spyOn(Logger.prototype, 'warn').mockReturnValue();
     const query = jest.fn(async () => []).mockRejectedValueOnce(new Error('Postgres is down.'));
-    const store = new WatchedStore({ query } as never);
+    const store = new WatchedStore({ query } as never, { onFailover() {} } as never);
     for (let watchers = 0; watchers < 3; watchers += 1) {
       store.note('uid');
       await turn();

@@ -2,6 +2,7 @@ import { Injectable, Logger } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { messageOf } from '#common/errors/message-of.js';
 import {
   KEEP_SUBSCRIPTIONS,
@@ -14,7 +15,12 @@ export class WatchedStore {
   private readonly logger = new Logger('Health');
   private readonly stored = new Set<string>();
 
-  constructor(@InjectDataSource('streams') private readonly dataSource: DataSource) {}
+  constructor(
+    @InjectDataSource('streams') private readonly dataSource: DataSource,
+    failovers: FailoverWatch,
+  ) {
+    failovers.onFailover('streams', () => this.stored.clear());
+  }
 
   /** Returns at once, because watchers need no database. After a failure, the next call stores it. */
   note(subscriptionUid: string): void {

@@ -1,5 +1,6 @@
 import pDefer from 'p-defer';
 
+import type { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import type { Clock } from '#common/time/clock.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
 import { INSTANCE_TTL_SECONDS, type InstanceStore } from '../persistence/instance.store.js';
@@ -37,6 +38,7 @@ describe('the keeper of leases', () => {
         proof,
         clock,
         { ...defaultStreamLimits, tickMs: 1 },
+        partial<FailoverWatch>({ onFailover: () => {} }),
       );
       const staleAtWakes: boolean[] = [];
       const wake = () => staleAtWakes.push(proof.stale);

@@ -1,6 +1,7 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
 import { PeriodicTask } from '#common/async/periodic-task.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
@@ -148,7 +149,12 @@ export class LeaseKeeper {
     private readonly proof: LeaseProof,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(STREAM_LIMITS) private readonly limits: StreamLimits,
-  ) {}
+    failovers: FailoverWatch,
+  ) {
+    failovers.onFailover('streams', () => {
+      for (const group of this.groups.values()) group.ask();
+    });
+  }
 
   /**
    * Adds a reader to its subscription's group. When this resolves, the reader has its partitions if

@@ -183,10 +183,10 @@ const moveTo = (
  * Stops delivery. Pausing a paused subscription changes nothing.
  * @throws TransitionRefused if it is disabled or broken
  */
-export function pause(subscription: Subscription, at: Date): Subscription {
+export function pause(subscription: Subscription, at: Date, reason = 'requested'): Subscription {
   if (subscription.status === 'paused') return subscription;
   if (subscription.status !== 'active') throw new TransitionRefused('pause', subscription.status);
-  return moveTo(subscription, 'paused', 'requested', at);
+  return moveTo(subscription, 'paused', reason, at);
 }
 
 /**

@@ -271,6 +271,8 @@ export interface PartitionCheckpoint extends PartitionName {
   readonly ownerEpoch: number;
   /** Rises with each checkpoint of an owner epoch, from 1. */
   readonly sequence: number;
+  /** The sequence that the store has confirmed last. It rejects the checkpoint if it has lost that one. */
+  readonly buildsOn?: number;
   readonly floor: number;
   /** Leader epoch of the newest batch that was passed, at or beyond the floor; -1: unknown. */
   readonly leaderEpoch: number;

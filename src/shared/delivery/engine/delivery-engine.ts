@@ -267,6 +267,13 @@ export class DeliveryEngine implements PartitionGroupListener {
       await (due.length > 0 ? this.checkpointer.save() : this.checkpointer.underWay);
   }
 
+  /** Drops all that the owners remember, and loads it again: the store has lost commits. */
+  startOver(): void {
+    const names = this.ownedNames().filter((name) => this.assigned.has(name));
+    for (const owner of this.owners.values()) this.disown(owner);
+    void this.acquisitions.acquire(names);
+  }
+
   onAssigned(partitions: readonly TopicPartition[]): void {
     // A handover that took too long may have left a `PartitionOwner` behind. Drop that owner first.
     this.onLost(partitions);
@@ -421,8 +428,11 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   private onFenced(owner: PartitionOwner): void {
+    if (this.owners.get(nameOf(owner.name)) !== owner) return;
     const { topic, partition } = owner.name;
-    this.options.log.warn(`Another process has acquired ${topic}/${partition}`);
+    this.options.log.warn(
+      `Another process has acquired ${topic}/${partition}, or its last checkpoint is lost`,
+    );
     this.acquireAgain(owner);
   }
 

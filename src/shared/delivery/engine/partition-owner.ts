@@ -102,6 +102,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   /** The part of the last slice that waits for a later turn. */
   private rest: LogSlice | undefined;
   private sequence = FIRST_SEQUENCE;
+  private storedSequence = FIRST_SEQUENCE;
   private storedFloor: number;
   private hasAllLanes = false;
   private isStartCancelled = false;
@@ -404,6 +405,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   stored({ checkpoint, parts, sleeperGaps }: OwnedCheckpoint): void {
     this.sleeperGaps.splice(0, sleeperGaps);
     this.lanes.proofsStored(checkpoint.covered ?? []);
+    this.storedSequence = checkpoint.sequence;
     this.storedFloor = checkpoint.floor;
     this.collectedAttempts = 0;
     this.window.passed(checkpoint.floor);
@@ -494,6 +496,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       topicId: this.topicId,
       ownerEpoch: this.ownerEpoch,
       sequence,
+      buildsOn: this.storedSequence,
       floor,
       leaderEpoch: this.live.leaderEpochAt(this.next),
       retire: null,

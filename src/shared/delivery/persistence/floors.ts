@@ -43,7 +43,7 @@ const texts = new Map<string, string>();
 /**
  * Stores the floors of partitions whose owner epoch is current, and locks their rows until the
  * transaction ends. All callers lock them in the same order. A late checkpoint, which arrives after
- * a newer one of its owner, changes nothing.
+ * a newer one of its owner, changes nothing. Nor does one that builds on a lost checkpoint.
  * It also does the work of `keepSubscriptions`, if there are further statements.
  * @param also statements for the same round trip, with `IS_OWNED`. None sees the rows of another.
  * @returns by `nameOf` the stored partitions, with the sequence of their previous checkpoint
@@ -69,6 +69,7 @@ export async function storeFloors(
         'leaderEpoch',
         'sequence',
       ),
+      checkpoints.map(({ buildsOn = 0 }) => buildsOn),
     ],
   );
   return new Map(rows.map((row) => [nameOf(row), Number(row.before)]));
@@ -82,7 +83,7 @@ function floorsWith(also: readonly Statement[]): string {
     queries.push(`, stored_${name} AS (${renumbered})`);
     used += parameters.length;
   }
-  const types = ['text', 'int', 'bigint', 'text', 'bigint', 'int', 'bigint'];
+  const types = ['text', 'int', 'bigint', 'text', 'bigint', 'int', 'bigint', 'bigint'];
   // The result has casts, because a prepared statement fails for good once a migration changes the
   // type of its result.
   return `WITH owned AS (
@@ -90,9 +91,9 @@ function floorsWith(also: readonly Statement[]): string {
          f.sequence AS before
        FROM partition_floors f
          JOIN ${rowsOfArrays(types, used + 1)}
-           AS c (topic, partition, owner_epoch, topic_id, floor, leader_epoch, sequence)
+           AS c (topic, partition, owner_epoch, topic_id, floor, leader_epoch, sequence, builds_on)
            USING (topic, partition)
-       WHERE f.owner_epoch = c.owner_epoch AND f.sequence < c.sequence
+       WHERE f.owner_epoch = c.owner_epoch AND f.sequence >= c.builds_on AND f.sequence < c.sequence
        ORDER BY topic, partition FOR NO KEY UPDATE OF f
      ) ${queries.join('')}
      UPDATE partition_floors f SET topic_id = o.topic_id, floor = o.floor,

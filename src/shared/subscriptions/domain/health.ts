@@ -1,5 +1,8 @@
 import type { DeliveryHealth, Health } from '#kafka/contracts/health.contracts.js';
-import type { SubscriptionStatus } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  PAUSED_BY_FAILOVER,
+  type SubscriptionStatus,
+} from '#kafka/contracts/subscriptions.contracts.js';
 
 /** The health of each status that stops delivery. */
 export const haltedHealth = {
@@ -12,6 +15,13 @@ const failedTooLong = {
   state: 'disabled',
   reason: 'failing',
   message: 'Its endpoint has failed for too long.',
+} as const;
+
+const pausedByFailover = {
+  state: 'paused',
+  reason: PAUSED_BY_FAILOVER,
+  message:
+    'A failover of Postgres has lost its last change, or its deletion. Repeat that, and resume it.',
 } as const;
 
 /** The fields of a subscription that its health depends on. */
@@ -41,6 +51,8 @@ export function healthOf(
 ): Health {
   const health = reported ?? healthySince(since);
   if (status === 'disabled' && reason === 'failing') return { ...health, ...failedTooLong, since };
+  if (status === 'paused' && reason === PAUSED_BY_FAILOVER)
+    return { ...health, ...pausedByFailover, since };
   if (status !== 'active') return { ...health, ...haltedHealth[status], since };
   return health.since < since ? { ...health, since } : health;
 }

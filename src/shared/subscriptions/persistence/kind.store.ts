@@ -141,4 +141,9 @@ export class KindStore {
     const work = (within: EntityManager) => forget(within, this.tables, subscriptionUid);
     return manager ? work(manager) : this.dataSource.transaction(work);
   }
+
+  /** Takes back the part of `forget` that refuses new rows. */
+  async readmit(uids: readonly string[]): Promise<void> {
+    await this.dataSource.query(`DELETE FROM deleted_subscriptions WHERE uid = ANY ($1)`, [uids]);
+  }
 }

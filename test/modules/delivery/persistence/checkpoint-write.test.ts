@@ -284,6 +284,13 @@ describe('a checkpoint', () => {
     expect((await acquireOne(store, partition)).pending).toMatchObject([{ due: due + 51_324 }]);
   });
 
+  it('rejects a checkpoint that builds on one that it has lost', async () => {
+    const { partition, uid, write } = await owned();
+    await write({ sequence: 3, floor: 10 });
+    expect(await write({ sequence: 5, buildsOn: 4, floor: 20 })).toEqual([partition]);
+    expect(await write({ sequence: 5, buildsOn: 3, floor: 20 })).toEqual([]);
+  });
+
   it('that arrives after a newer one of its owner changes nothing', async () => {
     const { partition, uid, write } = await owned();
     await write({ sequence: 7, floor: 20 });

@@ -27,6 +27,7 @@ export class CreateToyTables1780000000002 implements MigrationInterface {
 export class WidgetSource implements StateSource<Widget> {
   readonly versions = () => this.rows();
   readonly tableName = 'widgets';
+  readonly onLost = () => {};
 
   constructor(@Inject(getDataSourceToken(alpha)) private readonly dataSource: DataSource) {}
 

@@ -67,6 +67,8 @@ const ACTIONS: Record<Entry['action'], string> = {
   'job.deleted': 'Deleted a batch job',
   'scheduled-event.retried': 'Retried a failed scheduled event',
   'scheduled-event.deleted': 'Deleted a failed scheduled event',
+  'database.failed-over': 'Postgres failed over',
+  'change.lost': 'Postgres lost a change',
 };
 
 const detailsOf = ({ details }: Entry): string =>

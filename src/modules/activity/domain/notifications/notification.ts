@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEvent } from '#common/events/codec/json-format.js';
+import { describeFailover } from '#common/text/describe-failover.js';
 import type { ExpiringKey } from '#kafka/contracts/access.contracts.js';
 import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import type { HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
@@ -26,8 +27,17 @@ export interface KeyIncident extends ExpiringKey {
   readonly type: 'key-expiring';
 }
 
+/** Postgres may have lost the commits of some time. `uid` stands for the new server. */
+export interface FailoverIncident {
+  readonly type: 'database.failed-over';
+  readonly uid: string;
+  readonly at: string;
+  readonly since: string;
+  readonly until: string;
+}
+
 /** Something that people should hear of. */
-export type Incident = SubscriptionIncident | KeyIncident | ReportedIncident;
+export type Incident = SubscriptionIncident | KeyIncident | FailoverIncident | ReportedIncident;
 
 const UUID_DIGITS = 32;
 const MINUTE_MS = 60_000;
@@ -47,6 +57,8 @@ export function subjectUidOf(incident: Incident): string {
 
 /** The time that identifies an incident. Failures can come in floods, so those of a minute share one. */
 export function identifyingTimeOf({ type, at }: Incident): string {
+  // Each module reports a failover at its own time.
+  if (type === 'database.failed-over') return new Date(0).toISOString();
   if (!FREQUENT_TYPES.has(type)) return at;
   return new Date(Math.floor(Date.parse(at) / MINUTE_MS) * MINUTE_MS).toISOString();
 }
@@ -151,6 +163,13 @@ export function keyNotificationOf(incident: KeyIncident): CloudEvent {
   const text = `The API key ${keyId} expires at ${expiresAt}. It was last used at ${lastUsedAt}.`;
   const data = { text, keyId, keyUid, tenant, expiresAt, lastUsedAt };
   return eventOf(incident, 'millrace.key.expiring', keyId, data);
+}
+
+/** The CloudEvent about a failover of Postgres. */
+export function failoverNotificationOf(incident: FailoverIncident): CloudEvent {
+  const { since, until } = incident;
+  const data = { text: describeFailover(incident), since, until, tenant: null };
+  return eventOf(incident, 'millrace.database.failed-over', 'postgres', data);
 }
 
 /** The CloudEvent about scheduled events, a schedule or a source. */

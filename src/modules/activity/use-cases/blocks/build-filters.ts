@@ -4,6 +4,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { sleep } from '#common/async/wait.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { offsetsIn, type OffsetRange } from '#kafka/client/offset-ranges.js';
@@ -51,7 +52,9 @@ export class BuildFilters {
     private readonly filters: BlockFilters,
     private readonly partition: FilterPartition,
     private readonly tasks: TaskRunner,
+    failovers: FailoverWatch,
   ) {
+    failovers.onFailover('activity', () => this.finished.clear());
     filters.onUnfiltered = () => this.task.wakeSoon();
   }
 

@@ -16,6 +16,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import {
+  failoverNotificationOf,
   keyNotificationOf,
   notificationOf,
   reportedNotificationOf,
@@ -71,6 +72,7 @@ export class SendNotifications {
     if (topic === undefined) return this.advise();
     const events = incidents.flatMap((incident) => {
       if (incident.type === 'key-expiring') return [keyNotificationOf(incident)];
+      if (incident.type === 'database.failed-over') return [failoverNotificationOf(incident)];
       if (!('subscriptionUid' in incident)) return [reportedNotificationOf(incident)];
       const subscription = this.subscriptions.get(incident.subscriptionUid);
       // A notification about the topic's own subscription would fail there, and raise the next.

@@ -4,6 +4,7 @@ import { DataSource, IsNull, type EntityManager } from 'typeorm';
 
 import { hasEnded } from '#common/database/deadlines.js';
 import { entityOf, queryEntities } from '#common/database/entities.js';
+import { EPOCH_STEP } from '#common/database/failover/heartbeat.js';
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import { JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobStatus } from '../../domain/jobs/job.js';
@@ -33,6 +34,16 @@ export interface ChangeOptions {
   /** Further writes in the same transaction. */
   readonly also?: (manager: EntityManager) => Promise<void>;
 }
+
+/**
+ * SQL after a failover, when two workers could otherwise have the same lease. It ends all leases, and
+ * counts none of them as an attempt.
+ */
+export const freeSlices = (epoch: number): string => `
+  UPDATE job_slices SET epoch = greatest(epoch + ${EPOCH_STEP}, ${epoch}), lease_expires_at = NULL,
+    attempts = CASE status WHEN 'leased' THEN greatest(attempts - 1, 0) ELSE attempts END,
+    status = CASE status WHEN 'leased' THEN 'pending' ELSE status END
+  WHERE status IN ('pending', 'leased', 'failed')`;
 
 /** Stores slices and their leases, which run by the database's clock. */
 @Injectable()

@@ -149,6 +149,13 @@ export class FileEngine implements PartitionGroupListener {
     this.resubscribe();
   }
 
+  /** Makes each writer acquire its partition again: the store has lost commits. */
+  startOver(): void {
+    for (const assigned of this.assigned.values())
+      for (const writers of this.on(assigned))
+        writers.get(assigned.partition)?.notice({ epoch: Infinity, flushes: [] });
+  }
+
   /** Hands all partitions back and leaves the group. */
   async stop(): Promise<void> {
     this.stopped = true;

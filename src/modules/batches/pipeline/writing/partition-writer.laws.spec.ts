@@ -16,7 +16,9 @@ type Happening =
   | 'append'
   | 'expire'
   | 'truncate'
-  | 'recreate';
+  | 'recreate'
+  | 'replicate'
+  | 'forget';
 
 const faults: readonly Happening[] = ['fail', 'freeze', 'thaw', 'usurp', 'crowd', 'append'];
 const labelOf = ({ key }: LogRecord): string => String(key);
@@ -27,6 +29,7 @@ const matching = (records: readonly LogRecord[]) =>
 async function play(simulation: WriterSimulation, script: readonly Happening[]): Promise<void> {
   const left = [...script];
   const frozen: (() => void)[] = [];
+  let failOver = simulation.replicate();
   const effects: Readonly<Record<Happening, () => unknown>> = {
     nothing: () => undefined,
     fail: () => Promise.reject(new Error('The call or its answer was lost.')),
@@ -41,6 +44,8 @@ async function play(simulation: WriterSimulation, script: readonly Happening[]):
     expire: () => simulation.log.expire(4),
     truncate: () => simulation.log.truncate(7),
     recreate: () => simulation.log.recreate(),
+    replicate: () => void (failOver = simulation.replicate()),
+    forget: () => failOver(),
   };
   simulation.onStep = () => effects[left.shift() ?? 'nothing']();
   simulation.startWriter();
@@ -151,6 +156,26 @@ describe('the files of a partition', () => {
           const largest = Math.max(...simulation.files.map(({ events }) => events));
           expect(largest).toBeLessThanOrEqual(Math.min(settings.maxEvents, settings.maxBytes));
         }),
+        { numRuns: cases(300) },
+      ),
+    TIMEOUT_MS,
+  );
+
+  it(
+    'are listed with each event once, although the store forgets its last commits',
+    () =>
+      fc.assert(
+        fc.asyncProperty(
+          limits,
+          scripts([...faults, 'replicate', 'forget']),
+          async (settings, script) => {
+            const simulation = new WriterSimulation(settings);
+            await play(simulation, script);
+            expect(simulation.contents.flat()).toEqual(
+              matching(simulation.log.history).map(labelOf),
+            );
+          },
+        ),
         { numRuns: cases(300) },
       ),
     TIMEOUT_MS,

@@ -11,6 +11,7 @@ import { forEachYielding } from '#common/async/for-each-yielding.js';
 import type { PeriodicTask } from '#common/async/periodic-task.js';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
@@ -80,6 +81,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     private readonly markFolders: MarkFolders,
     private readonly tables: StateTables,
     partitions: PartitionWatch,
+    failovers: FailoverWatch,
     private readonly tasks: TaskRunner,
   ) {
     this.engine = new FileEngine({
@@ -99,6 +101,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
       awaitChanges: () => directory.caughtUp(),
       warn: (message) => this.logger.warn(message),
     });
+    failovers.onFailover('batches', () => this.engine.startOver());
     partitions.watch('batches', this.engine);
   }
 

@@ -62,6 +62,14 @@ const commands = [
   ),
   ...command(4, 'cancel', fc.tuple(age)),
   ...command(2, 'crash', fc.tuple()),
+  ...command(
+    2,
+    'forget',
+    fc.tuple(
+      fc.array(event, { maxLength: 5 }),
+      fc.oneof(settlement, fc.constant({ verb: 'ack' } as const)),
+    ),
+  ),
   ...command(1, 'handOver', fc.tuple()),
   ...command(1, 'ackAtFormerOwner', fc.tuple(age)),
   ...command(1, 'seek', fc.tuple(fc.nat(50))),
@@ -109,6 +117,22 @@ const PLAIN = { key: 'k', type: 'a', delayMs: 0, bytes: 100 };
 
 /** Interleavings that random scripts seldom reach: promise, whether it is ordered, script. */
 const RARE: [string, boolean, (run: QueueRun) => Promise<void>][] = [
+  [
+    'lets no floor pass rows that the store has forgotten, even if nobody has noticed that',
+    false,
+    async (run) => {
+      const { model: stored } = run.simulation.store;
+      const forget = stored.replicate();
+      await run.publish([{ ...PLAIN, delayMs: 12_000 }]);
+      await run.receive(1);
+      for (const _ of [1, 2]) await run.wait(0, null);
+      expect([stored.readsFrom, stored.rows.size]).toEqual([1, 1]);
+      forget();
+      await run.publish([{ ...PLAIN, delayMs: 12_000 }]);
+      await run.receive(1);
+      for (const _ of [1, 2]) await run.simulation.owner.save();
+    },
+  ],
   [
     'counts a delay from now on if the timestamp lies in the future',
     false,

@@ -8,8 +8,9 @@ const [POISON, LISTED] = [5, 11];
 /** A subscription in a simulation where anything can happen. Each step takes a number from 0 to 11. */
 class RandomFaults {
   readonly simulation = new BatchSimulation(20);
-  /** Whether a crash has happened. Nothing else may repeat an accepted event. */
+  /** Whether a crash or a failover has happened. Nothing else may repeat an accepted event. */
   crashed = false;
+  private failOver: (() => Promise<void>) | undefined;
   private status = 200;
   private hangs = false;
   private readonly hanging: ((status: number) => void)[] = [];
@@ -43,6 +44,12 @@ class RandomFaults {
       this.simulation.registry.state = kind % 2 === 1 ? 'down' : 'up';
     },
     decode: (kind: number) => void (this.simulation.registry.isUsed = kind % 4 > 0),
+    replicate: () => void (this.failOver = this.simulation.replicate()),
+    forget: async () => {
+      this.crashed ||= this.failOver !== undefined;
+      await this.failOver?.();
+      await this.simulation.pass(0);
+    },
     crash: () => {
       this.crashed = true;
       this.steps.store(0);
@@ -89,6 +96,8 @@ const name = fc.oneof(
     'limit',
     'limitTenants',
     'crash',
+    'replicate',
+    'forget',
     'registry',
     'decode',
   ),

@@ -46,7 +46,7 @@ export class StoreModel {
   /** The requested seek. */
   wanted: Pick<StoredSeek, 'topicId' | 'offset' | 'number'> | undefined;
   private ownerEpoch = 0;
-  private sequence = 0;
+  sequence = 0;
 
   /** Rows that count against the limit. */
   get counted(): number {
@@ -79,6 +79,20 @@ export class StoreModel {
           requestedBy: this.asked.get(nameOf(row)),
         }),
       );
+  }
+
+  /** @returns a function that makes the store forget all that it stores from now on */
+  replicate(): () => void {
+    const copyOf = (value: unknown) =>
+      value instanceof Map ? new Map(value) : Array.isArray(value) ? [...value] : value;
+    const fieldsOf = (from: object) =>
+      Object.entries(from).map(([name, value]) => [name, copyOf(value)]);
+    const replica = Object.fromEntries(fieldsOf(this));
+    // A failover gives no owner epoch out again.
+    return () =>
+      void Object.assign(this, Object.fromEntries(fieldsOf(replica)), {
+        ownerEpoch: this.ownerEpoch,
+      });
   }
 
   row(topicId: string, offset: number): ModelRow | undefined {

@@ -120,6 +120,19 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     while (this.owner.engine.unserved.length > 0) await turn();
   }
 
+  /** @returns the failover, in which the store forgets all that it stores from now on */
+  replicate(): () => Promise<void> {
+    const forget = this.store.model.replicate();
+    return async () => {
+      const { engine } = this.owner;
+      this.store.outcome = 'stored';
+      forget();
+      this.store.fence();
+      engine.startOver();
+      while (engine.unserved.length > 0) await turn();
+    };
+  }
+
   /** Leaves no room for the failures of one tenant, or of `all`. Without a name, all have room. */
   fillShare(tenant?: string): void {
     const level = tenant === 'all' ? 'full' : 'tenants-full';

@@ -39,6 +39,11 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     };
   }
 
+  /** Rejects the writes of all owners so far, as the store does after a failover. */
+  fence(): void {
+    this.ownerEpoch = -1;
+  }
+
   acquire: CheckpointStore['acquire'] = async () => {
     const acquired = this.model.acquire();
     this.ownerEpoch = acquired.ownerEpoch;
@@ -49,6 +54,7 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     const outcome = await this.outcome;
     this.whileWriting?.();
     if (checkpoint?.ownerEpoch !== this.ownerEpoch) return [PARTITION];
+    if (this.model.sequence < (checkpoint.buildsOn ?? 0)) return [PARTITION];
     if (outcome !== 'failed') this.model.write(checkpoint);
     if (outcome !== 'stored') throw new Error('The store does not respond.');
     return [];

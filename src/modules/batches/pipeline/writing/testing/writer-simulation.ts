@@ -128,6 +128,18 @@ export class WriterSimulation {
     this.epoch += 1;
   }
 
+  /** @returns the failover, in which the store forgets all that it stores from now on */
+  replicate(): () => void {
+    const { progress } = this;
+    const { length } = this.files;
+    return () => {
+      this.progress = progress;
+      this.files.length = length;
+      this.epoch += 1;
+      for (const each of this.writers) each.notice({ epoch: Infinity, flushes: [] });
+    };
+  }
+
   async flush(): Promise<void> {
     this.flushes = [`flush-${this.flushCount++}`];
     await until(() => {

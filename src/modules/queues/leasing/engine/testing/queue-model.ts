@@ -38,6 +38,19 @@ interface Message extends Pick<SimulatedEvent, 'key' | 'tenant' | 'isUnique'> {
   isCancelling?: boolean;
 }
 
+/** A message as if no worker had ever got it. */
+const reopened = (message: Message): Message => ({
+  ...message,
+  fate: 'open',
+  count: 0,
+  expired: 0,
+  due: message.firstDue,
+  lease: undefined,
+  ended: undefined,
+  hasSuperseded: false,
+  isCancelling: false,
+});
+
 /** A plain queue in memory. It checks what the real one answers. Times are Unix milliseconds. */
 export class QueueModel {
   readonly messages: Message[] = [];
@@ -191,21 +204,24 @@ export class QueueModel {
     }
   }
 
+  /** @returns a function that takes back all that happens from now on, except new messages */
+  replicate(): () => void {
+    const before = this.messages.map((each) => ({
+      ...each,
+      lease: each.lease && { ...each.lease },
+    }));
+    const { length } = this.receipts;
+    return () => {
+      this.receipts.length = length;
+      for (const [offset, message] of this.messages.entries())
+        this.messages[offset] = before[offset] ?? reopened(message);
+    };
+  }
+
   seek(to: number): void {
     this.validFrom = this.receipts.length;
     for (const [offset, message] of this.messages.entries()) {
-      const fate = offset < to ? 'finished' : 'open';
-      this.messages[offset] = {
-        ...message,
-        fate,
-        count: 0,
-        expired: 0,
-        due: message.firstDue,
-        lease: undefined,
-        ended: undefined,
-        hasSuperseded: false,
-        isCancelling: false,
-      };
+      this.messages[offset] = { ...reopened(message), fate: offset < to ? 'finished' : 'open' };
     }
   }
 

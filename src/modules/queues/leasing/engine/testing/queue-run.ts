@@ -219,6 +219,21 @@ export class QueueRun {
     await this.takeOver(this.savedAt - 1_000);
   }
 
+  /** Events come, and workers settle what they get. Then the store forgets these last commits. */
+  async forget(events: readonly SimulatedEvent[], settlement: Settlement): Promise<void> {
+    await this.learnFilter();
+    await this.wait(0, null);
+    const [failOver, takeBack] = [this.simulation.replicate(), this.model.replicate()];
+    const { savedAt } = this;
+    await this.publish(events);
+    await this.settleMany([...(await this.receive(5)).keys()], settlement);
+    // The floor passes a row only in the second checkpoint.
+    for (const _ of [1, 2]) await this.wait(0, null);
+    takeBack();
+    await failOver();
+    this.noteLostLeases(savedAt - 1_000);
+  }
+
   async handOver(): Promise<void> {
     await this.simulation.owner.engine.onRevoked([PARTITION]);
     await this.simulation.kill();
@@ -419,6 +434,11 @@ export class QueueRun {
     }
     await this.simulation.takeOver();
     this.knowsFilter = true;
+    this.noteLostLeases(storedBefore);
+  }
+
+  private noteLostLeases(storedBefore: number): void {
+    const { model: stored } = this.simulation.store;
     const storesAll = this.simulation.owner.subscriber.hasFlowControl;
     this.model.crash(storesAll ? Infinity : storedBefore, ({ name, offset }) => {
       const row = stored.row(TOPIC_ID, offset);

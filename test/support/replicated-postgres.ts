@@ -10,9 +10,10 @@ import { CLUSTER_USER, initialiseCluster } from '#platform/postgres/initialise-c
 import { findPostgresBinaries } from '#platform/postgres/postgres-binaries.js';
 import { runnableBinaries } from '#platform/postgres/runnable-binaries.js';
 import { unprivilegedUser, type SystemUser } from '#platform/postgres/unprivileged-user.js';
-import { ended } from '#platform/supervised-process.js';
-import { eventually } from '../support/eventually.js';
-import { untilPasses } from '../support/until-passes.js';
+import { ended, hasExited } from '#platform/supervised-process.js';
+import { TcpProxy } from '../crash/support/tcp-proxy.js';
+import { eventually } from './eventually.js';
+import { untilPasses } from './until-passes.js';
 
 const PASSWORD = 'chaos';
 /** With `mmap`, a killed server leaves no files in /dev/shm. */
@@ -47,22 +48,27 @@ async function copyFiles(from: string, to: string): Promise<void> {
     if (/^[0-9A-F]{24}$/.test(name)) await rm(join(to, 'pg_wal', name));
 }
 
-/** A primary whose commits wait for a streaming replica. Both run in this process group. */
+/** A primary with a streaming replica. Both run in this process group. */
 export class ReplicatedPostgres {
   primary!: Server;
   replica!: Server;
+  private readonly children: ChildProcess[] = [];
+  /** Between the primary and an asynchronous replica. */
+  private link: TcpProxy | undefined;
 
   private constructor(
     private readonly folder: string,
     private readonly program: string,
     private readonly user: SystemUser | undefined,
+    private readonly isSynchronous: boolean,
   ) {}
 
-  static async start(folder: string): Promise<ReplicatedPostgres> {
+  /** @param isSynchronous whether commits wait for the replica */
+  static async start(folder: string, isSynchronous = true): Promise<ReplicatedPostgres> {
     await chmod(folder, 0o755);
     const [user, port] = await Promise.all([unprivilegedUser(), freePort()]);
     const binaries = await runnableBinaries(findPostgresBinaries(), user, folder);
-    const postgres = new ReplicatedPostgres(folder, binaries.postgres, user);
+    const postgres = new ReplicatedPostgres(folder, binaries.postgres, user, isSynchronous);
     const directory = postgres.directoryOf(port);
     await initialiseCluster({ binaries, user, directory, password: PASSWORD, onSpawned() {} });
     postgres.primary = await postgres.run(port);
@@ -81,13 +87,24 @@ export class ReplicatedPostgres {
     this.primary = await this.run(this.primary.port);
   }
 
+  /** Cuts an asynchronous replica off, once it has all commits so far. */
+  async holdReplication(): Promise<void> {
+    const [{ lsn }] = await query(this.primary.port, 'SELECT pg_current_wal_lsn() AS lsn');
+    await eventually(
+      () => query(this.replica.port, `SELECT WHERE pg_last_wal_replay_lsn() >= '${lsn}'`),
+      (rows) => rows.length > 0,
+    );
+    await this.link!.stop();
+    this.link = undefined;
+  }
+
   /** Makes the replica the primary. It commits alone until `addReplica`. */
   async promote(): Promise<void> {
     this.primary = this.replica;
     await query(this.primary.port, 'SELECT pg_promote()');
   }
 
-  /** Starts a replica from a backup of the primary, and waits until it is synchronous. */
+  /** Starts a replica from a backup of the primary, and waits until it streams. */
   async addReplica(): Promise<void> {
     const [from, port] = [this.primary.port, await freePort()];
     const directory = this.directoryOf(port);
@@ -98,16 +115,28 @@ export class ReplicatedPostgres {
       await this.write(join(directory, 'backup_label'), rows[0].labelfile);
     });
     await this.write(join(directory, 'standby.signal'), '');
-    this.replica = await this.run(port, `primary_conninfo=${databaseUrlAt(from)}`);
-    await query(from, `ALTER SYSTEM SET synchronous_standby_names = '*'`);
-    await query(from, 'SELECT pg_reload_conf()');
-    await this.untilSynchronous();
+    await this.link?.stop();
+    if (!this.isSynchronous) this.link = await TcpProxy.start('127.0.0.1', from);
+    const source = databaseUrlAt(this.link?.ownPort ?? from);
+    this.replica = await this.run(port, `primary_conninfo=${source}`);
+    if (this.isSynchronous) {
+      await query(from, `ALTER SYSTEM SET synchronous_standby_names = '*'`);
+      await query(from, 'SELECT pg_reload_conf()');
+    }
+    await this.untilStreaming();
   }
 
-  async untilSynchronous(): Promise<void> {
+  /** Ends all servers. */
+  async stop(): Promise<void> {
+    await this.link?.stop();
+    for (const child of this.children) if (!hasExited(child)) child.kill('SIGQUIT');
+    await Promise.all(this.children.map(ended));
+  }
+
+  async untilStreaming(): Promise<void> {
     await eventually(
       () => query(this.primary.port, 'SELECT state, sync_state FROM pg_stat_replication'),
-      ([row]) => row?.state === 'streaming' && row.sync_state === 'sync',
+      ([row]) => row?.state === 'streaming' && (row.sync_state === 'sync') === this.isSynchronous,
     );
   }
 
@@ -122,12 +151,21 @@ export class ReplicatedPostgres {
 
   private async run(port: number, ...settings: string[]): Promise<Server> {
     // By default, commits would wait 5 s for the replica after a restart of the primary.
+    // The tests with an asynchronous replica only kill processes, which needs no sync to disk.
+    if (!this.isSynchronous) settings.push('fsync=off');
     const all = [...SETTINGS, 'wal_retrieve_retry_interval=500ms', ...settings];
+    const output = this.isSynchronous ? 1 : 'ignore';
     const child = spawn(
       this.program,
       [...postgresArguments(this.directoryOf(port), port), ...all.flatMap((each) => ['-c', each])],
-      { ...this.user, cwd: '/', env: { ...process.env, LC_ALL: 'C' }, stdio: ['ignore', 1, 1] },
+      {
+        ...this.user,
+        cwd: '/',
+        env: { ...process.env, LC_ALL: 'C' },
+        stdio: ['ignore', output, output],
+      },
     );
+    this.children.push(child);
     await untilPasses(() => query(port, 'SELECT'));
     return { port, child };
   }

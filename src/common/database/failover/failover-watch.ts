@@ -1,0 +1,172 @@
+import { Inject, Injectable, Logger } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+import type { ClientBase } from 'pg';
+
+import { databaseConfig } from '#common/config/database.config.js';
+import { describeFailover } from '#common/text/describe-failover.js';
+import type { ModuleSchema } from '../data-source-options.js';
+import { RowProbe } from '../row-probe.js';
+import { readHeartbeats, recordFailover, serverOf, storeHeartbeats } from './heartbeat-table.js';
+import {
+  hasFailedOver,
+  isBefore,
+  nextEpoch,
+  standingOf,
+  type FailoverWindow,
+  type Heartbeat,
+  type Server,
+  type Standing,
+  type StoredHeartbeat,
+} from './heartbeat.js';
+
+/** Without writes, a heartbeat only keeps the window of a later failover short. */
+const IDLE_BEAT_MS = 60_000;
+
+/** A schema's row, and the server from which the process has last read it. */
+export interface Reading {
+  readonly stored: StoredHeartbeat;
+  readonly server: Server;
+}
+
+/**
+ * Notices when Postgres has lost commits (docs/design/failover.md). A server cannot forget while a
+ * connection to it lasts, so each new connection is checked before it gets its first statement.
+ */
+@Injectable()
+export class FailoverWatch {
+  private readonly logger = new Logger('Database');
+  private readonly schemas = new Map<string, ModuleSchema>();
+  private readonly known: Map<string, Heartbeat>;
+  private readonly readings = new Map<string, Reading>();
+  private readonly servers = new WeakMap<ClientBase, Server>();
+  private readonly listeners: { readonly module: string; readonly call: () => void }[] = [];
+  private hasWritten = false;
+  private beatenAt = -Infinity;
+  private loggedFor: string | undefined;
+
+  constructor(
+    @Inject(databaseConfig.KEY) { heartbeats }: ConfigType<typeof databaseConfig>,
+    private readonly probe: RowProbe,
+  ) {
+    this.known = new Map(heartbeats);
+  }
+
+  /** The newest heartbeat that the process knows of each module. Postgres has confirmed it. */
+  get heartbeats(): ReadonlyMap<string, Heartbeat> {
+    return this.known;
+  }
+
+  /** The latest failover of any of the process's schemas. */
+  get lastFailover(): FailoverWindow | undefined {
+    const windows = [...this.readings.values()].flatMap(({ stored }) => stored.lastFailover ?? []);
+    return windows.sort((one, other) => one.until.localeCompare(other.until)).at(-1);
+  }
+
+  /** What the process has last read of a module's heartbeat. Its first connection reads it. */
+  readingOf(module: string): Reading {
+    return this.readings.get(module)!;
+  }
+
+  /** Whether a module's rows were compared with the state topics, on the present server. */
+  isCompared(module: string): boolean {
+    const { stored, server } = this.readingOf(module);
+    return !stored.isPending && stored.comparedOn === server.id;
+  }
+
+  /** Ask inside a transaction: only then is its connection sure to be checked. */
+  standingOf(module: string): Standing {
+    const { stored, server } = this.readingOf(module);
+    return standingOf(stored, server);
+  }
+
+  /**
+   * Calls `listener` after each failover of a module's schema. It must drop what it remembers of
+   * the rows, and must not throw. By then, the schema rejects the writes of all former owners.
+   */
+  onFailover(module: string, listener: () => void): void {
+    this.listeners.push({ module, call: listener });
+  }
+
+  /** Checks a new connection, and records a failover if there was one. @throws the errors of `pg` */
+  async admit(client: ClientBase, schema: ModuleSchema): Promise<void> {
+    this.schemas.set(schema.module, schema);
+    this.servers.set(client, await serverOf(client));
+    await this.check(client, [schema.module]);
+  }
+
+  /** The process may have changed a row, so the next `beat` stores a heartbeat. */
+  noteWrite(): void {
+    this.hasWritten = true;
+  }
+
+  /**
+   * Stores a heartbeat in all schemas, if one is due. That also checks the schemas of idle modules,
+   * which open no connection. A busy or unavailable pool postpones it.
+   * @throws the errors of `pg`
+   */
+  async beat(): Promise<void> {
+    const modules = this.modules;
+    const isWaiting = modules.some((module) => !this.isCompared(module));
+    if (!this.hasWritten && !isWaiting && performance.now() - this.beatenAt < IDLE_BEAT_MS) return;
+    await this.probe.borrow(async (client) => {
+      await this.check(client, modules);
+      const server = this.servers.get(client)!;
+      // A write that ends from now on may come after this heartbeat.
+      this.hasWritten = false;
+      const rows = await storeHeartbeats(client, modules, server);
+      for (const [at, stored] of rows.entries())
+        if (stored) this.adopt(modules[at]!, stored, server);
+      this.beatenAt = performance.now();
+    });
+  }
+
+  /**
+   * Records a failover that only a state topic has revealed. A busy pool postpones it, and the next
+   * comparison then calls again. @throws the errors of `pg`
+   */
+  async report(): Promise<void> {
+    await this.probe.borrow((client) => this.check(client, this.modules, true));
+  }
+
+  /** Takes a row that the process has read or written, unless it knows a later one. */
+  adopt(module: string, stored: StoredHeartbeat, server: Server): void {
+    const known = this.known.get(module);
+    if (known !== undefined && isBefore(stored, known)) return;
+    const isNewEpoch = stored.epoch > (this.readings.get(module)?.stored.epoch ?? Infinity);
+    this.known.set(module, { epoch: stored.epoch, number: stored.number });
+    this.readings.set(module, { stored, server });
+    if (isNewEpoch) for (const each of this.listeners) if (each.module === module) each.call();
+  }
+
+  private get modules(): readonly string[] {
+    return [...this.readings.keys()].sort();
+  }
+
+  /** @param isReported whether a state topic has proved a loss */
+  private async check(client: ClientBase, modules: readonly string[], isReported = false) {
+    const server = this.servers.get(client)!;
+    // Another connection may store a heartbeat after this one has read the rows.
+    const knownBefore = new Map(this.known);
+    const rows = await readHeartbeats(client, modules);
+    for (const [at, module] of modules.entries()) {
+      const known = knownBefore.get(module);
+      const isLost = (row: StoredHeartbeat): boolean =>
+        hasFailedOver(row, server, known) ||
+        (isReported && standingOf(row, server) === 'restarted');
+      let stored = rows[at]!;
+      if (isLost(stored)) {
+        const epochAfter = (row: StoredHeartbeat) =>
+          isLost(row) ? nextEpoch(row, known, Date.now()) : undefined;
+        const { afterFailover } = this.schemas.get(module)!;
+        stored = await recordFailover(client, { module, server, epochAfter, afterFailover });
+      }
+      if (stored.isPending) this.logOnce(stored.lastFailover!, server);
+      this.adopt(module, stored, server);
+    }
+  }
+
+  private logOnce(window: FailoverWindow, server: Server): void {
+    if (this.loggedFor !== server.id) this.logger.warn(describeFailover(window));
+    this.loggedFor = server.id;
+  }
+}

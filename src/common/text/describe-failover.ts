@@ -1,0 +1,9 @@
+/** What people must know of a failover. The log, `/readyz` and the notification all say this. */
+export const describeFailover = ({
+  since,
+  until,
+}: {
+  readonly since: string;
+  readonly until: string;
+}): string =>
+  `Postgres has failed over, and may have lost what it stored between ${since} and ${until}. Events of that time are delivered again. Scheduled events, cancellations, idempotency keys, seeks, redrives and changes of schedules and batch jobs may be missing: repeat them. The audit log names each lost change of a definition. See docs/failover.md.`;

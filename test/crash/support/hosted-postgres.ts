@@ -1,0 +1,53 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { withSession } from '#common/database/session.js';
+import { databaseUrlAt, ReplicatedPostgres } from '../../support/replicated-postgres.js';
+import { TcpProxy } from './tcp-proxy.js';
+
+/** A primary and an asynchronous replica behind one address, as a host offers them. */
+export class HostedPostgres {
+  private constructor(
+    private readonly folder: string,
+    readonly servers: ReplicatedPostgres,
+    private readonly address: TcpProxy,
+  ) {}
+
+  static async start(): Promise<HostedPostgres> {
+    const folder = await mkdtemp(join(tmpdir(), 'millrace-hosted-'));
+    const servers = await ReplicatedPostgres.start(folder, false);
+    const address = await TcpProxy.start('127.0.0.1', servers.primary.port);
+    return new HostedPostgres(folder, servers, address);
+  }
+
+  get url(): string {
+    return databaseUrlAt(this.address.ownPort);
+  }
+
+  /** Runs SQL on the primary. */
+  query<Row>(sql: string): Promise<Row[]> {
+    return withSession(this.url, (session) => session.query(sql));
+  }
+
+  /**
+   * Holds replication during `work`. Then the primary dies, and the replica takes its place.
+   * @param onCrashed called when no more commits can be lost
+   */
+  async failOverAfter(work: () => Promise<unknown>, onCrashed?: () => void): Promise<void> {
+    const { servers } = this;
+    await servers.holdReplication();
+    await work();
+    await servers.crash();
+    onCrashed?.();
+    this.address.leadTo(servers.replica.port);
+    await servers.promote();
+    await servers.addReplica();
+  }
+
+  async remove(): Promise<void> {
+    await this.address.stop();
+    await this.servers.stop();
+    await rm(this.folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,146 @@
+import { ConsoleLogger } from '@nestjs/common';
+import { Test, type TestingModule } from '@nestjs/testing';
+import { getDataSourceToken } from '@nestjs/typeorm';
+import type { DataSource } from 'typeorm';
+
+import { ConfigurationModule } from '#common/config/configuration.module.js';
+import { DatabaseModule } from '#common/database/database.module.js';
+import { FailoverWatch } from '#common/database/failover/failover-watch.js';
+import { markCompared, raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
+import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
+
+class CreateOwners1700000000000 {
+  async up(runner: { query(sql: string): Promise<unknown> }): Promise<void> {
+    await runner.query(`CREATE TABLE owners (id bigserial, epoch bigint NOT NULL DEFAULT 1)`);
+  }
+
+  async down(): Promise<void> {}
+}
+
+const MODULES = ['busy', 'idle'];
+
+describe('a process whose database goes back', () => {
+  let database: ScratchDatabase;
+  let apps: TestingModule[];
+
+  beforeEach(async () => {
+    database = await createScratchDatabase();
+    apps = [];
+  });
+  afterEach(async () => {
+    for (const app of apps) await app.close();
+    await database.drop();
+  });
+
+  /** Starts a process, and stores its first heartbeat. */
+  async function start() {
+    const settings = {
+      database: { url: database.url },
+      keys: { adminKey: '', encryptionKey: Buffer.alloc(32) },
+      kafka: { brokers: [] },
+    };
+    const modules = MODULES.map((module) =>
+      DatabaseModule.forModule({
+        module,
+        entities: [],
+        migrations: [CreateOwners1700000000000],
+        hostsProbe: module === 'busy',
+        afterFailover: (epoch) => raiseEpochsIn('owners', 'epoch', epoch),
+      }),
+    );
+    const tester = Test.createTestingModule({
+      imports: [ConfigurationModule.forRoot(settings), ...modules],
+    });
+    const app = await tester.setLogger(new ConsoleLogger({ logLevels: [] })).compile();
+    apps.push(app);
+    const watch = app.get(FailoverWatch);
+    const source = (module = 'busy') => app.get<DataSource>(getDataSourceToken(module));
+    const told: string[] = [];
+    for (const module of MODULES) {
+      watch.onFailover(module, () => told.push(module));
+      await markCompared(source(module).manager, 0, watch.readingOf(module).server);
+    }
+    await watch.beat();
+    const addOwner = async () =>
+      (
+        await source().query<[{ id: number; epoch: number }]>(
+          'INSERT INTO owners DEFAULT VALUES RETURNING id::float8, epoch::float8',
+        )
+      )[0];
+    /** Runs `work` on a new connection, while the present one stays open. */
+    const onNewConnection = <T>(work: () => Promise<T>) => source().transaction(work);
+    return { watch, source, told, addOwner, onNewConnection };
+  }
+
+  /** Takes back the last heartbeat, and all owners but the first. */
+  const goBack = () =>
+    database.query(`DO $$ BEGIN
+      UPDATE busy.heartbeat SET number = number - 1; UPDATE idle.heartbeat SET number = number - 1;
+      DELETE FROM busy.owners WHERE id > 1; PERFORM setval('busy.owners_id_seq', 1); END $$`);
+
+  it('gives out no lost id or epoch again, and fences the owners that are left', async () => {
+    const { addOwner, onNewConnection, told } = await start();
+    const [, lost] = [await addOwner(), await addOwner()];
+    await goBack();
+    const next = await onNewConnection(addOwner);
+    expect(told).toEqual(['busy']);
+    expect(next.id).toBeGreaterThan(lost.id);
+    expect(next.epoch).toBeGreaterThan(lost.epoch);
+    expect(await database.query('SELECT FROM busy.owners WHERE epoch = 1')).toEqual([]);
+  });
+
+  it('finds it in idle modules too, and two processes record it once', async () => {
+    const [one, other] = [await start(), await start()];
+    await one.addOwner();
+    await one.watch.beat();
+    await goBack();
+    for (const { addOwner, watch } of [one, other]) {
+      await addOwner();
+      await watch.beat();
+    }
+    expect([one.told, other.told]).toEqual([MODULES, MODULES]);
+    expect(other.watch.heartbeats).toEqual(one.watch.heartbeats);
+    expect(other.watch.standingOf('idle')).toBe('failed-over');
+  });
+
+  it('lends no connection again that may lead to the former server', async () => {
+    const { source, addOwner, onNewConnection } = await start();
+    const backend = async () =>
+      (await source().query<[{ pid: number }]>('SELECT pg_backend_pid() AS pid'))[0].pid;
+    const former = await backend();
+    await goBack();
+    await onNewConnection(addOwner);
+    expect(await Promise.all([backend(), backend(), backend()])).not.toContain(former);
+  });
+
+  it('stores a heartbeat after a write, but not after a read', async () => {
+    const { source, watch, addOwner } = await start();
+    const numberAfter = async (work: Promise<unknown>) => {
+      await work;
+      await watch.beat();
+      return watch.heartbeats.get('idle')!.number;
+    };
+    const first = await numberAfter(addOwner());
+    expect(await numberAfter(source().query('SELECT * FROM owners'))).toBe(first);
+    expect(await numberAfter(addOwner())).toBe(first + 1);
+  });
+
+  it('asks for a restart if its migrations are lost too', async () => {
+    const { addOwner, onNewConnection } = await start();
+    await database.query('DROP TABLE busy.heartbeat');
+    await expect(onNewConnection(addOwner)).rejects.toMatchObject({
+      code: 'DATABASE.UNAVAILABLE',
+      message: expect.stringContaining('must be restarted'),
+    });
+  });
+
+  it.each([
+    ['off', 'on'],
+    ['local', 'local'],
+    ['remote_apply', 'remote_apply'],
+  ])('commits durably: synchronous_commit = %s becomes %s', async (given, used) => {
+    await database.query(`ALTER DATABASE ${database.name} SET synchronous_commit = ${given}`);
+    const { source } = await start();
+    expect(await source().query('SHOW synchronous_commit')).toEqual([{ synchronous_commit: used }]);
+  });
+});
