@@ -31,7 +31,8 @@ export class GetWebhookStats {
       subscription.status === 'active' && (pending.retrying > 0 || health.failingSince !== null);
     const policy = this.policies.policyOf(subscription);
     const retriesEarly =
-      policy.ordered && progress.partitions.some(({ behind }) => behind?.reason === 'breaker');
+      (policy.ordered || policy.debounce != null) &&
+      progress.partitions.some(({ behind }) => behind?.reason === 'breaker');
     const nextAttemptAt = mayRetry
       ? nextRequestOf(
           policy,

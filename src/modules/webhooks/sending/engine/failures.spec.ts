@@ -88,14 +88,17 @@ describe('a retry that has left memory', () => {
   });
 });
 
-describe('the keys of an ordered webhook', () => {
+describe.each([
+  ['an ordered', { ordered: true }],
+  ['a debounced', { debounce: { seconds: 0, maxSeconds: 0 } }],
+])('the keys of %s webhook', (_, policy) => {
   it.each([
     [503, [0, 1, 2, 3]],
     [500, [0, 1, 2, 3]],
     [404, [0, 1, 2, 3]],
     [422, [3]],
   ])('that got %i are at %j after the next success', async (status, accepted) => {
-    await start({ ordered: true });
+    await start(policy);
     hook.reply = () => status;
     for (const key of 'aba') await hook.add(1, { key });
     hook.reply = () => 200;
@@ -104,10 +107,22 @@ describe('the keys of an ordered webhook', () => {
   });
 
   it('get only one early retry, which uses up no attempt', async () => {
-    await start({ ordered: true });
+    await start(policy);
     hook.reply = ([offset]) => (offset === 0 ? 500 : 200);
     for (const key of 'abcd') await hook.add(1, { key });
-    expect([hook.requests.flat(), hook.rows]).toEqual([[0, 1, 0, 2, 3], [[0, 'delayed', 1]]]);
+    expect(hook.requests.flat()).toEqual([0, 1, 0, 2, 3]);
+    expect(hook.rows).toEqual([[0, 'debounce' in policy ? 'retry' : 'delayed', 1]]);
+  });
+
+  it('serve as probes when their failures have opened the breaker', async () => {
+    await start({ ...policy, schedule: { pausesMs: [1_000, HOUR], jitter: 0 } });
+    hook.reply = () => 503;
+    for (const key of range(0, 10)) await hook.add(1, { key: `k${key}` });
+    await hook.pass(1_000);
+    expect(hook.owner.subscriber.breakerClosed).toBe(false);
+    hook.reply = () => 200;
+    await hook.pass(60_000);
+    expect(hook.accepted).toEqual(range(0, 10));
   });
 });
 

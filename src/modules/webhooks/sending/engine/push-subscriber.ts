@@ -182,13 +182,13 @@ export class PushSubscriber extends Subscriber {
   }
 
   private suspect(owned: SubscriberLane, delivery: Delivery, isRefused?: boolean): void {
-    if (this.policy.ordered && this.lanes.has(owned))
+    if (this.ordered && this.lanes.has(owned))
       (this.suspects ??= new OutageSuspects()).add(owned, delivery, isRefused);
   }
 
-  /** Lets an ordered webhook probe with retries, because they may block all other events. */
+  /** Lets an ordered or debounced webhook probe with retries, because they may block all other events. */
   private retryEarly(lanes: Iterable<SubscriberLane>): void {
-    if (!this.policy.ordered) return;
+    if (!this.ordered) return;
     const now = this.services.clock.now().getTime();
     for (const { lane } of lanes) lane.outcomes.retryEarly(now);
   }
