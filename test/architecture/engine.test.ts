@@ -61,6 +61,7 @@ const WRITERS = {
     'leasing-lane',
     'unique-jobs',
   ],
+  timedAt: ['lane-delays', 'lane-outcomes', 'leasing-lane', 'unique-jobs'],
   holdsFloor: ['lane-contents'],
   operationId: ['lane-contents'],
   rowState: ['lane-rows'],

@@ -127,6 +127,8 @@ interface PendingFields extends PendingName {
   readonly attempts: number;
   /** Time of the next attempt; null: none is scheduled. */
   readonly due: number | null;
+  /** See `Delivery.timedAt`. */
+  readonly timedAt?: number | undefined;
   /** The pause since its last failure; null: it has not failed. */
   readonly pause: RetryPause | null;
   /** Set if a worker has the event. The lease ends at `due`. */

@@ -1,8 +1,9 @@
 import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { KeptRecord, PendingName, PendingRecord } from './checkpoint.js';
+import { isAhead } from './clock-steps.js';
 import type { DeliveryState } from './delivery-state.js';
 import { ListLinks } from './list-links.js';
-import type { RetryPause } from './retry-schedule.js';
+import { postpone, type RetryPause } from './retry-schedule.js';
 import { withoutSeek } from './stored-states.js';
 
 /**
@@ -80,6 +81,8 @@ export class Delivery extends ListLinks<Delivery> {
   attempts = 0;
   /** Time of the next attempt, or the end of its lease, in Unix milliseconds; null: none. */
   due: number | null = null;
+  /** When the wait until `due` began, in Unix milliseconds; null: `due` is a fixed time. */
+  timedAt: number | null = null;
   /**
    * When an early retry may start, in Unix milliseconds; `used`: one has failed in this pause. No
    * row stores this field. See `LaneOutcomes.retryEarly`.
@@ -246,8 +249,24 @@ export class Delivery extends ListLinks<Delivery> {
     // A `redrive` row with attempts is a retry that a seek has kept.
     const hasTime = stored.state === 'redrive' ? stored.attempts > 0 : stored.state !== 'parked';
     this.due = hasTime ? stored.due : null;
+    this.timedAt = hasTime ? (stored.timedAt ?? null) : null;
     this.pause = stored.pause;
     this.operationId = stored.operationId;
+  }
+
+  /**
+   * Starts its wait again if that began before the clock went back. Nobody knows how much of it has
+   * passed, and a lease or a pause must not end early.
+   * @returns whether its times have changed
+   */
+  restartIfAhead(now: number): boolean {
+    if (this.due === null || !isAhead(this.timedAt, now)) return false;
+    const byMs = now - this.timedAt!;
+    this.timedAt = now;
+    this.due = Math.max(0, this.due + byMs);
+    this.pause &&= postpone(this.pause, byMs);
+    if (typeof this.earlyAt === 'number') this.earlyAt += byMs;
+    return true;
   }
 
   /** Gives the delivery all its attempts again, for a redrive. */

@@ -62,14 +62,22 @@ export class Lane {
     const keepsRecords = !kind.reliesOnLog;
     this.subscriptionUid = subscriptionUid;
     this.position = positionOf(options);
-    this.journal = new LaneJournal({ subscriptionUid, summarise, outcomeOf, keepsRecords, pinned });
+    const now = (): number | null => options.keeper?.now ?? null;
+    this.journal = new LaneJournal({
+      subscriptionUid,
+      summarise,
+      outcomeOf,
+      keepsRecords,
+      pinned,
+      now,
+    });
     this.order = new LaneOrder(budget, this.position, rules, options.groups);
     this.limits = this.order.limits;
     this.rows = new LaneRows(this.journal, this.order, budget);
     const basics = [rules, this.position, this.order, this.journal, this.rows] as const;
     this.contents = new LaneContents(options, kind, ...basics);
     this.reading = new LaneReading(options, ...basics, this.contents);
-    this.outcomes = new LaneOutcomes(...basics, this.contents, this.reading);
+    this.outcomes = new LaneOutcomes(...basics, this.contents, this.reading, now);
     this.checkpoints = new LaneCheckpoints(options, kind, ...basics, this.contents, this.reading);
 
     const { position, journal, order, rows, contents, outcomes } = this;
@@ -308,7 +316,22 @@ export class Lane {
     this.delays.shifted();
   }
 
+  /** Starts the waits again that began before the clock went back (ADR 291). Delays stay. */
+  followClock(now: number): void {
+    this.debounce.followClock(now);
+    for (const delivery of this.contents.deliveries) {
+      if (this.rules.schedules(delivery) && delivery.isWaiting) continue;
+      if (delivery.restartIfAhead(now) && delivery.isActive) this.restarted(delivery);
+    }
+  }
+
   // Steps that a subclass may replace
+
+  /** The times of a delivery have changed with the clock. */
+  protected restarted(delivery: Delivery): void {
+    if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due!);
+    this.rows.update(delivery);
+  }
 
   /** Creates the delivery of an event, unless the lane knows it. */
   protected add(offer: Offer, readAt: number): void {

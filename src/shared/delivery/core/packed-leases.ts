@@ -29,7 +29,14 @@ export function unpackLeases(acquired: AcquiredPartition): AcquiredPartition {
           tenant,
           operationId: row?.operationId ?? null,
         };
-        const attempt = { attempts: 0, pause: null, lease, due, firstDeliveredAt };
+        const attempt = {
+          attempts: 0,
+          pause: null,
+          lease,
+          due,
+          firstDeliveredAt,
+          timedAt: firstDeliveredAt,
+        };
         pending[at] = { ...name, ...event, ...attempt, state: 'retry', wasPacked: true };
       }
     }

@@ -1,4 +1,5 @@
 import type { PartitionName, PendingRecord } from '../core/checkpoint.js';
+import { isAhead } from '../core/clock-steps.js';
 import { NEAR_MS, type DelayKeeper } from '../core/delays/lane-delays.js';
 import { RecallShares } from '../core/delays/recall-shares.js';
 import type { Delivery } from '../core/delivery.js';
@@ -150,6 +151,12 @@ export class DelayedEvents implements DelayKeeper {
   /** Forces a new search for due rows, because a partition is new or a user has ended delays. */
   lookAgain(): void {
     this.earliest = -Infinity;
+  }
+
+  /** Forgets the times from before the clock went back, and searches for the rows from then. */
+  followClock(): void {
+    if (this.hasRows) this.lookAgain();
+    this.failedAt = this.requestedAt = this.searchedAt = -Infinity;
   }
 
   /** Starts to recall rows if some are nearly due, and there is room for them. */
@@ -336,7 +343,7 @@ export class DelayedEvents implements DelayKeeper {
       else {
         shares.add(member);
         for (const next of followers.get(record) ?? [])
-          if (next.due! > until || !this.take(next)) break;
+          if ((next.due! > until && !isAhead(next.timedAt, this.now)) || !this.take(next)) break;
       }
     }
     for (const owned of this.isUnsaved ? this.lanes : []) owned.progressed();

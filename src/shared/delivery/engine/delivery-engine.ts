@@ -89,6 +89,7 @@ const COMMIT_EVERY_MS = 5_000;
 const POLL_EVERY_MS = 1_000;
 /** How often a seek checks whether the lane's attempts have ended, and a redrive for room. */
 const POLL_AGAIN_MS = 100;
+const CLOCK_EVERY_MS = 1_000;
 const LANES_SLEEP_EVERY_MS = 1_000;
 /** A subscriber outlasts its lanes, so that a short pause does not cost its concurrency limit. */
 const SUBSCRIBERS_SLEEP_EVERY_MS = 15_000;
@@ -116,6 +117,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly tasks = [
     new PeriodicTask({ everyMs: COMMIT_EVERY_MS, run: () => this.mirrorFloors() }),
     new PeriodicTask({ everyMs: POLL_EVERY_MS, run: () => this.pollRequests() }),
+    new PeriodicTask({ everyMs: CLOCK_EVERY_MS, run: async () => this.followClock() }),
     new PeriodicTask({ everyMs: LANES_SLEEP_EVERY_MS, run: () => this.sleepAndWake() }),
     new PeriodicTask({ everyMs: SUBSCRIBERS_SLEEP_EVERY_MS, run: async () => this.known.sleep() }),
   ];
@@ -126,6 +128,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private nextPoll: NodeJS.Timeout | undefined;
   /** Counts against `wakesPerSecond`. */
   private woken = 0;
+  private clockWas = -Infinity;
   /** `wanted` visits all topics, so changes that arrive together share one call. */
   private readonly resubscribe = coalesced(() => this.group?.subscribe(...this.wanted()));
   /** Whether the last poll succeeded. This shows an outage while there is nothing to write. */
@@ -228,6 +231,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     if (this.stopped) return;
     const [topics, together] = this.wanted();
     this.group = eventLog.joinGroup({ groupId, listener: this, topics, together });
+    this.followClock();
     for (const task of this.tasks) task.start();
   }
 
@@ -250,6 +254,13 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const uid of new Set([...before.keys(), ...shares.keys()]))
       for (const topic of this.known.get(uid)?.topics ?? [])
         for (const { lanes } of this.ownersOf(topic)) lanes.ifAwake(uid)?.progressed();
+  }
+
+  /** Lets leases and retries go on if the clock has gone back since the last call. */
+  followClock(): void {
+    const now = this.options.clock.now().getTime();
+    if (now < this.clockWas) for (const each of this.known.subscribers) each.followClock(now);
+    this.clockWas = now;
   }
 
   /** Polls for requested redrives, retries and seeks now, instead of at the next interval. */

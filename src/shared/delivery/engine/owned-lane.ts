@@ -93,6 +93,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Starts catching up. Call it once all rows are restored. */
   start(): void {
+    this.lane.followClock(this.owner.services.clock.now().getTime());
     this.subscriber.restored?.(this);
     this.lane.restored(this.owner.liveOffset);
     this.subscriptionChanged();

@@ -304,6 +304,13 @@ export abstract class Subscriber {
     this.pump();
   }
 
+  /** The clock has gone back. See `Lane.followClock`. */
+  followClock(now: number): void {
+    this.delayed.followClock();
+    for (const { lane } of this.lanes) lane.followClock(now);
+    this.proceed();
+  }
+
   /** Stops everything, because the subscription was deleted or the process stops. */
   end(): void {
     clearTimeout(this.wakeTimer);

@@ -133,7 +133,8 @@ type DelayedColumns = PendingRow & { readonly postponedMs: number };
 function delayedRowOf({ postponedMs, ...columns }: DelayedColumns): DelayedRow {
   const row = pendingRecordOf(columns);
   if (postponedMs === 0) return row;
-  return { ...row, due: row.due! + postponedMs, pause: postpone(row.pause!, postponedMs) };
+  const timedAt = row.timedAt && row.timedAt + postponedMs;
+  return { ...row, timedAt, due: row.due! + postponedMs, pause: postpone(row.pause!, postponedMs) };
 }
 
 /** The rows that a search may return. No index fits the test of partitions, so none misleads a plan. */
@@ -156,6 +157,8 @@ const REASONS = [
   `SELECT id FROM requested_retries r, LATERAL (
      SELECT * FROM pending_records e WHERE ${SAME_EVENT} OFFSET 0) AS e
    WHERE r.subscription_uid = $1 AND ${IS_SEARCHED}`,
+  // Their waits began before the clock went back.
+  `SELECT id FROM ${SEARCHED} AND e.timed_at > $3 ORDER BY e.timed_at`,
   // The last two find the retries that `dueUnder` moves forward.
   `SELECT id FROM ${PAUSES}, LATERAL (
      SELECT id FROM ${SEARCHED} AND e.attempts = s.attempts AND ${SINCE} <= $3 - s.pause

@@ -13,6 +13,7 @@ import { GroupFailures1798588800040 } from './migrations/1798588800040-group-fai
 import { CreateOutcomes1798588800048 } from './migrations/1798588800048-create-outcomes.js';
 import { WorkInParts1798588800039 } from './migrations/1798588800039-work-in-parts.js';
 import { KeepProgress1798588800049 } from './migrations/1798588800049-keep-progress.js';
+import { NoteStartsOfWaits1798588800070 } from './migrations/1798588800070-note-starts-of-waits.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -29,4 +30,5 @@ export const deliveryMigrations = [
   GroupFailures1798588800040,
   CreateOutcomes1798588800048,
   KeepProgress1798588800049,
+  NoteStartsOfWaits1798588800070,
 ];

@@ -52,7 +52,7 @@ export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topi
   e.partition, e."offset"::float8 AS "offset", e.state, e.order_key AS "orderKey", e.attempts, e.due,
   e.waits_since, e.not_before, e.lease, e.operation_id AS "operationId",
   e.expired_leases AS "expiredLeases", e.first_delivered_at, e.ended_lease AS "endedLease",
-  e.key_slot AS "keySlot", e.tenant, e.burst, e.progress`;
+  e.key_slot AS "keySlot", e.tenant, e.burst, e.progress, e.timed_at`;
 
 const fromFloor = (state: string): string => `(
   SELECT * FROM pending_records WHERE topic = p.topic AND partition = p.partition
@@ -212,6 +212,7 @@ export type PendingRow = Omit<PendingRecord, 'due' | 'pause' | 'tenant'> &
   PauseColumns & {
     readonly due: Date | null;
     readonly first_delivered_at: Date | null;
+    readonly timed_at: Date | null;
     readonly tenant: Buffer | null;
   };
 
@@ -224,6 +225,7 @@ export const pendingRecordOf = ({
   waits_since,
   not_before,
   first_delivered_at,
+  timed_at,
   due,
   ...row
 }: PendingRow): PendingRecord => ({
@@ -237,6 +239,7 @@ export const pendingRecordOf = ({
   firstDeliveredAt: first_delivered_at?.getTime(),
   endedLease: row.endedLease ?? undefined,
   due: due?.getTime() ?? null,
+  timedAt: timed_at?.getTime(),
   pause: pauseOf({ waits_since, not_before }),
 });
 
@@ -310,6 +313,7 @@ function storeParameters(writes: readonly PartitionWrite[]): unknown[] {
     writes.map(({ debug }) => jsonOf(debug ?? null)),
     writes.map(({ burst }) => jsonOf(burst ?? null)),
     writes.map(({ progress }) => progress ?? null),
+    writes.map(({ timedAt }) => dateOf(timedAt)),
   ];
 }
 
@@ -360,22 +364,23 @@ const storeIf = (condition: string): string => `
     (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
      record_timestamp, record_value, lease, expired_leases, first_delivered_at, ended_lease,
-     key_slot, tenant, debug, burst, progress, blocked, paused_ms, dead_at)
+     key_slot, tenant, debug, burst, progress, timed_at, blocked, paused_ms, dead_at)
   SELECT topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
     record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease, expired_leases,
-    first_delivered_at, ended_lease, key_slot, tenant, debug, burst, progress, key_slot IS NOT NULL,
+    first_delivered_at, ended_lease, key_slot, tenant, debug, burst, progress, timed_at,
+    key_slot IS NOT NULL,
     CASE WHEN state = 'delayed' AND waits_since IS NOT NULL THEN coalesce(${pausedMsOfLane('w')}, 0) END,
     CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
   FROM unnest($1::text[], $2::int[], $3::uuid[], $4::text[], $5::bigint[], $6::text[], $7::bytea[],
       $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
       $13::timestamptz[], $14::timestamptz[], $15::bytea[], $16::json[], $17::bigint[], $18::int[],
       $19::int[], $21::json[], $22::int[], $23::timestamptz[], $24::json[], $25::int[],
-      $26::bytea[], $27::json[], $28::json[], $29::text[])
+      $26::bytea[], $27::json[], $28::json[], $29::text[], $30::timestamptz[])
     AS w (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
       summary, error, operation_id, waits_since, not_before, record_key, record_headers,
       record_timestamp, value_start, value_size, lease, expired_leases, first_delivered_at,
-      ended_lease, key_slot, tenant, debug, burst, progress)
+      ended_lease, key_slot, tenant, debug, burst, progress, timed_at)
   WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
   SET state = excluded.state, order_key = excluded.order_key, attempts = excluded.attempts,
@@ -386,7 +391,7 @@ const storeIf = (condition: string): string => `
     first_delivered_at = excluded.first_delivered_at, ended_lease = excluded.ended_lease,
     key_slot = excluded.key_slot, blocked = excluded.blocked, move_error = NULL,
     tenant = excluded.tenant, debug = excluded.debug, burst = excluded.burst,
-    paused_ms = excluded.paused_ms, progress = excluded.progress,
+    paused_ms = excluded.paused_ms, progress = excluded.progress, timed_at = excluded.timed_at,
     dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END,
     ${KEPT_UNLESS_GIVEN}
   WHERE ${NOT_TO_BE_TAKEN}`;
@@ -468,7 +473,7 @@ export async function shiftRetries(
        WHERE (l.subscription_uid, l.partition, l.topic) = (s.subscription_uid, s.partition, s.topic)
      )
      UPDATE pending_records e SET due = e.due + s.delay, waits_since = e.waits_since + s.delay,
-       not_before = e.not_before + s.delay
+       not_before = e.not_before + s.delay, timed_at = e.timed_at + s.delay
      FROM s
      WHERE e.topic = s.topic AND e.partition = s.partition
        AND e.subscription_uid = s.subscription_uid AND e.state = 'retry' AND e.waits_since IS NOT NULL`,

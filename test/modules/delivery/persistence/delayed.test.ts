@@ -86,6 +86,18 @@ describe('delayed rows', () => {
     expect(records).toMatchObject([{ offset: 2, tenant: 'ö' }, { offset: 3 }]);
   });
 
+  it('are found if their wait began before the clock went back', async () => {
+    const { uid, partition, ownerEpoch } = await laneWith(0);
+    const writes = [DUE, DUE + 1, undefined].map((timedAt, at) =>
+      retry(uid, at, { state: 'delayed', due: DUE + 9, orderKey: null, timedAt }),
+    );
+    await store.write([checkpoint(partition, ownerEpoch, { writes })]);
+    const search = { partitions: [partition], until: DUE, limit: 9 };
+    expect((await delayed.dueUntil(uid, search)).records).toMatchObject([
+      { offset: 1, timedAt: DUE + 1 },
+    ]);
+  });
+
   it('are found and counted by their due time', async () => {
     const { uid, partition } = await laneWith(5);
     expect(

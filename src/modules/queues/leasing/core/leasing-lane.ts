@@ -163,8 +163,10 @@ export class LeasingLane extends Lane {
     return false;
   }
 
-  /** Starts or extends the lease of a taken delivery. @param until Unix milliseconds */
-  lease(delivery: QueueDelivery, id: LeaseId, until: number): void {
+  /** Starts or extends the lease of a taken delivery. Times are Unix milliseconds. */
+  lease(delivery: QueueDelivery, id: LeaseId, now: number, forMs: number): void {
+    const until = now + forMs;
+    delivery.timedAt = now;
     delivery.setLease(id, until);
     this.leases.set(delivery, until);
     this.limits.occupy(delivery);
@@ -381,6 +383,11 @@ export class LeasingLane extends Lane {
   override review(readBefore: number, liveOffset: number): void {
     this.unique.collapse();
     super.review(readBefore, liveOffset);
+  }
+
+  protected override restarted(delivery: QueueDelivery): void {
+    if (delivery.lease !== null) this.leases.set(delivery, delivery.due!);
+    super.restarted(delivery);
   }
 
   protected override admit(offer: Offer, readAt: number): void {

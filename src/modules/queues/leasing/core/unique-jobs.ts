@@ -74,7 +74,8 @@ export class UniqueJobs implements LaneRule {
     if (newest === undefined || older.size === 0) return;
     // Jobs that have waited for a time go in the order of these times.
     const first = order.firstOf(newest);
-    if (older.has(first) && first.state === 'retrying') newest.due = Math.min(first.due!, now);
+    if (older.has(first) && first.state === 'retrying')
+      newest.due = newest.timedAt = Math.min(first.due!, now);
     // With a row, the successor keeps its turn, and a changed filter cannot exclude it.
     rows.pin(newest);
     for (const each of line) if (each.isActive && !older.has(each)) rows.ensure(each);

@@ -92,7 +92,7 @@ export class LaneLeases {
   /** The numbers of leases that wait for a checkpoint before their worker gets the response. */
   readonly unanswered = new Set<number>();
   /** A lane with a stored lease is built when its partition is acquired, and stays awake. */
-  private readonly ownedSince: number;
+  private ownedSince: number;
 
   constructor(
     readonly owned: SubscriberLane,
@@ -179,6 +179,8 @@ export class LaneLeases {
   /** Ends the leases that have run out. */
   expire(moment: Moment): void {
     const { now } = moment;
+    // The clock may have gone back.
+    this.ownedSince = Math.min(this.ownedSince, now);
     for (let ended; (ended = this.lane.takeExpired(now));) {
       ended.noteEnd('expiry');
       // An expiry uses up no attempt if the worker could not settle, for example without an owner.
@@ -314,7 +316,7 @@ export class LaneLeases {
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
     const firstDeliveredAt = deliveries.map((delivery) => delivery.handOut(now));
-    for (const delivery of deliveries) this.lane.lease(delivery, lease, endsAt);
+    for (const delivery of deliveries) this.lane.lease(delivery, lease, now, leaseMs);
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const policy = this.policy();
     const care = {
@@ -333,7 +335,7 @@ export class LaneLeases {
     const { moment } = this;
     for (const delivery of deliveries) {
       if (delivery.attempts + 1 >= this.policy().maxDeliveries) {
-        this.lane.lease(delivery, id, moment.now + LAST_LEASE_MS);
+        this.lane.lease(delivery, id, moment.now, LAST_LEASE_MS);
         continue;
       }
       this.lane.withdraw(delivery);

@@ -272,7 +272,7 @@ function change(
     case 'reject':
       return leases.deadLetter(delivery, failureOf(settlement));
     case 'extend':
-      leases.lane.lease(delivery, id, moment.now + (settlement.leaseMs ?? leases.policy().leaseMs));
+      leases.lane.lease(delivery, id, moment.now, settlement.leaseMs ?? leases.policy().leaseMs);
       return id.cancelled ? 'cancelled' : 'done';
     case 'release':
       leases.release(delivery, moment);

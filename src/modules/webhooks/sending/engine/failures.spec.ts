@@ -285,3 +285,52 @@ it('with any settings and failures, good events flow, and none is lost, repeated
     { numRuns: cases(300) },
   );
 }, 600_000);
+
+describe.each(['runs', 'is down'] as const)('the clock goes back while the owner %s', (when) => {
+  async function acceptedAround(ms: number) {
+    hook.reply = () => 200;
+    await hook.setClockBack(HOUR, when);
+    await hook.pass(0);
+    await hook.pass(ms - 1);
+    const before = hook.accepted;
+    await hook.pass(1);
+    return [before, hook.accepted];
+  }
+
+  it.each([
+    [4_000, false],
+    [60_000, false],
+    [4_000, true],
+  ])('ends a pause of %i ms after its own length (batches: %s)', async (pauseMs, hasBatches) => {
+    await start({ ordered: true, schedule: { pausesMs: [pauseMs], jitter: 0 } });
+    if (hasBatches) hook.batch = { maxEvents: 2, maxBytes: 10_000, maxWaitMs: 0 };
+    hook.now += HOUR;
+    hook.reply = () => 503;
+    await hook.change();
+    await hook.add(2, { key: 'k' });
+    await hook.pass(1_500);
+    expect(await acceptedAround(pauseMs)).toEqual([[], [0, 1]]);
+  });
+
+  it('sends a debounced key after its quiet time', async () => {
+    await start({ debounce: { seconds: 10, maxSeconds: 60 } });
+    hook.now += HOUR;
+    await hook.add(2, { key: 'k' });
+    await hook.pass(1_500);
+    expect(await acceptedAround(10_000)).toEqual([[], [1]]);
+  });
+});
+
+it("repeats a former owner's request after its timeout, although the clock went back", async () => {
+  await start();
+  hook.now += HOUR;
+  hook.reply = () => new Promise(() => undefined);
+  await hook.add(1);
+  await hook.pass(1_500);
+  hook.reply = () => 200;
+  await hook.setClockBack(HOUR, 'is down');
+  await hook.pass(hook.policy.attemptTimeoutMs - 1);
+  expect(hook.accepted).toEqual([]);
+  await hook.pass(1);
+  expect(hook.accepted).toEqual([0]);
+});

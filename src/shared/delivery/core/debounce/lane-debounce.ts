@@ -1,4 +1,5 @@
 import type { Burst, PendingRecord } from '../checkpoint.js';
+import { isAhead } from '../clock-steps.js';
 import type { Delivery } from '../delivery.js';
 import type { LaneChanges } from '../lane/lane-journal.js';
 import type { Offer } from '../lane/lane-options.js';
@@ -198,6 +199,14 @@ export class LaneDebounce implements LaneRule {
     this.wasOn = this.bursts.isOn;
     if (isNew) this.parts.order.lineUp(this.parts.contents.deliveries);
     return isNew;
+  }
+
+  /** Starts the bursts again whose last event came before the clock went back. */
+  followClock(now: number): void {
+    const ahead = [...this.bursts.all].filter(([, { lastAt }]) => isAhead(lastAt, now));
+    for (const [delivery, { notBefore }] of ahead)
+      this.bursts.all.set(delivery, { firstAt: Math.max(now, notBefore), lastAt: now, notBefore });
+    if (ahead.length > 0) this.reschedule();
   }
 
   /** Applies the present settings to the waiting deliveries. */

@@ -210,6 +210,7 @@ export class LaneDelays implements LaneRule {
     const { contents, journal } = this.parts;
     if (contents.deliveries.find(stored) !== undefined) return undefined;
     const delivery = contents.addStored(stored, readAt);
+    delivery.restartIfAhead(this.keeper.now);
     delivery.recall();
     this.moving.set(delivery, { burst: stored.burst });
     this.recalled.add(delivery);
@@ -319,7 +320,7 @@ export class LaneDelays implements LaneRule {
     this.dismiss(delivery);
     this.moving.set(delivery, { burst: this.bursts.take(delivery) });
     this.parts.rows.uncount(delivery);
-    delivery.due ||= this.keeper.now;
+    if (!delivery.due) delivery.due = delivery.timedAt = this.keeper.now;
     delivery.defer();
     this.parts.journal.write(delivery);
   }

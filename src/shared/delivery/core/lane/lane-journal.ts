@@ -77,6 +77,8 @@ export interface JournalOptions {
   readonly keepsRecords: boolean;
   /** See `LaneRows.pin`. */
   readonly pinned: ReadonlySet<Delivery>;
+  /** Unix milliseconds; null: the lane has no clock. */
+  readonly now?: () => number | null;
 }
 
 const stateOf = (
@@ -292,6 +294,8 @@ export class LaneJournal {
     const { orderKey } = delivery;
     const isRetry = state === 'retry' || (state === 'delayed' && delivery.pause !== null);
     const isStored = state === 'dead' || (isRetry && keepsRecords);
+    const hasDue = state === 'retry' || state === 'delayed';
+    const timedAt = hasDue && delivery.due === null ? this.options.now?.() : delivery.timedAt;
     return {
       // V8 is slow to add many properties after a spread, so this does not use `nameFor`.
       subscriptionUid,
@@ -302,7 +306,8 @@ export class LaneJournal {
       tenant: delivery.tenant,
       keySlot: state === 'delayed' && orderKey !== null ? slotOf(orderKey) : undefined,
       attempts: delivery.attempts,
-      due: state === 'retry' || state === 'delayed' ? (delivery.due ?? inFlightDue) : null,
+      due: hasDue ? (delivery.due ?? inFlightDue) : null,
+      timedAt: timedAt ?? undefined,
       pause: delivery.pause,
       record: isStored ? record : null,
       summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,

@@ -20,6 +20,7 @@ export class LaneOutcomes {
     private readonly rows: LaneRows,
     private readonly contents: LaneContents,
     private readonly reading: LaneReading,
+    private readonly now: () => number | null,
   ) {}
 
   delivered(delivery: Delivery): void {
@@ -49,8 +50,9 @@ export class LaneOutcomes {
     else if (due !== delivery.due) delivery.earlyAt = null;
     const waitsUntil = delivery.isRequestedAttempt || isEarly ? (delivery.due ?? due) : due;
     if (delivery.requestedRetry?.state === 'running') delivery.setRetryState('requested');
-    if (this.rows.has(delivery)) this.order.wait(delivery, waitsUntil);
-    else this.order.putFirst(delivery);
+    if (!this.rows.has(delivery)) return this.order.putFirst(delivery);
+    if (waitsUntil !== delivery.due) delivery.timedAt = this.now();
+    this.order.wait(delivery, waitsUntil);
   }
 
   /** Records a failure and schedules the retry. @param counts whether it uses up an attempt */
@@ -59,6 +61,8 @@ export class LaneOutcomes {
     this.fail(delivery, counts);
     delivery.error = error;
     delivery.pause = pause;
+    // A paused queue dates its retries back, and a message without a handler has `since` at its end.
+    delivery.timedAt = Math.min(pause.since, this.now() ?? Infinity);
     delivery.earlyAt = null;
     const followers = this.order.followers(delivery);
     if (delivery.requestedRetry?.state === 'running')
@@ -164,6 +168,7 @@ export class LaneOutcomes {
     for (const delivery of this.contents.deliveries) {
       if (delivery.pause === null || delivery.due === null) continue;
       delivery.pause = postpone(delivery.pause, byMs);
+      delivery.timedAt &&= delivery.timedAt + byMs;
       if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due + byMs);
       else delivery.due += byMs;
     }

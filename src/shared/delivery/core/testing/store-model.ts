@@ -267,7 +267,8 @@ export class StoreModel {
     for (const [name, row] of this.rows) {
       if (!['retry', 'delayed'].includes(row.state) || row.pause === null) continue;
       const pause = postpone(row.pause, byMs);
-      this.rows.set(name, { ...row, due: (row.due ?? 0) + byMs, pause });
+      const timedAt = row.timedAt && row.timedAt + byMs;
+      this.rows.set(name, { ...row, timedAt, due: (row.due ?? 0) + byMs, pause });
     }
   }
 
@@ -310,6 +311,7 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   keySlot: row.keySlot,
   attempts: row.attempts,
   due: row.due,
+  timedAt: row.timedAt,
   pause: row.pause,
   lease: row.lease,
   burst: row.burst,

@@ -78,6 +78,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   private readonly appends = new EventEmitter();
   private starting: Promise<void> | undefined;
   private seeks = 0;
+  private setBackMs = 0;
   private shares: FailureShares = new Map();
   private spans: SpansByPartition = {};
   /** How many slices were read from the log. */
@@ -152,6 +153,16 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     return engine.stop();
   }
 
+  /** Sets the time of day back. The monotonic clock goes on. */
+  async setClockBack(ms: number, owner: 'runs' | 'is down' | 'has not noticed'): Promise<void> {
+    this.owner.engine.followClock();
+    if (owner === 'is down') await this.kill();
+    this.now -= ms;
+    this.setBackMs += ms;
+    if (owner === 'is down') await this.takeOver();
+    if (owner === 'runs') this.owner.engine.followClock();
+  }
+
   /** Lets the lane and the subscriber sleep if they may, however briefly they have been idle. */
   sleep(): void {
     const { engine } = this.owner;
@@ -211,7 +222,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       createSubscriber: (state, shared) => this.createSubscriber(state, shared),
       decoder: this.registry,
       decodingListener: this.registry,
-      clock: { now: () => new Date(this.now), monotonicMs: () => this.now },
+      clock: { now: () => new Date(this.now), monotonicMs: () => this.now + this.setBackMs },
       log: { log: ignore, warn: (text) => void this.warnings.push(text) },
       limits: { ...this.limits, lane: { ...this.limits.lane, askRegistryAgainMs: 1 } },
       lookAhead: this.lookAhead,

@@ -106,8 +106,8 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
         !skipped?.tenants.some((name) => name === tenant) &&
         !skipped?.keys.some((name) => name === orderKey?.toString('latin1')),
     );
-    const timeOf = ({ due, pause, attempts, requestedBy }: PendingRecord): number => {
-      if (requestedBy) return 0;
+    const timeOf = ({ due, pause, attempts, requestedBy, timedAt = 0 }: PendingRecord): number => {
+      if (requestedBy || timedAt > until) return 0;
       if (!schedule || !pause || attempts === 0) return due!;
       return Math.min(due!, dueUnder(schedule, attempts, { ...pause, due: due! }));
     };
