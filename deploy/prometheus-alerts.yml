@@ -19,9 +19,9 @@ groups:
         annotations:
           summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} fails.'
           description: >-
-            Its endpoint or destination accepts nothing. The error is in `health.message` of
-            GET /v1/subscriptions/{{ $labels.subscription }}. Repair the receiver, or correct the
-            address or the credentials. Millrace keeps trying, and then continues by itself.
+            All or most of its attempts fail. The error is in `health.message` of
+            GET /v1/subscriptions/{{ $labels.subscription }}. Repair the workers or the receiver, or
+            correct the address or the credentials. Then redrive any dead letters.
 
       - alert: MillraceSubscriptionStalled
         expr: |

@@ -13,7 +13,7 @@ export type HealthState = (typeof healthStates)[number];
 /** Why a subscription is not healthy. docs/health.md explains each reason. */
 export const healthReasons = [
   ...(['slow', 'limited', 'retrying', 'short-retention', 'topic-replaced'] as const),
-  ...(['endpoint', 'destination', 'undecodable', 'transform', 'hidden-field'] as const),
+  ...(['endpoint', 'workers', 'destination', 'undecodable', 'transform', 'hidden-field'] as const),
   ...stallReasons,
   ...(['requested', 'failover', 'gone', 'failing', 'topic-deleted'] as const),
 ] as const;

@@ -21,6 +21,7 @@ import { DelayedStore } from './persistence/delayed.store.js';
 import { DeletionStore } from './persistence/deletion.store.js';
 import { deliveryMigrations } from './persistence/delivery-migrations.js';
 import { FailureGroupStore } from './persistence/failure-group.store.js';
+import { FailureRateStore } from './persistence/failure-rate.store.js';
 import { laneTables } from './persistence/lane-tables.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { NewDeadLetters } from './persistence/new-dead-letters.js';
@@ -33,6 +34,7 @@ import { RowSweep } from './persistence/row-sweep.js';
 import { SeekStore } from './persistence/seeks.js';
 import { WaitingStore } from './persistence/waiting.store.js';
 import { AnnounceDeadLetters } from './use-cases/announce-dead-letters.js';
+import { CountAttempts } from './use-cases/count-attempts.js';
 import { DeleteDeadLetters } from './use-cases/delete-dead-letters.js';
 import { DeliverAgain } from './use-cases/deliver-again.js';
 import { DivideFailureStorage } from './use-cases/divide-failure-storage.js';
@@ -48,6 +50,7 @@ const stores = [
   DelayedStore,
   DeletionStore,
   FailureGroupStore,
+  FailureRateStore,
   LimitReportStore,
   NewDeadLetters,
   PendingTotals,
@@ -89,6 +92,7 @@ export class DeliveryModule {
         ...providers,
         ...stores.map((store) => storeOf(store, module)),
         AnnounceDeadLetters,
+        CountAttempts,
         ManageDeadLetters,
         DeleteDeadLetters,
         ListFailureGroups,

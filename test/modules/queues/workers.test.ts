@@ -566,3 +566,24 @@ describe('a queue', () => {
     }
   });
 });
+
+it('is failing when its workers return, reject or drop most messages', async () => {
+  const queue = await create({ backoffSeconds: [3_600] });
+  const healthIs = (state: string) =>
+    eventually(
+      async () => {
+        const stored = await other.app.get(HealthStore, { strict: false }).find([queue.uid]);
+        return stored.get(queue.uid)?.assessment.health;
+      },
+      (health) => health?.state === state,
+    );
+  await owner.publish(queue, 'abcdef');
+  await owner.settle(queue, 'nack', await owner.receive(queue, 2), { reason: 'secret' });
+  await owner.settle(queue, 'reject', await owner.receive(queue, 2));
+  await owner.receive(queue, 1, { leaseSeconds: 1 });
+  await owner.settle(queue, 'ack', await owner.receive(queue, 1));
+  expect(await healthIs('failing')).toMatchObject({
+    reason: 'workers',
+    message: expect.not.stringContaining('secret'),
+  });
+});

@@ -70,6 +70,28 @@ describe('a failing endpoint', () => {
     expect(logged[0]).not.toContain('hidden');
   });
 
+  it('is failing if it rejects most events, although it accepts the last one', async () => {
+    const topic = await apps[0]!.createKafkaTopic(1);
+    const state = webhookState(topic, receiver.receiver.url, {
+      maxInFlight: 1,
+      retry: { scheduleSeconds: [], jitter: 0 },
+    });
+    const bad = Array.from({ length: 15 }, (_, at) => `bad${at}x1`);
+    const mixed = [...bad.slice(0, 2), 'm1', ...bad.slice(2), 'n1'];
+    receiver.respond(failing(...bad));
+    for (const each of apps) each.know(state.uid, state);
+    await apps[0]!.publish(topic.name, mixed);
+    const report = await listener.event(
+      webhookHealthReported,
+      ({ subscriptionUid, health }) =>
+        subscriptionUid === state.uid && health.message?.startsWith('Most attempts fail') === true,
+    );
+    expect(report).toMatchObject({
+      health: { state: 'failing', reason: 'endpoint' },
+      error: { code: 'WEBHOOKS.STATUS', status: 500 },
+    });
+  });
+
   it('has the same count of its own events and the same next probe in each process', async () => {
     const topic = await apps[0]!.createKafkaTopic(1);
     const filters = [{ number: 1, from: {}, filter: { prefix: { id: 'o' } } }];

@@ -1,6 +1,7 @@
 /** A delivery kind provides these interfaces to the engine. */
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { RecordHeader } from '#kafka/client/event-log.js';
+import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { LogSubject } from '#shared/subscriptions/domain/log-subject.js';
@@ -120,6 +121,12 @@ export type Decoder = Pick<
 
 /** Is notified when a subscription waits for the registry, or meets an undecodable event. */
 export type DecodingListener = Omit<DecodingReports, 'report' | 'transformed' | 'unshaped'>;
+
+/** Counts the results of attempts, for health. See `CountAttempts`. */
+export interface AttemptCounter {
+  succeeded(subscriptionUid: string): void;
+  failed(subscriptionUid: string, error: AttemptFault, isFirst: boolean): void;
+}
 
 /** The engine's log messages for operators. */
 export interface DeliveryLog {

@@ -17,7 +17,7 @@ import type { DecodingServices } from './decoding.js';
 import { DelayedEvents, type RecallServices } from './delayed-events.js';
 import type { LaneOwner } from './lane-owner.js';
 import { LimitWatch } from './limit-watch.js';
-import type { DeliverableEvent, LoggedEvent, DeliveryPolicy } from './ports.js';
+import type { AttemptCounter, DeliverableEvent, LoggedEvent, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
 import { SharedRate, type RateBuckets } from './shared-rate.js';
 import { SubscriberTopic } from './subscriber-topic.js';
@@ -41,6 +41,7 @@ export interface SubscriberServices extends DecodingServices, Omit<RecallService
   readonly records: RecordLoader;
   /** Undefined: the attempt log is switched off. */
   readonly recorder?: AttemptRecorder | undefined;
+  readonly attemptCounter?: AttemptCounter;
   /** How many partitions a topic has; undefined: not known at present. */
   readonly partitionCount: (topic: string) => number | undefined;
   /** See `Assignment.of`. */

@@ -14,6 +14,7 @@ import { CreateOutcomes1798588800048 } from './migrations/1798588800048-create-o
 import { WorkInParts1798588800039 } from './migrations/1798588800039-work-in-parts.js';
 import { KeepProgress1798588800049 } from './migrations/1798588800049-keep-progress.js';
 import { NoteStartsOfWaits1798588800070 } from './migrations/1798588800070-note-starts-of-waits.js';
+import { CreateFailureRates1798588800071 } from './migrations/1798588800071-create-failure-rates.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -31,4 +32,5 @@ export const deliveryMigrations = [
   CreateOutcomes1798588800048,
   KeepProgress1798588800049,
   NoteStartsOfWaits1798588800070,
+  CreateFailureRates1798588800071,
 ];

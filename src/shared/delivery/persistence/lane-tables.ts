@@ -1,4 +1,5 @@
 import { isRecent } from '#common/database/deadlines.js';
+import { healthLimits } from '#shared/subscriptions/domain/assess-health.js';
 import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { columnWithoutSeek, stateIn, WAITS_IN_MEMORY } from '../core/stored-states.js';
@@ -21,6 +22,7 @@ const SMALL_TABLES = [
   'requested_retries',
   'operation_parts',
   'endpoints',
+  'failure_rates',
   'seeks',
   'dead_letter_announcements',
   'dead_letter_deletions',
@@ -176,6 +178,7 @@ const BACKLOGS = `
   SELECT uid, topic, positions, behind, waiting, failed, debounced, deferred, "deadLetters",
     (SELECT level FROM failure_shares WHERE subscription_uid = uid) AS storage,
     "limitedAt", "onlyLimitedAt", "failingSince", failure, stall,
+    (SELECT rate FROM failure_rates WHERE subscription_uid = uid) AS "failureRate",
     CASE WHEN deferred > 0 OR (waiting > 0 AND limited.uid IS NOT NULL)
       THEN ${LOWEST_PARKED} END AS parked,
     least(untried_due, delayed_due) AS "firstDue",
@@ -202,6 +205,8 @@ const BUSY = `
   UNION ALL (${subscriptionsIn('pending_records')})
   UNION ALL (${subscriptionsIn('outcomes')})
   UNION ALL SELECT subscription_uid FROM endpoints WHERE failing_since IS NOT NULL
+  UNION ALL SELECT subscription_uid FROM failure_rates
+    WHERE alarming_at > now() - ${healthLimits.skipFailsForMs} * interval '1 ms'
   UNION ALL SELECT subscription_uid FROM stalls WHERE ${STALL_GOES_ON}`;
 
 /** The floors, pending records and failures of webhooks and queues, for the subscription kit. */

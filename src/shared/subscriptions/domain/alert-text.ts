@@ -23,6 +23,10 @@ export function titleOf(subscription: SubscriptionState): string {
   return `${kindNames[subscription.kind]} ${subscription.id} (${reads})`;
 }
 
+/** An error without the text of a receiver or a worker. */
+export const errorName = (error: HealthReport['error']): string | undefined =>
+  error?.status === undefined ? error?.code : `HTTP ${error.status}`;
+
 /** The rest of the sentence, for the log and for notifications. It quotes no receiver. */
 export function alertText(
   alert: HealthAlert,
@@ -33,7 +37,7 @@ export function alertText(
       if (health.reason === 'undecodable') return 'is failing: records cannot be decoded.';
       if (health.reason === 'transform') return 'is failing: events cannot be shaped.';
       if (health.reason === 'hidden-field') return 'is failing: its filter tests a hidden field.';
-      return `is failing: ${error?.status === undefined ? error?.code : `HTTP ${error.status}`}.`;
+      return `is failing: ${errorName(error)}.`;
     case 'stalled':
       return `is stalled. ${health.message}`;
     case 'recovered':

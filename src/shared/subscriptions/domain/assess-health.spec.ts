@@ -180,6 +180,18 @@ describe("a subscription's health", () => {
     expect(queue.at(1_100)).toBe('stalled no-progress');
   });
 
+  it('names no loss while events wait for a limit, until half of the retention is over', () => {
+    const queue = new Checked();
+    queue.retention = { ms: 800_000, bytes: Infinity };
+    const losesAt = (second: number) => {
+      const at = START + second * 1_000;
+      queue.facts = { limitedAt: { 0: at }, onlyLimitedAt: at };
+      expect(queue.at(0, second)).toBe('behind limited');
+      return queue.health.losesAt;
+    };
+    expect([losesAt(399), losesAt(400), queue.alerts]).toEqual([null, iso(800), ['expiring']]);
+  });
+
   it('stalls although events of another partition wait for a limit', () => {
     const queue = new Checked();
     queue.facts = { limitedAt: { 0: null, 1: START + 399_000 } };
@@ -286,6 +298,47 @@ describe("a subscription's health", () => {
     hook.facts = { failingSince: new Date(iso(13)), failure };
     expect([hook.at(69), hook.at(70, 72)]).toEqual(['healthy', 'failing endpoint']);
     expect(hook.alerts).toEqual(['failing', 'recovered', 'failing']);
+  });
+
+  describe('while most attempts fail', () => {
+    const lastFailure = { at: START + 9_000, error: { code: 'QUEUES.RETURNED' } };
+    const counts = {
+      succeeded: 1,
+      failed: 9,
+      failedFirst: 9,
+      endsWithSuccess: false,
+      isMixed: true,
+    };
+    const failureRate = {
+      ...counts,
+      lastFailure,
+      since: START,
+      roundSince: START,
+      isFailing: false,
+    };
+
+    it.each([
+      ['queue', 'failing workers'],
+      ['webhook', 'failing endpoint'],
+    ])('a %s is %s, whatever the last attempt did', (kind, health) => {
+      const checked = new Checked({ kind, start: { 0: 10 } });
+      checked.facts = { failureRate, failed: 9 };
+      expect([checked.at(9), checked.at(10)]).toEqual(['behind retrying', health]);
+      const { assessment } = checked;
+      if (kind === 'webhook') checked.facts = { ...checked.facts, failingSince: new Date(iso(11)) };
+      expect([checked.at(12), checked.assessment]).toEqual([health, assessment]);
+      checked.facts = {};
+      expect([checked.at(14), checked.alerts]).toEqual(['healthy', ['failing', 'recovered']]);
+    });
+
+    it.each([
+      [0, 'healthy'],
+      [1, 'failing workers'],
+    ])('with %i waiting retries it is %s 15 minutes after the last failure', (failed, health) => {
+      const queue = new Checked({ start: { 0: 10 } });
+      queue.facts = { failureRate, failed };
+      expect([queue.at(908), queue.at(909)]).toEqual(['failing workers', health]);
+    });
   });
 
   it('announces no recovery after a restart or a pause', () => {

@@ -10,7 +10,9 @@ import type {
 } from '#kafka/contracts/health.contracts.js';
 import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { errorName } from './alert-text.js';
 import type { BacklogFacts } from './backlog.js';
+import { mostlyFails } from './failure-rate.js';
 import { storageMessages } from './failure-storage.js';
 import { healthySince } from './health.js';
 
@@ -36,11 +38,11 @@ function nearCertificateEnd(subscription: SubscriptionState, now: number): strin
 export const healthLimits = {
   /** The shortest pause between two checks. */
   checkEveryMs: 2_000,
-  /** An endpoint, a destination or a partition is down after this time without a success. */
+  /** An endpoint, a destination or a partition is down after this time without a success. A `FailureRate` is judged this often. */
   failsAfterMs: 10_000,
   behindAfterMs: 60_000,
   stallsAfterMs: 300_000,
-  /** A subscription is failing for this time after a record that it could not decode or shape. */
+  /** A subscription is failing for this time after a record that it could not decode or shape, or after the last of many failures. */
   skipFailsForMs: 900_000,
   /** A subscription raises `failing`, and `gap`, at most once in this time. */
   alertEveryMs: 60_000,
@@ -177,16 +179,37 @@ const isExpiring = ({ wait, now }: Observation): boolean => now >= (wait.expirin
 const printable = (message = ''): string =>
   message.slice(0, MAX_MESSAGE_LENGTH).replaceAll(/[\p{Cc}\p{Cs}]/gu, ' ');
 
+/** The clock may have gone back since the last alert. */
+const mayAlert = ({ now }: Observation, last: Assessment, limits: HealthLimits): boolean =>
+  Math.abs(now - last.failedAt) >= limits.alertEveryMs;
+
 function failure(seen: Observation, last: Assessment, limits: HealthLimits): Verdict | undefined {
   const { failingSince, failure: fault } = seen.facts;
   // Without room, it sends no new event, and so no success could end the failure.
   if (!failingSince || seen.facts.storage === 'full') return undefined;
-  const isDown =
-    seen.now - failingSince.getTime() >= limits.failsAfterMs &&
-    seen.now - last.failedAt >= limits.alertEveryMs;
+  const isDown = seen.now - failingSince.getTime() >= limits.failsAfterMs;
   const reason = seen.subscription.kind === 'batch' ? 'destination' : 'endpoint';
-  if (!isDown && last.health.reason !== reason) return undefined;
+  if (last.health.reason !== reason && !(isDown && mayAlert(seen, last, limits))) return undefined;
+  // Otherwise, the message would change with each of the few successes.
+  if (!isDown && manyFailures(seen, last, limits)) return undefined;
   return verdict('failing', reason, printable(fault?.message), failingSince);
+}
+
+function manyFailures(
+  seen: Observation,
+  last: Assessment,
+  limits: HealthLimits,
+): Verdict | undefined {
+  const { subscription, facts, now } = seen;
+  const rate = facts.failureRate;
+  if (!rate || !mostlyFails(rate, now, limits.failsAfterMs)) return undefined;
+  const { at, error } = rate.lastFailure!;
+  // If all failed events are dead letters, no success may ever come to end the alarm.
+  if (!facts.failed && now - at >= limits.skipFailsForMs) return undefined;
+  const reason = subscription.kind === 'queue' ? 'workers' : 'endpoint';
+  if (last.health.reason !== reason && !mayAlert(seen, last, limits)) return undefined;
+  const message = `Most attempts fail, the last with ${errorName(error)}. Its waiting events and dead letters have the details.`;
+  return verdict('failing', reason, message, rate.since);
 }
 
 function standstill(
@@ -256,7 +279,9 @@ function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): V
     return verdict('stalled', 'registry-unavailable', NO_REGISTRY, registryWaitSince);
   const known = stall
     ? verdict('stalled', stall.reason, stall.message, stall.since)
-    : (failure(seen, last, limits) ?? standstill(seen, last, limits));
+    : (failure(seen, last, limits) ??
+      standstill(seen, last, limits) ??
+      manyFailures(seen, last, limits));
   if (known !== undefined) return known;
   if (!seen.wait.isComplete && BY_WAIT.has(last.health.reason)) return last.health;
   const isRecent = (at: Date): boolean => Math.abs(seen.now - at.getTime()) < limits.skipFailsForMs;
@@ -271,10 +296,17 @@ function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): V
 }
 
 /** The estimate moves with each event. It is reported again when the time left differs by a tenth. */
-function losesAtOf(seen: Observation, state: Verdict['state'], last: string | null): string | null {
+function losesAtOf(
+  seen: Observation,
+  { state, reason }: Verdict,
+  last: string | null,
+): string | null {
   const { subscription, wait, now } = seen;
   if (subscription.status === 'broken') return null;
   if (subscription.status === 'active' && state === 'healthy') return null;
+  // A wait for a limit is intended, so it is no risk until half of the retention is over.
+  const isIntended = subscription.status === 'active' && reason === 'limited';
+  if (isIntended && !isExpiring(seen)) return wait.isComplete ? null : last;
   if (wait.losesAt === null) return wait.isComplete ? null : last;
   const tolerance = Math.abs(wait.losesAt - now) / 10;
   const isSame = last !== null && Math.abs(wait.losesAt - Date.parse(last)) <= tolerance;
@@ -298,7 +330,8 @@ export function assessHealth(
     failedAt: 0,
     isWarned: false,
   };
-  const { state, reason, message, since = now } = verdictOf(seen, last, limits);
+  const found = verdictOf(seen, last, limits);
+  const { state, reason, message, since = now } = found;
   const { lastGap } = last.health;
   // A tenant sees this health and its notifications, and a gap has the offsets of all tenants.
   const news = subscription.tenant === null ? gaps : gaps && { ...gaps, events: 0 };
@@ -310,7 +343,7 @@ export function assessHealth(
     reason,
     message,
     since: state === last.health.state ? last.health.since : iso(since),
-    losesAt: losesAtOf(seen, state, last.health.losesAt),
+    losesAt: losesAtOf(seen, found, last.health.losesAt),
     lastGap: hasGap ? { at: iso(now), ...news } : lastGap,
     ...(certificateExpiresAt === undefined ? {} : { certificateExpiresAt }),
     ...(seen.facts.storage && { storageWarning: storageMessages[seen.facts.storage] }),

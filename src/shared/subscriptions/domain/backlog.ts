@@ -2,6 +2,7 @@ import type { TopicOffsets } from '#kafka/client/event-log.js';
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { Stall } from '#kafka/contracts/stall.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { FailureRate } from './failure-rate.js';
 import type { StorageLevel } from './failure-storage.js';
 
 /** What a delivery kind has stored about a subscription. Each kind sets the fields that it has. */
@@ -44,6 +45,8 @@ export interface BacklogFacts {
   readonly isOnlyWatched?: boolean;
   readonly failingSince?: Date | null;
   readonly failure?: AttemptFault | null;
+  /** Set from a failed attempt on, until most attempts succeed. */
+  readonly failureRate?: FailureRate | null;
   /** The kit sets it while the subscription waits for the schema registry. */
   readonly registryWaitSince?: Date | null;
   /** When its filter last skipped a record that could not be decoded. */
@@ -86,6 +89,7 @@ export function sumOfFacts(all: readonly BacklogFacts[]): Omit<BacklogFacts, 'ui
     onlyLimitedAt: Math.max(0, ...all.map(({ onlyLimitedAt }) => onlyLimitedAt ?? 0)) || null,
     failingSince: all[0]?.failingSince,
     failure: all[0]?.failure,
+    failureRate: all[0]?.failureRate,
     storage: all[0]?.storage,
     stall: all[0]?.stall,
   };

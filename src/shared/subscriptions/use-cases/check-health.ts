@@ -294,7 +294,7 @@ const newsOf = (gaps: readonly NewGap[]) =>
       };
 
 function changeOf(
-  { state, facts: { failure }, stored }: BacklogReading,
+  { state, facts: { failure, failureRate }, stored }: BacklogReading,
   { assessment, alerts }: NonNullable<ReturnType<typeof assessHealth>>,
   gaps: readonly NewGap[],
   now: number,
@@ -303,7 +303,9 @@ function changeOf(
   const { uid } = state;
   // Receivers order reports by their time, and the clocks of processes differ.
   const at = new Date(Math.max(now, (stored?.at.getTime() ?? 0) + 1));
-  const error = failure ? { code: failure.code, status: failure.status } : undefined;
+  const error = failure
+    ? { code: failure.code, status: failure.status }
+    : failureRate?.lastFailure?.error;
   const { health } = assessment;
   return {
     uid,

@@ -39,6 +39,7 @@ describe("delivery's tables", () => {
     'early_ends',
     'endpoints',
     'failure_bytes',
+    'failure_rates',
     'failure_shares',
     'gaps',
     'health',

@@ -211,6 +211,7 @@ export class LaneLeases {
   /** Notes a success in the results, the metrics and the attempt log. */
   recordAck(delivery: QueueDelivery, moment: Moment, result?: AckResult | null): void {
     this.brake.succeeded();
+    this.services.attemptCounter?.succeeded(this.lane.subscriptionUid);
     this.results.acked(delivery, result);
     const { counts } = this.services;
     counts.succeededAttempts += 1;
@@ -234,6 +235,7 @@ export class LaneLeases {
     if (pauseMs === undefined) return this.deadLetter(delivery, failure);
     if (!isLogged) {
       this.brake.failed(delivery);
+      this.countFailure(delivery, failure);
       this.services.counts.failedAttempts += 1;
       this.entryOf(delivery, moment, failure)?.record();
     }
@@ -260,6 +262,7 @@ export class LaneLeases {
   async deadLetter(delivery: QueueDelivery, failure: Failure): Promise<SettleResult> {
     // The brake would slow the types that have handlers.
     if (failure.error.code !== NO_HANDLER.code) this.brake.failed(delivery);
+    this.countFailure(delivery, failure);
     this.deadLettering.add(delivery);
     const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
     this.deadLettering.delete(delivery);
@@ -342,6 +345,12 @@ export class LaneLeases {
       delivery.noteEnd('receive');
       void this.fail(delivery, { error: NO_LEASE }, 0, moment);
     }
+  }
+
+  /** A lease of 0 seconds is a way to look at messages, and says nothing about the workers. */
+  private countFailure({ attempts }: QueueDelivery, { error }: Failure): void {
+    if (error !== NO_LEASE)
+      this.services.attemptCounter?.failed(this.lane.subscriptionUid, error, attempts === 0);
   }
 
   /** The end of a lease for the attempt log. A former owner's lease has no known duration. */

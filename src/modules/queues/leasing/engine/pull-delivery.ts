@@ -13,6 +13,7 @@ import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import type { Subscriber } from '#shared/delivery/engine/subscriber.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
+import { CountAttempts } from '#shared/delivery/use-cases/count-attempts.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import type { PullPolicy } from '../../domain/queue-policy.js';
@@ -53,6 +54,7 @@ export class PullDelivery implements DeliveryMode {
     private readonly stallStore: StallStore,
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
+    private readonly attemptCounter: CountAttempts,
     @Inject(EVENT_LOG) private readonly eventLog: EventLog,
     tasks: TaskRunner,
   ) {
@@ -74,6 +76,7 @@ export class PullDelivery implements DeliveryMode {
       countsOf: () => counts,
       ...own,
       onOutcomes: (uid) => this.onOutcomes?.(uid),
+      attemptCounter: this.attemptCounter,
       brakeAfter: BRAKE_AFTER,
       storedLeases: (uid, now) => this.progress.leases(uid, now),
       admin: this.eventLog.admin,

@@ -6,6 +6,7 @@ import { Quotas } from '#common/quota/quotas.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import type { CreateSubscriber, DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
+import { CountAttempts } from '#shared/delivery/use-cases/count-attempts.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { PlaceStore } from '../../persistence/place.store.js';
@@ -26,6 +27,7 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     private readonly targets: WebhookTargets,
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
+    private readonly attemptCounter: CountAttempts,
     private readonly quotas: Quotas,
     private readonly registry: MetricsRegistry,
     private readonly endpoints: EndpointMonitor,
@@ -40,6 +42,7 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     const { targets, quotas, shareQueues } = this;
     return new BatchingSubscriber(state, {
       recorder: this.reporter.recorder,
+      attemptCounter: this.attemptCounter,
       targets,
       listener: this,
       // V8 gives an object that begins with a spread a shape of its own, which is slow and large.

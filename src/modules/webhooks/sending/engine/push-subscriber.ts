@@ -452,6 +452,7 @@ export class PushSubscriber extends Subscriber {
     const at = clock.now().getTime();
     const members = this.membersOf(delivery);
     countRequest(this.services.countsOf(owned.state.topic), { owned, at }, members, outcome);
+    this.countAttempt(delivery, members.length, outcome);
     if (recorder === undefined) return this.applyOutcome(owned, delivery, outcome);
     const isProbe = delivery === this.probe;
     const end = {
@@ -466,6 +467,19 @@ export class PushSubscriber extends Subscriber {
     const entries = entriesOfRequest(end, members, outcome);
     this.applyOutcome(owned, delivery, outcome);
     for (const entry of entries) entry.record();
+  }
+
+  /** A request counts once. It has failed if the receiver has rejected most of its events. */
+  private countAttempt(first: Delivery, events: number, outcome: AttemptOutcome): void {
+    const { attemptCounter: counter } = this.services;
+    const { uid } = this.state;
+    // The failure of a batch uses up no attempt, but leaves a pause.
+    const isFirst = first.attempts === 0 && first.pause === null;
+    if (outcome.outcome !== 'delivered') return counter?.failed(uid, outcome.error, isFirst);
+    const { rejected } = outcome;
+    if (rejected && (rejected.all || 2 * rejected.indexes.size > events))
+      counter?.failed(uid, rejected.error, isFirst);
+    else counter?.succeeded(uid);
   }
 
   /** The deliveries that the request of a taken delivery contains. */
