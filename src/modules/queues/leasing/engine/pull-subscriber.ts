@@ -303,6 +303,8 @@ export class PullSubscriber extends Subscriber {
 
   /** See `Settling.settle`. */
   settle(runs: readonly LeasedOffsets[], settlement: Settlement): Promise<readonly SettleResult[]> {
+    // A new owner may hear of a busy worker only by its extensions. See `pump`.
+    if (settlement.verb === 'extend' && this.groups.isOn && this.rests) this.readFor(0);
     return this.all.keepAwake(() => this.settling.settle(runs, settlement));
   }
 
@@ -380,7 +382,11 @@ export class PullSubscriber extends Subscriber {
     const moment = momentOf(this.services.clock);
     const { now, mono } = moment;
     for (const leases of this.awake.values()) leases.expire(moment);
-    if (mono >= (this.readsUntil ?? Infinity)) this.stopReading();
+    if (mono >= (this.readsUntil ?? Infinity)) {
+      // A busy worker asks for nothing. Health must still learn which messages wait for a limit.
+      if (this.groups.isOn && this.busy > 0) this.readsUntil = mono + READ_ON_MS;
+      else this.stopReading();
+    }
     this.groups.refill(mono);
     this.useCap();
     this.polls.serve((demand) => this.take(demand, now, mono));
