@@ -19,6 +19,17 @@ describe('errors of Postgres', () => {
     ['too many connections', withCode('sorry, too many clients already', '53300')],
     ['a lost connection', new Error('Connection terminated unexpectedly')],
     ['a timeout of connecting', new Error('Connection terminated due to connection timeout')],
+    ['a full pooler, with TLS', new Error('There was an error establishing an SSL connection')],
+    [
+      'a connection that ends before its handshake',
+      withCode(
+        'Client network socket disconnected before secure TLS connection was established',
+        'ECONNRESET',
+      ),
+    ],
+    ['a server that Pgpool-II has lost', withCode('unable to read data from DB node 0', 'XX000')],
+    ['one that it cannot reach', withCode('failed to create a backend 0 connection', 'XX000')],
+    ['a session that it has ended', withCode('unable to read data', '57000')],
     ['a timeout of a frozen server', new Error('Query read timeout')],
     [
       'an error that TypeORM has wrapped',
@@ -33,6 +44,7 @@ describe('errors of Postgres', () => {
   it.each([
     ['a duplicate', new QueryFailedError('INSERT', [], withCode('duplicate', '23505'))],
     ['invalid SQL', withCode('syntax error', '42601')],
+    ['an internal error', withCode('cache lookup failed for type 0', 'XX000')],
     ['a missing file', withCode('no such file', 'ENOENT')],
     ['a bug', new AssertionError({ message: 'wrong' })],
     ['an error that is already translated', new DatabaseUnavailable()],

@@ -43,9 +43,24 @@ const networkCodes: ReadonlySet<string> = new Set([
  */
 const unavailableState = /^(?:08[0-9A-Z]{3}|53[0-9A-Z]{3}|57P0[1-5]|57014|25P03|25006)$/;
 
-/** Messages of `pg`'s errors without a code about lost connections and timeouts. */
-const driverMessage =
-  /^(?:Connection terminated|timeout expired|Query read timeout|Client has encountered a connection error|Client was closed and is not queryable|Cannot use a pool after calling end|Driver not Connected)/;
+/** The beginnings of messages about lost connections and timeouts, whose errors have no clear code. */
+const driverMessages = [
+  'Connection terminated',
+  'timeout expired',
+  'timeout exceeded when trying to connect',
+  'Query read timeout',
+  'Client has encountered a connection error',
+  'Client was closed and is not queryable',
+  'Client network socket disconnected before secure TLS connection',
+  // pg drops the error with which a full pooler answers the request for TLS.
+  'There was an error establishing an SSL connection',
+  'Cannot use a pool after calling end',
+  'Driver not Connected',
+];
+
+/** Pgpool-II reports a lost server or session with one of two general SQLSTATEs. */
+const pgpoolOutage =
+  /^(?:XX000|57000) (?:unable to (?:read|write|flush|forward)|failed to create a backend|all backend nodes are down|pgpool is not accepting)/;
 
 /** Names of TypeORM's errors after a session is lost during a transaction. */
 const sessionLost: ReadonlySet<string> = new Set([
@@ -56,9 +71,10 @@ const sessionLost: ReadonlySet<string> = new Set([
 function meansUnavailable(error: Error): boolean {
   const code = errorCode(error);
   const cameFromNode = 'syscall' in error;
+  if (driverMessages.some((start) => error.message.startsWith(start))) return true;
   if (code !== undefined && networkCodes.has(code)) return cameFromNode;
   if (code !== undefined && unavailableState.test(code)) return true;
-  return sessionLost.has(error.name) || driverMessage.test(error.message);
+  return sessionLost.has(error.name) || pgpoolOutage.test(`${code} ${error.message}`);
 }
 
 /** The original errors inside a driver's error: its cause, or those of several attempts. */

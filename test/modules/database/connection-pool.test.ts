@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { createServer, Socket, type AddressInfo } from 'node:net';
+import { Duplex } from 'node:stream';
 import type { PoolClient } from 'pg';
 import { ConnectionPool, type ConnectionPoolConfig } from '#common/database/connection-pool.js';
 import {
@@ -56,6 +57,19 @@ describe('a pool of one connection', () => {
     const failures = [1, 2, 3].map(() => borrow(pool).catch(meansDatabaseUnavailable));
     expect(await Promise.all(failures).finally(() => server.close())).toEqual([true, true, true]);
     expect(sockets).toHaveLength(1);
+  });
+
+  it('means an outage when a caller that hoped for an idle connection gets no new one', async () => {
+    // Like a pooler without a free session, it accepts further connections and stays silent.
+    const silent = new Duplex({ read() {}, write: (_bytes, _encoding, done) => done() });
+    const streams = [new Socket(), Object.assign(silent, { connect() {}, setNoDelay() {} })];
+    open({ max: 2, stream: () => streams.shift() });
+    (await borrow(pool)).release();
+    pool['pool'].options.connectionTimeoutMillis = 20;
+    const [first, second] = [borrow(pool), borrow(pool).catch((error: unknown) => error)];
+    const failure = await second;
+    (await first).release();
+    expect(meansDatabaseUnavailable(failure)).toBe(true);
   });
 
   it('replaces a connection whose server has become read-only', async () => {
