@@ -104,7 +104,8 @@ serviceAccount:
   # Need `create`. Such as eks.amazonaws.com/role-arn, for Amazon MSK and S3.
   annotations: {}
 
-# For Millrace's pods: certificates, or the directory of MILLRACE_FILES_DIR.
+# For Millrace's pods: certificates, such as the file of sslrootcert in DATABASE_URL, or the
+# directory of MILLRACE_FILES_DIR.
 volumes: []
 volumeMounts: []
 

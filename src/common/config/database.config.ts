@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { registerAs } from '@nestjs/config';
+import { messageOf } from '#common/errors/message-of.js';
 import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
 
@@ -20,15 +22,35 @@ export interface DatabaseSettings {
   readonly poolSizes?: Readonly<Record<string, number>>;
 }
 
+/** pg reads these files for each connection, where a missing one would look like an outage. */
+function requireTlsFiles({ searchParams }: URL): void {
+  if (searchParams.get('sslrootcert') === 'system')
+    throw new SettingInvalid(
+      'DATABASE_URL',
+      "has sslrootcert=system, which the driver does not know. Remove it: sslmode=verify-full alone trusts Node's authorities",
+    );
+  for (const option of ['sslrootcert', 'sslcert', 'sslkey']) {
+    const path = searchParams.get(option);
+    try {
+      if (path) readFileSync(path);
+    } catch (error) {
+      const expectation = `must name a readable file in ${option} (${messageOf(error)})`;
+      throw new SettingInvalid('DATABASE_URL', expectation);
+    }
+  }
+}
+
 function loadDatabaseUrl(variables: Variables): string | undefined {
   const value = variables.optional('DATABASE_URL');
   if (value === undefined) return undefined;
   const protocol = URL.canParse(value) ? new URL(value).protocol : undefined;
-  if (protocol === 'postgres:' || protocol === 'postgresql:') return value;
-  throw new SettingInvalid(
-    'DATABASE_URL',
-    'must be a URL like postgres://user:password@host:5432/database',
-  );
+  if (protocol !== 'postgres:' && protocol !== 'postgresql:')
+    throw new SettingInvalid(
+      'DATABASE_URL',
+      'must be a URL like postgres://user:password@host:5432/database',
+    );
+  requireTlsFiles(new URL(value));
+  return value;
 }
 
 /** The Postgres that the environment names. Without a URL, the platform starts one. */

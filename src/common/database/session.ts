@@ -1,7 +1,7 @@
 import { Client, DatabaseError, type ClientBase, type ClientConfig, type QueryResult } from 'pg';
 import { StartRefused } from '#common/config/start-refused.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { DatabaseReadOnly, meansDatabaseUnavailable } from './database.errors.js';
+import { explainRejection } from './explain-rejection.js';
 import { FORMAT } from './format-mark.js';
 
 /** Says which tables this build understands. Triggers refuse some writes of older builds (ADR 265). */
@@ -144,7 +144,7 @@ async function connect(client: Client, databaseUrl: string): Promise<boolean> {
   } catch (cause) {
     if (!isRejection(cause)) throw cause;
     throw new StartRefused(
-      `Postgres at ${describeDatabase(databaseUrl)} rejected the connection: ${messageOf(cause)}. Check DATABASE_URL.`,
+      `Postgres at ${describeDatabase(databaseUrl)} ${explainRejection(cause, databaseUrl)}`,
       { cause },
     );
   }
