@@ -1,8 +1,12 @@
+import { jest } from '@jest/globals';
+import { withSession } from '#common/database/session.js';
+import { errorCode } from '#common/errors/error-code.js';
 import { LogRequestInvalid, LogUnavailable } from '#kafka/client/log.errors.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { CatalogApp } from './catalog-app.js';
 
+const LOCK_NOT_AVAILABLE = '55P03';
 const outage = new LogUnavailable('Kafka is away.');
 
 describe('after an interruption,', () => {
@@ -12,6 +16,7 @@ describe('after an interruption,', () => {
     catalog = await CatalogApp.start();
     catalog.answerSubscriptions(0);
   });
+  afterEach(() => jest.restoreAllMocks());
   afterAll(() => catalog.stop());
 
   const call = (method: string, name: string, json?: unknown) =>
@@ -116,6 +121,30 @@ describe('after an interruption,', () => {
     const growth = { partitions: 2, allowReorder: true };
     expect((await call('PUT', name, growth)).status).toBe(503);
     expect((await call('GET', name)).body['partitions']).toBe(2);
+  });
+
+  // With ZooKeeper, Kafka mixes up the configs of two concurrent creations or changes of a topic.
+  it('other processes are locked out while Kafka creates or changes a topic', async () => {
+    const name = uniqueName('topic');
+    const { admin } = catalog.log;
+    const attempts: unknown[] = [];
+    const lock = `SELECT FROM catalog.topics WHERE name = '${name}' FOR UPDATE NOWAIT`;
+    const afterTryingToLock =
+      <Arguments extends unknown[], Result>(send: (...values: Arguments) => Promise<Result>) =>
+      async (...values: Arguments) => {
+        const attempt = withSession(catalog.bed.database.url, (session) => session.query(lock));
+        attempts.push(await attempt.catch(errorCode));
+        return send(...values);
+      };
+    const [create, change] = [admin.createTopic.bind(admin), admin.setTopicConfigs.bind(admin)];
+    const spies = [
+      jest.spyOn(admin, 'createTopic').mockImplementation(afterTryingToLock(create)),
+      jest.spyOn(admin, 'setTopicConfigs').mockImplementation(afterTryingToLock(change)),
+    ];
+    await call('PUT', name);
+    await call('PUT', name, { retentionSeconds: 7_200 });
+    for (const spy of spies) expect(spy).toHaveBeenCalled();
+    expect(new Set(attempts)).toEqual(new Set([LOCK_NOT_AVAILABLE]));
   });
 
   it('concurrent PUTs with the same name create one topic', async () => {
