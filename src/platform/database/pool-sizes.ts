@@ -40,7 +40,7 @@ const DEFAULT_BEHIND_POOLER = 20;
 export interface ConnectionLimits {
   /** `MILLRACE_DATABASE_CONNECTIONS` */
   readonly wanted: number | undefined;
-  /** The lower of the limits of the server and the database. */
+  /** The lowest of the limits of the server, the database and Pgpool-II. */
   readonly allowed: number;
   /** The user's CONNECTION LIMIT; null: none. */
   readonly allowedToUser: number | null;
@@ -55,7 +55,7 @@ function divide(connections: number, modules: readonly string[]): Readonly<Recor
   const shared = connections - SPARE_CONNECTIONS;
   if (shared < length)
     throw new StartRefused(
-      `Postgres allows the user of DATABASE_URL ${connections} connections, and Millrace needs ${length + SPARE_CONNECTIONS}. Raise max_connections or the CONNECTION LIMIT.`,
+      `Postgres allows the user of DATABASE_URL ${connections} connections, and Millrace needs ${length + SPARE_CONNECTIONS}. Raise max_connections, the CONNECTION LIMIT or Pgpool-II's num_init_children.`,
     );
   return Object.fromEntries(
     modules.map((module, index) => [module, Math.ceil((shared - index) / length)]),

@@ -12,6 +12,7 @@ import { waitForPostgres } from '#common/database/wait-for-postgres.js';
 import { requireDatabaseFormat } from '../data-format.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey, storeEncryptionKey } from './encryption-key.js';
+import { pgpoolSessions, requirePgpoolOnPrimary } from './pgpool.js';
 import { modulesWithSchema, poolSizesOf, type ConnectionLimits } from './pool-sizes.js';
 import { requireServerVersion } from './server-version.js';
 
@@ -49,6 +50,31 @@ async function requireSessionMode(databaseUrl: string, session: StartupSession):
   );
 }
 
+async function isReadOnly(session: Session): Promise<boolean> {
+  const [{ value }] = await session.query<[{ value: string }]>(
+    `SELECT current_setting('transaction_read_only') AS value`,
+  );
+  return value === 'on';
+}
+
+/**
+ * Checks that reads reach the primary (ADR 292). A pooler that sends them to a replica keeps
+ * transactions on the primary. An address of a replica alone is an outage, and passes.
+ * @throws StartRefused
+ */
+async function requireReadsOnPrimary(databaseUrl: string, session: Session): Promise<void> {
+  await requirePgpoolOnPrimary(databaseUrl, session);
+  if (!(await isReadOnly(session))) return;
+  await session.query('BEGIN');
+  const isReplica = await isReadOnly(session);
+  await session.query('COMMIT');
+  // The server may have been promoted since the first read.
+  if (isReplica || !(await isReadOnly(session))) return;
+  throw new StartRefused(
+    `The pooler at ${describeDatabase(databaseUrl)} sends reads to a replica, and Millrace must read its own writes. Turn that off, or set DATABASE_URL to the primary.`,
+  );
+}
+
 type DatabaseUse = Pick<Settings, 'modules' | 'database' | 'keys'>;
 
 /** Runs `work` on a session of its own, and repeats it while Postgres is unavailable. */
@@ -67,6 +93,7 @@ export function whenAvailable<T>(
  */
 export function checkDatabase(databaseUrl: string, log: PlatformLog): Promise<void> {
   return whenAvailable(databaseUrl, log, async (session) => {
+    await requireReadsOnPrimary(databaseUrl, session);
     await requireSessionMode(databaseUrl, session);
     const [{ version }] = await session.query<[{ version: string }]>(
       `SELECT current_setting('server_version') AS version`,
@@ -76,11 +103,11 @@ export function checkDatabase(databaseUrl: string, log: PlatformLog): Promise<vo
   });
 }
 
-type AllowedConnections = Pick<ConnectionLimits, 'allowed' | 'allowedToUser'>;
+type AllowedConnections = Pick<ConnectionLimits, 'allowed' | 'allowedToUser' | 'isPooled'>;
 
-/** The limits of the server, the database and the user. */
-export async function allowedConnections(session: Session): Promise<AllowedConnections> {
-  const [row] = await session.query<[AllowedConnections]>(
+/** The limits of the server, the database, the user and Pgpool-II. */
+export async function allowedConnections(session: StartupSession): Promise<AllowedConnections> {
+  const [row] = await session.query<[Omit<AllowedConnections, 'isPooled'>]>(
     `SELECT least(
        current_setting('max_connections')::int
          - current_setting('superuser_reserved_connections')::int
@@ -89,7 +116,9 @@ export async function allowedConnections(session: Session): Promise<AllowedConne
      ) AS allowed, CASE WHEN NOT rolsuper THEN nullif(rolconnlimit, -1) END AS "allowedToUser"
      FROM pg_roles, pg_database WHERE rolname = session_user AND datname = current_database()`,
   );
-  return row;
+  const sessions = await pgpoolSessions(session);
+  if (sessions === undefined) return { ...row, isPooled: session.isPooled };
+  return { ...row, allowed: Math.min(row.allowed, sessions), isPooled: true };
 }
 
 async function bindSchemas(
@@ -124,7 +153,7 @@ export function prepareDatabase(
   const { url: databaseUrl, connections: wanted } = settings.database;
   return whenAvailable(databaseUrl, log, async (session) => {
     const limits = await allowedConnections(session);
-    const poolSizes = poolSizesOf({ ...limits, wanted, modules, isPooled: session.isPooled });
+    const poolSizes = poolSizesOf({ ...limits, wanted, modules });
     const allowed = Math.min(limits.allowed, limits.allowedToUser ?? Infinity);
     if (wanted !== undefined && wanted > allowed)
       log.warn(

@@ -15,7 +15,7 @@ import { checkDatabase, prepareDatabase } from '#platform/database/prepare-datab
 import { startPlatform } from '#platform/platform.js';
 import { keptLog, withScratchDirectory } from '../platform/scratch-directory.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
-import { startToyPooler } from './toy-pooler.js';
+import { READ_ONLY, startToyPooler } from './toy-pooler.js';
 import { toySchema } from './toy-schema.js';
 
 const [KEY, OTHER_KEY] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
@@ -98,6 +98,13 @@ describe('a pooler', () => {
       expect(await tables()).toEqual([]);
     },
   );
+
+  it('is refused if it sends reads to a replica, unlike an address that awaits a promotion', async () => {
+    const pooler = await startToyPooler(database.url, 'reads-apart');
+    afterwards.push(pooler.stop);
+    await expect(start(pooler.url)).rejects.toThrow('sends reads to a replica');
+    await checkDatabase(database.url + READ_ONLY, keptLog());
+  });
 });
 
 describe('a restricted user', () => {

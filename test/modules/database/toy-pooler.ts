@@ -2,8 +2,14 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Client } from 'pg';
 
-/** How server sessions are lent: for a connection, or for a query (the last used one, or in turns). */
-export type PoolMode = 'session' | 'last-used' | 'in-turns';
+/**
+ * How server sessions are lent: for a connection, or for a query (the last used one, or in turns).
+ * `reads-apart` sends each SELECT outside a transaction to a read-only session.
+ */
+export type PoolMode = 'session' | 'last-used' | 'in-turns' | 'reads-apart';
+
+/** The end of a URL whose sessions look like those of a replica. */
+export const READ_ONLY = '?options=-c%20default_transaction_read_only%3Don';
 
 const KNOWN_PARAMETERS = ['user', 'database', 'client_encoding', 'application_name'];
 
@@ -37,8 +43,9 @@ async function openBackend(databaseUrl: string) {
  */
 export async function startToyPooler(databaseUrl: string, mode: PoolMode) {
   const backends = await Promise.all(
-    Array.from({ length: { session: 0, 'last-used': 1, 'in-turns': 2 }[mode] }, () =>
-      openBackend(databaseUrl),
+    Array.from(
+      { length: { session: 0, 'reads-apart': 0, 'last-used': 1, 'in-turns': 2 }[mode] },
+      () => openBackend(databaseUrl),
     ),
   );
   const clients = new Set<Socket>();
@@ -51,11 +58,17 @@ export async function startToyPooler(databaseUrl: string, mode: PoolMode) {
       client.end(message('E', `SFATAL\0C08P01\0Munsupported startup parameter: ${unknown}\0\0`));
       return;
     }
-    const own = mode === 'session' ? await openBackend(databaseUrl) : undefined;
-    if (own !== undefined) backends.push(own);
+    const isApart = mode === 'reads-apart';
+    const own = mode === 'session' || isApart ? await openBackend(databaseUrl) : undefined;
+    const replica = isApart ? await openBackend(databaseUrl + READ_ONLY) : undefined;
+    backends.push(...[own, replica].filter((each) => each !== undefined));
+    let isInTransaction = false;
     client.on('data', (bytes) => {
       if (bytes.equals(TERMINATE)) return void client.end();
-      const backend = own ?? backends[turn++ % backends.length]!;
+      if (bytes.includes('BEGIN')) isInTransaction = true;
+      if (bytes.includes('COMMIT')) isInTransaction = false;
+      const reader = bytes.includes('SELECT') && !isInTransaction ? replica : undefined;
+      const backend = reader ?? own ?? backends[turn++ % backends.length]!;
       backend.client = client;
       backend.socket.write(bytes);
     });

@@ -86,7 +86,7 @@ export async function checkDatabaseCopy(
         `Millrace cannot move to ${describeDatabase(target)}: ${faults.map(({ fault }) => fault).join('; ')}.`,
       );
     const limits = await allowedConnections(session);
-    poolSizesOf({ ...limits, wanted: undefined, modules, isPooled: session.isPooled });
+    poolSizesOf({ ...limits, wanted: undefined, modules });
   });
 }
 
