@@ -3,7 +3,7 @@ import { FIRST_MIGRATION } from '#platform/data-format.js';
 import { readSources, type Source } from './support/sources.js';
 
 const MIGRATION = /^(.*)\/persistence\/migrations\/(\d{13})-([a-z-]+)\.ts$/;
-const OWNER = /^src\/(?:modules|shared(?:\/auth)?|kafka)\/([a-z-]+)$/;
+const OWNER = /^src\/(?:modules|shared(?:\/auth)?|kafka|common\/database)\/([a-z-]+)$/;
 /** Postgres 15 cannot set a column's storage in CREATE TABLE. */
 const CHANGE = /ALTER TABLE(?!.* SET STORAGE )/;
 

@@ -148,7 +148,9 @@ describe('a failover that loses the last seconds', () => {
     await untilAnnounced(1);
   }, 180_000);
 
-  it('runs the delayed jobs', () => receive('delayed', 10));
+  it('runs the delayed jobs', async () => {
+    expect((await receive('delayed', 10)).map(({ event }) => event.id).sort()).toEqual(TEN);
+  });
 
   it('hands out the rejected jobs again, and gives their dead letters new ids', async () => {
     await settle('rejected', 'reject', await receive('rejected', 10));

@@ -102,5 +102,6 @@ describe('a database that is restored from a backup', () => {
     settings['MILLRACE_DATABASE_RESTORED'] = 'last-night';
     const path = '/v1/topics/reminders/scheduled-events?type=reminder&delaySeconds=3600';
     await goBackOver(() => ask('POST', path, {}), 'SIGTERM');
+    expect(await ask('GET', '/v1/topics/reminders/scheduled-events')).toMatchObject({ data: [] });
   });
 });

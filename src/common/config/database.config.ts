@@ -18,6 +18,8 @@ export interface DatabaseSettings {
   readonly declaredRestore?: string;
   /** Kafka's copy of each module's heartbeat, which the platform reads. The database must have it. */
   readonly heartbeats?: ReadonlyMap<string, { readonly epoch: number; readonly number: number }>;
+  /** Where each module's schema is, as the platform has found it (docs/design/start.md). */
+  readonly places?: ReadonlyMap<string, string>;
   /** The connections of each module, which the platform derives; undefined: 5. */
   readonly poolSizes?: Readonly<Record<string, number>>;
 }

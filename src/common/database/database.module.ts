@@ -20,9 +20,9 @@ import { poolOf } from './connection-pool.js';
 import { dataSourceOptions, type EntityClass, type ModuleSchema } from './data-source-options.js';
 import { translateDatabaseError } from './database.errors.js';
 import { FailoverWatch } from './failover/failover-watch.js';
-import { CreateHeartbeat1798588800080 } from './failover/heartbeat-table.js';
 import { MarkFormat0000000000002 } from './format-mark.js';
 import { migrateSchema } from './migrate-schema.js';
+import { CreateFailover1798588800080 } from './failover/persistence/migrations/1798588800080-create-failover.js';
 import { RowProbe } from './row-probe.js';
 import { waitForPostgres } from './wait-for-postgres.js';
 
@@ -77,7 +77,7 @@ export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
   ) {}
 
   static forModule(own: ModuleSchema): DynamicModule {
-    const migrations = [MarkFormat0000000000002, CreateHeartbeat1798588800080, ...own.migrations];
+    const migrations = [MarkFormat0000000000002, CreateFailover1798588800080, ...own.migrations];
     const schema = { ...own, migrations };
     DatabaseModule.schemas.set(schema.module, schema);
     const token = getDataSourceToken(schema.module);
@@ -90,7 +90,7 @@ export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
           failovers: FailoverWatch,
         ) => {
           const dataSource = await openDataSource(database, schema, failovers);
-          failovers.onFailover(schema.module, () => poolOf(dataSource)?.retireConnections());
+          failovers.onAnyFailover(() => poolOf(dataSource)?.retireConnections());
           probe.add(dataSource, schema.hostsProbe);
           return dataSource;
         },

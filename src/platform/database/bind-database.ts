@@ -39,6 +39,7 @@ export interface Binding {
   readonly poolSizes: Readonly<Record<string, number>>;
   /** Kafka's copy of each module's heartbeat. A schema that lacks it has lost commits. */
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
+  readonly places: ReadonlyMap<string, string>;
   readonly restores: readonly KafkaRestore[];
   readonly moved: readonly MovedPartition[];
 }
@@ -154,11 +155,21 @@ async function acceptRestores(
   const { url, declaredRestore: name } = settings.database;
   const modules = schemasAmong(settings);
   const declared = modules.filter((each) => name && known.databaseRestores.get(each) !== name);
+  const isCertain = isRestored(settings.storage.dataDir);
   const restored = modules.filter(
-    (each) => moved.has(each) || declared.includes(each) || isRestored(settings.storage.dataDir),
+    (each) => isCertain || moved.has(each) || declared.includes(each),
   );
   if (restored.length > 0)
-    await whenAvailable(url, log, (session) => acceptRestore(session, restored));
+    await whenAvailable(url, log, async (session) => {
+      for (const each of restored) {
+        const newName = declared.includes(each) ? name : undefined;
+        await acceptRestore(session, each, {
+          newPlace: moved.get(each)?.place,
+          newName,
+          isCertain,
+        });
+      }
+    });
   if (declared.length > 0)
     log.warn(`The rows of ${declared.join(', ')} count as restored. ${RESTORE_WARNING}`);
   const change: InstallationChange = {
@@ -215,7 +226,8 @@ export async function bindDatabase(
     if (abandoning.length > 0)
       log.warn(`The former rows of ${abandoning.join(', ')} are abandoned.`);
     const heartbeats = new Map([...known.heartbeats].filter(([each]) => !restored.includes(each)));
-    return { poolSizes, heartbeats, restores, moved: known.moved };
+    const places = new Map(schemas.map(({ module, place }) => [module, place]));
+    return { poolSizes, heartbeats, places, restores, moved: known.moved };
   } finally {
     await topic.close();
   }

@@ -19,7 +19,7 @@ const PAUSE_PER_PARTITION_MS = 5;
 const LONGEST_PAUSE_MS = 60_000;
 /** A restored Kafka can look unchanged by chance. */
 const CHECK_EVERY_MS = 300_000;
-/** Each copy makes all processes repeat their check. So they copy seldom, and at the same time. */
+/** Each copy makes all other processes repeat their check. So they copy seldom, and at the same time. */
 const COPY_EVERY_MS = 60_000;
 const LAST_COPY_WITHIN_MS = 500;
 const FAILURES_BEFORE_WARNING = 12;
@@ -35,6 +35,8 @@ export class KafkaWatch {
   private pauseMs = 0;
   private copied: ReadonlyMap<string, Heartbeat> = new Map();
   private copiedIn = -1;
+  /** These do not count as a change of the topic. */
+  private ownRecords = 0;
   readonly task = new PeriodicTask(
     {
       pauseMs: () => Math.min(Math.max(this.pauseMs, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS),
@@ -80,12 +82,14 @@ export class KafkaWatch {
     );
     await this.topic.records.write({ heartbeats: new Map(changed) });
     this.copied = own;
+    this.ownRecords += changed.length;
   }
 
   private async checkIfChanged(): Promise<void> {
     const leaders = await this.topic.leaders();
     this.pauseMs = leaders.partitions * PAUSE_PER_PARTITION_MS;
-    const state = JSON.stringify([leaders.topicId, leaders.epochs, await this.topic.endOffset()]);
+    const end = ((await this.topic.endOffset()) ?? 0) - this.ownRecords;
+    const state = JSON.stringify([leaders.topicId, leaders.epochs, end]);
     const at = performance.now();
     if (this.checked?.state === state && at - this.checked.at < CHECK_EVERY_MS) return;
     // A reader from before a restore would itself skip the new records.

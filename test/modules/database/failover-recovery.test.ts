@@ -1,5 +1,4 @@
 import { jest } from '@jest/globals';
-import pDefer from 'p-defer';
 
 import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { withSession } from '#common/database/session.js';
@@ -41,19 +40,38 @@ describe('the modules after a failover', () => {
     );
   }
 
-  it('refuse a change of a definition until they have compared it with Kafka', async () => {
+  it('refuse a change of a definition until it is compared with Kafka, each module for itself', async () => {
     const { client } = millrace;
     const reconciliation = millrace.app.get(Reconciliation);
     const compare = reconciliation.compareAfterRestart.bind(reconciliation);
-    const mayCompare = pDefer();
     await untilCompared('catalog');
-    jest
+    const fault = jest
       .spyOn(reconciliation, 'compareAfterRestart')
-      .mockImplementation(() => mayCompare.promise.then(compare));
+      .mockImplementation((module) =>
+        module === 'catalog' ? Promise.reject(new Error('It fails.')) : compare(module),
+      );
     await failOver('catalog');
+    await failOver('access');
+    await untilPasses(() => client.createKey({ scopes: ['read'] }));
     await expect(client.createTopic()).rejects.toThrow(/503 .*DATABASE.UNAVAILABLE/);
-    mayCompare.resolve();
+    fault.mockRestore();
     await untilPasses(() => client.createTopic());
+  });
+
+  it('take no restart of Postgres for a failover because Kafka has missed a deletion', async () => {
+    const { client } = millrace;
+    const key = await client.createKey({ id: 'only-in-kafka', scopes: ['manage'] });
+    await untilCompared('access');
+    const { epoch } = watch.heartbeats.get('access')!;
+    await query(
+      `DELETE FROM access.keys WHERE id = 'only-in-kafka'; UPDATE access.heartbeat SET compared_on = 'former'`,
+    );
+    watch.noteWrite();
+    await eventually(
+      () => client.as(key).call('GET', '/v1/topics'),
+      ({ status }) => status === 401,
+    );
+    expect(watch.heartbeats.get('access')!.epoch).toBe(epoch);
   });
 
   it('handle a domain event again whose effect was lost', async () => {
@@ -65,7 +83,7 @@ describe('the modules after a failover', () => {
       (await query(`SELECT FROM streams.deleted_subscriptions WHERE uid = '${uid}'`)).length === 1;
     await eventually(isForgotten, Boolean);
     await failOver('streams', 'DELETE FROM inbox; DELETE FROM deleted_subscriptions');
-    await eventually(isForgotten, Boolean);
+    await untilPasses(async () => expect(await isForgotten()).toBe(true));
   });
 
   it('let a subscription store rows again whose deletion only its owner has lost', async () => {

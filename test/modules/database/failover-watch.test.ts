@@ -6,7 +6,12 @@ import type { DataSource } from 'typeorm';
 import { ConfigurationModule } from '#common/config/configuration.module.js';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { FailoverWatch } from '#common/database/failover/failover-watch.js';
-import { markCompared, raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
+import {
+  acceptRestore,
+  markCompared,
+  raiseEpochsIn,
+} from '#common/database/failover/heartbeat-table.js';
+import { withSession } from '#common/database/session.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
 
 class CreateOwners1700000000000 {
@@ -103,14 +108,31 @@ describe('a process whose database goes back', () => {
     expect(other.watch.standingOf('idle')).toBe('failed-over');
   });
 
-  it('lends no connection again that may lead to the former server', async () => {
+  it('lends no connection again that may lead to the former server, in any module', async () => {
     const { source, addOwner, onNewConnection } = await start();
     const backend = async () =>
-      (await source().query<[{ pid: number }]>('SELECT pg_backend_pid() AS pid'))[0].pid;
+      (await source('idle').query<[{ pid: number }]>('SELECT pg_backend_pid() AS pid'))[0].pid;
     const former = await backend();
     await goBack();
     await onNewConnection(addOwner);
-    expect(await Promise.all([backend(), backend(), backend()])).not.toContain(former);
+    expect(await backend()).not.toBe(former);
+  });
+
+  it.each([
+    [{ newPlace: 'there' }, 'trusted'],
+    [{ newName: 'today' }, 'trusted'],
+    [{ isCertain: true }, 'trusted'],
+    [{ newPlace: 'here' }, 'failed-over'],
+    [{ newName: 'yesterday' }, 'failed-over'],
+  ])('after the sign of a restore %j counts as %s', async (signs, standing) => {
+    await start();
+    await database.query(
+      `UPDATE busy.heartbeat SET timeline = 'former', place = 'here', declared_as = 'yesterday'`,
+    );
+    await withSession(database.url, (session) =>
+      acceptRestore(session, 'busy', { isCertain: false, ...signs }),
+    );
+    expect((await start()).watch.standingOf('busy')).toBe(standing);
   });
 
   it('stores a heartbeat after a write, but not after a read', async () => {

@@ -10,6 +10,7 @@ import { readHeartbeats, recordFailover, serverOf, storeHeartbeats } from './hea
 import {
   hasFailedOver,
   isBefore,
+  isPlausible,
   nextEpoch,
   standingOf,
   type FailoverWindow,
@@ -39,7 +40,8 @@ export class FailoverWatch {
   private readonly known: Map<string, Heartbeat>;
   private readonly readings = new Map<string, Reading>();
   private readonly servers = new WeakMap<ClientBase, Server>();
-  private readonly listeners: { readonly module: string; readonly call: () => void }[] = [];
+  private readonly listeners: { readonly module: string | undefined; readonly call: () => void }[] =
+    [];
   private hasWritten = false;
   private beatenAt = -Infinity;
   private loggedFor: string | undefined;
@@ -48,7 +50,9 @@ export class FailoverWatch {
     @Inject(databaseConfig.KEY) { heartbeats }: ConfigType<typeof databaseConfig>,
     private readonly probe: RowProbe,
   ) {
-    this.known = new Map(heartbeats);
+    this.known = new Map(
+      [...(heartbeats ?? [])].filter(([, each]) => isPlausible(each, Date.now())),
+    );
   }
 
   /** The newest heartbeat that the process knows of each module. Postgres has confirmed it. */
@@ -87,6 +91,11 @@ export class FailoverWatch {
     this.listeners.push({ module, call: listener });
   }
 
+  /** Like `onFailover`, for any of the process's schemas. They are all on one server. */
+  onAnyFailover(listener: () => void): void {
+    this.listeners.push({ module: undefined, call: listener });
+  }
+
   /** Checks a new connection, and records a failover if there was one. @throws the errors of `pg` */
   async admit(client: ClientBase, schema: ModuleSchema): Promise<void> {
     this.schemas.set(schema.module, schema);
@@ -111,9 +120,10 @@ export class FailoverWatch {
     await this.probe.borrow(async (client) => {
       await this.check(client, modules);
       const server = this.servers.get(client)!;
+      const { hasWritten } = this;
       // A write that ends from now on may come after this heartbeat.
       this.hasWritten = false;
-      const rows = await storeHeartbeats(client, modules, server);
+      const rows = await storeHeartbeats(client, modules, server, hasWritten);
       for (const [at, stored] of rows.entries())
         if (stored) this.adopt(modules[at]!, stored, server);
       this.beatenAt = performance.now();
@@ -135,7 +145,8 @@ export class FailoverWatch {
     const isNewEpoch = stored.epoch > (this.readings.get(module)?.stored.epoch ?? Infinity);
     this.known.set(module, { epoch: stored.epoch, number: stored.number });
     this.readings.set(module, { stored, server });
-    if (isNewEpoch) for (const each of this.listeners) if (each.module === module) each.call();
+    if (isNewEpoch)
+      for (const each of this.listeners) if ((each.module ?? module) === module) each.call();
   }
 
   private get modules(): readonly string[] {

@@ -1,37 +1,11 @@
 /** The table `heartbeat`, which has one row in each module's schema. */
 import { DatabaseError, escapeIdentifier, escapeLiteral, type ClientBase } from 'pg';
-import type { EntityManager, MigrationInterface, QueryRunner } from 'typeorm';
+import type { EntityManager } from 'typeorm';
 
 import { errorCode } from '#common/errors/error-code.js';
 import { DatabaseUnavailable, meansDatabaseUnavailable } from '../database.errors.js';
 import type { Session } from '../session.js';
 import { EPOCH_STEP, type Server, type StoredHeartbeat } from './heartbeat.js';
-
-/** Creates the table. `StoredHeartbeat` explains its columns. */
-export class CreateHeartbeat1798588800080 implements MigrationInterface {
-  readonly name = 'CreateHeartbeat1798588800080';
-
-  async up(runner: QueryRunner): Promise<void> {
-    await runner.query(`
-      CREATE TABLE heartbeat (
-        is_only boolean PRIMARY KEY DEFAULT true CHECK (is_only),
-        epoch bigint NOT NULL DEFAULT 0,
-        number bigint NOT NULL DEFAULT 0,
-        at timestamptz NOT NULL DEFAULT 'epoch',
-        timeline text,
-        compared_on text,
-        is_pending boolean NOT NULL DEFAULT false,
-        replay_since timestamptz,
-        lost_since timestamptz,
-        lost_until timestamptz
-      );
-      INSERT INTO heartbeat DEFAULT VALUES`);
-  }
-
-  async down(runner: QueryRunner): Promise<void> {
-    await runner.query(`DROP TABLE heartbeat`);
-  }
-}
 
 /** SQL: the schema's epoch. A row that is fenced by an epoch of its own must begin above it. */
 export const DATABASE_EPOCH = '(SELECT epoch FROM heartbeat)';
@@ -57,7 +31,7 @@ const textOf = (time: string): string =>
   `to_char(${time} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
 
 const COLUMNS = `epoch::float8, number::float8, timeline, compared_on AS "comparedOn",
-  is_pending AS "isPending", ${textOf('replay_since')} AS "replaySince",
+  failed_over_to AS "failedOverTo", is_pending AS "isPending", ${textOf('replay_since')} AS "replaySince",
   CASE WHEN lost_until IS NOT NULL THEN json_build_object(
     'since', ${textOf('lost_since')}, 'until', ${textOf('lost_until')}) END AS "lastFailover"`;
 
@@ -86,6 +60,7 @@ async function forEach(
   sqlOf: (table: string, module: string) => string,
 ): Promise<(StoredHeartbeat | undefined)[]> {
   const text = modules.map((module) => sqlOf(tableOf(module), module)).join(';');
+  // As an object, because `TimelyClient` would take a heartbeat's text for a write that needs the next one.
   const results = await client.query<StoredHeartbeat>({ text }).catch((cause: unknown) => {
     if (errorCode(cause) !== UNDEFINED_TABLE) throw cause;
     throw new DatabaseUnavailable(
@@ -107,12 +82,18 @@ export const readHeartbeats = (client: ClientBase, modules: readonly string[]) =
  * Stores a heartbeat in each schema. It leaves out those that are not compared yet, so that their
  * last heartbeat still shows when a loss began.
  * @param modules sorted, because all processes must lock the rows in the same order
+ * @param hasWritten without a write, only the time moves
  */
-export const storeHeartbeats = (client: ClientBase, modules: readonly string[], server: Server) =>
+export const storeHeartbeats = (
+  client: ClientBase,
+  modules: readonly string[],
+  server: Server,
+  hasWritten: boolean,
+) =>
   forEach(
     client,
     modules,
-    (table) => `UPDATE ${table} SET number = number + 1, at = now()
+    (table) => `UPDATE ${table} SET number = number + ${Number(hasWritten)}, at = now()
       WHERE compared_on = ${escapeLiteral(server.id)} AND NOT is_pending RETURNING ${COLUMNS}`,
   );
 
@@ -145,10 +126,10 @@ export async function recordFailover(
         WHERE relnamespace = current_schema()::regnamespace AND seqtypid = 'bigint'::regtype;
         ${afterFailover?.(epoch) ?? ''}`);
       ({ rows } = await client.query<StoredHeartbeat>(
-        `UPDATE heartbeat SET epoch = $1, timeline = $2, is_pending = true, lost_since = at,
+        `UPDATE heartbeat SET epoch = $1, timeline = $2, failed_over_to = $3, is_pending = true, lost_since = at,
            lost_until = clock_timestamp(), replay_since = least(replay_since, at)
          RETURNING ${COLUMNS}`,
-        [epoch, server.timeline],
+        [epoch, server.timeline, server.id],
       ));
     }
     await client.query('COMMIT');
@@ -163,18 +144,20 @@ export async function recordFailover(
 /**
  * Notes that the schema's rows were compared with the state topics.
  * @param epoch and `server`: as they were when the comparison began
+ * @param place of the schema, if the platform has found it
  * @returns undefined if a failover has come between, or another process was first
  */
 export async function markCompared(
   manager: EntityManager,
   epoch: number,
   server: Server,
+  place?: string,
 ): Promise<StoredHeartbeat | undefined> {
   const [rows] = await manager.query<[StoredHeartbeat[], number]>(
     `UPDATE heartbeat SET compared_on = $2, timeline = coalesce(timeline, $3), is_pending = false,
-       number = number + 1, at = now()
+       place = coalesce($4, place), number = number + 1, at = now()
      WHERE epoch = $1 AND (is_pending OR compared_on IS DISTINCT FROM $2) RETURNING ${COLUMNS}`,
-    [epoch, server.id, server.timeline],
+    [epoch, server.id, server.timeline, place],
   );
   return rows[0];
 }
@@ -184,15 +167,32 @@ export async function markReplayed(manager: EntityManager, epoch: number): Promi
   await manager.query(`UPDATE heartbeat SET replay_since = NULL WHERE epoch = $1`, [epoch]);
 }
 
-/** Makes the rows of these schemas the truth, whatever Kafka has: the operator wants them back. */
-export async function acceptRestore(session: Session, modules: readonly string[]): Promise<void> {
-  const found = await session.query<{ module: string }[]>(
-    `SELECT schemaname AS module FROM pg_tables WHERE schemaname = ANY ($1) AND tablename = 'heartbeat'`,
-    [modules],
+/** The signs that the operator has restored a schema on purpose. */
+export interface RestoreSigns {
+  /** The schema's place, if Kafka knows another one. */
+  readonly newPlace?: string | undefined;
+  /** The name of a declared restore, if Kafka does not know it. */
+  readonly newName?: string | undefined;
+  /** Whether `millrace restore` has filled the data directory. */
+  readonly isCertain: boolean;
+}
+
+/**
+ * Makes a restored schema's rows the truth, whatever the state topics have. That lets revoked keys
+ * work again, and Kafka's word is not signed. So the place or the name must be new to the row too.
+ */
+export async function acceptRestore(
+  session: Session,
+  module: string,
+  { newPlace, newName, isCertain }: RestoreSigns,
+): Promise<void> {
+  const table = tableOf(module);
+  const found = await session.query<unknown[]>('SELECT WHERE to_regclass($1) IS NOT NULL', [table]);
+  if (found.length === 0) return;
+  await session.query(
+    `UPDATE ${table} SET timeline = NULL, compared_on = NULL, is_pending = false,
+       replay_since = NULL, declared_as = coalesce($2, declared_as)
+     WHERE $1 <> coalesce(place, '') OR $2 <> coalesce(declared_as, '') OR $3`,
+    [newPlace, newName, isCertain],
   );
-  for (const { module } of found)
-    await session.query(
-      `UPDATE ${tableOf(module)}
-       SET timeline = NULL, compared_on = NULL, is_pending = false, replay_since = NULL`,
-    );
 }

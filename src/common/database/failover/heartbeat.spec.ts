@@ -1,6 +1,7 @@
 import {
   epochAt,
   hasFailedOver,
+  isPlausible,
   nextEpoch,
   standingOf,
   type StoredHeartbeat,
@@ -15,6 +16,7 @@ const stored: StoredHeartbeat = {
   isPending: false,
   replaySince: null,
   lastFailover: null,
+  failedOverTo: null,
 };
 
 describe('a schema', () => {
@@ -47,6 +49,14 @@ describe('the epoch after a failover', () => {
   it('exceeds a lost one that nobody remembers', () => {
     const lost = nextEpoch(stored, undefined, now);
     expect(nextEpoch(stored, undefined, now + 5_000)).toBeGreaterThan(lost);
+  });
+
+  it('is plausible, unlike one far ahead of the clock', () => {
+    const epoch = nextEpoch(stored, undefined, now);
+    expect([epoch, 2 * epoch].map((each) => isPlausible({ epoch: each, number: 0 }, now))).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it('exceeds a known one although the clock has gone back', () => {

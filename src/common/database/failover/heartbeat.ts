@@ -7,7 +7,7 @@
 export interface Heartbeat {
   /** 0 until the first failover. Each one raises it above all owner epochs that may be lost. */
   readonly epoch: number;
-  /** Rises with each heartbeat. */
+  /** Rises with each heartbeat that follows a write. */
   readonly number: number;
 }
 
@@ -36,6 +36,8 @@ export interface StoredHeartbeat extends Heartbeat {
   /** The domain events that were handled since then must be handled again. */
   readonly replaySince: string | null;
   readonly lastFailover: FailoverWindow | null;
+  /** The id of the server on which that failover was recorded. */
+  readonly failedOverTo: string | null;
 }
 
 /**
@@ -69,6 +71,13 @@ export function hasFailedOver(stored: StoredHeartbeat, server: Server, known?: H
 /** The epoch that follows a failover. @param now Unix milliseconds */
 export const nextEpoch = (stored: Heartbeat, known: Heartbeat | undefined, now: number): number =>
   Math.max(Math.max(stored.epoch, known?.epoch ?? 0) + EPOCH_STEP, epochAt(now));
+
+/**
+ * Whether Millrace can have written this heartbeat. Kafka's copy is not signed, and a forged epoch
+ * could push ids out of their range for good. @param now Unix milliseconds
+ */
+export const isPlausible = ({ epoch }: Heartbeat, now: number): boolean =>
+  epoch <= epochAt(now) + EPOCH_STEP ** 2;
 
 /** See `Standing`. */
 export function standingOf({ isPending, comparedOn }: StoredHeartbeat, server: Server): Standing {

@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto';
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { unlessAborted } from '#common/async/wait.js';
+import { databaseConfig } from '#common/config/database.config.js';
 import { FailoverWatch, type Reading } from '#common/database/failover/failover-watch.js';
 import { markCompared, markReplayed } from '#common/database/failover/heartbeat-table.js';
+import type { StoredHeartbeat } from '#common/database/failover/heartbeat.js';
 import { newUid } from '#common/entities/ids.js';
 import {
   actionRecorded,
@@ -13,17 +16,20 @@ import {
 } from '#kafka/contracts/audit.contracts.js';
 import type { ModuleTransport } from '../module-transport.js';
 import { Reconciliation } from '../state/reconciliation.js';
+import { TopicAhead } from '../state/state-reconciler.js';
 import { StateTables } from '../state/state-tables.js';
 import { TransportCore } from '../transport-core.js';
 import { TransportRegistry } from '../transport-registry.js';
 import { replayEvents } from './replay-events.js';
 
 const EVERY_MS = 1_000;
+/** Nothing shows when a module in another process has compared its topics. It needs about a second. */
+const OTHERS_COMPARE_WITHIN_MS = 60_000;
 const UID_DIGITS = 32;
 
 /** All modules on one server give their entries the same subject, so `activity` keeps only one. */
-function announcementOf({ stored, server }: Reading): AuditEntry {
-  const uid = createHash('sha256').update(server.id).digest('hex').slice(0, UID_DIGITS);
+function announcementOf(stored: StoredHeartbeat): AuditEntry {
+  const uid = createHash('sha256').update(stored.failedOverTo!).digest('hex').slice(0, UID_DIGITS);
   return {
     id: newUid(),
     at: stored.lastFailover!.until,
@@ -43,8 +49,10 @@ function announcementOf({ stored, server }: Reading): AuditEntry {
 export class FailoverRecovery {
   /** The epoch up to which this process has replayed each module's events. */
   private readonly replayed = new Map<string, number>();
+  private newestEpoch = { epoch: 0, seenAt: 0 };
 
   constructor(
+    @Inject(databaseConfig.KEY) private readonly database: ConfigType<typeof databaseConfig>,
     private readonly watch: FailoverWatch,
     private readonly core: TransportCore,
     private readonly registry: TransportRegistry,
@@ -76,17 +84,31 @@ export class FailoverRecovery {
     // This also finds the failover in the schemas of idle modules.
     await this.watch.beat();
     const due = this.uncompared.map((each) => [each, this.watch.readingOf(each.module)] as const);
-    if (!(await this.reconciliation.compareAfterRestart())) return this.watch.report();
-    await Promise.all(due.map(([transport, reading]) => this.finish(transport, reading)));
+    // A topic that keeps failing must not hold up the other modules.
+    const outcomes = await Promise.allSettled(
+      due.map(([{ module }]) => this.reconciliation.compareAfterRestart(module)),
+    );
+    const errors = outcomes.flatMap((each) =>
+      each.status === 'rejected' ? [each.reason as Error] : [],
+    );
+    if (errors.some((error) => error instanceof TopicAhead)) return this.watch.report();
+    const compared = due.filter((_, at) => outcomes[at]!.status === 'fulfilled');
+    await Promise.all(compared.map(([transport, reading]) => this.finish(transport, reading)));
+    if (errors.length > 0) throw errors[0]!;
   }
 
   /** @param reading from before the comparison */
   private async finish({ module, unitOfWork }: ModuleTransport, reading: Reading): Promise<void> {
     const { stored, server } = reading;
     const compared = await unitOfWork.runWithoutWaiting(async ({ manager, publishEvent }) => {
-      const row = await markCompared(manager, stored.epoch, server);
+      const row = await markCompared(
+        manager,
+        stored.epoch,
+        server,
+        this.database.places?.get(module),
+      );
       if (row !== undefined && stored.isPending) {
-        const entry = announcementOf(reading);
+        const entry = announcementOf(stored);
         publishEvent(actionRecorded, entry.subject.uid, entry);
       }
       return row;
@@ -102,12 +124,21 @@ export class FailoverRecovery {
       const { module, dataSource } = transport;
       const { epoch, replaySince } = this.watch.readingOf(module).stored;
       if (replaySince === null || this.replayed.get(module) === epoch) continue;
-      if (this.uncompared.length > 0) return;
+      if (this.uncompared.length > 0 || this.waitsForOthers(transport, epoch)) continue;
       await this.reconciliation.settleAll();
       const { core, tables } = this;
       await replayEvents({ transport, core, tables }, Date.parse(replaySince), stopped);
       await markReplayed(dataSource.manager, epoch);
       this.replayed.set(module, epoch);
     }
+  }
+
+  /** Whether a deletion that the module handles may still be undone by another process. */
+  private waitsForOthers({ server }: ModuleTransport, epoch: number): boolean {
+    if (epoch > this.newestEpoch.epoch) this.newestEpoch = { epoch, seenAt: performance.now() };
+    const hasRemoteOwner = server.eventRoutes.some(
+      ({ contract }) => contract.deletes && !this.registry.find(contract.deletes.owner),
+    );
+    return hasRemoteOwner && performance.now() - this.newestEpoch.seenAt < OTHERS_COMPARE_WITHIN_MS;
   }
 }

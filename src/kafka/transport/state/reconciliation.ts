@@ -12,7 +12,7 @@ import { TransportCore } from '../transport-core.js';
 import { TransportRegistry } from '../transport-registry.js';
 import { TransportUnavailable } from '../transport.errors.js';
 import { ROLL_KEY, type FollowedTable } from './followed-table.js';
-import { StateReconciler, TopicAhead } from './state-reconciler.js';
+import { StateReconciler } from './state-reconciler.js';
 import { StateTables } from './state-tables.js';
 import type { StateSource } from './table-source.js';
 
@@ -118,26 +118,18 @@ export class Reconciliation implements OnApplicationBootstrap {
   }
 
   /**
-   * Compares the topics of the modules whose Postgres has restarted or failed over.
-   * @returns false if a topic has revealed a failover that must be recorded first
-   * @throws TransportUnavailable, the errors of the database
+   * Compares the topics of a module whose Postgres has restarted or failed over.
+   * @throws TopicAhead, TransportUnavailable, the errors of the database
    */
-  async compareAfterRestart(): Promise<boolean> {
-    for (const each of this.compared) {
+  async compareAfterRestart(module: string): Promise<void> {
+    for (const each of this.compared.filter(({ table }) => table.contract.owner === module)) {
       const { contract } = each.table;
-      if (this.failovers.isCompared(contract.owner)) continue;
       // The comparison skips entities with rows in the outbox, and a failover brings old ones back.
       const { refreshIsDue } = await this.settled(contract);
       if (refreshIsDue)
         throw new TransportUnavailable(`A part of ${contract.name} cannot be read.`);
-      try {
-        await this.publish(each, 'check');
-      } catch (error) {
-        if (error instanceof TopicAhead) return false;
-        throw error;
-      }
+      await this.publish(each, 'check');
     }
-    return true;
   }
 
   /** Waits until the tables have all that this process's modules have written. @throws TransportUnavailable */

@@ -235,8 +235,11 @@ export class StateReconciler<State> {
   ): Promise<boolean> {
     const { table, source, unitOfWork } = this.parts;
     const standing = this.parts.standing();
-    // A topic also lacks rows if it was deleted, so that proves no failover.
-    if (standing === 'restarted' && lost.some(({ kind }) => kind !== 'missing'))
+    // Only a higher version is proof. A Kafka that has gone back causes the other two kinds as well.
+    if (
+      standing === 'restarted' &&
+      lost.some(({ kind }) => kind === 'changed' || kind === 'deleted')
+    )
       throw new TopicAhead(`${table.contract.name} has changes that Postgres lacks.`);
     if (standing !== 'failed-over' || lost.length === 0) return false;
     await unitOfWork.join(manager, async (transaction) => {

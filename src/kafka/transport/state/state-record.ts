@@ -13,9 +13,12 @@ export interface StateChange<State> {
   readonly state: State | null;
 }
 
+/** The owner must be able to store the next version, in a column of 32 bits. */
+const MAX_VERSION = 2 ** 31 - 2;
+
 function versionOf(text: string | undefined): number {
   const version = Number(text);
-  if (text === undefined || !Number.isSafeInteger(version) || version < 1) {
+  if (text === undefined || !Number.isInteger(version) || version < 1 || version > MAX_VERSION) {
     throw new ContractViolated(`The state record has no valid version.`);
   }
   return version;

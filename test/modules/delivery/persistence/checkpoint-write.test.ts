@@ -284,8 +284,8 @@ describe('a checkpoint', () => {
     expect((await acquireOne(store, partition)).pending).toMatchObject([{ due: due + 51_324 }]);
   });
 
-  it('rejects a checkpoint that builds on one that it has lost', async () => {
-    const { partition, uid, write } = await owned();
+  it('that builds on a lost one changes nothing', async () => {
+    const { partition, write } = await owned();
     await write({ sequence: 3, floor: 10 });
     expect(await write({ sequence: 5, buildsOn: 4, floor: 20 })).toEqual([partition]);
     expect(await write({ sequence: 5, buildsOn: 3, floor: 20 })).toEqual([]);

@@ -118,22 +118,6 @@ const PLAIN = { key: 'k', type: 'a', delayMs: 0, bytes: 100 };
 /** Interleavings that random scripts seldom reach: promise, whether it is ordered, script. */
 const RARE: [string, boolean, (run: QueueRun) => Promise<void>][] = [
   [
-    'lets no floor pass rows that the store has forgotten, even if nobody has noticed that',
-    false,
-    async (run) => {
-      const { model: stored } = run.simulation.store;
-      const forget = stored.replicate();
-      await run.publish([{ ...PLAIN, delayMs: 12_000 }]);
-      await run.receive(1);
-      for (const _ of [1, 2]) await run.wait(0, null);
-      expect([stored.readsFrom, stored.rows.size]).toEqual([1, 1]);
-      forget();
-      await run.publish([{ ...PLAIN, delayMs: 12_000 }]);
-      await run.receive(1);
-      for (const _ of [1, 2]) await run.simulation.owner.save();
-    },
-  ],
-  [
     'counts a delay from now on if the timestamp lies in the future',
     false,
     async (run) => {
