@@ -111,6 +111,7 @@ const SLOW = [
   'crash/backup',
   'e2e/moved-work',
   'crash/move-command',
+  'persistence/rows-read',
 ].map((name) => `${name}.long`);
 const GROUPS = new URL('test/e2e/groups/', import.meta.url);
 /** The e2e files that a group imports, and runs on one installation. */
@@ -192,7 +193,7 @@ export default {
     project('broker-edges', [`packages/broker/test/conformance/{${BROKER_EDGES}}.test.ts`]),
     project('modules', ['test/modules/**/*.test.ts'], {
       ...withServers,
-      ...without('log-move', ...START_UP),
+      ...without('log-move', ...START_UP, '*.long'),
     }),
     project('log-move', ['test/modules/platform/log-move.test.ts'], withServers),
     project('start-up', [`test/{${START_UP}}.test.ts`], withServers),

@@ -55,6 +55,8 @@ export type EntityClass = new () => ObjectLiteral;
 export interface ModuleSchema {
   /** The name of the data source and the schema. */
   readonly module: string;
+  /** SQL that each connection runs first, except those of migrations. */
+  readonly sessionSql?: string | undefined;
   readonly entities: readonly EntityClass[];
   /** In any order. Their SQL does not name the schema. */
   readonly migrations: readonly MigrationClass[];
@@ -78,7 +80,7 @@ export interface PoolListener {
 const driver = { ...pg, Pool: ConnectionPool };
 
 /** @param timeoutMs of a statement; 0: none */
-function connection(url: string, module: string, timeoutMs: number, listener?: PoolListener) {
+function connection(url: string, module: string, timeoutMs: number, sessionSql?: string, listener?: PoolListener) {
   return {
     type: 'postgres',
     url,
@@ -98,6 +100,7 @@ function connection(url: string, module: string, timeoutMs: number, listener?: P
       query_timeout: timeoutMs === 0 ? undefined : RESPONSE_TIMEOUT_MS,
       onConnect: async (client: ClientBase) => {
         await configureSession(client, module, timeoutMs);
+        if (sessionSql !== undefined) await client.query(sessionSql);
         await listener?.onConnect(client);
       },
       onWrite: listener?.onWrite,
@@ -118,7 +121,7 @@ export function dataSourceOptions(
   listener?: PoolListener,
 ): DataSourceOptions {
   return {
-    ...connection(databaseUrl, schema.module, STATEMENT_TIMEOUT_MS, listener),
+    ...connection(databaseUrl, schema.module, STATEMENT_TIMEOUT_MS, schema.sessionSql, listener),
     poolSize,
     entities: [...schema.entities],
     namingStrategy: new SnakeCaseColumns(),

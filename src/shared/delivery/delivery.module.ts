@@ -26,6 +26,7 @@ import { laneTables } from './persistence/lane-tables.js';
 import { LimitReportStore } from './persistence/limit-reports.js';
 import { NewDeadLetters } from './persistence/new-dead-letters.js';
 import { PendingTotals } from './persistence/pending-totals.js';
+import { AVOID_TABLE_SCANS } from './persistence/plans.js';
 import { ProgressQueries } from './persistence/progress-queries.js';
 import { RateBucketStore } from './persistence/rate-buckets.js';
 import { RedriveStore } from './persistence/redrive.store.js';
@@ -80,6 +81,7 @@ export class DeliveryModule {
       tables: laneTables,
       migrations: [...deliveryMigrations, ...(options.migrations ?? [])],
       afterFailover: (epoch) => raiseEpochsIn('partition_floors', 'owner_epoch', epoch),
+      sessionSql: AVOID_TABLE_SCANS,
       sendsRequests: options.sendsRequests,
       imports: [SchemaRegistryModule, ...(options.imports ?? [])],
       controllers: [deliveryHandlers(requests), ...controllers],

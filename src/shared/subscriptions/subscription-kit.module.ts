@@ -65,6 +65,7 @@ export interface KindOptions {
   readonly entities?: ModuleSchema['entities'];
   /** Fences the owners of the kind's rows. */
   readonly afterFailover: ModuleSchema['afterFailover'];
+  readonly sessionSql?: ModuleSchema['sessionSql'];
   /** Whether the module needs a RequestClient; default false. */
   readonly sendsRequests?: boolean;
   readonly imports?: ModuleMetadata['imports'];
@@ -103,6 +104,7 @@ export class SubscriptionKitModule {
           module,
           entities,
           migrations,
+          sessionSql: options.sessionSql,
           afterFailover: options.afterFailover,
         }),
         TransportModule.forModule({ module, sendsRequests }),

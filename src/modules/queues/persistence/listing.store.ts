@@ -3,7 +3,8 @@ import type { DataSource } from 'typeorm';
 import type { ListQuestion, ListState } from '#kafka/contracts/lease-shapes.js';
 import { FAILED } from '#shared/delivery/persistence/delayed.store.js';
 import { keptRecords } from '#shared/delivery/persistence/kept-records.js';
-import { FOLLOW_INDEXES, postponed } from '#shared/delivery/persistence/pending-records.js';
+import { postponed } from '#shared/delivery/persistence/pending-records.js';
+import { FOLLOW_INDEXES } from '#shared/delivery/persistence/plans.js';
 import { isNewestFirst } from '../domain/listed-message.js';
 import type { KnownMessage } from '../leasing/core/lane-listing.js';
 

@@ -7,7 +7,7 @@ import { failedStep } from '#shared/delivery/persistence/seeks.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
-import { FOLLOW_INDEXES } from '#shared/delivery/persistence/pending-records.js';
+import { FOLLOW_INDEXES } from '#shared/delivery/persistence/plans.js';
 
 /** A topic in which a webhook had a lane or waiting events at a time of the database. */
 export interface UsedTopic {

@@ -4,7 +4,8 @@ import type { PendingState } from './checkpoint.js';
 const retrying = ['retry', 'redrive'] as const;
 const waiting = [...retrying, 'parked'] as const;
 
-const STATE_SETS = {
+/** The sets of states that SQL and the engine ask for. */
+export const STATE_SETS = {
   /** An attempt runs, or is the next step. The event need not have failed. */
   retrying,
   /** Undelivered, and in the memory of the partition's owner. */

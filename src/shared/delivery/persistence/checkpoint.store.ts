@@ -37,7 +37,6 @@ import { lanesOf, lanesWithFloors, storeLanes } from './lanes.js';
 import { outcomesWithFloors } from './outcomes.js';
 import {
   endPending,
-  FOLLOW_INDEXES,
   hasRequests,
   pendingOf,
   pendingWithFloors,
@@ -48,6 +47,7 @@ import {
   takePending,
   takeRedriven,
 } from './pending-records.js';
+import { FOLLOW_INDEXES } from './plans.js';
 import { requestedRetries, endRequestedRetries, retryOperations } from './requested-retries.js';
 import { resultsWithFloors, storeResults } from './results.js';
 import { moveLane, requestedSeeks } from './seeks.js';

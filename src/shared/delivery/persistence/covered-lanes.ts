@@ -5,24 +5,21 @@ import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import type { CoveredLanes, PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
+import { stateIn } from '../core/stored-states.js';
+import { filter, lanesAt } from './plans.js';
 import { COVERED_IN_RANGE, rangeParameters, RANGES, type PageRange } from './lane-pages.js';
 
-/**
- * A lane with pending records keeps its row, because a new owner finds some of them through it. Each
- * OFFSET keeps its subquery a lookup, also without statistics.
- */
+/** A lane with pending records keeps its row, because a new owner finds some of them through it. */
 const COVER = `
   WITH w AS (
     SELECT * FROM unnest($1::uuid[], $2::text[], $3::int[], $4::int[])
       AS w (subscription_uid, topic, partition, filter_revision)
   ), replaced AS (
     DELETE FROM lanes WHERE ctid = ANY (ARRAY(
-      SELECT l.ctid FROM w, LATERAL (
-        SELECT ctid FROM lanes WHERE subscription_uid = w.subscription_uid
-          AND topic = w.topic AND partition = w.partition OFFSET 0) AS l
-      WHERE NOT EXISTS (
-        SELECT FROM pending_records WHERE subscription_uid = w.subscription_uid
-          AND topic = w.topic AND partition = w.partition OFFSET 0)))
+      SELECT l.ctid FROM w, LATERAL ${lanesAt('w')} AS l
+      WHERE l.topic = w.topic AND NOT EXISTS (
+        SELECT FROM pending_records WHERE subscription_uid = w.subscription_uid AND ${stateIn('all')}
+          AND partition = w.partition AND ${filter('topic = w.topic')} OFFSET 0)))
   )
   INSERT INTO covered_lanes AS c (subscription_uid, topic, filter_revisions)
   SELECT subscription_uid, topic, jsonb_object_agg(partition, filter_revision) FROM w

@@ -20,7 +20,7 @@ import {
 } from '../core/checkpoint.js';
 import { storedOrderKey } from '../core/order-key.js';
 import { postpone } from '../core/retry-schedule.js';
-import { stateIn } from '../core/stored-states.js';
+import { STATE_SETS } from '../core/stored-states.js';
 import type {
   DelayedCounts,
   DelayedRows,
@@ -38,6 +38,7 @@ import {
   POSTPONED_MS,
   ROWS_OF_KEY,
 } from './pending-records.js';
+import { filter, FOLLOW_INDEXES, pendingAt } from './plans.js';
 import { failRequestedRetries, SAME_EVENT } from './requested-retries.js';
 import { countOf } from './pending-totals.js';
 
@@ -45,8 +46,16 @@ const REMOVED_AT_ONCE = 5_000;
 /** More lost rows of a subscription become one gap: `recordGaps` compares each with all stored ones. */
 const SINGLE_GAPS = 100;
 
-/** Condition of waiting rows `e` that an owner has in memory, and whose events only the log has. */
-const RELIES_ON_LOG = `${stateIn('fromLog', 'e.state')} AND e.record_headers IS NULL`;
+/**
+ * SQL: a partition's waiting rows `e` that its owner has in memory, and whose events only the log has.
+ * Before Postgres 17, one scan for all these states may pass the rows of the others too.
+ */
+const relyingOnLog = (topic: string, partition: string): string => {
+  const rowsIn = (state: string): string => `(SELECT * FROM pending_records
+    WHERE topic = ${topic} AND partition = ${partition} AND state = '${state}'
+      AND record_headers IS NULL OFFSET 0)`;
+  return `(${STATE_SETS.fromLog.map(rowsIn).join(' UNION ALL ')}) AS e`;
+};
 const NAME = `subscription_uid AS "subscriptionUid", topic_id AS "topicId", "offset"::float8`;
 
 /** Rows may have large events, so a statement deletes few. */
@@ -83,6 +92,7 @@ export async function unblockFirstRows(
     ),
   );
   if (keys.length === 0) return;
+  await manager.query(FOLLOW_INDEXES);
   await manager.query(
     `UPDATE pending_records SET blocked = NOT blocked WHERE id = ANY (ARRAY(
        SELECT r.id FROM (
@@ -189,9 +199,10 @@ export class DelayedStore implements DelayedRows {
     subscriptionUid: string,
     { topicId, partition, offset }: EventPosition,
   ): Promise<DelayedRow | undefined> {
-    const [row] = await this.dataSource.query<DelayedColumns[]>(
-      `SELECT ${DELAYED_COLUMNS} FROM pending_records e WHERE subscription_uid = $1 AND topic_id = $2
-         AND partition = $3 AND "offset" = $4 AND state = 'delayed'`,
+    const [row] = await this.inIndexOrder<DelayedColumns>(
+      `SELECT ${DELAYED_COLUMNS} FROM (VALUES ($1::uuid, $2, $3::int, $4::bigint))
+         AS n (subscription_uid, topic_id, partition, "offset"), LATERAL ${pendingAt('n')} AS e
+       WHERE state = 'delayed'`,
       [subscriptionUid, topicId, partition, offset],
     );
     return row && delayedRowOf(row);
@@ -199,7 +210,7 @@ export class DelayedStore implements DelayedRows {
 
   async dueUntil(subscriptionUid: string, search: DueSearch): Promise<DueRows> {
     const { partitions, until, limit, skipped, schedule, failureShare } = search;
-    const rows = await this.dataSource.query<(DelayedColumns & { next: Date | null })[]>(DUE_ROWS, [
+    const rows = await this.inIndexOrder<DelayedColumns & { next: Date | null }>(DUE_ROWS, [
       subscriptionUid,
       partitions.map(nameOf),
       new Date(until),
@@ -215,7 +226,7 @@ export class DelayedStore implements DelayedRows {
   }
 
   async followers(firsts: readonly PendingRecord[], limit: number): Promise<PendingRecord[][]> {
-    const rows = await this.dataSource.query<(DelayedColumns & { line: number })[]>(
+    const rows = await this.inIndexOrder<DelayedColumns & { line: number }>(
       `SELECT k.line::int, ${DELAYED_COLUMNS}
        FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bytea[], $5::bigint[]) WITH ORDINALITY
          AS k (uid, topic, partition, order_key, first, line), LATERAL (
@@ -231,12 +242,13 @@ export class DelayedStore implements DelayedRows {
     subscriptionUid: string,
     { topicId, partition, offset }: EventPosition,
   ): Promise<readonly number[]> {
-    const [{ offsets }] = await this.dataSource.query<[{ offsets: number[] }]>(
-      `SELECT ARRAY(SELECT "offset"::float8 FROM pending_records WHERE subscription_uid = $1
-         AND topic_id = $2 AND partition = $3 AND "offset" >= $4 AND state = 'delayed') AS offsets`,
+    const [row] = await this.inIndexOrder<{ offsets: number[] }>(
+      `SELECT ARRAY(SELECT "offset"::float8 FROM pending_records e WHERE subscription_uid = $1
+         AND topic_id = $2 AND partition = $3 AND "offset" >= $4 AND ${filter(`state = 'delayed'`)}
+         ORDER BY e."offset") AS offsets`,
       [subscriptionUid, topicId, partition, offset],
     );
-    return offsets;
+    return row!.offsets;
   }
 
   async count(
@@ -263,8 +275,7 @@ export class DelayedStore implements DelayedRows {
          (SELECT FROM pending_records e
           WHERE e.topic = f.topic AND e.partition = f.partition AND e.state = 'delayed'
             AND e.record_headers IS NULL ORDER BY e."offset" LIMIT 1)
-         UNION ALL SELECT FROM pending_records e
-         WHERE e.topic = f.topic AND e.partition = f.partition AND ${RELIES_ON_LOG}
+         UNION ALL SELECT FROM ${relyingOnLog('f.topic', 'f.partition')}
          UNION ALL SELECT FROM ${EARLY_ENDS_OF_FLOOR}
          LIMIT 1) AS first`,
     );
@@ -279,9 +290,8 @@ export class DelayedStore implements DelayedRows {
     startOffset: number,
   ): Promise<readonly LaneGap[]> {
     const lost = await this.dataSource.query<PendingName[]>(
-      `SELECT ${NAME} FROM pending_records e
-       WHERE topic = $1 AND partition = $2 AND ${RELIES_ON_LOG} AND "offset" < $4 AND topic_id = $3
-         AND lease IS NULL
+      `SELECT ${NAME} FROM ${relyingOnLog('$1', '$2')}
+       WHERE "offset" < $4 AND topic_id = $3 AND lease IS NULL
          AND greatest(updated_at, CASE WHEN attempts > 0 OR waits_since IS NOT NULL THEN due END)
            < now() - interval '30 seconds'`,
       [topic, partition, topicId, startOffset],
@@ -309,6 +319,13 @@ export class DelayedStore implements DelayedRows {
     }
     // Otherwise, each sweep would read the marks of a mass deletion until the next deletion.
     await expireDeleted(this.dataSource.manager);
+  }
+
+  private inIndexOrder<Row>(sql: string, parameters: unknown[]): Promise<Row[]> {
+    return this.dataSource.transaction(async (manager) => {
+      await manager.query(FOLLOW_INDEXES);
+      return manager.query<Row[]>(sql, parameters);
+    });
   }
 }
 

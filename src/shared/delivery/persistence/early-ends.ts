@@ -16,6 +16,7 @@ import type {
   StoredSeek,
 } from '../core/checkpoint.js';
 import { columnWithoutSeek, stateIn } from '../core/stored-states.js';
+import { lanesAt, pendingAt } from './plans.js';
 
 /** Offsets per row. A change needs a migration. */
 const BLOCK = 64;
@@ -84,8 +85,8 @@ async function insertEnds(manager: EntityManager, ends: readonly StoredEnd[]): P
      SELECT subscription_uid, topic_id, partition, "offset" / ${BLOCK}, seek,
        jsonb_object_agg("offset", cause)
      FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[], $5::text[], $6::jsonb[])
-       AS n (subscription_uid, topic_id, partition, "offset", topic, cause)
-       JOIN lanes USING (subscription_uid, topic, partition) GROUP BY 1, 2, 3, 4, 5
+       AS n (subscription_uid, topic_id, partition, "offset", topic, cause),
+       LATERAL (SELECT seek FROM ${lanesAt('n')} AS l WHERE l.topic = n.topic) AS lane GROUP BY 1, 2, 3, 4, 5
      ON CONFLICT ON CONSTRAINT early_ends_pkey DO UPDATE SET causes = x.causes || excluded.causes`,
     [...columnsOf(ends, ...NAME, 'topic'), ends.map(({ cause }) => JSON.stringify(cause))],
   );
@@ -177,8 +178,8 @@ async function forgetResent(
        SELECT subscription_uid, topic_id, partition, "offset" / ${BLOCK} AS block,
          array_agg("offset"::text) AS offsets
        FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[])
-         AS n (subscription_uid, topic_id, partition, "offset") NATURAL JOIN pending_records
-       WHERE operation_id IS NOT NULL GROUP BY 1, 2, 3, 4) AS r
+         AS n (subscription_uid, topic_id, partition, "offset")
+       WHERE (SELECT operation_id FROM ${pendingAt('n')} AS e) IS NOT NULL GROUP BY 1, 2, 3, 4) AS r
      WHERE (x.subscription_uid, x.topic_id, x.partition, x.block)
        = (r.subscription_uid, r.topic_id, r.partition, r.block)`,
     columnsOf(named, ...NAME),

@@ -4,6 +4,7 @@ import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import type { EventNames } from '#kafka/contracts/delivery-shapes.js';
 import type { PendingName, KeptRecord } from '../core/checkpoint.js';
+import { pendingAt } from './plans.js';
 
 /** Bytes of records per statement, so that no round trip blocks the process for long. */
 const STATEMENT_BYTES = 16 * 1024 * 1024;
@@ -114,10 +115,9 @@ export async function keptRecords(
 ): Promise<readonly (KeptRecord | undefined)[]> {
   const rows = await manager.query<RecordColumns[]>(
     `SELECT ${RECORD_COLUMNS}
-     FROM unnest($2::uuid[], $3::text[], $4::bigint[])
-         WITH ORDINALITY AS n (subscription_uid, topic_id, "offset", ordinal)
-       LEFT JOIN pending_records e ON e.subscription_uid = n.subscription_uid
-         AND e.topic_id = n.topic_id AND e.partition = $1 AND e."offset" = n."offset"
+     FROM (SELECT $1::int, * FROM unnest($2::uuid[], $3::text[], $4::bigint[]) WITH ORDINALITY)
+         AS n (partition, subscription_uid, topic_id, "offset", ordinal)
+       LEFT JOIN LATERAL ${pendingAt('n')} AS e ON true
      ORDER BY n.ordinal`,
     [partition, ...columnsOf(names, 'subscriptionUid', 'topicId', 'offset')],
   );

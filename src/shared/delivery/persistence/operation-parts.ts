@@ -8,7 +8,7 @@ import type { DataSource, EntityManager } from 'typeorm';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { stepOperations, type NewOperation } from '#shared/subscriptions/persistence/operations.js';
-import { FOLLOW_INDEXES } from './pending-records.js';
+import { FOLLOW_INDEXES } from './plans.js';
 
 /** The pending records in one part. */
 const PART_ROWS = 1_000;

@@ -31,6 +31,7 @@ import {
   type PageRange,
 } from './lane-pages.js';
 import { notingDeadLetters } from './new-dead-letters.js';
+import { filter, lanesAt, pendingAt, topicIdOf } from './plans.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { LOWEST_UID } from '#common/database/all-rows.js';
 
@@ -39,13 +40,6 @@ import { LOWEST_UID } from '#common/database/all-rows.js';
  * row that it has not taken, so its change is about the row's former state.
  */
 const NOT_TO_BE_TAKEN = `(e.state <> 'redrive' OR e.taken)`;
-
-/**
- * SQL for a transaction that needs a few of many rows, in the order of an index. With outdated
- * statistics, Postgres would read and sort all of them.
- */
-export const FOLLOW_INDEXES = `SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off;
-  SET LOCAL enable_sort = off; SET LOCAL jit = off`;
 
 /** The columns of rows `e` that `pendingRecordOf` needs. */
 export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topic_id AS "topicId",
@@ -160,8 +154,7 @@ export async function portionsOf(
        FROM p WHERE uid IS NOT NULL)
      SELECT topic, partition, epoch AS "ownerEpoch", uid AS "subscriptionUid" FROM p
      WHERE uid > $4 AND (uid, topic, partition) NOT IN (
-       SELECT subscription_uid, topic, partition FROM seeks
-         JOIN partition_floors USING (topic, partition, topic_id))`,
+       SELECT subscription_uid, topic, partition FROM seeks s WHERE topic_id = ${topicIdOf('s')})`,
     [...columnsOf(partitions, 'topic', 'partition', 'ownerEpoch'), LOWEST_UID],
   );
   return [...groupBy(lanes, (lane) => lane.subscriptionUid)].flatMap(([uid, own]) =>
@@ -333,11 +326,8 @@ const KEPT_UNLESS_GIVEN = ['record_key', 'record_value', 'record_headers', 'reco
   )
   .join(', ');
 
-const pausedMsOfLane = (row: string): string => `(
-  SELECT paused_ms FROM (
-    SELECT topic, paused_ms FROM lanes
-    WHERE subscription_uid = ${row}.subscription_uid AND partition = ${row}.partition OFFSET 0) AS l
-  WHERE l.topic = ${row}.topic)`;
+const pausedMsOfLane = (row: string): string =>
+  `(SELECT paused_ms FROM ${lanesAt(row)} AS l WHERE l.topic = ${row}.topic)`;
 
 /** SQL: the milliseconds by which pauses have postponed the `delayed` row `e` since it was written. */
 export const POSTPONED_MS = `CASE WHEN e.state = 'delayed' AND e.paused_ms IS NOT NULL
@@ -350,7 +340,7 @@ export const postponed = (column: 'due' | 'waits_since' | 'not_before'): string 
 /** SQL: the `delayed` rows that keep the order of the key `k (uid, topic, partition, order_key)`. */
 export const ROWS_OF_KEY = `SELECT * FROM pending_records e
   WHERE e.subscription_uid = k.uid AND e.partition = k.partition AND e.key_slot IS NOT NULL
-    AND sha256(e.order_key) = sha256(k.order_key) AND e.topic = k.topic`;
+    AND sha256(e.order_key) = sha256(k.order_key) AND ${filter('e.topic = k.topic')}`;
 
 /** SQL: the `delayed` row that a blocked row waits for. There is none if an event in memory is first. */
 export const firstOfKey = (row: string): string => `
@@ -406,10 +396,10 @@ export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_sinc
 
 type PartitionEnd = PendingEnd & PartitionName;
 
-const NAMED = `unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[])
-    AS n (subscription_uid, topic_id, partition, "offset")
-  WHERE e.subscription_uid = n.subscription_uid AND e.topic_id = n.topic_id
-    AND e.partition = n.partition AND e."offset" = n."offset" AND ${NOT_TO_BE_TAKEN}`;
+const NAMED = `WHERE id = ANY (ARRAY(
+  SELECT id FROM unnest($1::uuid[], $2::text[], $3::int[], $4::bigint[])
+    AS n (subscription_uid, topic_id, partition, "offset"), LATERAL ${pendingAt('n')} AS e))
+  AND ${NOT_TO_BE_TAKEN}`;
 
 /** Deletes covered pending records and marks the others as settled. Missing ones are ignored. */
 export async function endPending(
@@ -422,9 +412,9 @@ export async function endPending(
   const covered = ends.filter((end) => end.covered);
   const settled = ends.filter((end) => !end.covered);
   for (const part of chunksOf(covered))
-    await endRows(manager, `DELETE FROM pending_records e USING ${NAMED}`, part);
+    await endRows(manager, `DELETE FROM pending_records e ${NAMED}`, part);
   for (const part of chunksOf(settled))
-    await endRows(manager, `UPDATE pending_records e SET ${SETTLED} FROM ${NAMED}`, part);
+    await endRows(manager, `UPDATE pending_records e SET ${SETTLED} ${NAMED}`, part);
 }
 
 /**
@@ -437,12 +427,13 @@ async function endRows(
   ends: readonly PartitionEnd[],
 ): Promise<void> {
   const succeeded = await manager.query<SubscriptionOffset[]>(
-    `WITH ended AS (${change} RETURNING e.id, n.*)
+    `WITH ended AS (${change} RETURNING id, subscription_uid, topic_id, partition, "offset")
      SELECT e.subscription_uid AS "subscriptionUid", history.topic_id AS "topicId", e.partition,
        e."offset"::float8 AS "offset"
-     FROM ended e JOIN offset_history history USING (subscription_uid, partition)
-     WHERE history.topic_id = ${columnWithoutSeek('e.topic_id')}
-       AND ${recordedAt('e."offset"')} <> 'succeeded'
+     FROM ended e, LATERAL (
+       SELECT * FROM offset_history WHERE subscription_uid = e.subscription_uid
+         AND topic_id = ${columnWithoutSeek('e.topic_id')} AND partition = e.partition OFFSET 0) AS history
+     WHERE ${recordedAt('e."offset"')} <> 'succeeded'
        AND (SELECT state FROM pending_records WHERE id = e.id) <> 'done'`,
     parametersOf(ends),
   );

@@ -7,10 +7,12 @@ import {
   keepSubscriptions,
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
+import { IS_LOADED } from '../core/stored-states.js';
 import { removePending } from './delayed.store.js';
 import { removeEarlyEnds } from './early-ends.js';
 import { ALL_LANES, PASSED, WITH_POSITIONS } from './lane-positions.js';
 import { laneTables } from './lane-tables.js';
+import { filter, topicIdOf } from './plans.js';
 import { failedStep } from './seeks.js';
 
 const REMOVED_AT_ONCE = 5_000;
@@ -60,9 +62,8 @@ export class RowSweep {
     await this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
       const [swept] = await manager.query<[{ ids: string[] }[], number]>(
-        `DELETE FROM seeks s USING partition_floors f
-         WHERE f.topic = s.topic AND f.partition = s.partition AND f.topic_id <> s.topic_id
-           AND s.requested_at < now() - interval '10 minutes'
+        `DELETE FROM seeks s
+         WHERE s.topic_id <> ${topicIdOf('s')} AND s.requested_at < now() - interval '10 minutes'
          RETURNING s.operation_ids AS ids`,
       );
       await stepOperations(manager, swept.flatMap(({ ids }) => ids).map(failedStep));
@@ -135,7 +136,7 @@ export class RowSweep {
     const [, removed] = await this.dataSource.query<[unknown[], number]>(
       `DELETE FROM pending_records WHERE id IN (
          SELECT e.id FROM ${WITH_POSITIONS}
-         WHERE e.state = 'done' AND ${PASSED}
+         WHERE ${IS_LOADED} AND ${filter(`state = 'done'`)} AND ${PASSED}
          LIMIT $1 FOR UPDATE OF e SKIP LOCKED)`,
       [REMOVED_AT_ONCE],
     );

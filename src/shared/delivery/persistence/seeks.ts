@@ -21,7 +21,8 @@ import { namesOf } from './floors.js';
 import { storeLanes } from './lanes.js';
 import { announceSeek } from './outcomes.js';
 import { SAME_EVENT, stepsOf, type EndedRetry } from './requested-retries.js';
-import { FOLLOW_INDEXES, postponed, taking } from './pending-records.js';
+import { postponed, taking } from './pending-records.js';
+import { FOLLOW_INDEXES } from './plans.js';
 import { lastingEnds, restoreEnds } from './early-ends.js';
 
 const ENDED_AT_ONCE = 1_000;

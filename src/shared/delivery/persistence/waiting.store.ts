@@ -6,13 +6,8 @@ import type { Burst, PendingName } from '../core/checkpoint.js';
 import type { RetryPause } from '../core/retry-schedule.js';
 import { stateIn, type StateIn } from '../core/stored-states.js';
 import type { RetryPlan } from '../status/next-attempt.js';
-import {
-  firstOfKey,
-  FOLLOW_INDEXES,
-  pauseOf,
-  postponed,
-  type PauseColumns,
-} from './pending-records.js';
+import { firstOfKey, pauseOf, postponed, type PauseColumns } from './pending-records.js';
+import { FOLLOW_INDEXES } from './plans.js';
 
 /** A stored event that waits for delivery. */
 export interface StoredWaiting extends RecordPosition, PendingName {

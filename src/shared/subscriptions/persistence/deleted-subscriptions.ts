@@ -14,10 +14,11 @@ const KIT_TABLES = [
 
 /**
  * Condition of every INSERT of rows `w (subscription_uid, …)`: it excludes deleted subscriptions.
+ * The OFFSET keeps it a lookup for each row, whatever size Postgres expects the table to have.
  * The transaction must call `keepSubscriptions` in an earlier statement, or use KEEP_SUBSCRIPTIONS.
  */
 export const OF_KNOWN_SUBSCRIPTION = `NOT EXISTS (
-  SELECT 1 FROM deleted_subscriptions d WHERE d.uid = w.subscription_uid)`;
+  SELECT 1 FROM deleted_subscriptions d WHERE d.uid = w.subscription_uid OFFSET 0)`;
 
 /**
  * Delays the deletion of subscriptions until the transaction ends, and waits for a running one.

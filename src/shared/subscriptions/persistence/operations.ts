@@ -109,8 +109,7 @@ export async function stepOperations(
        SELECT id, sum(delivered)::int AS delivered, sum(failed)::int AS failed
        FROM unnest($1::text[], $2::int[], $3::int[]) AS given (id, delivered, failed) GROUP BY id
      ), locked AS (
-       SELECT id FROM operations WHERE id IN (SELECT id FROM steps)
-       ORDER BY id FOR NO KEY UPDATE
+       SELECT id FROM operations WHERE id = ANY ($1) ORDER BY id FOR NO KEY UPDATE
      )
      UPDATE operations o SET delivered = o.delivered + s.delivered, failed = o.failed + s.failed,
        finished_at = CASE

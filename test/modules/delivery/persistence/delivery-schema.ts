@@ -20,6 +20,7 @@ import type {
   PartitionName,
 } from '#shared/delivery/core/checkpoint.js';
 import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
+import { AVOID_TABLE_SCANS } from '#shared/delivery/persistence/plans.js';
 import type { ChosenRecord } from '#shared/delivery/persistence/redrive.store.js';
 import { freshDatabase } from '../../../support/fresh-database.js';
 
@@ -39,6 +40,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
   const schema = {
     module: 'deliveries',
     entities: kitEntities,
+    sessionSql: AVOID_TABLE_SCANS,
     migrations: [...deliveryMigrations, CreateSubscriptions1798588800003, MarkGaps1798588800053],
   };
   await migrateSchema(database.url, schema);
