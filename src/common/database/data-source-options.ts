@@ -80,7 +80,13 @@ export interface PoolListener {
 const driver = { ...pg, Pool: ConnectionPool };
 
 /** @param timeoutMs of a statement; 0: none */
-function connection(url: string, module: string, timeoutMs: number, sessionSql?: string, listener?: PoolListener) {
+function connection(
+  url: string,
+  module: string,
+  timeoutMs: number,
+  sessionSql?: string,
+  listener?: PoolListener,
+) {
   return {
     type: 'postgres',
     url,

@@ -74,8 +74,8 @@ export const webhookBugs: readonly Bug[] = [
 /** A queue that answers an ack before the ack is stored. */
 export const answerBeforeCommit: Plant = {
   file: 'modules/queues/leasing/engine/settling.js',
-  text: 'await this.services.save()',
-  becomes: '(void this.services.save(), true)',
+  text: 'await this.services.save(names)',
+  becomes: '(void this.services.save(names), true)',
 };
 
 /** Every planted bug. test/architecture/planted-bugs.test.ts checks that its text still exists. */

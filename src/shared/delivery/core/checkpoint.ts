@@ -385,6 +385,11 @@ export interface CheckpointStore {
    * the partitions that were not written
    */
   write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]>;
+  /**
+   * Whether a write has failed because the store accepts none at present, and not because of its
+   * content. Never rejects.
+   */
+  isOutage(error: unknown): Promise<boolean>;
   /** The Kafka records that these rows store, in the order of `names`; undefined: none. */
   records(
     partition: PartitionName,

@@ -96,7 +96,7 @@ export class Acquisitions {
     const { rows, retryMs } = this.limits;
     let left = partitions.map((name): Acquisition => ({ name, rows, pages: [] }));
     for (const each of left) this.wanted.set(nameOf(each.name), each);
-    if (afterMs > 0) await pause(afterMs);
+    if (afterMs > 0) await pause(afterMs, undefined, { ref: false });
     for (let round = 0; left.length > 0; round += 1) {
       if (round > 1) await pause(retryMs);
       // Every second round tries each partition alone, in case one makes its whole group fail.

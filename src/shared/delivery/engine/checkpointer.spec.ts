@@ -42,7 +42,11 @@ const setUp = () => {
     },
   } as unknown as CheckpointStore;
   const quiet = { log: () => undefined, warn: () => undefined };
-  const checkpointer = new Checkpointer(store, () => undefined, quiet);
+  const checkpointer = new Checkpointer(store, {
+    log: quiet,
+    onFenced: quiet.log,
+    onFailed: quiet.log,
+  });
   const partitions = [0, 1].map((partition) => new MovingFloor({ topic: 't', partition }));
   const change = (index: number, floor: number, unsaved: number): void => {
     Object.assign(partitions[index]!, { floor, unsaved });
@@ -76,7 +80,7 @@ describe('the checkpointer', () => {
     const { written, checkpointer, change } = setUp();
     change(0, 20, 20);
     await jest.advanceTimersByTimeAsync(40);
-    await checkpointer.flush();
+    await checkpointer.save();
     change(0, 40, 20);
     await jest.advanceTimersByTimeAsync(10);
     expect(written).toEqual([[20]]);
@@ -98,7 +102,7 @@ describe('the checkpointer', () => {
     const { written, checkpointer, change } = setUp();
     change(0, 1, 1);
     change(1, 2, 1);
-    await expect(checkpointer.flush()).resolves.toBe(true);
+    await expect(checkpointer.save()).resolves.toBe(true);
     expect(written).toEqual([[1, 2]]);
   });
 });

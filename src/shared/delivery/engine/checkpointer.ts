@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
-import { nameOf, type CheckpointStore } from '../core/checkpoint.js';
+import { nameOf, type CheckpointStore, type PartitionCheckpoint } from '../core/checkpoint.js';
 import type { OwnedCheckpoint, PartitionOwner } from './partition-owner.js';
 import type { DeliveryLog } from './ports.js';
 
@@ -13,6 +13,28 @@ const LONGEST_PAUSE_MS = 1_000;
  */
 const FEW_DELIVERIES = 16;
 const WAIT_FOR_MORE_MS = 250;
+/** A checkpoint with more changes takes so long that no other partition should wait for it. */
+export const LARGE = 2_000;
+
+/** Dependencies and callbacks of a `Checkpointer`. */
+export interface CheckpointerOptions {
+  readonly log: DeliveryLog;
+  readonly awaited?: AwaitedEvents | undefined;
+  /** Called when the store rejects a checkpoint, because another process owns the partition. */
+  readonly onFenced: (owner: PartitionOwner) => void;
+  /** Called when a write fails although the store works. It must remove these partitions. */
+  readonly onFailed: (error: unknown, smallestFirst: readonly PartitionOwner[]) => void;
+  /** Gets a partition whose checkpoint is `LARGE`, in place of writing it. It must remove it. */
+  readonly onLarge?: (owner: PartitionOwner) => void;
+  /** Called after each write that has succeeded, or has found nothing to store. */
+  readonly onWritten?: (wasLarge: boolean) => void;
+}
+
+const sizeOf = (checkpoint: PartitionCheckpoint | undefined): number =>
+  Object.values(checkpoint ?? {}).reduce<number>(
+    (sum, part) => sum + (Array.isArray(part) ? part.length : 0),
+    0,
+  );
 
 /**
  * Saves changed floors, lanes and pending records every 50 ms, in one transaction. It only looks at
@@ -27,14 +49,14 @@ export class Checkpointer {
   private stopped = false;
   /** The next write, which callers of `save` wait for. */
   private next: Promise<boolean> | undefined;
+  private readonly awaited: AwaitedEvents;
 
   constructor(
-    private readonly store: CheckpointStore,
-    /** Called when the store rejects a checkpoint, because another process owns the partition. */
-    private readonly onFenced: (owner: PartitionOwner) => void,
-    private readonly log: DeliveryLog,
-    private readonly awaited = new AwaitedEvents(),
-  ) {}
+    private readonly store: Pick<CheckpointStore, 'write' | 'isOutage'>,
+    private readonly options: CheckpointerOptions,
+  ) {
+    this.awaited = options.awaited ?? new AwaitedEvents();
+  }
 
   /** Includes a partition in the next checkpoints, until the partition is idle. */
   add(owner: PartitionOwner): void {
@@ -71,14 +93,10 @@ export class Checkpointer {
     return this.includeAwaitedEnds().length === 0;
   }
 
-  /** Saves the present state. @returns whether that succeeded */
-  async flush(): Promise<boolean> {
-    // A running checkpoint may have started before the last change. The next one includes it.
-    while (this.running !== undefined) await this.running;
-    return this.run();
-  }
-
-  /** Saves like `flush`, but all callers that arrive during one write share the next write. */
+  /**
+   * Saves the present state. All callers that arrive during one write share the next write.
+   * @returns whether that succeeded
+   */
   save(): Promise<boolean> {
     this.next ??= this.writeNext();
     return this.next;
@@ -87,6 +105,7 @@ export class Checkpointer {
   private async writeNext(): Promise<boolean> {
     // Requests that arrive together share the write.
     await nextTurn();
+    // A running checkpoint may have started before the last change. The next one includes it.
     while (this.running !== undefined) await this.running;
     this.next = undefined;
     return this.run();
@@ -120,7 +139,7 @@ export class Checkpointer {
     return this.running;
   }
 
-  /** Whether the last write succeeded. */
+  /** False if the last write has met an outage. */
   get healthy(): boolean {
     return this.pauseMs === EVERY_MS;
   }
@@ -141,6 +160,7 @@ export class Checkpointer {
         if (next !== undefined) taken.set(owner, next);
         else if (owner.isIdle) this.changed.delete(owner);
       }
+      const hasLarge = this.passOnLarge(taken);
       if (taken.size > 0) {
         this.writtenAt = performance.now();
         const fenced = await this.store.write([...taken.values()].map((each) => each.checkpoint));
@@ -149,13 +169,42 @@ export class Checkpointer {
         if (!this.awaited.isEmpty) for (const each of taken.values()) this.hintAtRows(each);
       }
       this.pauseMs = EVERY_MS;
+      this.options.onWritten?.(hasLarge);
       return true;
     } catch (error) {
       for (const [owner, each] of taken) owner.notStored(each);
-      if (this.healthy) this.log.warn(`Delivery progress cannot be saved: ${String(error)}`);
-      this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
+      if (await this.store.isOutage(error)) this.slowDown(error);
+      else this.blame(error, taken);
       return false;
     }
+  }
+
+  /** In an outage, all partitions stay together. @returns whether any checkpoint is large */
+  private passOnLarge(taken: Map<PartitionOwner, OwnedCheckpoint>): boolean {
+    const { onLarge } = this.options;
+    const large = [...taken].filter(([, { checkpoint }]) => sizeOf(checkpoint) > LARGE);
+    for (const [owner, each] of onLarge && this.healthy ? large : []) {
+      taken.delete(owner);
+      owner.notStored(each);
+      onLarge!(owner);
+    }
+    return large.length > 0;
+  }
+
+  private slowDown(error: unknown): void {
+    if (this.healthy) this.options.log.warn(`Delivery progress cannot be saved: ${String(error)}`);
+    this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
+  }
+
+  /** It names all changed partitions, because one may have failed to collect its checkpoint. */
+  private blame(error: unknown, taken: ReadonlyMap<PartitionOwner, OwnedCheckpoint>): void {
+    this.pauseMs = EVERY_MS;
+    const sized = [...this.changed].map((owner) => ({
+      owner,
+      size: sizeOf(taken.get(owner)?.checkpoint),
+    }));
+    const owners = sized.toSorted((one, other) => one.size - other.size).map(({ owner }) => owner);
+    this.options.onFailed(error, owners);
   }
 
   /** Makes the next checkpoint store the awaited ends, even behind a slow event, and lists them. */
@@ -187,7 +236,7 @@ export class Checkpointer {
     fenced: ReadonlySet<string>,
   ): void {
     for (const [owner, each] of taken) {
-      if (fenced.has(nameOf(owner.name))) this.onFenced(owner);
+      if (fenced.has(nameOf(owner.name))) this.options.onFenced(owner);
       else owner.stored(each);
     }
   }

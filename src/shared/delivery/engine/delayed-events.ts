@@ -70,8 +70,8 @@ export interface RecallServices {
   readonly maxPending: number;
   /** Whether progress can be saved at present. */
   readonly saves: () => boolean;
-  /** Saves the present state with the next write. @returns whether that succeeded */
-  readonly save: () => Promise<boolean>;
+  /** Saves the present state of these partitions with the next write. @returns whether that succeeded */
+  readonly save: (partitions: readonly PartitionName[]) => Promise<boolean>;
   /** Rows have returned to memory. A user may have requested their retries meanwhile. */
   readonly onRecalled: () => void;
 }
@@ -183,7 +183,7 @@ export class DelayedEvents implements DelayKeeper {
     end: (message: Message, row: DelayedRow | undefined) => void,
   ): Promise<void> {
     return this.runAlone(async () => {
-      if (!(await this.services.save())) return;
+      if (!(await this.services.save(this.subscriber.partitions))) return;
       for (const { lane } of this.lanes) lane.delays.beginSearch();
       for (const message of messages) {
         end(message, await this.services.delayedRows.find(this.subscriber.state.uid, message));
@@ -375,7 +375,8 @@ export class DelayedEvents implements DelayKeeper {
 
   private async save(): Promise<void> {
     if (!this.isUnsaved) return;
-    if (!(await this.services.save())) throw new Error('Their rows cannot be saved.');
+    if (!(await this.services.save(this.subscriber.partitions)))
+      throw new Error('Their rows cannot be saved.');
     this.isUnsaved = false;
     this.services.onRecalled();
   }

@@ -29,7 +29,7 @@ import type { WindowLimits } from '../core/read-window.js';
 import { Acquisitions, type AcquireLimits } from './acquisitions.js';
 import { Assignment } from './assignment.js';
 import { BulkPace } from './bulk-pace.js';
-import { Checkpointer } from './checkpointer.js';
+import { Checkpointers } from './checkpointers.js';
 import { finishAttempts } from './finish-attempts.js';
 import { KnownSubscriptions, type KnownSubscription } from './known-subscriptions.js';
 import { partitionCounts } from './partition-counts.js';
@@ -111,7 +111,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly acquiredAt = new Map<string, number>();
   private readonly assigned = new Assignment();
   private readonly acquisitions: Acquisitions;
-  private readonly checkpointer: Checkpointer;
+  private readonly checkpointers: Checkpointers;
   private readonly services: SubscriberServices;
   private group: PartitionGroup | undefined;
   private readonly tasks = [
@@ -142,12 +142,11 @@ export class DeliveryEngine implements PartitionGroupListener {
     const { store, eventLog, log } = options;
     this.limits = options.limits ?? defaultDeliveryLimits;
     this.known = new KnownSubscriptions((state) => options.createSubscriber(state, this.services));
-    this.checkpointer = new Checkpointer(
-      store,
-      (owner) => this.onFenced(owner),
-      log,
-      options.awaited,
-    );
+    this.checkpointers = new Checkpointers({
+      ...options,
+      onFenced: (owner) => this.onFenced(owner),
+      giveUp: (owner, pauseMs) => this.acquireAgain(owner, pauseMs),
+    });
     this.acquisitions = new Acquisitions(
       {
         eventLog,
@@ -174,8 +173,8 @@ export class DeliveryEngine implements PartitionGroupListener {
       acquiredAt: (topic) => this.acquiredAt.get(topic),
       maxPending: this.limits.maxPending,
       failureShareOf: (uid) => this.failureShares.get(uid),
-      saves: () => this.checkpointer.healthy && this.storeResponds,
-      save: () => this.checkpointer.save(),
+      saves: () => this.checkpointers.healthy && this.storeResponds,
+      save: (partitions) => this.save(partitions),
     };
   }
 
@@ -195,17 +194,21 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   /** The engine's present problem; undefined: none. */
   get error(): string | undefined {
-    if (!this.checkpointer.healthy) return 'Delivery progress cannot be saved.';
+    if (!this.checkpointers.healthy) return 'Delivery progress cannot be saved.';
     return this.group?.error?.message;
   }
 
   /** The partitions whose new events this process should deliver, but does not. */
   get unserved(): readonly UnservedPartition[] {
     if (!this.isMember()) return outsideGroup(this.wantedTopics(), this.options.eventLog);
-    const owned = [...this.owners.values()].flatMap(({ name, unservedReason: reason }) =>
-      reason === undefined ? [] : [{ ...name, reason }],
-    );
-    return [...owned, ...this.acquisitions.unserved];
+    const owned = Array.from(this.owners.values(), ({ name, unservedReason: reason }) => ({
+      ...name,
+      reason,
+    }));
+    return [...owned, ...this.acquisitions.unserved].flatMap((each) => {
+      const reason = this.checkpointers.troubleOf(each) ?? each.reason;
+      return reason === undefined ? [] : [{ ...each, reason }];
+    });
   }
 
   subscriber(uid: string): Subscriber | undefined {
@@ -243,7 +246,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     this.acquisitions.stop();
     for (const task of this.tasks) void task.stop();
     await this.group?.leave();
-    this.checkpointer.stop();
+    this.checkpointers.stop();
     for (const subscriber of this.known.subscribers) subscriber.end();
   }
 
@@ -270,12 +273,15 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   /** Writes a checkpoint now if it would store the end of one of these events. Never rejects. */
   async saveResults(events: readonly StatusAddress[]): Promise<void> {
-    const due = events.filter((event) =>
-      this.owners.get(nameOf(event))?.lanes.ifAwake(event.subscriptionUid)?.savesEnd(event.offset),
-    );
-    // A running checkpoint may have collected an end before anybody waited for it.
-    if (this.checkpointer.healthy)
-      await (due.length > 0 ? this.checkpointer.save() : this.checkpointer.underWay);
+    const { checkpointers } = this;
+    const writes = events.map((event) => {
+      const owner = this.owners.get(nameOf(event));
+      const isDue = owner?.lanes.ifAwake(event.subscriptionUid)?.savesEnd(event.offset);
+      if (!checkpointers.healthy) return undefined;
+      // A running checkpoint may have collected an end before anybody waited for it.
+      return isDue ? checkpointers.save(owner) : checkpointers.underWay(owner);
+    });
+    await Promise.all(writes);
   }
 
   /** Drops all that the owners remember, and loads it again: the store has lost commits. */
@@ -303,7 +309,13 @@ export class DeliveryEngine implements PartitionGroupListener {
     for (const owner of owners) owner.separateLanes();
     const reports = this.known.subscribers.flatMap((each) => each.beforeHandOver?.() ?? []);
     // Two checkpoints are needed, because the floor passes a row only after the row is stored.
-    if (await this.checkpointer.flush()) await this.checkpointer.flush();
+    const saveTwice = async (owner: PartitionOwner) =>
+      (await this.checkpointers.save(owner)) && this.checkpointers.save(owner);
+    // `beforeHandOver` also changes the partitions that stay.
+    const saved = [...this.owners.values()].filter(
+      ({ name }) => !this.assigned.has(name) || this.checkpointers.troubleOf(name) === undefined,
+    );
+    await Promise.all(saved.map(saveTwice));
     await Promise.all(reports);
     await this.mirrorFloors();
     await forEachYielding(owners, (owner) => this.disown(owner));
@@ -317,7 +329,13 @@ export class DeliveryEngine implements PartitionGroupListener {
     }
   }
 
+  private async save(partitions: readonly PartitionName[]): Promise<boolean> {
+    const saves = partitions.map((name) => this.checkpointers.save(this.owners.get(nameOf(name))));
+    return (await Promise.all(saves)).every(Boolean);
+  }
+
   private unassign(partition: TopicPartition): void {
+    this.checkpointers.forget(partition);
     this.assigned.delete(partition);
     this.acquisitions.cancel(partition);
   }
@@ -399,13 +417,14 @@ export class DeliveryEngine implements PartitionGroupListener {
       decoder: this.services.decoder,
       laneLimits: this.limits.lane,
       lookAhead: this.options.lookAhead,
-      windowLimits: this.limits.window,
+      windowLimits: this.checkpointers.windowOf(ownership.name, this.limits.window),
       mayDeliver: () => this.isMember(),
       mayWake: () => (this.woken += 1) <= this.limits.wakesPerSecond,
       subscribers: this.topicOf(ownership.name.topic),
       onLogLost: (lost) => this.acquireAgain(lost),
-      onChange: (changed) => this.checkpointer.add(changed),
+      onChange: (changed) => this.checkpointers.add(changed),
     });
+    this.checkpointers.acquired(owner);
     this.acquiredAt.set(owner.name.topic, clock.monotonicMs());
     this.owners.set(nameOf(owner.name), owner);
     this.ownedOf(owner.name.topic).set(owner.name.partition, owner);
@@ -432,7 +451,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     owner.drop();
     for (const each of this.known.subscribers)
       if (each.topics.has(owner.name.topic)) each.partitionLost(owner.name.topic);
-    this.checkpointer.remove(owner);
+    this.checkpointers.remove(owner);
     if (this.owners.get(nameOf(owner.name)) !== owner) return;
     this.owners.delete(nameOf(owner.name));
     this.ownedOf(owner.name.topic).delete(owner.name.partition);
@@ -448,12 +467,11 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   /** Releases the partition. If it is still assigned to this process, it is acquired again. */
-  private acquireAgain(owner: PartitionOwner): void {
+  private acquireAgain(owner: PartitionOwner, afterMs = this.limits.acquire.retryMs): void {
     const { name } = owner;
     const isPresent = this.owners.get(nameOf(name)) === owner;
     this.disown(owner);
-    if (isPresent && this.assigned.has(name))
-      void this.acquisitions.acquire([name], this.limits.acquire.retryMs);
+    if (isPresent && this.assigned.has(name)) void this.acquisitions.acquire([name], afterMs);
   }
 
   /** Commits the stored floors for tools that show lag. Millrace does not read them back. */
@@ -483,12 +501,12 @@ export class DeliveryEngine implements PartitionGroupListener {
         throw error;
       });
       this.storeResponds = true;
-      if (hasRequests) await this.checkpointer.between(() => this.takeRedriven());
+      if (hasRequests) await this.checkpointers.between((isFree) => this.takeRedriven(isFree));
       if (hasRequests) await this.takeSeeks();
       if (hasRequests) await this.takeRetries();
       else this.retried = new Set();
     } catch (error) {
-      if (this.checkpointer.healthy) {
+      if (this.checkpointers.healthy) {
         this.options.log.warn(
           `Requested redrives, retries and seeks cannot be read: ${String(error)}`,
         );
@@ -502,8 +520,9 @@ export class DeliveryEngine implements PartitionGroupListener {
     return [...this.owners.values()].map(({ name }) => name);
   }
 
-  private async takeRedriven(): Promise<void> {
-    const redriven = await this.options.store.takeRedriven(this.ownedNames(), (uid, names) =>
+  private async takeRedriven(isFree: (name: PartitionName) => boolean): Promise<void> {
+    const free = this.ownedNames().filter(isFree);
+    const redriven = await this.options.store.takeRedriven(free, (uid, names) =>
       this.redriveRoom(uid, names),
     );
     for (const [name, found] of groupBy(redriven, nameOf)) this.owners.get(name)?.redrive(found);
@@ -526,15 +545,15 @@ export class DeliveryEngine implements PartitionGroupListener {
   /** Moves lanes one by one, so that checkpoints need not wait for all of them. */
   private async takeSeeks(): Promise<void> {
     const seeks = await this.options.store.seeks(this.ownedNames());
-    let again = false;
+    const again: StoredSeek[] = [];
     for (const seek of seeks) {
-      await this.checkpointer.between(async () => {
-        again = (await this.seek(seek)) || again;
+      await this.checkpointers.between(async (isFree) => {
+        if (isFree(seek) && (await this.seek(seek))) again.push(seek);
       });
     }
-    if (!again) return;
+    if (again.length === 0) return;
     // A seek waits until the lane's changes are stored. Frequent polls could delay that checkpoint.
-    await this.checkpointer.flush();
+    await this.save(again);
     this.pollSoon();
   }
 

@@ -1,7 +1,11 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
+import { waitAtMost } from '#common/async/wait.js';
 import { ROWS_PER_STATEMENT } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
+import { meansDatabaseUnavailable } from '#common/database/database.errors.js';
+import { limitLockWaits } from '#common/database/session.js';
+import { errorCode } from '#common/errors/error-code.js';
 import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
@@ -52,6 +56,10 @@ import { requestedRetries, endRequestedRetries, retryOperations } from './reques
 import { resultsWithFloors, storeResults } from './results.js';
 import { moveLane, requestedSeeks } from './seeks.js';
 
+/** A statement's timeout and a lack of memory. One large checkpoint can cause these too. */
+const MAY_BE_CONTENT: ReadonlySet<string | undefined> = new Set(['57014', '53200']);
+const PROBE_MS = 1_000;
+
 /**
  * Stores checkpoints in the schema of a module. Transactions cannot deadlock: all wait first for a
  * running deletion of a subscription, then for floors in the order of their names, then for rows
@@ -60,8 +68,8 @@ import { moveLane, requestedSeeks } from './seeks.js';
 export class PostgresCheckpointStore implements CheckpointStore {
   /** The epochs of this store's acquisitions, under which it may take `redrive` rows. */
   private readonly epochs = new Map<string, number>();
-  /** Whether the last response with redriven pending records was lost. */
-  private answerLost = false;
+  /** The partitions whose last response with redriven pending records was lost. */
+  private readonly unanswered = new Set<string>();
 
   constructor(private readonly dataSource: DataSource) {}
 
@@ -101,6 +109,18 @@ export class PostgresCheckpointStore implements CheckpointStore {
       .map(({ topic, partition }) => ({ topic, partition }));
   }
 
+  /** Unless the error decides it, the store asks for the table locks that checkpoints need. */
+  async isOutage(failure: unknown): Promise<boolean> {
+    if (meansDatabaseUnavailable(failure) && !MAY_BE_CONTENT.has(errorCode(failure))) return true;
+    const probe = this.dataSource.transaction(async (manager) => {
+      await limitLockWaits(manager, PROBE_MS);
+      await keepSubscriptions(manager);
+      await manager.query(`LOCK partition_floors, lanes, pending_records IN ROW EXCLUSIVE MODE`);
+      return true;
+    });
+    return !(await waitAtMost(PROBE_MS, probe).catch(() => false));
+  }
+
   async records(
     { partition }: PartitionName,
     names: readonly PendingName[],
@@ -109,7 +129,7 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   async hasRequests(): Promise<boolean> {
-    return this.answerLost || hasRequests(this.dataSource.manager);
+    return this.unanswered.size > 0 || hasRequests(this.dataSource.manager);
   }
 
   /**
@@ -125,11 +145,11 @@ export class PostgresCheckpointStore implements CheckpointStore {
       return ownerEpoch === undefined ? [] : [{ ...partition, ownerEpoch }];
     });
     if (owned.length === 0) return [];
-    const again = this.answerLost ? owned : [];
+    const again = owned.filter((each) => this.unanswered.has(nameOf(each)));
     const portions = await portionsOf(this.dataSource, owned, roomOf);
-    this.answerLost = true;
+    for (const each of owned) this.unanswered.add(nameOf(each));
     const taken = await takeRedriven(this.dataSource.manager, portions, again);
-    this.answerLost = false;
+    for (const each of owned) this.unanswered.delete(nameOf(each));
     return taken;
   }
 

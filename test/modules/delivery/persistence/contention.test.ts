@@ -177,4 +177,21 @@ describe('concurrent transactions', () => {
     );
     expect(left).toEqual([]);
   });
+
+  it('tell an outage from a write that fails by itself', async () => {
+    const store = new PostgresCheckpointStore(schema.dataSource);
+    const errorOf = (sql: string) => schema.dataSource.query(sql).catch((error: unknown) => error);
+    const timeout = await errorOf(`SET LOCAL statement_timeout = 1; SELECT pg_sleep(9)`);
+    // A probe that a busy machine delays counts as an outage, and the next write asks again.
+    for (const error of [timeout, await errorOf(`SELECT 1 / 0`)])
+      await eventually(
+        () => store.isOutage(error),
+        (isOutage) => !isOutage,
+      );
+    await whileLocked(`LOCK pending_records IN SHARE MODE`, [], async () => {
+      expect(await store.isOutage(timeout)).toBe(true);
+    });
+    const lost = await errorOf(`SELECT pg_terminate_backend(pg_backend_pid())`);
+    expect(await store.isOutage(lost)).toBe(true);
+  });
 });

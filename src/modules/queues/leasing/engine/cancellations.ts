@@ -37,7 +37,7 @@ export class Cancellations {
     leases.owned.deliveryEnded();
     const result = direct === 'absent' ? await this.cancelRow(leases, message) : direct;
     this.queue.pump();
-    if (!(await this.services.save())) return 'not-saved';
+    if (!(await this.services.save([leases.owned.owner.name]))) return 'not-saved';
     // If the lane was closed meanwhile, the checkpoint may not have stored the cancellation.
     if (!this.owns(leases, message)) return 'elsewhere';
     const isEnded = result === 'cancelled' || result === 'absent';

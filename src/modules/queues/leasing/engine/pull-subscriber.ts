@@ -308,8 +308,10 @@ export class PullSubscriber extends Subscriber {
     return this.all.keepAwake(() => this.settling.settle(runs, settlement));
   }
 
-  save(): Promise<boolean> {
-    return this.services.save();
+  /** Saves the present state of these partitions; default: of all. @returns whether that succeeded */
+  save(partitions = this.assigned): Promise<boolean> {
+    const { topic } = this.state;
+    return this.services.save(partitions.map((partition) => ({ topic, partition })));
   }
 
   /** Counts the unfinished events. @throws LogUnavailable, or an error of the store */
@@ -645,7 +647,8 @@ export class PullSubscriber extends Subscriber {
     const { closings } = this.all;
     const wasComplete = !this.lacksLeases;
     for (const { name } of runs) lanes.get(name.partition)?.unanswered.add(name.number);
-    const isSaved = await this.save();
+    const leasedIn = runs.map(({ name }) => name.partition);
+    const isSaved = await this.save(this.hasFlowControl ? [...lanes.keys()] : leasedIn);
     if (isBulk) await this.services.bulk.turn();
     const isKept = this.all.closings === closings;
     const moment = momentOf(this.services.clock);

@@ -114,10 +114,11 @@ export class Settling {
 
   /** Waits for a checkpoint, and withdraws each verdict whose change may not be stored. */
   private async save(receipts: readonly Receipt[]): Promise<void> {
-    for (const leases of new Set(receipts.map((each) => each.leases)))
-      leases?.owned.deliveryEnded();
+    const lanes = [...new Set(receipts.map((each) => each.leases))];
+    for (const leases of lanes) leases?.owned.deliveryEnded();
     this.queue.pump();
-    const isSaved = await this.services.save();
+    const names = lanes.flatMap((leases) => leases?.owned.owner.name ?? []);
+    const isSaved = await this.services.save(names);
     for (const receipt of receipts) {
       const { verdict, partition, leases } = receipt;
       if (verdict !== 'done' && verdict !== 'cancelled' && verdict !== 'not-in-memory') continue;

@@ -297,7 +297,7 @@ export class BatchingSubscriber extends PushSubscriber {
     const { batch } = request;
     if (batch === undefined || batch.saved || !this.services.saves()) return;
     owned.progressed();
-    batch.saved = await this.services.save();
+    batch.saved = await this.services.save([owned.owner.name]);
   }
 
   private onAccepted(

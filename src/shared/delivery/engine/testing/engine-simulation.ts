@@ -144,7 +144,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
 
   /** Stops the owner's timed checkpoints. They follow the real clock, so they can come at any step. */
   saveOnlyOnRequest(): void {
-    this.owner.engine['checkpointer'].stop();
+    this.owner.engine['checkpointers'].stop();
   }
 
   /** Ends a process without saving anything. */
@@ -234,7 +234,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       get subscriber() {
         return engine.subscriber(UID) as Kind;
       },
-      save: engine['services'].save,
+      save: () => engine['services'].save([PARTITION]),
     };
   }
 

@@ -60,6 +60,8 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     return [];
   };
 
+  isOutage = async () => true;
+
   records: CheckpointStore['records'] = async (_, names) =>
     names.map(({ topicId, offset }) => {
       const record = this.model.row(topicId, offset)?.record ?? undefined;

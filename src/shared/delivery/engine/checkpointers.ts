@@ -1,0 +1,217 @@
+import pLimit from 'p-limit';
+
+import { backOffMs } from '#common/async/back-off.js';
+import { messageOf } from '#common/errors/message-of.js';
+import type { Clock } from '#common/time/clock.js';
+import type { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
+import { nameOf, type CheckpointStore, type PartitionName } from '../core/checkpoint.js';
+import type { WindowLimits } from '../core/read-window.js';
+import { Checkpointer } from './checkpointer.js';
+import type { PartitionOwner } from './partition-owner.js';
+import type { DeliveryLog } from './ports.js';
+
+/** After this time without a failure, a partition's last failure no longer counts. */
+export const FORGIVE_MS = 30_000;
+const MOST_FAILURES = 6;
+const PAUSES = { firstMs: 1_000, longestMs: 30_000 };
+/** Each failure divides the live reader's window by this. */
+const SHRINK = 4;
+
+/** The failed checkpoints of one partition. It outlasts the partition's owners. */
+interface Trouble {
+  readonly failures: number;
+  readonly error: string;
+  /** When the partition was acquired again, monotonic; undefined: not yet. */
+  ownedAt?: number;
+}
+
+/** Dependencies of `Checkpointers`. */
+export interface CheckpointServices {
+  readonly store: Pick<CheckpointStore, 'write' | 'isOutage'>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly log: DeliveryLog;
+  readonly awaited?: AwaitedEvents | undefined;
+  /** Called when the store rejects a checkpoint, because another process owns the partition. */
+  readonly onFenced: (owner: PartitionOwner) => void;
+  /** Must drop the owner at once, and acquire its partition again after the pause. */
+  readonly giveUp: (owner: PartitionOwner, pauseMs: number) => void;
+}
+
+/**
+ * Keeps a partition whose checkpoints fail from holding up the others (ADR 289). All partitions share
+ * one `Checkpointer`. If its write fails although the store works, each of them writes alone once. A
+ * partition that fails again is given up. Its next owner writes alone for a while, and in smaller steps.
+ * A partition also writes alone while its checkpoints are large.
+ */
+export class Checkpointers {
+  private readonly shared: Checkpointer;
+  private readonly alone = new Map<PartitionOwner, Checkpointer>();
+  private readonly troubles = new Map<string, Trouble>();
+  /** Lone writes take turns, to spare connections. A suspect waits for no partition with a trouble. */
+  private readonly turns = { suspect: pLimit(1), troubled: pLimit(1) };
+  private stopped = false;
+
+  constructor(private readonly services: CheckpointServices) {
+    this.shared = new Checkpointer(services.store, {
+      ...services,
+      onFailed: this.separate,
+      onLarge: this.sendAlone,
+    });
+  }
+
+  /** False during an outage of the store. */
+  get healthy(): boolean {
+    if (this.alone.size === 0) return this.shared.healthy;
+    return [this.shared, ...this.alone.values()].every(({ healthy }) => healthy);
+  }
+
+  /** The running write of a partition, if there is one. Never rejects. */
+  underWay(owner: PartitionOwner | undefined): Promise<unknown> | undefined {
+    return this.writerOf(owner).underWay;
+  }
+
+  /** Describes a partition's recent failure for operators; undefined: it has had none. */
+  troubleOf(name: PartitionName): string | undefined {
+    const trouble = this.troubles.get(nameOf(name));
+    if (trouble === undefined || this.failuresOf(name) < trouble.failures) return undefined;
+    return `its checkpoint has failed: ${trouble.error}`;
+  }
+
+  /** The window of a partition's live reader, which bounds its checkpoints. It follows the failures. */
+  windowOf(name: PartitionName, full: WindowLimits): WindowLimits {
+    if (!this.troubles.has(nameOf(name))) return full;
+    const part = (limit: number) => Math.ceil(limit / SHRINK ** Math.max(0, this.failuresOf(name)));
+    return {
+      get records() {
+        return part(full.records);
+      },
+      get bytes() {
+        return part(full.bytes);
+      },
+    };
+  }
+
+  /** Call it for a new owner, before `add`. */
+  acquired(owner: PartitionOwner): void {
+    const trouble = this.troubles.get(nameOf(owner.name));
+    if (trouble === undefined) return;
+    trouble.ownedAt ??= this.services.clock.monotonicMs();
+    this.setApart(owner, 'troubled');
+  }
+
+  /** Includes a partition in the next checkpoints, until the partition is idle. */
+  add(owner: PartitionOwner): void {
+    this.writerOf(owner).add(owner);
+  }
+
+  remove(owner: PartitionOwner): void {
+    this.writerOf(owner).remove(owner);
+    this.alone.delete(owner);
+  }
+
+  /** The partition is no longer assigned to this process. */
+  forget(name: PartitionName): void {
+    this.troubles.delete(nameOf(name));
+  }
+
+  /**
+   * Saves the present state of a partition. Callers that arrive during one write share the next.
+   * @returns whether that succeeded. It says nothing about an owner that was dropped meanwhile.
+   */
+  async save(owner: PartitionOwner | undefined): Promise<boolean> {
+    for (;;) {
+      const writer = this.writerOf(owner);
+      const isSaved = await writer.save();
+      // The write may have left out a partition that has moved meanwhile.
+      if (this.writerOf(owner) === writer) return isSaved;
+    }
+  }
+
+  /**
+   * See `Checkpointer.between`. It waits for no partition that writes alone.
+   * @param work must leave out the partitions that are not free
+   */
+  between(work: (isFree: (name: PartitionName) => boolean) => Promise<void>): Promise<void> {
+    return this.shared.between(async () => {
+      const busy = new Set<string>();
+      const idle: Checkpointer[] = [];
+      for (const [{ name }, writer] of this.alone) {
+        if (writer.underWay) busy.add(nameOf(name));
+        else idle.push(writer);
+      }
+      const done = work((name) => !busy.has(nameOf(name)));
+      await Promise.all([done, ...idle.map((writer) => writer.between(() => done))]);
+    });
+  }
+
+  stop(): void {
+    this.stopped = true;
+    for (const writer of [this.shared, ...this.alone.values()]) writer.stop();
+  }
+
+  private writerOf(owner: PartitionOwner | undefined): Checkpointer {
+    return (owner && this.alone.get(owner)) ?? this.shared;
+  }
+
+  /** The failures that still count. Below 0, the partition has also proved itself with full steps. */
+  private failuresOf(name: PartitionName): number {
+    const trouble = this.troubles.get(nameOf(name));
+    if (trouble === undefined) return -1;
+    const now = this.services.clock.monotonicMs();
+    return trouble.failures - Math.floor((now - (trouble.ownedAt ?? now)) / FORGIVE_MS);
+  }
+
+  /** The smallest checkpoints go first, because the cause is probably a large one. */
+  private readonly separate = (error: unknown, smallestFirst: readonly PartitionOwner[]): void => {
+    this.services.log.warn(
+      `A checkpoint has failed, so each of its partitions tries alone: ${messageOf(error)}`,
+    );
+    for (const owner of smallestFirst) this.sendAlone(owner);
+  };
+
+  private readonly sendAlone = (owner: PartitionOwner): void => {
+    this.shared.remove(owner);
+    const writer = this.setApart(owner, 'suspect');
+    writer.add(owner);
+    void writer.save();
+  };
+
+  private setApart(owner: PartitionOwner, as: keyof Checkpointers['turns']): Checkpointer {
+    const { store } = this.services;
+    const writer = new Checkpointer(
+      {
+        write: (checkpoints) => this.turns[as](() => store.write(checkpoints)),
+        isOutage: (error) => store.isOutage(error),
+      },
+      {
+        ...this.services,
+        onFailed: (error) => this.giveUp(owner, error),
+        onWritten: (wasLarge) => {
+          if (!wasLarge) this.rejoin(owner, writer);
+        },
+      },
+    );
+    if (this.stopped) writer.stop();
+    this.alone.set(owner, writer);
+    return writer;
+  }
+
+  private rejoin(owner: PartitionOwner, writer: Checkpointer): void {
+    if (this.alone.get(owner) !== writer || this.failuresOf(owner.name) >= 0) return;
+    this.remove(owner);
+    this.forget(owner.name);
+    this.add(owner);
+  }
+
+  private giveUp(owner: PartitionOwner, cause: unknown): void {
+    if (!this.alone.has(owner)) return;
+    const name = nameOf(owner.name);
+    const failures = Math.min(Math.max(0, this.failuresOf(owner.name)) + 1, MOST_FAILURES);
+    const error = messageOf(cause);
+    this.troubles.set(name, { failures, error });
+    this.services.log.warn(
+      `The checkpoint of ${name} fails, so the partition starts again from its stored state, in smaller steps: ${error}`,
+    );
+    this.services.giveUp(owner, backOffMs(failures, PAUSES));
+  }
+}
