@@ -103,6 +103,7 @@ describe('a failover that loses the last seconds', () => {
     for (const id of ['failed', 'paused', 'changed', 'untouched']) await hook(id);
     await hook('deleted', []);
     keys.revoked = await createKey('revoked');
+    await ask('PUT', 'tenants/acme', {});
     receiver.respond(({ path }) => ({ status: path === '/deleted' ? 500 : 200 }));
     await publish('deleted', ['dead']);
     await eventually(
@@ -127,6 +128,7 @@ describe('a failover that loses the last seconds', () => {
       );
       receiver.respond(() => ({ status: 200 }));
       await ask('DELETE', 'keys/revoked');
+      await ask('DELETE', 'tenants/acme');
       keys.created = await createKey('created');
       await hook('created');
       await ask('DELETE', 'subscriptions/deleted');
@@ -226,6 +228,7 @@ describe('a failover that loses the last seconds', () => {
         'subscription created: created',
         'subscription deleted: deleted',
         'subscription paused: changed',
+        'tenant acme: deleted',
         'topic created: created',
       ]);
     }));

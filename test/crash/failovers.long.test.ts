@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { Millrace } from '@millrace/client';
 
@@ -65,9 +66,7 @@ describe('two instances whose Postgres fails over again and again, under load', 
         `/v1/subscriptions/lake/files?limit=100${cursor}`,
       );
       for (const { url } of page.data) {
-        const text = gunzipSync(
-          await readFile(join(filesDir, url.replace('file:', ''))),
-        ).toString();
+        const text = gunzipSync(await readFile(fileURLToPath(url))).toString();
         for (const line of text.trimEnd().split('\n')) {
           const { message_id: messageId, partition, offset, data } = JSON.parse(line);
           rows.push({ messageId, partition, offset, ...JSON.parse(data) });

@@ -1,9 +1,14 @@
 import { eventually } from '../support/eventually.js';
+import { untilPasses } from '../support/until-passes.js';
 import { RealMillrace } from './support/real-millrace.js';
 import { call } from './support/rest.js';
 
 interface Page {
   readonly events: readonly { readonly event: { readonly type: string } }[];
+}
+
+interface Received {
+  readonly messages: readonly { readonly receipt: string }[];
 }
 
 const TOPIC = '/v1/topics/orders';
@@ -68,6 +73,32 @@ describe('a database that is restored from a backup', () => {
     await expect(ask('GET', '/v1/keys/revoked')).resolves.toBeDefined();
   });
 
+  it('gives a verdict on a receipt from after the backup', async () => {
+    await ask('PUT', '/v1/topics/jobs', { partitions: 1 });
+    await ask('POST', '/v1/subscriptions', { id: 'jobs', topic: 'jobs', kind: 'queue' });
+    await millrace.stop();
+    const restore = await millrace.backUpDatabase();
+    // Each start takes the partition with a higher epoch.
+    let receipts: string[] = [];
+    for (let starts = 0; starts < 2; starts += 1) {
+      await millrace.start();
+      await untilPasses(() => ask('POST', '/v1/topics/jobs/events?type=job', {}));
+      receipts = await untilPasses(async () => {
+        const { messages } = await ask<Received>('POST', '/v1/queues/jobs/receive', {});
+        expect(messages).not.toEqual([]);
+        return messages.map(({ receipt }) => receipt);
+      });
+      await millrace.stop();
+    }
+    await restore();
+
+    settings['MILLRACE_DATABASE_RESTORED'] = 'with-workers';
+    await millrace.start();
+    const ack = () => ask('POST', '/v1/queues/jobs/ack', { receipts }).then(JSON.stringify, String);
+    // 503 means that the receipt waits for an owner with its epoch.
+    await eventually(ack, (response) => /"ok":true|answered 4\d\d/.test(response));
+  });
+
   const failovers = async () =>
     (await ask<{ data: unknown[] }>('GET', '/v1/activity/audit?action=database.failed-over')).data
       .length;
@@ -99,7 +130,6 @@ describe('a database that is restored from a backup', () => {
 
   it('counts as a failover if only Postgres had the lost data, and its declaration is an old one', async () => {
     await ask('PUT', '/v1/topics/reminders', { partitions: 1 });
-    settings['MILLRACE_DATABASE_RESTORED'] = 'last-night';
     const path = '/v1/topics/reminders/scheduled-events?type=reminder&delaySeconds=3600';
     await goBackOver(() => ask('POST', path, {}), 'SIGTERM');
     expect(await ask('GET', '/v1/topics/reminders/scheduled-events')).toMatchObject({ data: [] });

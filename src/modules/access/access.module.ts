@@ -84,9 +84,13 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     PortalLinkStore,
     PutTenant,
     TenantStore,
-    tableSource(tenantsState, TenantEntity, tenantStateOf, (tx, change) =>
-      recordLostChange(tx, change, tenantSubject(change.state)),
-    ),
+    tableSource(tenantsState, TenantEntity, tenantStateOf, (tx, change) => {
+      // A deleted tenant keeps its state, with another status.
+      const isDeletion =
+        change.state.status === 'active' && (change.lost?.status ?? 'active') !== 'active';
+      const kind = isDeletion ? 'deleted' : change.kind;
+      recordLostChange(tx, { ...change, kind }, tenantSubject(change.state));
+    }),
     {
       provide: Cipher,
       useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { raiseEpochsIn } from '#common/database/failover/heartbeat-table.js';
 import { epochAt } from '#common/database/failover/heartbeat.js';
-import { withSession, DATA_FORMAT } from '#common/database/session.js';
+import { withSession, DATA_FORMAT, type Session } from '#common/database/session.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import type { PlatformLog } from '../supervised-process.js';
 
@@ -19,10 +19,30 @@ export const RESTORE_WARNING =
 export const isRestored = (dataDir: string): boolean => existsSync(join(dataDir, RESTORED));
 
 /**
- * At the first start after a restore, raises the owner epochs to the seconds since 2026. Otherwise
- * they would repeat those after the backup, and a worker's receipt for a lost event would
- * acknowledge the new event at its offset (ADR 169). Call it after `bindDatabase`, which ends the
- * earlier tokens, and before any module runs.
+ * Raises the owner epochs of restored modules to the seconds since 2026. Otherwise they would
+ * repeat those after the backup. A worker's receipt for a lost event would then acknowledge the new
+ * event at its offset, or wait for an owner that never comes (ADR 169).
+ * @param atLeast an epoch above those that a failover may have given out since the backup
+ */
+export async function raiseOwnerEpochs(
+  session: Session,
+  modules: readonly string[],
+  atLeast = 1,
+): Promise<void> {
+  const tables = await session.query<{ name: string }[]>(
+    `SELECT format('%I.%I', schemaname, tablename) AS name FROM pg_tables
+     WHERE schemaname = ANY ($1) AND tablename = 'partition_floors'`,
+    [modules],
+  );
+  const epoch = Math.max(atLeast, epochAt(Date.now()));
+  for (const { name } of tables)
+    await session.query(`${DATA_FORMAT}; ${raiseEpochsIn(name, 'owner_epoch', epoch)}`);
+}
+
+/**
+ * At the first start after `millrace restore`, raises the owner epochs of all modules, also of those
+ * that do not run now. Call it after `bindDatabase`, which ends the earlier tokens, and before any
+ * module runs.
  */
 export async function completeRestore(
   dataDir: string,
@@ -30,16 +50,7 @@ export async function completeRestore(
   log: PlatformLog,
 ): Promise<void> {
   if (!isRestored(dataDir)) return;
-  await withSession(databaseUrl, async (session) => {
-    const tables = await session.query<{ name: string }[]>(
-      `SELECT format('%I.%I', schemaname, tablename) AS name FROM pg_tables
-       WHERE schemaname = ANY ($1) AND tablename = 'partition_floors'`,
-      [moduleNames],
-    );
-    const epoch = Math.max(1, epochAt(Date.now()));
-    for (const { name } of tables)
-      await session.query(`${DATA_FORMAT}; ${raiseEpochsIn(name, 'owner_epoch', epoch)}`);
-  });
+  await withSession(databaseUrl, (session) => raiseOwnerEpochs(session, moduleNames));
   await rm(join(dataDir, RESTORED));
   log.warn(
     `This is the first start after a restore. Later events are gone, and later deliveries may come again. ${RESTORE_WARNING}`,

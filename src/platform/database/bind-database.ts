@@ -2,7 +2,7 @@ import { escapeIdentifier } from 'pg';
 import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
 import type { Settings } from '#common/config/settings.js';
 import { acceptRestore } from '#common/database/failover/heartbeat-table.js';
-import type { Heartbeat } from '#common/database/failover/heartbeat.js';
+import { EPOCH_STEP, isPlausible, type Heartbeat } from '#common/database/failover/heartbeat.js';
 import { ForeignSchema, NO_PRIVILEGE } from '#common/database/migrate-schema.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
 import { newUid } from '#common/entities/ids.js';
@@ -13,7 +13,7 @@ import type {
   InstallationFacts,
   SharedKeys,
 } from '#kafka/transport/installation/installation-log.js';
-import { isRestored, RESTORE_WARNING } from '../backup/after-restore.js';
+import { isRestored, raiseOwnerEpochs, RESTORE_WARNING } from '../backup/after-restore.js';
 import { moveInto, requireOpen } from '../migrate/gates.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey } from './encryption-key.js';
@@ -168,6 +168,11 @@ async function acceptRestores(
           newName,
           isCertain,
         });
+        // At its first start, a module has no earlier owners.
+        if (!known.homes.has(each)) continue;
+        const last = known.heartbeats.get(each);
+        const epoch = last !== undefined && isPlausible(last, Date.now()) ? last.epoch : 0;
+        await raiseOwnerEpochs(session, [each], epoch + EPOCH_STEP);
       }
     });
   if (declared.length > 0)

@@ -39,7 +39,8 @@ function list(session: Session, { last = WEEK_SECONDS, ...filter }: AuditOptions
       at,
       key: actor?.keyId ?? '(operator)',
       action,
-      subject: subject.id,
+      // Other actions begin with the subject's type.
+      subject: action === 'change.lost' ? `${subject.type} ${subject.id}` : subject.id,
       tenant: subject.tenant,
       details: Object.keys(details).length > 0 ? details : null,
     }),

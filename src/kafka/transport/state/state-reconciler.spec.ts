@@ -89,9 +89,10 @@ describe('differences between a database and its topic', () => {
     table.displace('forged');
     const uids = ['changed', 'deleted', 'missing', 'undone before', 'behind', 'upgraded'];
     const rows = rowsOf(...uids.map((uid) => ({ uid, version: 2, state: uid })));
-    expect(lostChanges(await differences(rows, table, none), table)).toEqual(
-      ['changed', 'deleted', 'missing', 'created'].map((kind) => ({ kind, state: kind })),
-    );
+    expect(lostChanges(await differences(rows, table, none), table)).toEqual([
+      { kind: 'changed', state: 'changed', lost: 'lost' },
+      ...['deleted', 'missing', 'created'].map((kind) => ({ kind, state: kind })),
+    ]);
   });
 });
 

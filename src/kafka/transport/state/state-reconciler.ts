@@ -82,7 +82,11 @@ export function lostChanges<State>(
     if (state === null) return inTopic === undefined ? [] : [{ kind: 'created', state: inTopic }];
     if (table.versionOf(uid) === undefined) return [{ kind: 'missing', state }];
     if (!raisesRow || isSameState(inTopic, state)) return [];
-    return [{ kind: inTopic === undefined ? 'deleted' : 'changed', state }];
+    return [
+      inTopic === undefined
+        ? { kind: 'deleted', state }
+        : { kind: 'changed', state, lost: inTopic },
+    ];
   });
 }
 

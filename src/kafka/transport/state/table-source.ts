@@ -22,6 +22,8 @@ export interface LostChange<State> {
   readonly kind: 'created' | 'changed' | 'deleted' | 'missing';
   /** The row's state. For `created` it is the topic's, because there is no row. */
   readonly state: State;
+  /** Only for `changed`: the topic's state, which is not signed. */
+  readonly lost?: State;
 }
 
 /**
