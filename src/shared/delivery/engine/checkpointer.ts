@@ -139,6 +139,11 @@ export class Checkpointer {
     return this.running;
   }
 
+  /** For how long the running write has lasted; 0: there is none. */
+  get runningMs(): number {
+    return this.running === undefined ? 0 : performance.now() - this.writtenAt;
+  }
+
   /** False if the last write has met an outage. */
   get healthy(): boolean {
     return this.pauseMs === EVERY_MS;

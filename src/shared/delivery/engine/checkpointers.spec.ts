@@ -14,6 +14,7 @@ class World {
   bad: string | undefined = 'bad';
   /** A refusal waits for it, like a statement for its timeout. */
   refusing: Promise<void> | undefined;
+  onWrite = ignore;
   readonly tried: string[] = [];
   readonly stored = new Map<string, number>();
   readonly givenUp: [topic: string, pauseMs: number][] = [];
@@ -72,6 +73,8 @@ class World {
 
   private async write(checkpoints: readonly PartitionCheckpoint[]): Promise<[]> {
     this.tried.push(checkpoints.map(({ topic }) => topic).join());
+    // The caller notes its running write after the first wait.
+    queueMicrotask(this.onWrite);
     if (this.isDown || checkpoints.some(({ topic }) => topic === this.bad)) {
       await this.refusing;
       throw new Error('Refused.');
@@ -142,6 +145,33 @@ describe('a checkpoint that fails for one partition', () => {
     expect(await saving).toBe(true);
   });
 
+  it('lets a request wait for a quick write of its next owner', async () => {
+    await world.own('bad').saveFloor(1);
+    world.bad = undefined;
+    const next = world.own('bad');
+    const wasFree = new Promise((resolve) => {
+      world.onWrite = () => void world.all.between(async (isFree) => resolve(isFree(next.name)));
+    });
+    await next.saveFloor(1);
+    expect(await wasFree).toBe(true);
+  });
+
+  it('is not forgiven for the time in which its write hangs', async () => {
+    await world.own('bad').saveFloor(1);
+    const next = world.own('bad');
+    const refuse = world.delayRefusals();
+    const hanging = next.saveFloor(1);
+    await eventually(
+      () => world.tried.length,
+      (count) => count === 3,
+    );
+    world.now += 3 * FORGIVE_MS;
+    expect(world.all.troubleOf(next.name)).toBeDefined();
+    refuse();
+    await hanging;
+    expect(world.givenUp.map(([, pauseMs]) => pauseMs)).toEqual([1_000, 2_000]);
+  });
+
   it('returns later and in smaller steps each time, and recovers step by step', async () => {
     for (let round = 0; round < 2; round += 1) await world.own('bad').saveFloor(1);
     expect(world.givenUp.map(([, pauseMs]) => pauseMs)).toEqual([1_000, 2_000]);
@@ -177,6 +207,18 @@ describe('a large checkpoint', () => {
     await hanging;
     expect(await world.own('large', LARGE + 1).saveFloor(1)).toBe(true);
     expect([world.tried, world.stored.get('large')]).toEqual([['small', 'bad', 'large'], 1]);
+  });
+
+  it('does not hold up the partitions of a shared write that has failed', async () => {
+    const refuse = world.delayRefusals();
+    const hanging = world.own('bad', LARGE + 1).saveFloor(1);
+    await world.hasTried('bad');
+    world.refusing = undefined;
+    world.bad = 'worse';
+    const saves = ['worse', 'good'].map((topic) => world.own(topic).saveFloor(1));
+    expect((await Promise.all(saves))[1]).toBe(true);
+    refuse();
+    await hanging;
   });
 });
 

@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 
 import { backOffMs } from '#common/async/back-off.js';
+import { waitAtMost } from '#common/async/wait.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { Clock } from '#common/time/clock.js';
 import type { AwaitedEvents } from '#shared/subscriptions/waits/awaited-events.js';
@@ -16,6 +17,8 @@ const MOST_FAILURES = 6;
 const PAUSES = { firstMs: 1_000, longestMs: 30_000 };
 /** Each failure divides the live reader's window by this. */
 const SHRINK = 4;
+/** Seeks and redrives wait so long for a lone write, and then go on without its partition. */
+const HANGS_MS = 1_000;
 
 /** The failed checkpoints of one partition. It outlasts the partition's owners. */
 interface Trouble {
@@ -23,7 +26,12 @@ interface Trouble {
   readonly error: string;
   /** When the partition was acquired again, monotonic; undefined: not yet. */
   ownedAt?: number;
+  /** Since when a write has not succeeded, monotonic. Waiting proves nothing, so it forgives nothing. */
+  writingSince?: number | undefined;
 }
+
+/** Why a partition writes alone: its shared write has failed, is large, or has failed alone. */
+type Reason = 'suspect' | 'large' | 'troubled';
 
 /** Dependencies of `Checkpointers`. */
 export interface CheckpointServices {
@@ -47,15 +55,18 @@ export class Checkpointers {
   private readonly shared: Checkpointer;
   private readonly alone = new Map<PartitionOwner, Checkpointer>();
   private readonly troubles = new Map<string, Trouble>();
-  /** Lone writes take turns, to spare connections. A suspect waits for no partition with a trouble. */
-  private readonly turns = { suspect: pLimit(1), troubled: pLimit(1) };
+  /**
+   * Lone writes take turns, to spare connections. Each reason has its own turns, so that a small
+   * checkpoint waits for none that is likely to reach the timeout.
+   */
+  private readonly turns = { suspect: pLimit(1), large: pLimit(1), troubled: pLimit(1) };
   private stopped = false;
 
   constructor(private readonly services: CheckpointServices) {
     this.shared = new Checkpointer(services.store, {
       ...services,
       onFailed: this.separate,
-      onLarge: this.sendAlone,
+      onLarge: (owner) => this.sendAlone(owner, 'large'),
     });
   }
 
@@ -96,6 +107,7 @@ export class Checkpointers {
     const trouble = this.troubles.get(nameOf(owner.name));
     if (trouble === undefined) return;
     trouble.ownedAt ??= this.services.clock.monotonicMs();
+    trouble.writingSince = undefined;
     this.setApart(owner, 'troubled');
   }
 
@@ -128,20 +140,33 @@ export class Checkpointers {
   }
 
   /**
-   * See `Checkpointer.between`. It waits for no partition that writes alone.
+   * See `Checkpointer.between`. It does not wait for a lone write that hangs.
    * @param work must leave out the partitions that are not free
    */
-  between(work: (isFree: (name: PartitionName) => boolean) => Promise<void>): Promise<void> {
-    return this.shared.between(async () => {
-      const busy = new Set<string>();
-      const idle: Checkpointer[] = [];
-      for (const [{ name }, writer] of this.alone) {
-        if (writer.underWay) busy.add(nameOf(name));
-        else idle.push(writer);
-      }
-      const done = work((name) => !busy.has(nameOf(name)));
-      await Promise.all([done, ...idle.map((writer) => writer.between(() => done))]);
-    });
+  async between(work: (isFree: (name: PartitionName) => boolean) => Promise<void>): Promise<void> {
+    let release!: () => void;
+    const released = new Promise<void>((resolve) => (release = resolve));
+    const held = new Set<Checkpointer>();
+    const hold = (writer: Checkpointer) =>
+      new Promise<void>((onHeld) => {
+        void writer.between(() => {
+          held.add(writer);
+          onHeld();
+          return released;
+        });
+      });
+    try {
+      // A busy partition's writes follow each other without a break, so we must ask for one.
+      const quick = [...this.alone.values()].filter(({ runningMs }) => runningMs < HANGS_MS);
+      if (quick.length > 0) await waitAtMost(HANGS_MS, Promise.all(quick.map(hold)));
+      await this.shared.between(() => {
+        const busy = [...this.alone].filter(([, writer]) => !held.has(writer));
+        const names = new Set(busy.map(([{ name }]) => nameOf(name)));
+        return work((name) => !names.has(nameOf(name)));
+      });
+    } finally {
+      release();
+    }
   }
 
   stop(): void {
@@ -157,7 +182,7 @@ export class Checkpointers {
   private failuresOf(name: PartitionName): number {
     const trouble = this.troubles.get(nameOf(name));
     if (trouble === undefined) return -1;
-    const now = this.services.clock.monotonicMs();
+    const now = trouble.writingSince ?? this.services.clock.monotonicMs();
     return trouble.failures - Math.floor((now - (trouble.ownedAt ?? now)) / FORGIVE_MS);
   }
 
@@ -166,21 +191,27 @@ export class Checkpointers {
     this.services.log.warn(
       `A checkpoint has failed, so each of its partitions tries alone: ${messageOf(error)}`,
     );
-    for (const owner of smallestFirst) this.sendAlone(owner);
+    for (const owner of smallestFirst) this.sendAlone(owner, 'suspect');
   };
 
-  private readonly sendAlone = (owner: PartitionOwner): void => {
+  private sendAlone(owner: PartitionOwner, as: Reason): void {
     this.shared.remove(owner);
-    const writer = this.setApart(owner, 'suspect');
+    const writer = this.setApart(owner, as);
     writer.add(owner);
     void writer.save();
-  };
+  }
 
-  private setApart(owner: PartitionOwner, as: keyof Checkpointers['turns']): Checkpointer {
-    const { store } = this.services;
+  private setApart(owner: PartitionOwner, as: Reason): Checkpointer {
+    const { store, clock } = this.services;
+    const trouble = this.troubles.get(nameOf(owner.name));
     const writer = new Checkpointer(
       {
-        write: (checkpoints) => this.turns[as](() => store.write(checkpoints)),
+        write: async (checkpoints) => {
+          if (trouble) trouble.writingSince ??= clock.monotonicMs();
+          const fenced = await this.turns[as](() => store.write(checkpoints));
+          if (trouble) trouble.writingSince = undefined;
+          return fenced;
+        },
         isOutage: (error) => store.isOutage(error),
       },
       {

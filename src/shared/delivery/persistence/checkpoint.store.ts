@@ -56,9 +56,13 @@ import { requestedRetries, endRequestedRetries, retryOperations } from './reques
 import { resultsWithFloors, storeResults } from './results.js';
 import { moveLane, requestedSeeks } from './seeks.js';
 
-/** A statement's timeout and a lack of memory. One large checkpoint can cause these too. */
-const MAY_BE_CONTENT: ReadonlySet<string | undefined> = new Set(['57014', '53200']);
+/** A statement's timeout, a lack of memory, and `temp_file_limit`. One large checkpoint can cause these too. */
+const MAY_BE_CONTENT: ReadonlySet<string | undefined> = new Set(['57014', '53200', '53400']);
 const PROBE_MS = 1_000;
+/** Checkpoints and their triggers write to most of the schema's tables. */
+const LOCK_TABLES = `DO $$ BEGIN EXECUTE (
+  SELECT format('LOCK %s IN ROW EXCLUSIVE MODE', string_agg(quote_ident(tablename), ', '))
+  FROM pg_tables WHERE schemaname = current_schema()); END $$`;
 
 /**
  * Stores checkpoints in the schema of a module. Transactions cannot deadlock: all wait first for a
@@ -115,7 +119,7 @@ export class PostgresCheckpointStore implements CheckpointStore {
     const probe = this.dataSource.transaction(async (manager) => {
       await limitLockWaits(manager, PROBE_MS);
       await keepSubscriptions(manager);
-      await manager.query(`LOCK partition_floors, lanes, pending_records IN ROW EXCLUSIVE MODE`);
+      await manager.query(LOCK_TABLES);
       return true;
     });
     return !(await waitAtMost(PROBE_MS, probe).catch(() => false));

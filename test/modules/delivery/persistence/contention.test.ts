@@ -188,9 +188,10 @@ describe('concurrent transactions', () => {
         () => store.isOutage(error),
         (isOutage) => !isOutage,
       );
-    await whileLocked(`LOCK pending_records IN SHARE MODE`, [], async () => {
-      expect(await store.isOutage(timeout)).toBe(true);
-    });
+    for (const table of ['pending_records', 'operations'])
+      await whileLocked(`LOCK ${table} IN SHARE MODE`, [], async () => {
+        expect(await store.isOutage(timeout)).toBe(true);
+      });
     const lost = await errorOf(`SELECT pg_terminate_backend(pg_backend_pid())`);
     expect(await store.isOutage(lost)).toBe(true);
   });
