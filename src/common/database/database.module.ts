@@ -48,7 +48,7 @@ function openDataSource(
   return waitForPostgres(url, open, { onWaiting: (message) => logger.warn(message) });
 }
 
-/** What all modules of a process share, because they have the same database. */
+/** All modules of a process share these, because they have the same database. */
 @Global()
 @Module({ providers: [RowProbe, FailoverWatch], exports: [RowProbe, FailoverWatch] })
 export class SharedDatabaseModule {}

@@ -1,4 +1,4 @@
-/** What people must know of a failover. The log, `/readyz` and the notification all say this. */
+/** Describes a failover for operators, in the log, `/readyz` and the notification. */
 export const describeFailover = ({
   since,
   until,

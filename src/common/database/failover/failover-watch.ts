@@ -66,7 +66,7 @@ export class FailoverWatch {
     return windows.sort((one, other) => one.until.localeCompare(other.until)).at(-1);
   }
 
-  /** What the process has last read of a module's heartbeat. Its first connection reads it. */
+  /** The last reading of a module's heartbeat. The module's first connection takes one. */
   readingOf(module: string): Reading {
     return this.readings.get(module)!;
   }

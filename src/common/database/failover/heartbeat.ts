@@ -41,7 +41,7 @@ export interface StoredHeartbeat extends Heartbeat {
 }
 
 /**
- * What it means if a state topic has a change that the schema lacks.
+ * Says why a state topic may have a change that the schema lacks.
  * - `trusted`: the record is forged, or the operator has restored the database. The rows win.
  * - `restarted`: the server is another one, and the record would prove that it has lost commits.
  * - `failed-over`: the change was lost.

@@ -647,7 +647,7 @@ export class PullSubscriber extends Subscriber {
     const { closings } = this.all;
     const wasComplete = !this.lacksLeases;
     for (const { name } of runs) lanes.get(name.partition)?.unanswered.add(name.number);
-    const leasedIn = runs.map(({ name }) => name.partition);
+    const leasedIn = [...new Set(runs.map(({ name }) => name.partition))];
     const isSaved = await this.save(this.hasFlowControl ? [...lanes.keys()] : leasedIn);
     if (isBulk) await this.services.bulk.turn();
     const isKept = this.all.closings === closings;
