@@ -11,7 +11,12 @@ import { freshDatabase } from '../support/fresh-database.js';
 import { RealMillrace } from './support/real-millrace.js';
 
 const SAGA = join(import.meta.dirname, '../../examples/shop/saga');
-const VICTIMS = [1, 2].flatMap(() => ['payments', 'shipping', 'payments', 'shipping', 'millrace']);
+const VICTIMS = [
+  ...[1, 2].flatMap(() =>
+    ['payments', 'shipping', 'payments', 'shipping', 'millrace'].map((name) => () => crash(name)),
+  ),
+  ...[1, 2, 3, 4, 5].flatMap(() => ['payments', 'shipping'].map((name) => () => restart(name))),
+];
 /** The carrier refuses every tenth order. */
 const ORDERS = Array.from({ length: 1_000 }, (_, index) => ({
   id: String(index),
@@ -44,6 +49,13 @@ async function crash(name: string): Promise<void> {
   }
 }
 
+async function restart(name: string): Promise<void> {
+  const child = services.get(name)!;
+  child.kill('SIGTERM');
+  expect(await once(child, 'exit')).toEqual([0, null]);
+  await start(name);
+}
+
 beforeAll(async () => {
   const database = await freshDatabase();
   shop = await new DataSource({ type: 'postgres', url: database.url }).initialize();
@@ -54,6 +66,7 @@ beforeAll(async () => {
   const { url, adminKey } = millrace;
   settings['MILLRACE_HTTP_PORT'] = new URL(url!).port;
   client = new Millrace({ url, apiKey: adminKey, onRetry() {} });
+  await client.tenants.put('customer3', { limits: { eventsPerSecond: 5 } });
   // The timeout is shorter than a lease, so after each kill, timeouts and shipments compete.
   env = {
     DATABASE_URL: database.url,
@@ -77,17 +90,17 @@ const place = (data: (typeof ORDERS)[number]) =>
   });
 const rowsIn = async (table: string) => (await shop.query(`SELECT FROM ${table}`)).length as number;
 
-it('charges 1,000 orders once, and ships or refunds each once, through kills', async () => {
+it('charges 1,000 orders once, and ships or refunds each once, through kills, restarts and a rate limit', async () => {
   const [victims, waiting] = [[...VICTIMS], [...ORDERS]];
   while (victims.length > 0) {
-    const chargesAtKill = ORDERS.length - waiting.length + randomInt(-30, 60);
+    const chargesAtKill = ORDERS.length - waiting.length + randomInt(-15, 30);
     const placing = Promise.all(waiting.splice(0, ORDERS.length / VICTIMS.length).map(place));
     await eventually(
       () => rowsIn('payments.ledger WHERE cents > 0'),
       (rows) => rows >= chargesAtKill,
       120,
     );
-    await Promise.all([placing, crash(victims.splice(randomInt(victims.length), 1)[0]!)]);
+    await Promise.all([placing, victims.splice(randomInt(victims.length), 1)[0]!()]);
   }
   await eventually(
     () => rowsIn('shipping.orders'),

@@ -1,4 +1,4 @@
-import { RejectMessage, type CloudEvent, type Message } from '@millrace/client';
+import { RejectMessage, type CloudEvent, type Message, type WorkHandler } from '@millrace/client';
 import { expressWebhook, type WebhookMessage } from '@millrace/client/webhooks';
 import express from 'express';
 import { once } from 'node:events';
@@ -47,6 +47,21 @@ describe('the cause of an event', () => {
         causationid: data,
         causationsubscription: id,
       });
+  });
+
+  it("is a handler's message in its own `publish`, also when another job calls it", async () => {
+    const { client, topic, next, id, effects } = await setUp();
+    await Promise.all([client.publish(topic, {}), client.publish(topic, {})]);
+    // Like a shared rate limiter or emitter, it runs each callback in the context of the last caller.
+    const callbacks: (() => unknown)[] = [];
+    const handle: WorkHandler = async ({ messageId: data }, { publish }) => {
+      if (callbacks.push(() => publish(next, { data })) === 2)
+        await Promise.all(callbacks.map((call) => call()));
+    };
+    inBackground((signal) => client.work(id, handle, { topic, concurrency: 2, signal }));
+
+    for (const { data, ...event } of await effects(2))
+      expect(event).toMatchObject({ causationid: data, causationsubscription: id });
   });
 
   it.each([true, false])("is set in a stream's handler: %s", async (correlation) => {

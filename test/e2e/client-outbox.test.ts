@@ -128,6 +128,72 @@ describe("the client's outbox", () => {
     expect({ rounds, errors }).toEqual({ rounds: [8, 6, 1], errors: [] });
   });
 
+  it('lets other rows pass those of a tenant that is over its rate, and keeps the order', async () => {
+    const tenant = `slow-${topic}`.toLowerCase().replaceAll(/[^\w-]/g, '-');
+    const limit = (limits: object) => millrace().library().tenants.put(tenant, { limits });
+    await limit({ eventsPerSecond: 1 });
+    // Three rounds of rows. The first batch may overdraw the allowance, which then lasts minutes.
+    const many = Array.from({ length: 600 }, (_, index) => `x${index}`);
+    await commit(many, { tenant, key: undefined });
+    await commit(['k1', 'k2'], { tenant });
+    await commit(['k3', 'o1', 'o2']);
+    const errors: unknown[] = [];
+    const warnings: string[] = [];
+    const logger = {
+      warn: (text: string) => warnings.push(text),
+      error: (error: unknown) => errors.push(error),
+    };
+    const stop = relay({ leaseSeconds: 600 }, outbox(pool, millrace().library({ logger })));
+    const left = await rowsLeft(403);
+    await stop();
+    expect([left[0].error, warnings[0]]).toEqual(Array(2).fill(expect.stringContaining(tenant)));
+    await limit({});
+    relay();
+    await rowsLeft(0);
+    const all = [];
+    const log = millrace().library().tail(topic, { to: 'latest' });
+    for await (const { event } of log) all.push(event.id);
+    expect(all.filter((id) => id[0] !== 'x')).toEqual(['o1', 'o2', 'k1', 'k2', 'k3']);
+    expect({ stored: all.length, errors }).toEqual({ stored: 605, errors: [] });
+  });
+
+  it('finishes its request at a stop, and begins no other', async () => {
+    await commit(['a1', 'b1', 'a2']);
+    let stopped: Promise<unknown> | undefined;
+    const slow = millrace().library({
+      async fetch(url, init) {
+        const response = await fetch(url, init);
+        stopped ??= stop();
+        return response;
+      },
+    });
+    const stop = relay({ leaseSeconds: 600 }, outbox(pool, slow));
+    await eventually(() => stopped !== undefined, Boolean);
+    await stopped;
+    expect(await labels()).toEqual(['a1', 'b1']);
+    relay();
+    await rowsLeft(0);
+    expect(await labels()).toEqual(['a1', 'b1', 'a2']);
+  });
+
+  it('gives way to another relay if its own key is revoked', async () => {
+    const { id, key } = await millrace()
+      .library()
+      .keys.create({ scopes: ['publish'] });
+    await millrace().library().keys.revoke(id);
+    await commit(['a1', 'a2', 'b1']);
+    // Old rows would otherwise pause for a minute.
+    await pool.query("UPDATE millrace_outbox SET added_at = now() - interval '1 h'");
+    const errors: unknown[] = [];
+    const revoked = outbox(pool, millrace().library({ apiKey: key }));
+    relay({ leaseSeconds: 600, onError: (error) => errors.push(error) }, revoked);
+    await eventually(() => errors.length, Boolean);
+    relay({ leaseSeconds: 600 });
+    await rowsLeft(0);
+    expect(await labels()).toEqual(['a1', 'b1', 'a2']);
+    expect(errors[0]).toMatchObject({ status: 401 });
+  });
+
   it('takes over from a frozen relay', async () => {
     await commit(['a1', 'a2']);
     let thaw: (() => void) | undefined;

@@ -15,8 +15,17 @@ import { useMillrace } from '../support/use-millrace.js';
 
 const millrace = useMillrace();
 const ROOT = resolve(import.meta.dirname, '../..');
-/** The newest that run on Node 20. They take 400 MB, so the root's lockfile does not have them. */
+/** They run on Node 20, and take 400 MB, so the root's lockfile does not have them. */
 const PACKAGES = [
+  'sequelize@6.37.8',
+  'knex@3.3.0',
+  '@mikro-orm/core@7.2.16',
+  '@mikro-orm/postgresql@7.2.16',
+  'nestjs-cls@6.3.1',
+  '@nestjs-cls/transactional@3.3.0',
+  '@nestjs-cls/transactional-adapter-typeorm@1.4.1',
+  '@nestjs-cls/transactional-adapter-prisma@1.4.1',
+  'typeorm-transactional@0.5.0',
   'prisma@7.10.1',
   '@prisma/client@7.10.1',
   '@prisma/adapter-pg@7.10.1',
@@ -26,8 +35,10 @@ const PACKAGES = [
   'postgres@4.4.0',
   'pg@8.23.1',
 ];
-const WITH_TOOLS = ['TypeORM', 'Prisma', 'Kysely', 'Drizzle on pg'];
-const LIBRARIES = ['pg', ...WITH_TOOLS, 'Drizzle on postgres.js'];
+const MIKRO_ORM_6 = ['@mikro-orm/postgresql@6.4.14', '@mikro-orm/core@6.4.14'];
+const WITH_TOOLS = ['TypeORM', 'Prisma', 'Kysely', 'Drizzle on pg', 'MikroORM 6', 'MikroORM 7'];
+const LIBRARIES = ['pg', ...WITH_TOOLS, 'Drizzle on postgres.js', 'Sequelize', 'Knex'];
+const WITH_CONTEXT = ['nestjs-cls on TypeORM', 'nestjs-cls on Prisma', 'typeorm-transactional'];
 const hasPgBouncer = spawnSync('pgbouncer', ['--version']).status === 0;
 
 // The programs in orms/ run in a project that has the real libraries.
@@ -54,12 +65,19 @@ describe('the outbox and the inbox', () => {
     expectToPass('suite.js', library, url, await millrace().createTopic({ partitions: 1 }));
 
   beforeAll(async () => {
-    project = await mkdtemp(join(await npmPackages(...PACKAGES, '--ignore-scripts'), 'project-'));
+    const installed = await npmPackages(...PACKAGES, '--ignore-scripts', '--legacy-peer-deps');
+    project = await mkdtemp(join(installed, 'project-'));
     await cp(join(import.meta.dirname, 'orms'), project, { recursive: true });
     await writeFile(join(project, 'package.json'), '{"type":"module"}');
     await mkdir(join(project, 'node_modules'));
-    for (const name of ['@millrace', '@nestjs', 'typeorm'])
+    for (const name of ['@millrace', '@nestjs', 'typeorm', 'reflect-metadata', 'rxjs'])
       await symlink(join(ROOT, 'node_modules', name), join(project, 'node_modules', name));
+    // From here, these find the same Nest and TypeORM as the application.
+    for (const name of ['nestjs-cls', '@nestjs-cls', 'typeorm-transactional'])
+      await cp(join(installed, 'node_modules', name), join(project, 'node_modules', name), {
+        recursive: true,
+      });
+    await symlink(await npmPackages(...MIKRO_ORM_6), join(project, 'mikro-orm-6'));
     for (const name of ['libraries', 'suite', 'migrations']) {
       const { code } = await transformFile(join(project, `${name}.ts`), {
         swcrc: false,
@@ -86,7 +104,9 @@ describe('the outbox and the inbox', () => {
     await expectToPass(join(ROOT, 'node_modules/typescript-native/bin/tsc'));
   });
 
-  it.each(LIBRARIES)('work with %s', (library) => expectSuiteToPass(library, database.url));
+  it.each([...LIBRARIES, ...WITH_CONTEXT])('work with %s', (library) =>
+    expectSuiteToPass(library, database.url),
+  );
 
   it.each(WITH_TOOLS)('survive the migrations of %s', (library) =>
     expectToPass('migrations.js', library, database.url),

@@ -42,10 +42,14 @@ export async function runService(name, tables, steps) {
   const queue = `checkout-${name}`;
   const filter = { any: Object.keys(steps).map((type) => ({ exact: { type } })) };
   await millrace.subscriptions.ensureQueue(queue, { topic: 'checkout', filter });
+  const stop = new AbortController();
+  const { signal } = stop;
+  for (const each of ['SIGINT', 'SIGTERM']) process.once(each, () => stop.abort());
   console.log(`ready: ${name}`);
   const onError = (error, { key }) => console.log(`order ${key}: ${error.message}`);
   await Promise.all([
-    millrace.work(queue, handle, { concurrency: 5, leaseSeconds: 10, onError }),
-    outgoing.relay(),
+    millrace.work(queue, handle, { concurrency: 5, leaseSeconds: 10, onError, signal }),
+    outgoing.relay({ signal }),
   ]);
+  await pool.end();
 }

@@ -1,5 +1,6 @@
 import { findDevServer } from './dev-server.js';
 import {
+  argumentInvalid,
   connectionFailed,
   consoleLogger,
   errorOf,
@@ -59,8 +60,6 @@ const MAX_BACKOFF_MS = 5_000;
 const MAX_RETRY_AFTER_MS = 3_600_000;
 const WARN_EVERY_MS = 10_000;
 
-const invalid = (message: string) => new MillraceError('CLIENT.ARGUMENT_INVALID', message);
-
 function textOf(value: unknown): string {
   if (value instanceof Date) return value.toISOString();
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
@@ -70,7 +69,7 @@ function addressOf({ path, params, query, token }: Call): string {
   const filled = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => {
     const value = String(params?.[name] ?? '');
     // These would lead to another route.
-    if (/^\.{0,2}$/.test(value)) throw invalid(`${path} needs a valid "${name}".`);
+    if (/^\.{0,2}$/.test(value)) throw argumentInvalid(`${path} needs a valid "${name}".`);
     return encodeURIComponent(value);
   });
   if (!query && !token) return filled;
@@ -110,18 +109,22 @@ export class Connection {
       '',
     );
     if (!/^https?:\/\/[^@?#]+$/.test(this.url) || !URL.canParse(this.url))
-      throw invalid(
+      throw argumentInvalid(
         'The address of Millrace must look like http://host:8080 or https://host/path.',
       );
-    if (new URL(this.url).pathname === '/v1') throw invalid('Give the address without /v1.');
+    if (new URL(this.url).pathname === '/v1')
+      throw argumentInvalid('Give the address without /v1.');
     this.#apiKey = (options.apiKey ?? (env['MILLRACE_API_KEY'] || undefined))?.trim();
-    if (/[^!-~]/.test(this.#apiKey ?? '')) throw invalid('The API key has invalid characters.');
+    if (/[^!-~]/.test(this.#apiKey ?? ''))
+      throw argumentInvalid('The API key has invalid characters.');
     this.logger = options.logger ?? consoleLogger;
-    if (!this.logger.warn || !this.logger.error) throw invalid('The logger needs warn and error.');
+    if (!this.logger.warn || !this.logger.error)
+      throw argumentInvalid('The logger needs warn and error.');
     this.#onRetry = options.onRetry ?? retryWarning(this.logger);
     this.#fetch = options.fetch;
     this.correlation = options.correlation ?? true;
-    if (typeof this.correlation !== 'boolean') throw invalid('Set correlation to true or false.');
+    if (typeof this.correlation !== 'boolean')
+      throw argumentInvalid('Set correlation to true or false.');
   }
 
   /**

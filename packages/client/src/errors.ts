@@ -123,7 +123,11 @@ export const consoleLogger: Logger = {
   error: logError,
 };
 
+/** The error for a call that the client refuses. */
+export const argumentInvalid = (message: string, cause?: unknown): MillraceError =>
+  new MillraceError('CLIENT.ARGUMENT_INVALID', message, { cause });
+
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID, unless the condition holds */
 export function requireThat(condition: unknown, message: string): asserts condition {
-  if (!condition) throw new MillraceError('CLIENT.ARGUMENT_INVALID', message);
+  if (!condition) throw argumentInvalid(message);
 }

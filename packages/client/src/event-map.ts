@@ -52,12 +52,12 @@ export type QueueMessageOf<Events, Type extends Expected<Events> = Expected<Even
   Type
 >;
 
-type HandlerOf<Given> = (message: Given, lease: WorkContext) => unknown;
+type HandlerOf<Given, Events> = (message: Given, lease: WorkContext<Events>) => unknown;
 
 /** A queue's handlers by event type. Without a map, each handler may declare its own payload. */
 export type HandlersOf<Events> = IfMapped<
   Events,
-  { readonly [Type in keyof Events]?: HandlerOf<WithEvent<QueueMessage, Events, Type>> },
+  { readonly [Type in keyof Events]?: HandlerOf<WithEvent<QueueMessage, Events, Type>, Events> },
   Readonly<Record<string, WorkHandler<AnyEvents>>>
 >;
 

@@ -1,5 +1,5 @@
 /** `@millrace/client/inbox`: handles each message once, in the application's transaction. */
-import { connect, creationOf, tableIn } from './database.js';
+import { connect, creationOf, probe, tableIn, wrongWrapper } from './database.js';
 import type { Database, TableOptions, Transaction } from './database.js';
 import { logError, requireThat } from './errors.js';
 import { known, noMore } from './options.js';
@@ -23,7 +23,10 @@ export interface InboxMessage {
 
 /** An inbox in the application's Postgres. */
 export interface Inbox {
-  /** Creates the table if it is missing. Several processes may call it at once. */
+  /**
+   * Creates the table if it is missing. Several processes may call it at once.
+   * @throws MillraceError CLIENT.ARGUMENT_INVALID if a wrapper of the database answers wrongly
+   */
   setup(): Promise<void>;
   /**
    * Runs the handler, unless the consumer has committed this message. It waits for a concurrent
@@ -45,7 +48,7 @@ const SAVEPOINT = 'SAVEPOINT millrace_inbox';
 const OVERLAP = 'Calls of once() in one transaction cannot overlap. Await each before the next.';
 
 /** The running call of each transaction. The savepoints of two calls would undo each other's work. */
-const running = new WeakMap<Transaction, { isAlone: boolean }>();
+const running = new WeakMap<object, { isAlone: boolean }>();
 
 function statementsFor(schema?: string) {
   const table = tableIn(schema, 'millrace_inbox');
@@ -57,7 +60,7 @@ CREATE INDEX ON ${table} (expires_at)`,
     }),
     /** Each row has its own expiry, so inboxes with different retentions can share the table. */
     mark: `INSERT INTO ${table} VALUES ($1, $2, now() + $3::float8 * interval '1 s')
-ON CONFLICT DO NOTHING RETURNING 1`,
+ON CONFLICT DO NOTHING RETURNING 1 AS marked`,
     keep: `UPDATE ${table} SET expires_at = NULL WHERE consumer = $1 AND message_id = $2`,
     sweep: `WITH gone AS (DELETE FROM ${table} WHERE ctid = ANY(ARRAY(
   SELECT ctid FROM ${table} WHERE expires_at < now() LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED))
@@ -88,11 +91,12 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
   return {
     async setup(...surplus) {
       noMore(surplus);
+      await probe(outside);
       await outside(sql.setup);
     },
-    async once(transaction, consumer, message, handler, ...surplus) {
+    async once(given, consumer, message, handler, ...surplus) {
       noMore(surplus);
-      const query = inside(transaction);
+      const { query, transaction } = inside(given);
       const key = [consumer, message?.messageId];
       requireThat(
         key.every((part) => part && typeof part === 'string') && typeof handler === 'function',
@@ -110,9 +114,12 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
         // The other call's error ends the transaction, and later statements would run outside it.
         requireThat(call.isAlone, OVERLAP);
         try {
-          const isNew = (await query(sql.mark, [...key, seconds])).length > 0;
+          const rows = await query<{ marked: unknown }>(sql.mark, [...key, seconds]);
+          // `setup` has not seen a transaction's wrapper, and a wrong result would pass for a new row.
+          if (!rows?.every?.((row) => row?.marked)) throw wrongWrapper();
+          const isNew = rows.length > 0;
           requireThat(call.isAlone, OVERLAP);
-          if (isNew) await handler(transaction);
+          if (isNew) await handler(given);
           // It may still become a dead letter, which can be redriven at any age.
           if (message.lastDelivery && message.deliveryCount !== 1) await query(sql.keep, key);
           await query(`RELEASE ${SAVEPOINT}`);

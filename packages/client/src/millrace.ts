@@ -198,12 +198,12 @@ export class Millrace<Events = AnyEvents> {
   work<Type extends Expected<Events> = Expected<Events>>(
     queues: WorkQueues,
     handler:
-      | ((message: QueueMessageOf<Events, Type>, lease: WorkContext) => unknown)
+      | ((message: QueueMessageOf<Events, Type>, lease: WorkContext<Events>) => unknown)
       | HandlersOf<Events>,
     options: WorkOptions = {},
   ): RunningWorker {
     known(options, ...WORK, ...DEFINITION);
-    const worker = new Worker(this.connection, queues, options);
+    const worker = new Worker(this.connection, queues, options, this);
     const setConcurrency = (concurrency: number) => worker.setConcurrency(concurrency);
     return Object.assign(worker.run(handler as WorkHandler), { setConcurrency });
   }

@@ -1,4 +1,4 @@
-import { MillraceError, requireThat } from './errors.js';
+import { argumentInvalid, requireThat } from './errors.js';
 
 /**
  * Rejects a misspelt option, which would silently leave its default in place.
@@ -8,8 +8,7 @@ export function known<Options extends object>(
   options: Options,
   ...names: (keyof Options & string)[]
 ): Options {
-  const invalid = (why: string) =>
-    new MillraceError('CLIENT.ARGUMENT_INVALID', `${why} The options are ${names.join(', ')}.`);
+  const invalid = (why: string) => argumentInvalid(`${why} The options are ${names.join(', ')}.`);
   if (!options || typeof options !== 'object') throw invalid('Pass the options as an object.');
   for (const name of Object.keys(options))
     if (!(names as string[]).includes(name)) throw invalid(`"${name}" is unknown.`);

@@ -1,6 +1,6 @@
 /** `@millrace/client/outbox`: events that are committed together with the application's rows. */
 import { withChain } from './cause.js';
-import { connect } from './database.js';
+import { connect, probe } from './database.js';
 import type { Database, Queryable, TableOptions, Transaction } from './database.js';
 import { requireThat } from './errors.js';
 import type { AnyEvents, NewEventOf } from './event-map.js';
@@ -8,7 +8,7 @@ import { encodeEvent, refuseList, type NewEvent } from './events.js';
 import type { Millrace } from './millrace.js';
 import { known, noMore } from './options.js';
 import { checkEvent } from './outbox/check-event.js';
-import { OldTable } from './outbox/old-table.js';
+import { checkOldTables } from './outbox/old-tables.js';
 import { relay, withTimeLimit, type RelayOptions } from './outbox/relay.js';
 import { cancellation, scheduling, type CancelOptions } from './outbox/reminders.js';
 import { statementsFor } from './outbox/sql.js';
@@ -21,7 +21,8 @@ export type { CancelOptions, Database, Queryable, RelayOptions, TableOptions, Ti
 export interface Outbox<Events = AnyEvents> {
   /**
    * Creates the schema and the tables if they are missing. Several processes may call it at once.
-   * @throws MillraceError CLIENT.ARGUMENT_INVALID if a new schema would leave events behind
+   * @throws MillraceError CLIENT.ARGUMENT_INVALID if a new schema would leave events behind, or a
+   * wrapper of the database answers wrongly
    */
   setup(): Promise<void>;
   /**
@@ -79,21 +80,22 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
 ): Outbox<Client extends Millrace<infer Events> ? Events : AnyEvents> {
   const { schema, query, inside } = connect(database, known(tables, 'schema'));
   const sql = statementsFor(schema);
-  const oldTable = schema ? new OldTable(withTimeLimit(query), schema) : undefined;
+  const checkOld = () => checkOldTables(withTimeLimit(query), schema);
   function addReminder(transaction: Transaction, row: unknown[]): Promise<unknown> {
     requireThat('connection' in millrace, 'For reminders, pass the client itself to outbox().');
-    return inside(transaction)(sql.reminders.add, row);
+    return inside(transaction).query(sql.reminders.add, row);
   }
   return {
     async setup(...surplus) {
       noMore(surplus);
-      await oldTable?.check();
+      await probe(query);
+      await checkOld();
       await query(sql.setup);
     },
     async add(transaction, topic, event, ...surplus) {
       noMore(surplus, ' To publish later, call schedule().');
       const { id, json } = encodeCheckedEvent(topic, event);
-      await inside(transaction)(sql.add, [
+      await inside(transaction).query(sql.add, [
         topic,
         event.key ?? event.uniqueKey ?? event.keyBase64 ?? null,
         json,
@@ -111,6 +113,6 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
       await addReminder(transaction, cancellation(topic, id, options));
     },
     relay: (options = {}) =>
-      relay(withTimeLimit(query), sql, millrace as Client & Millrace, options, oldTable),
+      relay(withTimeLimit(query), sql, millrace as Client & Millrace, options, checkOld),
   };
 }

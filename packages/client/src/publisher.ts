@@ -10,7 +10,7 @@ import {
 } from './events.js';
 import type { components } from './openapi.generated.js';
 import { isEdge } from './runtime.js';
-import { onAbort } from './signals.js';
+import { GIVES_UP, onAbort, type Attempts } from './signals.js';
 import { timingOf, type Timing } from './timing.js';
 import { TopicSender, type Pending, type Route } from './topic-sender.js';
 import { withCallersTrace } from './trace.js';
@@ -92,8 +92,8 @@ export class Publisher {
 
   /** @throws PublishError */
   publish(topic: string, event: NewEvent, options: PublishOptions): Promise<Published> {
-    const { signal, idempotencyKey } = options;
-    return this.#send('events', topic, event, { idempotencyKey }, signal);
+    const { idempotencyKey } = options;
+    return this.#send('events', topic, event, { idempotencyKey }, options);
   }
 
   /** @throws PublishError */
@@ -102,7 +102,7 @@ export class Publisher {
     // Without a key, a late retry would fire a second time, or undo a newer call.
     const { idempotencyKey = replace ? crypto.randomUUID() : undefined } = options;
     const sent = { idempotencyKey, publishAt, delaySeconds, ...(replace && { replace }) };
-    return this.#send('scheduled-events', topic, event, sent, options.signal);
+    return this.#send('scheduled-events', topic, event, sent, options);
   }
 
   async #send<Result>(
@@ -110,7 +110,7 @@ export class Publisher {
     topic: string,
     event: NewEvent,
     options: EventOptions,
-    signal: AbortSignal | undefined,
+    { signal, [GIVES_UP]: givesUp }: Attempts,
   ): Promise<Result> {
     const { idempotencyKey } = options;
     requireThat(typeof topic === 'string' && event, 'Pass a topic and an event: { type, data }.');
@@ -140,6 +140,7 @@ export class Publisher {
           bytes,
           tenant,
           mayAbort: signal !== undefined,
+          givesUp,
           doubts: 0,
           resolve,
           reject,

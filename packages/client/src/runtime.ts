@@ -22,3 +22,11 @@ export function hostAndPid(): string | undefined {
   const host = hostProcess()?.getBuiltinModule?.('os')?.hostname();
   return host && `${host.slice(0, 180)}:${hostProcess()!.pid}`;
 }
+
+/**
+ * Runs work outside the caller's asynchronous context: its trace, its cause and its transaction.
+ * Browsers have no such context, and in an edge runtime a batch has only one request's events.
+ */
+export const outsideContext: <Result>(work: () => Result) => Result =
+  hostProcess()?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage.snapshot() ??
+  ((work) => work());

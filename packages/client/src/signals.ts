@@ -1,4 +1,16 @@
+import type { MillraceError } from './errors.js';
 import { isEdge } from './runtime.js';
+
+/** Names an option that only a relay passes. It may come from another bundle than its client. */
+export const GIVES_UP = Symbol.for('millrace.givesUp');
+
+/** The options that end the retries of `publish` and `schedule`. */
+export interface Attempts {
+  /** Also breaks off a request that is under way. */
+  readonly signal?: AbortSignal;
+  /** Is asked after each transient error. */
+  readonly [GIVES_UP]?: (error: MillraceError) => boolean;
+}
 
 const callbacks = new WeakMap<AbortSignal, Set<() => void>>();
 

@@ -2,7 +2,7 @@ import type { Connection } from './connection.js';
 import { errorOfProblem, MillraceError, unexpectedResponse } from './errors.js';
 import { explainAge } from './server-version.js';
 import { nextTurn } from './signals.js';
-import { outsideTrace } from './trace.js';
+import { outsideContext } from './runtime.js';
 
 /** The routes that take events: now, or for later. */
 export type Route = 'events' | 'scheduled-events';
@@ -14,6 +14,8 @@ export interface Pending {
   readonly tenant?: string | undefined;
   /** Whether its call has a signal. */
   readonly mayAbort: boolean;
+  /** Whether its call rejects with this transient error, instead of waiting for a retry. */
+  readonly givesUp?: ((error: MillraceError) => boolean) | undefined;
   /** The number of attempts that may have stored it. */
   doubts: number;
   /** Whether its batch was refused as a whole, so that it needs a request of its own. */
@@ -97,7 +99,7 @@ export class TopicSender {
       for (const pending of batch) pending.doubts += 1;
       const send = () => this.#send(batch);
       const isFirstAlone = batch.length === 1 && batch[0] === first;
-      const deferred = await (isFirstAlone ? send() : outsideTrace(send)).then(
+      const deferred = await (isFirstAlone ? send() : outsideContext(send)).then(
         (outcomes) => this.#settle(batch, outcomes),
         (error) => this.#recover(batch, error),
       );
@@ -175,7 +177,8 @@ export class TopicSender {
     for (const [pending, error] of deferred) {
       // Only INGEST.TENANT_RATE_EXCEEDED names a tenant, and only to a key without one.
       const { tenant } = error.problem;
-      if (!tenant || tenant !== pending.tenant) common ??= error;
+      if (pending.givesUp?.(error)) this.fail(pending, error);
+      else if (!tenant || tenant !== pending.tenant) common ??= error;
       else if (!this.#held.has(tenant)) void this.#hold(tenant, error);
     }
     if (common) await this.#connection.backOff(common, ++this.#failures, this.#abandoned.signal);

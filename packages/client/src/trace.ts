@@ -4,7 +4,8 @@
  */
 import { withCause } from './cause.js';
 import type { Message, NewEvent } from './events.js';
-import { hostProcess } from './runtime.js';
+import { outsideContext } from './runtime.js';
+import type { WorkContext } from './work/handler.js';
 
 type Carrier = Record<string, string>;
 
@@ -63,10 +64,15 @@ export function inContextOf(
   return correlation ? withCause({ messageId, event, subscription }, traced) : traced();
 }
 
-/**
- * Runs work outside the caller's asynchronous context, so that no tracer takes it for the caller's.
- * Browsers have no such context, and in an edge runtime a batch has only one request's events.
- */
-export const outsideTrace: <Result>(work: () => Result) => Result =
-  hostProcess()?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage.snapshot() ??
-  ((work) => work());
+/** The part of a client that a handler's own `publish` needs. */
+export type Publishes = Pick<WorkContext, 'publish'>;
+
+/** A `publish` that takes the cause and the trace from the message, and not from its caller. */
+export const publishFor =
+  (client: Publishes, message: Message, subscription: string): Publishes['publish'] =>
+  (topic, event, options) => {
+    const { cause = { ...message, subscription } } = event;
+    return outsideContext(() =>
+      inTraceOf(message, () => client.publish(topic, { ...event, cause }, options)),
+    );
+  };

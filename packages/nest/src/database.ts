@@ -3,7 +3,7 @@ import type { InjectionToken, ModuleMetadata } from '@nestjs/common';
 
 /** The database of an outbox or inbox. `imports` names its module, unless that is global. */
 export interface DatabaseOptions extends Pick<ModuleMetadata, 'imports'> {
-  /** The token of the pool, data source or root client of pg, TypeORM, Prisma, Drizzle or Kysely. */
+  /** The token of your library's pool, data source, root client or entity manager. */
   readonly dataSource: InjectionToken;
   /** Where the tables lie. Default: the `schema` of TypeORM's data source, else as in the client. */
   readonly schema?: string;

@@ -6,6 +6,7 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { Millrace } from '@millrace/client';
 import { inbox } from '@millrace/client/inbox';
 import { outbox } from '@millrace/client/outbox';
+import type { EntityManager } from '@mikro-orm/postgresql';
 import { Migrator, NO_MIGRATIONS, type Kysely, type Migration } from 'kysely';
 import { DataSource, EntitySchema } from 'typeorm';
 
@@ -15,6 +16,17 @@ const [name, url] = process.argv.slice(2) as [string, string];
 const db = await libraries[name]!(url);
 const cli = (program: string, args: string) =>
   execFileSync(`../node_modules/.bin/${program}`, args.split(' '), { encoding: 'utf8' });
+
+async function updateSchema(): Promise<unknown> {
+  const em = db.root as EntityManager;
+  // See findings/mikro-orm-drops-schemas-that-it-does-not-know.sh.
+  const { ignoreSchema } = em.config.get('schemaGenerator');
+  const ignored = ignoreSchema!.splice(0);
+  assert.throws(() => inbox(em), /ignoreSchema/);
+  ignoreSchema!.push(...ignored);
+  const generator = em.getPlatform().getSchemaGenerator(em.getDriver(), em);
+  return em.execute(`${await generator.getUpdateSchemaSQL()} SELECT 1`);
+}
 
 const tools: Record<string, () => unknown> = {
   Prisma() {
@@ -55,6 +67,8 @@ const tools: Record<string, () => unknown> = {
     assert.ifError((await migrator.migrateToLatest()).error);
     assert.ifError((await migrator.migrateTo(NO_MIGRATIONS)).error);
   },
+  'MikroORM 6': updateSchema,
+  'MikroORM 7': updateSchema,
   async TypeORM() {
     const entities = [
       new EntitySchema({ name: 'orders', columns: { id: { type: 'text', primary: true } } }),

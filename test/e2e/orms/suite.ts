@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Millrace, withCause } from '@millrace/client';
 import { inbox } from '@millrace/client/inbox';
-import { outbox, type Transaction } from '@millrace/client/outbox';
+import { outbox, type Queryable, type Transaction } from '@millrace/client/outbox';
 import {
   MillraceInbox,
   MillraceInboxModule,
@@ -13,7 +13,11 @@ import {
   MillraceOutbox,
   MillraceOutboxModule,
 } from '@millrace/nest';
+import type { EntityManager } from '@mikro-orm/postgresql';
 import { NestFactory } from '@nestjs/core';
+import type { Knex } from 'knex';
+import type { Sequelize } from 'sequelize';
+import type { DataSource } from 'typeorm';
 
 import { libraries } from './libraries.js';
 
@@ -125,6 +129,63 @@ void it('handles one of several concurrent deliveries', async () => {
   assert.equal((await Promise.all([deliver(), deliver(), deliver()])).filter(Boolean).length, 1);
   assert.deepEqual(await published(), ['once']);
 });
+
+void it('handles different messages side by side', async () => {
+  const waiting = Array.from({ length: 100 }, (_, index) => `job-${index}`);
+  const work = async () => {
+    for (let messageId; (messageId = waiting.pop());) {
+      const message = { messageId };
+      assert(await db.transaction((tx) => handled.once(tx, 'c', message, () => sleep(1))));
+    }
+  };
+  await Promise.all(Array.from({ length: 10 }, work));
+});
+
+void it('refuses overlapping calls in one transaction', async () => {
+  const calls = await db.transaction((tx) =>
+    Promise.allSettled(['x', 'y'].map((messageId) => handled.once(tx, 'c', { messageId }, fail))),
+  );
+  assert.equal(calls.filter((call) => /overlap/.test(String(Object(call).reason))).length, 2);
+});
+
+void it("deletes old rows outside its caller's transaction", async () => {
+  const once = (of: Pick<MillraceInbox, 'once'>, tx: Transaction, messageId: string) =>
+    of.once(tx, 'sweep', { messageId }, () => {});
+  const isForgotten = () => db.transaction((tx) => once(handled, tx, 'old'));
+  const brief = inbox(db.root, { retentionSeconds: 0.000_001 });
+  await db.transaction((tx) => once(brief, tx, 'old'));
+  // The first call of an inbox starts a sweep, which this rollback must not undo.
+  await assert.rejects(
+    db.transaction((tx) => once(inbox(db.root), tx, 'other').then(fail)),
+    /Undo/,
+  );
+  while (!(await isForgotten())) await sleep(20);
+});
+
+if (name === 'typeorm-transactional')
+  void it('refuses a transaction that would not roll back with the one around it', async () => {
+    const source = db.root as DataSource;
+    const nested = db.transaction(() => source.transaction((manager) => add(manager, 'never')));
+    await assert.rejects(nested, /pass dataSource.manager/);
+    await source.transaction((manager) => add(manager, 'alone'));
+    assert.deepEqual(await published(), ['alone']);
+  });
+
+/** What people have written for these libraries, before the client knew them. */
+const naiveWrappers: Record<string, (root: never) => Queryable['query']> = {
+  Sequelize: (root: Sequelize) => (sql, bind) => root.query(sql, { bind }),
+  Knex: (root: Knex) => async (sql, values) => root.raw(sql, values as string[]),
+  'MikroORM 7': (root: EntityManager) => (sql, values) => {
+    const inOrder = [...sql.matchAll(/\$(\d)/g)].map(([, at]) => values![Number(at) - 1]);
+    return root.execute(sql.replaceAll(/\$\d/g, '?'), inOrder);
+  },
+};
+if (naiveWrappers[name])
+  void it('refuses a wrapper that answers wrongly', async () => {
+    const query = naiveWrappers[name]!(db.root as never);
+    await assert.rejects(outbox({ query }, millrace).setup(), /like that of pg/);
+    await assert.rejects(inbox({ query }).setup(), /like that of pg/);
+  });
 
 for (const messageId of ['throws', 'fails in SQL'])
   void it(`undoes a handler that ${messageId}, although its caller commits`, async () => {

@@ -56,6 +56,14 @@ describe("the client's inbox", () => {
     expect([...ran, ...results.map(({ status }) => status)]).toEqual(['rejected', 'rejected']);
   });
 
+  it("refuses a transaction's wrapper whose result would pass for a new row", async () => {
+    const call = source.transaction((tx) => {
+      const query = async (sql: string, values?: unknown[]) => [await tx.query(sql, values), {}];
+      return inbox(source).once({ query }, 'a', message, () => {});
+    });
+    await expect(call).rejects.toThrow('return the rows');
+  });
+
   it('deletes old rows by their own retention, but not those of possible dead letters', async () => {
     const brief = { retentionSeconds: 3600 };
     await once('brief', message, brief);

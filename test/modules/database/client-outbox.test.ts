@@ -2,7 +2,7 @@ import type { Millrace } from '@millrace/client';
 import { outbox, type Outbox } from '@millrace/client/outbox';
 import { DataSource } from 'typeorm';
 
-import { OldTable } from '../../../packages/client/src/outbox/old-table.js';
+import { checkOldTables } from '../../../packages/client/src/outbox/old-tables.js';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
 
@@ -37,7 +37,7 @@ describe("the tables of the client's outbox", () => {
       url: database.url,
       schema: 'My-Shop',
     }).initialize();
-    await source.query(`CREATE SCHEMA "My-Shop"; CREATE SCHEMA billing; CREATE SCHEMA upgraded`);
+    await source.query(`CREATE SCHEMA "My-Shop"; CREATE SCHEMA billing`);
   });
   afterAll(async () => {
     await source.destroy();
@@ -52,19 +52,38 @@ describe("the tables of the client's outbox", () => {
     expect(await relay(boxIn('billing'))).toEqual(['invoices']);
   });
 
-  it('leave no events behind in the default schema without a word', async () => {
-    const [old, upgraded] = [boxIn('public'), boxIn('upgraded')];
+  it.each(['public', 'millrace_client'])('leave no events in %s without a word', async (schema) => {
+    const [old, upgraded] = [boxIn(schema), boxIn(`after_${schema}`)];
+    const check = (own: string) => checkOldTables(source.query.bind(source), own);
     await add(old, 'before');
-    const table = new OldTable(source.query.bind(source), 'upgraded');
-    await expect(table.check()).rejects.toThrow('Events wait');
+    await expect(upgraded.setup()).rejects.toThrow(`Events wait in ${schema}.millrace_outbox`);
     expect(await relay(old)).toEqual(['before']);
     await add(upgraded, 'new');
     await add(old, 'late');
-    expect(await table.check()).toBeUndefined();
-    await source.query(`UPDATE public.millrace_outbox SET added_at = now() - interval '1 hour'`);
-    expect((await table.check())?.message).toContain('Events wait');
-    expect(await new OldTable(source.query.bind(source), 'public').check()).toBeUndefined();
+    expect(await check(`after_${schema}`)).toBeUndefined();
+    await source.query(`UPDATE ${schema}.millrace_outbox SET added_at = now() - interval '1 hour'`);
+    expect((await check(`after_${schema}`))?.message).toContain('Events wait');
+    expect(await check(schema)).toBeUndefined();
     expect(await relay(old)).toEqual(['late']);
+  });
+
+  it('publish a row once although its DELETE fails, and spare a new row in its position', async () => {
+    await add(boxIn('billing'), 'first');
+    let [refusals, isBroken] = [0, true];
+    const query = (sql: string, values?: unknown[]) =>
+      isBroken && sql.startsWith('DELETE')
+        ? Promise.reject(new Error(`Refusal ${++refusals}`))
+        : source.query(sql, values);
+    const stop = new AbortController();
+    const box = outbox({ query }, { publish } as unknown as Millrace, { schema: 'billing' });
+    const ended = box.relay({ signal: stop.signal, onError() {} });
+    await eventually(() => refusals >= 3, Boolean);
+    // After a failover, the sequence can give out a position again.
+    await source.query(`UPDATE billing.millrace_outbox SET topic = 'second', added_at = now()`);
+    isBroken = false;
+    await eventually(() => sent.includes('second'), Boolean).finally(() => stop.abort());
+    await ended;
+    expect(sent.splice(0)).toEqual(['first', 'second']);
   });
 
   it('hold nothing back after the clock was ahead', async () => {

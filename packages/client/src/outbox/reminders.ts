@@ -4,6 +4,7 @@ import { requireThat, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import type { Millrace } from '../millrace.js';
 import { known } from '../options.js';
+import type { Attempts } from '../signals.js';
 import { timingOf, type Timing } from '../timing.js';
 import { checkEvent, isDateTime } from './check-event.js';
 import type { Row, Statements } from './sql.js';
@@ -83,13 +84,17 @@ export function reminderSender(
   const connection = millrace['connection'];
   let hasWarned = false;
 
-  async function schedule(row: Reminder, event: NewEvent, signal: AbortSignal): Promise<void> {
+  async function schedule(row: Reminder, event: NewEvent, attempts: Attempts): Promise<void> {
     // An obsolete event must not fire, even if it is due. It still has to use up its idempotency
     // key, because another relay's request may be under way.
     const at = Math.max(Number(row.at), row.obsolete ? Date.now() + OBSOLETE_WAITS_MS : 0);
     const timing = { publishAt: new Date(at), replace: row.action === 'replace' };
     try {
-      await millrace.schedule(row.topic, event, { ...timing, idempotencyKey: row.uid, signal });
+      await millrace.schedule(row.topic, event, {
+        ...timing,
+        ...attempts,
+        idempotencyKey: row.uid,
+      });
     } catch (error) {
       const { code, status = 0 } = error as MillraceError;
       const isRejected = [400, 404, 409, 413, 422].includes(status);
@@ -97,7 +102,7 @@ export function reminderSender(
     }
   }
 
-  async function cancel(row: Reminder, event: NewEvent, signal: AbortSignal): Promise<void> {
+  async function cancel(row: Reminder, event: NewEvent, { signal }: Attempts): Promise<void> {
     const { id = '', tenant, source } = event;
     const call = {
       path: PATH,
@@ -122,8 +127,8 @@ export function reminderSender(
     }
   }
 
-  return (row: Reminder, event: NewEvent, signal: AbortSignal): Promise<void> =>
-    (row.action === 'cancel' ? cancel : schedule)(row, event, signal).catch(
+  return (row: Reminder, event: NewEvent, attempts: Attempts): Promise<void> =>
+    (row.action === 'cancel' ? cancel : schedule)(row, event, attempts).catch(
       (error: MillraceError) => {
         // A retry would block the id, or revive a reminder that somebody else has cancelled.
         if (!/^SCHEDULER\.ID_(TAKEN|AMBIGUOUS)$/.test(error?.code)) throw error;

@@ -8,10 +8,17 @@ export interface Row {
   readonly key: string | null;
   /** A CloudEvent in JSON format. `jsonb` would reorder members and reject some strings. */
   readonly event: string;
+  /** When it was written, in seconds since 1970. */
+  readonly added: string;
 }
 
-/** A pause lasts at most a minute. A much later time, or lease, is from a clock that was ahead. */
-const WAITS = "retry_at BETWEEN now() AND now() + '2 min'";
+/**
+ * A pause lasts at most a minute. A much later time, or lease, is from a clock that was ahead. The
+ * errors $3 are those of the tenants that are over their rate: their rows wait without a write.
+ */
+const WAITS = `retry_at IS NOT NULL AND (retry_at BETWEEN now() AND now() + '2 min' OR error = ANY($3::text[]))`;
+
+const ADDED = 'extract(epoch FROM added_at)::text';
 
 /** The SQL of one outbox. */
 export type Statements = ReturnType<typeof statementsFor>;
@@ -34,10 +41,10 @@ WHERE bytes <= greatest(4194304, octet_length(event))
 INSERT INTO ${leases} AS l SELECT ${lease}, $1, now() + $2 * interval '1 s' FROM due LIMIT 1
 ON CONFLICT (id) DO UPDATE SET relay = $1, until = excluded.until
 WHERE l.relay = $1 OR l.until NOT BETWEEN now() AND excluded.until + '1 h' RETURNING 1
-) SELECT position::text, topic, key, event${columns} FROM due, lease ORDER BY due.position`,
+) SELECT position::text, topic, key, event, ${ADDED} AS added${columns} FROM due, lease ORDER BY due.position`,
 
-  /** Deletes published rows. */
-  remove: `DELETE FROM ${table} WHERE position = ANY($1::text[]::bigint[])`,
+  /** Deletes the rows $1, if they were added at $2: after a failover, others may have their positions. */
+  remove: `DELETE FROM ${table} WHERE position = ANY($1::text[]::bigint[]) AND ${ADDED} = ANY($2::text[])`,
 
   /** Records the errors $2 of the rows $1. A pause grows with the row's age, up to $3 seconds. */
   postpone: `UPDATE ${table}
@@ -76,7 +83,7 @@ CREATE INDEX ON ${reminders} (topic, key, position)`,
     }),
     add: `INSERT INTO ${table} (topic, key, event) VALUES ($1, $2, $3)`,
     ...relaying(table, leases, 1, nextEvents),
-    /** Ends the leases of relay $1. */
+    /** Ends the lease of $1. */
     leave: `DELETE FROM ${leases} WHERE relay = $1`,
     reminders: {
       add: `INSERT INTO ${reminders} (topic, key, event, tenant, source, uid, action, publish_at)

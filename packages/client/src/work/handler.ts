@@ -1,5 +1,7 @@
 import { MillraceError, requireThat } from '../errors.js';
-import type { Message } from '../events.js';
+import type { AnyEvents, NewEventOf } from '../event-map.js';
+import type { Message, Published } from '../events.js';
+import type { PublishOptions } from '../publisher.js';
 import type { QueueDefinition } from './ensure-queue.js';
 
 /** A leased message. */
@@ -24,17 +26,27 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
  */
 export type WorkHandler<Data = unknown> = (
   message: QueueMessage<Data>,
-  lease: {
-    readonly signal: AbortSignal;
-    /** The id of the message's queue. */
-    readonly queue: string;
-    /** Reports up to 1 KiB of JSON. Call it at any rate: the worker sends only the newest value. */
-    readonly progress: (value: unknown) => void;
-  },
+  lease: WorkContext,
 ) => unknown;
 
 /** The second argument of a handler. */
-export type WorkContext = Parameters<WorkHandler>[1];
+export interface WorkContext<Events = AnyEvents> {
+  readonly signal: AbortSignal;
+  /** The id of the message's queue. */
+  readonly queue: string;
+  /** Reports up to 1 KiB of JSON. Call it at any rate: the worker sends only the newest value. */
+  readonly progress: (value: unknown) => void;
+  /**
+   * Like the client's `publish`, with this message as the cause and in its trace, wherever you call
+   * it: also in a callback of a rate limiter or an emitter that several jobs share.
+   */
+  publish(
+    this: void,
+    topic: string,
+    event: NewEventOf<Events>,
+    options?: PublishOptions,
+  ): Promise<Published>;
+}
 
 /** A running worker. The promise settles when it has stopped. */
 export interface RunningWorker extends Promise<void> {

@@ -1,5 +1,5 @@
 import { MillraceError } from '../errors.js';
-import type { QueueMessage } from './handler.js';
+import type { QueueMessage, WorkContext } from './handler.js';
 import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
 
@@ -214,7 +214,11 @@ export class HandlerContext {
   readonly progress = (value: unknown): void => this.#lease.report(value);
   readonly #lease: Lease;
 
-  constructor(lease: Lease, queue: string) {
+  constructor(
+    lease: Lease,
+    queue: string,
+    readonly publish: WorkContext['publish'],
+  ) {
     this.queue = queue;
     this.#lease = lease;
     Object.defineProperty(this, 'signal', HandlerContext.#signal);

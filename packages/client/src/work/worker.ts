@@ -1,7 +1,7 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
 import { nextTurn, onAbort } from '../signals.js';
-import { inContextOf } from '../trace.js';
+import { inContextOf, publishFor, type Publishes } from '../trace.js';
 import { Alarm } from './alarm.js';
 import { ensureQueue } from './ensure-queue.js';
 import { settlementFor } from './failure.js';
@@ -44,6 +44,7 @@ const timedOut = (seconds: number): MillraceError =>
 /** One call of `Millrace.work`. */
 export class Worker<Data> {
   readonly #connection: Connection;
+  readonly #client: Publishes;
   readonly #queues: WorkQueues;
   readonly #options: WorkOptions;
   readonly #jobs = new Set<Job<Data>>();
@@ -68,7 +69,8 @@ export class Worker<Data> {
   /** Lets `until` check its condition again. */
   #wake = (): void => {};
 
-  constructor(connection: Connection, queues: WorkQueues, options: WorkOptions) {
+  constructor(connection: Connection, queues: WorkQueues, options: WorkOptions, client: Publishes) {
+    this.#client = client;
     this.#connection = connection;
     this.#queues = queues;
     this.#options = options;
@@ -342,7 +344,7 @@ export class Worker<Data> {
       this.#finish(job, settlementFor(error));
     };
     const handler = this.#router.handlerOf(message)!;
-    const context = new HandlerContext(lease, queue);
+    const context = new HandlerContext(lease, queue, publishFor(this.#client, message, queue));
     try {
       const work = inContextOf(message, queue, this.#connection, () => handler(message, context));
       Promise.resolve(work).then((value) => {

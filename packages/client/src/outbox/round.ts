@@ -1,0 +1,122 @@
+/** Publishes the rows that a relay has taken, and decides what each failure leads to. */
+import { messageOf, type MillraceError } from '../errors.js';
+import type { NewEvent } from '../events.js';
+import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
+import { outsideContext } from '../runtime.js';
+import type { Reminder } from './reminders.js';
+import type { Row } from './sql.js';
+
+/** Takes one row to Millrace. */
+export type Send = (row: Row, event: NewEvent, attempts: Attempts) => Promise<unknown>;
+
+/** When each tenant that is over its rate may go on, by the text that its rows get as their error. */
+export type Holds = Map<string, number>;
+
+/** A row that stays in its table. */
+export interface Failure {
+  readonly row: Row;
+  /** For its column `error`. */
+  readonly reason: string;
+  readonly maxPauseSeconds: number;
+  /** Undefined if the row only waits for its tenant's rate. */
+  readonly error?: unknown;
+}
+
+/** What became of a round's rows. Those in neither list are as they were. */
+export interface Round {
+  readonly published: Row[];
+  failed: Failure[];
+  /** An error of this relay's key or connection, which another relay may not have. */
+  ownFault?: unknown;
+}
+
+/** How long a stop waits for the answers to its requests. Without them, their rows go again. */
+const STOP_WITHIN_MS = 5_000;
+
+const OWN_FAULT = /^(AUTH\.(?!TOPIC|TENANT|ID)|CLIENT\.UNEXPECTED)/;
+
+/** By the code, because the client may come from another bundle, with other classes. */
+const codeOf = (error: unknown): string => String((error as MillraceError | undefined)?.code);
+
+const isOverRate = (error: unknown): boolean => codeOf(error) === 'INGEST.TENANT_RATE_EXCEEDED';
+
+function decode(json: string): NewEvent {
+  const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = JSON.parse(json);
+  const { id, source, type, subject, time, tenant, data, ...extensions } = event;
+  const payload = bytes === undefined ? data : Uint8Array.from(Buffer.from(bytes, 'base64'));
+  return { id, source, type, subject, time, tenant, key, extensions, data: payload, cause: null };
+}
+
+function byKey(rows: Row[]): Row[][] {
+  const chains = new Map<string, Row[]>();
+  for (const row of rows) {
+    const name = row.key === null ? row.position : `${row.topic} ${row.key}`;
+    chains.set(name, [...(chains.get(name) ?? []), row]);
+  }
+  return [...chains.values()];
+}
+
+/**
+ * Sends a key's next event only when the previous one is stored. It does not wait for a tenant that
+ * is over its rate, but adds it to `holds`. After `stop`, it begins no request.
+ */
+export async function publishRound(
+  send: Send,
+  rows: Row[],
+  holds: Holds,
+  leaseMs: number,
+  stop: AbortSignal,
+): Promise<Round> {
+  const round: Round = { published: [], failed: [] };
+  const limit = new AbortController();
+  const givesUp = (error: unknown) => stop.aborted || isOverRate(error);
+  const attempts = { signal: limit.signal, [GIVES_UP]: givesUp };
+  // A long chain continues in the next round, under a renewed lease.
+  const lastStart = performance.now() + leaseMs / 2;
+
+  async function publish(row: Row & Partial<Reminder>): Promise<Failure | undefined> {
+    let reason = '';
+    try {
+      const event = decode(row.event);
+      reason = `Its tenant ${event.tenant ?? ''} is over its rate.`;
+      // A cancellation is not limited.
+      if (holds.has(reason) && row.action !== 'cancel') return { row, reason, maxPauseSeconds: 0 };
+      await outsideContext(() => send(row, event, attempts));
+      return undefined;
+    } catch (error) {
+      if (isOverRate(error)) {
+        holds.set(
+          reason,
+          performance.now() + Math.min((error as MillraceError).retryAfterMs ?? 1000, 30_000),
+        );
+        return { row, reason, maxPauseSeconds: 0 };
+      }
+      const isOwnFault = limit.signal.aborted || OWN_FAULT.test(codeOf(error));
+      if (isOwnFault) round.ownFault = error;
+      // A cancellation must reach Millrace before its event is due.
+      const isUrgent = isOwnFault || row.obsolete || row.action === 'cancel';
+      // An error may quote the event, and Postgres rejects this character.
+      reason = messageOf(error).replaceAll('\0', '');
+      return { row, reason, maxPauseSeconds: isUrgent ? 1 : 60, error };
+    }
+  }
+
+  const all = Promise.all(
+    byKey(rows).map(async (chain) => {
+      for (const row of chain) {
+        if (stop.aborted) return;
+        const failure = await publish(row);
+        if (failure) return void (stop.aborted || round.failed.push(failure));
+        round.published.push(row);
+        if (performance.now() > lastStart) return;
+      }
+    }),
+  );
+  const cancel = onAbort(stop, () => void within(STOP_WITHIN_MS, limit, all));
+  await within(leaseMs, limit, all);
+  cancel();
+  // These rows only found the client's buffer full of others. They need no pause.
+  if (round.published.length > 0)
+    round.failed = round.failed.filter(({ error }) => codeOf(error) !== 'CLIENT.BUFFER_FULL');
+  return round;
+}
