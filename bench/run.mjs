@@ -19,6 +19,7 @@ const benchmarks = {
   deliveries: './deliveries/run.mjs',
   client: './client/run.mjs',
   causes: './client/causes.mjs',
+  outbox: './client/outbox.mjs',
   console: './console/run.mjs',
   cost: './cost/run.mjs',
   soak: './soak/run.mjs',

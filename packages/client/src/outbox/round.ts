@@ -33,7 +33,7 @@ export interface Round {
 /** How long a stop waits for the answers to its requests. Without them, their rows go again. */
 const STOP_WITHIN_MS = 5_000;
 
-const OWN_FAULT = /^(AUTH\.(?!TOPIC|TENANT|ID)|CLIENT\.UNEXPECTED)/;
+const OWN_FAULT = /^(AUTH\.(?!TOPIC|TENANT|ID)|CLIENT\.(UNEXPECTED|CONNECTION))/;
 
 /** By the code, because the client may come from another bundle, with other classes. */
 const codeOf = (error: unknown): string => String((error as MillraceError | undefined)?.code);
