@@ -1,5 +1,7 @@
 import { Millrace, type CloudEvent } from '@millrace/client';
 import { outbox, type RelayOptions } from '@millrace/client/outbox';
+import { once } from 'node:events';
+import pDefer from 'p-defer';
 import { Pool } from 'pg';
 
 import { eventually } from '../support/eventually.js';
@@ -129,7 +131,7 @@ describe("the client's outbox", () => {
   });
 
   it('lets other rows pass those of a tenant that is over its rate, and keeps the order', async () => {
-    const tenant = `slow-${topic}`.toLowerCase().replaceAll(/[^\w-]/g, '-');
+    const tenant = `slow-${topic}`;
     const limit = (limits: object) => millrace().library().tenants.put(tenant, { limits });
     await limit({ eventsPerSecond: 1 });
     // Three rounds of rows. The first batch may overdraw the allowance, which then lasts minutes.
@@ -155,6 +157,27 @@ describe("the client's outbox", () => {
     for await (const { event } of log) all.push(event.id);
     expect(all.filter((id) => id[0] !== 'x')).toEqual(['o1', 'o2', 'k1', 'k2', 'k3']);
     expect({ stored: all.length, errors }).toEqual({ stored: 605, errors: [] });
+  });
+
+  it("does not wait for a tenant that the application's own calls have run into", async () => {
+    const tenant = `busy-${topic}`;
+    const held = pDefer();
+    const logger = { warn() {}, error() {} };
+    const client = millrace().library({ logger, onRetry: () => held.resolve() });
+    await client.tenants.put(tenant, { limits: { eventsPerSecond: 1 } });
+    await Promise.all(Array.from({ length: 500 }, () => client.publish(topic, { tenant })));
+    run((signal) =>
+      client.publish(topic, { tenant }, { signal }).then(
+        () => {},
+        () => {},
+      ),
+    );
+    await held.promise;
+    await commit(['a1'], { tenant });
+    await commit(['b1']);
+    const stop = relay({ leaseSeconds: 600 }, outbox(pool, client));
+    await rowsLeft(1).finally(stop);
+    await pool.query('DELETE FROM millrace_outbox');
   });
 
   it('finishes its request at a stop, and begins no other', async () => {
@@ -192,6 +215,19 @@ describe("the client's outbox", () => {
     await rowsLeft(0);
     expect(await labels()).toEqual(['a1', 'b1', 'a2']);
     expect(errors[0]).toMatchObject({ status: 401 });
+  });
+
+  it('goes on past a round of rows for which Millrace has no answer', async () => {
+    await commit(Array.from({ length: 200 }, (_, index) => `a${index}`));
+    await commit(['b1']);
+    const client = millrace().library();
+    const publish: Millrace['publish'] = (name, event, options) =>
+      event.key === 'a'
+        ? once(options!.signal!, 'abort').then(() => Promise.reject(new Error('No answer.')))
+        : client.publish(name, event);
+    const stop = relay({ leaseSeconds: 0.1, onError() {} }, outbox(pool, { publish }));
+    await rowsLeft(200).finally(stop);
+    await pool.query('DELETE FROM millrace_outbox');
   });
 
   it('takes over from a frozen relay', async () => {

@@ -70,7 +70,7 @@ interface Adapter {
   /** Resolves to the rows, or to an object with `rows`. */
   run(sql: string, values: unknown[]): PromiseLike<unknown>;
   /** The library's own object for the open transaction, if there is one. */
-  readonly transaction: object | false | undefined;
+  readonly transaction: object | false | null | undefined;
   /** Set if the library's migration tool drops unknown tables from the application's schema. */
   readonly schema?: string;
 }
@@ -79,7 +79,7 @@ interface Adapter {
 export const OWN_SCHEMA = 'millrace_client';
 
 /** The members by which the libraries and their transactions differ. */
-interface Traits extends Prisma, Kysely, Drizzle {
+interface Traits extends Prisma, Kysely, Drizzle, Pick<Knex, 'raw'> {
   query(sql: string, values: unknown): Promise<unknown>;
   readonly $connect?: unknown;
   readonly rollback?: unknown;
@@ -87,6 +87,7 @@ interface Traits extends Prisma, Kysely, Drizzle {
   readonly totalCount?: number;
   getTransactionStatus?(): string | null;
   // TypeORM, whose version 0.3 calls its data source `connection`
+  readonly '@instanceof'?: symbol;
   readonly dataSource?: Traits;
   readonly connection?: Traits;
   readonly manager: Traits;
@@ -97,9 +98,10 @@ interface Traits extends Prisma, Kysely, Drizzle {
   // Sequelize
   readonly sequelize?: Traits;
   readonly getQueryInterface?: unknown;
+  readonly afterCommit?: unknown;
   readonly finished?: string;
   // Knex
-  readonly raw?: Knex['raw'];
+  readonly queryBuilder?: unknown;
   isCompleted(): boolean;
   // MikroORM
   getTransactionContext?(): Traits | undefined;
@@ -126,16 +128,15 @@ function typeOrmAdapter(db: Traits, source: Traits): Adapter {
   };
 }
 
-function sequelizeAdapter(db: Traits, root: Traits): Adapter {
-  // `null` stays out of a transaction in Sequelize's CLS namespace.
-  const transaction = db === root ? null : db;
+/** @param transaction null stays out of a transaction in Sequelize's CLS namespace */
+function sequelizeAdapter(root: Traits, transaction: Traits | null): Adapter {
   return {
     async run(sql, values) {
       // With `bind`, Sequelize turns `$$` into `$`. By default, it would log each poll of a relay.
       const options = { transaction, bind: values.length > 0 && values, logging: false };
       return ((await root.query(sql, options)) as unknown[])[0];
     },
-    transaction: db !== root && !db.finished && db,
+    transaction: !transaction?.finished && transaction,
   };
 }
 
@@ -172,20 +173,28 @@ function adapterOf(given: Database | Transaction, root: Database): Adapter {
     const inner = db.getTransactionContext() ?? db.getKnex?.() ?? db.getKysely();
     return { ...adapterOf(inner, root), schema: OWN_SCHEMA };
   }
-  if (db.raw)
+  if (db.queryBuilder)
     return {
       // Knex's own bindings know only `?`. Its `options` go to pg.
-      run: (sql, values) => db.raw!(sql).options({ values }),
+      run: (sql, values) => db.raw(sql).options({ values }),
       transaction: db.isTransaction && !db.isCompleted() && db,
     };
-  const owner = db.sequelize ?? db.dataSource ?? db.connection ?? db;
-  if (owner.getQueryInterface) return sequelizeAdapter(db, owner);
-  if (owner.createQueryRunner) return typeOrmAdapter(db, owner);
+  if (db.getQueryInterface) return sequelizeAdapter(db, null);
+  if (db.afterCommit && db.sequelize) return sequelizeAdapter(db.sequelize, db);
+  if (db['@instanceof'] || 'isTransactionActive' in db || 'queryRunner' in db) {
+    const { dataSource, connection } = db.manager ?? db;
+    const source = dataSource ?? connection;
+    if (source) return typeOrmAdapter(db, source);
+  }
   requireThat(db.query, 'Pass a database or transaction of a supported library.');
   return {
     run: (sql, values) => db.query(sql, values),
     transaction:
-      given !== root && db.totalCount === undefined && db.getTransactionStatus?.() !== 'I' && db,
+      given !== root &&
+      db !== root &&
+      db.totalCount === undefined &&
+      db.getTransactionStatus?.() !== 'I' &&
+      db,
   };
 }
 
@@ -229,12 +238,11 @@ export function connect(database: Database, { schema }: TableOptions) {
     schema ? !/["'$?\\]/.test(schema) : !(database as { options?: TableOptions }).options?.schema,
     'Pass { schema } if the data source has one. Its name must have no quote, $, ? or backslash.',
   );
-  const { getTransactionContext, config } = database as Traits;
+  const { getTransactionContext: isMikroOrm, config } = database as Traits;
+  const own = schema || root.schema;
   requireThat(
-    schema ||
-      !getTransactionContext ||
-      config.get('schemaGenerator').ignoreSchema?.includes(OWN_SCHEMA),
-    `Add "${OWN_SCHEMA}" to schemaGenerator.ignoreSchema, or MikroORM will drop it.`,
+    !isMikroOrm || config.get('schemaGenerator').ignoreSchema?.includes(own!),
+    `Add "${own}" to schemaGenerator.ignoreSchema, or MikroORM will drop it.`,
   );
   function inside(given: Transaction): { query: Query; transaction: object } {
     const adapter = adapterOf(given, database);
@@ -245,7 +253,7 @@ export function connect(database: Database, { schema }: TableOptions) {
     );
     return { query: queryOf(adapter), transaction };
   }
-  return { schema: schema || root.schema, query, inside };
+  return { schema: own, query, inside };
 }
 
 /** The name of a table in SQL. Without a schema, the search path decides. */

@@ -49,7 +49,7 @@ export class TopicSender {
   readonly #waiting = new Set<Pending>();
   readonly #abandoned = new AbortController();
   /** The tenants that are over their rate. The events of others pass theirs. */
-  readonly #held = new Set<unknown>();
+  readonly #held = new Map<unknown, MillraceError>();
   #wake?: () => void;
   #maxBytes = MAX_BATCH_BYTES;
   #failures = 0;
@@ -115,7 +115,9 @@ export class TopicSender {
     const batch: Pending[] = [];
     let bytes = 0;
     for (const pending of this.#waiting) {
-      if (this.#held.has(pending.tenant)) continue;
+      const refusal = this.#held.get(pending.tenant);
+      if (refusal && pending.givesUp?.(refusal)) this.fail(pending, refusal);
+      if (refusal) continue;
       bytes += pending.bytes;
       if (batch.length >= MAX_BATCH_EVENTS || (batch.length > 0 && bytes > this.#maxBytes)) break;
       batch.push(pending);
@@ -186,7 +188,7 @@ export class TopicSender {
 
   /** Keeps one tenant's events back for the time that Millrace has asked for. */
   async #hold(tenant: unknown, error: MillraceError): Promise<void> {
-    this.#held.add(tenant);
+    this.#held.set(tenant, error);
     await this.#connection.backOff(error, 1, this.#abandoned.signal).catch((reason: unknown) => {
       for (const pending of this.#waiting)
         if (pending.tenant === tenant) this.fail(pending, reason);

@@ -1,6 +1,6 @@
 import type { Call, Connection } from './connection.js';
 import { obey, type Line, type ReadOptions } from './control.js';
-import { messageOf, MillraceError } from './errors.js';
+import { argumentInvalid, messageOf, MillraceError } from './errors.js';
 import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
 import { abortable } from './signals.js';
@@ -24,7 +24,7 @@ export async function tokenOf({ token, signal }: WatchOptions): Promise<string> 
   }
   // Without a token the request would use the key, and take partitions from other readers.
   if (!text || typeof text !== 'string')
-    throw new MillraceError('CLIENT.ARGUMENT_INVALID', '"token" must return the token as text.');
+    throw argumentInvalid('"token" must return the token as text.');
   return text;
 }
 

@@ -147,7 +147,12 @@ export const libraries: Record<string, (url: string) => Library | Promise<Librar
     const root = await new DataSource({ type: 'postgres', url }).initialize();
     return {
       root,
-      others: [root.manager, root.createQueryRunner(), root.createQueryRunner().manager],
+      others: [
+        root.manager,
+        root.createQueryRunner(),
+        root.createQueryRunner().manager,
+        root.getRepository('orders'),
+      ],
       transaction: (work) =>
         root.transaction((tx) =>
           work(tx, { savepoint: (inner) => tx.transaction(inner), run: (text) => tx.query(text) }),

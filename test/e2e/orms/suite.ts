@@ -16,6 +16,7 @@ import {
 import type { EntityManager } from '@mikro-orm/postgresql';
 import { NestFactory } from '@nestjs/core';
 import type { Knex } from 'knex';
+import { Pool } from 'pg';
 import type { Sequelize } from 'sequelize';
 import type { DataSource } from 'typeorm';
 
@@ -151,7 +152,6 @@ void it('refuses overlapping calls in one transaction', async () => {
 void it("deletes old rows outside its caller's transaction", async () => {
   const once = (of: Pick<MillraceInbox, 'once'>, tx: Transaction, messageId: string) =>
     of.once(tx, 'sweep', { messageId }, () => {});
-  const isForgotten = () => db.transaction((tx) => once(handled, tx, 'old'));
   const brief = inbox(db.root, { retentionSeconds: 0.000_001 });
   await db.transaction((tx) => once(brief, tx, 'old'));
   // The first call of an inbox starts a sweep, which this rollback must not undo.
@@ -159,7 +159,12 @@ void it("deletes old rows outside its caller's transaction", async () => {
     db.transaction((tx) => once(inbox(db.root), tx, 'other').then(fail)),
     /Undo/,
   );
-  while (!(await isForgotten())) await sleep(20);
+  const pool = new Pool({ connectionString: url });
+  const find = "SELECT oid::regclass::text AS name FROM pg_class WHERE relname = 'millrace_inbox'";
+  const [table] = (await pool.query(find)).rows;
+  while ((await pool.query(`SELECT FROM ${table.name} WHERE consumer = 'sweep'`)).rowCount)
+    await sleep(20);
+  await pool.end();
 });
 
 if (name === 'typeorm-transactional')

@@ -64,6 +64,18 @@ describe("the client's inbox", () => {
     await expect(call).rejects.toThrow('return the rows');
   });
 
+  it('takes wrappers whose members look like those of a library', async () => {
+    const wrap = (dataSource: Pick<DataSource, 'query'>) => ({
+      dataSource,
+      sequelize: {},
+      raw() {},
+      query: (sql: string, values?: unknown[]) => dataSource.query(sql, values),
+    });
+    const box = inbox(wrap(source));
+    await box.setup();
+    expect(await source.transaction((tx) => box.once(wrap(tx), 'a', message, () => {}))).toBe(true);
+  });
+
   it('deletes old rows by their own retention, but not those of possible dead letters', async () => {
     const brief = { retentionSeconds: 3600 };
     await once('brief', message, brief);

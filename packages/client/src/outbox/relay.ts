@@ -70,6 +70,7 @@ export async function relay(
     const holds: Holds = new Map();
     /** They are deleted before anything else, so that a failing DELETE cannot repeat them. */
     let published: Row[] = [];
+    let wasFruitless: boolean | undefined;
 
     async function removePublished(): Promise<void> {
       if (published.length > 0)
@@ -86,7 +87,7 @@ export async function relay(
       for (const [reason, until] of holds) if (until <= performance.now()) holds.delete(reason);
       const rows = await query<Row>(table.take, [name, leaseSeconds, [...holds.keys()]]);
       const round = await publishRound(send, rows, holds, leaseSeconds * 1000, signal);
-      const { failed, ownFault } = round;
+      const { failed, hasOwnFault } = round;
       ({ published } = round);
       await removePublished();
       if (failed.length > 0)
@@ -96,26 +97,33 @@ export async function relay(
           failed.map(({ maxPauseSeconds }) => maxPauseSeconds),
         ]);
       for (const failure of failed) report(failure);
-      if (!ownFault || round.published.length > 0) return rows.length > 0 ? 0 : pollSeconds * 1000;
+      // One such round may be the fault of its topic, so the rows behind it get their turn first.
+      const isFruitless =
+        rows.length > 0 ? hasOwnFault && round.published.length === 0 : wasFruitless;
+      const givesWay = wasFruitless && isFruitless;
+      wasFruitless = isFruitless && !givesWay;
+      if (!givesWay) return rows.length > 0 ? 0 : pollSeconds * 1000;
       // Its rows wait a second. By the end of this pause, another relay has taken them.
       await query(sql.leave, [name]);
       return 1000 + pollSeconds * 2000;
     }
 
-    for (let failures = 0; !signal.aborted;) {
-      let pause: number;
-      try {
-        pause = await takeRound();
-        failures = 0;
-      } catch (error) {
-        onError(error);
-        pause = Math.min(5_000, 100 * 2 ** failures++);
+    try {
+      for (let failures = 0; !signal.aborted;) {
+        try {
+          const pause = await takeRound();
+          failures = 0;
+          if (pause > 0) await sleep(pause, signal);
+        } catch (error) {
+          onError(error);
+          await sleep(Math.min(5_000, 100 * 2 ** failures++), signal);
+        }
       }
-      if (pause > 0) await sleep(pause, signal);
+    } finally {
+      await removePublished()
+        .then(() => query(sql.leave, [name]))
+        .catch(onError);
     }
-    await removePublished()
-      .then(() => query(sql.leave, [name]))
-      .catch(onError);
   }
 
   async function watch(): Promise<void> {

@@ -26,14 +26,15 @@ export interface Failure {
 export interface Round {
   readonly published: Row[];
   failed: Failure[];
-  /** An error of this relay's key or connection, which another relay may not have. */
-  ownFault?: unknown;
+  /** Whether this relay's key or connection has failed, so that another relay may do better. */
+  hasOwnFault?: boolean;
 }
 
 /** How long a stop waits for the answers to its requests. Without them, their rows go again. */
 const STOP_WITHIN_MS = 5_000;
 
-const OWN_FAULT = /^(AUTH\.(?!TOPIC|TENANT|ID)|CLIENT\.(UNEXPECTED|CONNECTION))/;
+/** By code and status. A proxy's page with 400, 403 or 413 may be about one event. */
+const OWN_FAULT = /^(AUTH\.(?!TOPIC|TENANT|ID)|CLIENT\.(CONNECTION|UNEXPECTED(?!.* 4(00|03|13))))/;
 
 /** By the code, because the client may come from another bundle, with other classes. */
 const codeOf = (error: unknown): string => String((error as MillraceError | undefined)?.code);
@@ -91,8 +92,10 @@ export async function publishRound(
         );
         return { row, reason, maxPauseSeconds: 0 };
       }
-      const isOwnFault = limit.signal.aborted || OWN_FAULT.test(codeOf(error));
-      if (isOwnFault) round.ownFault = error;
+      const isOwnFault =
+        limit.signal.aborted ||
+        OWN_FAULT.test(`${codeOf(error)} ${(error as MillraceError | undefined)?.status}`);
+      round.hasOwnFault ||= isOwnFault;
       // A cancellation must reach Millrace before its event is due.
       const isUrgent = isOwnFault || row.obsolete || row.action === 'cancel';
       // An error may quote the event, and Postgres rejects this character.
