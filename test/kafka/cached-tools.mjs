@@ -181,6 +181,9 @@ export const fileReaders = () => environmentWith(DUCKDB, 'pyarrow==27.0.0');
 /** A virtual environment with boto3, Celery, and what moto's tests import. Little of moto runs. */
 export const sqsPython = () => environmentWith(...SQS_PYTHON, '--no-compile');
 
+/** A virtual environment with the stream processor that the docs show. */
+export const quixStreams = () => environmentWith('quixstreams==3.28.1', '--no-compile');
+
 /** The folder of `node_modules` with sqs-consumer and @ssut/nestjs-sqs. */
 export const sqsNode = () => npmPackages(...SQS_NODE);
 

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: b76c78d65b1163b872a3994e2d695a34eb0319127573b46c2f93564e33ad0945
+ * Source: 5e2340ce27b2abfd74775895c8ae3ad30b26e235397dfc6ae71c47da9c56d4f2
  */
 export interface paths {
     "/livez": {
@@ -2772,6 +2772,11 @@ export interface components {
              */
             decode?: "none" | "registry" | "registry-values";
             /**
+             * @description `check`: use the records' `ce_` headers, and warn if they look copied from other events. `trust`: use them, and do not warn. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.
+             * @enum {string}
+             */
+            cloudEventsHeaders?: "check" | "trust" | "ignore";
+            /**
              * @description Maximum size of an event's key, headers and data together.
              * @default 1000000
              */
@@ -4118,6 +4123,20 @@ export interface components {
             } | null;
             /** @enum {string} */
             decode: "none" | "registry" | "registry-values";
+            /** @enum {string} */
+            cloudEventsHeaders: "check" | "trust" | "ignore";
+            /** @description A warning: this record seems to have another event's headers. A change of `cloudEventsHeaders` clears it. A tenant's key always reads null. */
+            copiedHeaders: {
+                /**
+                 * @description `partitionkey`: it differs from the record's key. `source`: it names another topic.
+                 * @enum {string}
+                 */
+                attribute: "partitionkey" | "source";
+                partition: number;
+                offset: number;
+                /** Format: date-time */
+                foundAt: string;
+            } | null;
             maxEventBytes: number;
             /** @description 0: repeated events are stored again. */
             deduplicationSeconds: number;
@@ -5499,6 +5518,20 @@ export interface components {
             } | null;
             /** @enum {string} */
             decode?: "none" | "registry" | "registry-values";
+            /** @enum {string} */
+            cloudEventsHeaders?: "check" | "trust" | "ignore";
+            /** @description A warning: this record seems to have another event's headers. A change of `cloudEventsHeaders` clears it. A tenant's key always reads null. */
+            copiedHeaders?: {
+                /**
+                 * @description `partitionkey`: it differs from the record's key. `source`: it names another topic.
+                 * @enum {string}
+                 */
+                attribute: "partitionkey" | "source";
+                partition: number;
+                offset: number;
+                /** Format: date-time */
+                foundAt: string;
+            } | null;
             /** @description Of key, headers and data together. */
             maxEventBytes: number;
             /** @description How long a repeated event is dropped; 0: never. */
@@ -7034,6 +7067,8 @@ export interface operations {
                      *           "portal": false,
                      *           "customerTransform": null,
                      *           "decode": "none",
+                     *           "cloudEventsHeaders": "check",
+                     *           "copiedHeaders": null,
                      *           "replicationFactor": 1,
                      *           "retentionBytes": -1,
                      *           "maxEventBytes": 1000000,
@@ -7092,6 +7127,8 @@ export interface operations {
                      *       "portal": false,
                      *       "customerTransform": null,
                      *       "decode": "none",
+                     *       "cloudEventsHeaders": "check",
+                     *       "copiedHeaders": null,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -7163,6 +7200,8 @@ export interface operations {
                      *       "portal": false,
                      *       "customerTransform": null,
                      *       "decode": "none",
+                     *       "cloudEventsHeaders": "check",
+                     *       "copiedHeaders": null,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -7196,6 +7235,8 @@ export interface operations {
                      *       "portal": false,
                      *       "customerTransform": null,
                      *       "decode": "none",
+                     *       "cloudEventsHeaders": "check",
+                     *       "copiedHeaders": null,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,

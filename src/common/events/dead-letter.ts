@@ -7,10 +7,14 @@ export const DEAD_LETTER_SOURCE = 'deadlettersource';
 export const DEAD_LETTER_DELIVERIES = 'deadletterdeliveries';
 
 /** Why a topic cannot take dead letters; undefined: it can. */
-export const deadLetterTopicProblem = (topic: {
+export function deadLetterTopicProblem(topic: {
   readonly name: string;
   readonly deduplicationSeconds?: number;
-}): string | undefined =>
-  topic.deduplicationSeconds
+  readonly cloudEventsHeaders?: string;
+}): string | undefined {
+  if (topic.cloudEventsHeaders === 'ignore')
+    return `The topic "${topic.name}" ignores CloudEvents headers, so it takes no dead letters. Choose another.`;
+  return topic.deduplicationSeconds
     ? `The topic "${topic.name}" has deduplicationSeconds, so it would drop an event that fails a second time. Choose a topic without it.`
     : undefined;
+}

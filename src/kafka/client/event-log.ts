@@ -325,6 +325,10 @@ export interface EventLog {
   readonly admin: LogAdmin;
   /** Opens a reader. It fetches nothing before the first `next`. */
   read(options: PartitionReadOptions): PartitionReader;
+  /** Sets whether the records that are fetched from now on lose their CloudEvents headers (ADR 293). */
+  ignoreAttributes(topic: string, ignores: boolean): void;
+  /** The last value that `ignoreAttributes` got for a topic; at first false. */
+  ignoresAttributes(topic: string): boolean;
   /**
    * How many partitions a topic has, from memory. A call refreshes a value that is older than 3 s.
    * Undefined: this process does not know the topic, or is just asking Kafka about it.

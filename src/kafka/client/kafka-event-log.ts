@@ -65,6 +65,14 @@ export class KafkaEventLog implements EventLog {
     return this.readers.open(options);
   }
 
+  ignoreAttributes(topic: string, ignores: boolean): void {
+    this.readers.ignoreAttributes(topic, ignores);
+  }
+
+  ignoresAttributes(topic: string): boolean {
+    return this.readers.ignoresAttributes(topic);
+  }
+
   partitionCount(topic: string): number | undefined {
     return this.directory.cached(topic)?.partitions.length;
   }

@@ -83,6 +83,16 @@ export const flushBatches = defineRequest<OperationRequest, OperationState>({
   replySchema: s.object({ id: s.string(), status: s.string() }),
 });
 
+/** Ask this before you change how a topic's records are read. */
+export const findRunningJobs = defineRequest({
+  name: 'batches.jobs.find-running.v1',
+  owner: 'batches',
+  access: 'internal',
+  description: 'Some batch jobs that are still reading a topic.',
+  schema: s.closed({ topicUid: s.string() }),
+  replySchema: s.object({ ids: s.array(s.string()) }),
+});
+
 /** Announces a file to loaders. Its record's key is the subscription's uid. */
 export const fileWritten = defineEvent({
   name: 'batches.file.written.v1',

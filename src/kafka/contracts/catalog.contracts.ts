@@ -18,6 +18,31 @@ export type DecodeMode = (typeof decodeModes)[number];
 export const usesRegistry = ({ decode }: { readonly decode?: DecodeMode | null }): boolean =>
   (decode ?? 'none') !== 'none';
 
+/** What Millrace makes of the CloudEvents headers of a topic's records (ADR 293). */
+export const headerModes = ['check', 'trust', 'ignore'] as const;
+export type HeaderMode = (typeof headerModes)[number];
+
+/** Whether a topic's events get their attributes from the record alone, and not from its headers. */
+export const ignoresHeaders = (topic: { readonly cloudEventsHeaders?: HeaderMode }): boolean =>
+  topic.cloudEventsHeaders === 'ignore';
+
+const copiedHeadersSchema = s.object({
+  attribute: s.choice(
+    ['partitionkey', 'source'],
+    "`partitionkey`: it differs from the record's key. `source`: it names another topic.",
+  ),
+  partition: s.integer(),
+  offset: s.integer(),
+  foundAt: s.time(),
+});
+/** A record whose headers seem to be those of another event. */
+export type CopiedHeaders = s.Infer<typeof copiedHeadersSchema>;
+
+const copiedHeaders = s.nullable(
+  copiedHeadersSchema,
+  "A warning: this record seems to have another event's headers. A change of `cloudEventsHeaders` clears it. A tenant's key always reads null.",
+);
+
 const portalBoundarySchema = s.object({
   kafkaTopicId: s.string(),
   offsets: s.record(s.integer({ minimum: 0 })),
@@ -48,6 +73,8 @@ export const topicStateSchema = s.object({
   portalBoundary: s.optional(s.nullable(portalBoundarySchema)),
   customerTransform: s.optional(customerTransform),
   decode: s.optional(s.choice(decodeModes)),
+  cloudEventsHeaders: s.optional(s.choice(headerModes)),
+  copiedHeaders: s.optional(copiedHeaders),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
   deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
   retentionSeconds: s.optional(s.integer('How long Kafka keeps events; -1: forever.')),
@@ -182,6 +209,12 @@ export const topicInputSchema = s.closed({
       '`registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `registry-values`: the same, but binary keys stay as they are. `none` in a new topic.',
     ),
   ),
+  cloudEventsHeaders: s.optional(
+    s.choice(
+      headerModes,
+      "`check`: use the records' `ce_` headers, and warn if they look copied from other events. `trust`: use them, and do not warn. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.",
+    ),
+  ),
   maxEventBytes: range(
     1_024,
     67_108_864,
@@ -219,6 +252,8 @@ export const topicSchema = s.named('TopicView', {
   portal: s.boolean(),
   customerTransform,
   decode: s.choice(decodeModes),
+  cloudEventsHeaders: s.choice(headerModes),
+  copiedHeaders,
   maxEventBytes: s.integer(),
   deduplicationSeconds: s.integer('0: repeated events are stored again.'),
   createdAt: s.time(),
@@ -243,6 +278,8 @@ export const topicExample: TopicView = {
   portal: false,
   customerTransform: null,
   decode: 'none',
+  cloudEventsHeaders: 'check',
+  copiedHeaders: null,
   replicationFactor: 1,
   retentionBytes: -1,
   maxEventBytes: 1_000_000,
@@ -290,6 +327,7 @@ export const putTopic = defineChange({
   scopes: ['manage'],
   errors: [
     ...changeErrors,
+    'CATALOG.HEADERS_IN_USE',
     'CATALOG.PARTITIONS_CANNOT_SHRINK',
     'CATALOG.REORDER_NOT_ALLOWED',
     'CATALOG.REPLICATION_FIXED',
@@ -305,6 +343,7 @@ export const putTopic = defineChange({
     'LOG.TOPIC_EXISTS',
     'REGISTRY.NOT_CONFIGURED',
     'TRANSFORM.INVALID',
+    'TRANSPORT.REQUEST_TIMED_OUT',
   ],
   example: { request: { name: 'orders', topic: topicInputExample }, reply: topicExample },
 });

@@ -10,13 +10,15 @@ const reportedIncident = s.object({
     'schedule.skipped',
     'source.refusing',
     'source.recovered',
+    'topic.headers-copied',
   ]),
   at: s.time(),
-  uid: s.string('Of the schedule or the source. For scheduled events, of their topic.'),
-  id: s.string('Of the schedule or the source. For scheduled events, of one that failed.'),
+  uid: s.string('Of the schedule, source or topic. For scheduled events, of their topic.'),
+  id: s.string('Of the schedule, source or topic. For scheduled events, of one that failed.'),
   topic: s.string(),
   tenant: s.nullable(s.string()),
   reason: s.optional(s.string('A code such as `CATALOG.TOPIC_NOT_FOUND`, never free text.')),
+  readByTenants: s.optional(s.boolean('Only for a topic.')),
 });
 export type ReportedIncident = s.Infer<typeof reportedIncident>;
 
@@ -27,7 +29,7 @@ export type ReportedIncident = s.Infer<typeof reportedIncident>;
 export const incidentReported = defineEvent({
   name: 'activity.incident.reported.v1',
   owner: 'activity',
-  description: 'Scheduled events have failed, or a source has begun or ceased to refuse requests.',
+  description: "Scheduled events have failed, a source has begun or ceased to refuse requests, or a topic's headers look copied.",
   authenticated: true,
   schema: reportedIncident,
   example: {

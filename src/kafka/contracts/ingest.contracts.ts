@@ -27,6 +27,7 @@ const topic = urlText("The topic's name.");
 export const eventErrors = [
   'ACCESS.TENANT_DELETED',
   'AUTH.TOPIC_FORBIDDEN',
+  'CATALOG.HEADERS_IGNORED',
   'EVENTS.ATTRIBUTE_INVALID',
   'EVENTS.ATTRIBUTE_MISSING',
   'EVENTS.ATTRIBUTE_NAME_INVALID',

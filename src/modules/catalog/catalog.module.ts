@@ -21,6 +21,7 @@ import { SchemasController } from './http/schemas.controller.js';
 import { TopicsController } from './http/topics.controller.js';
 import { TopicsHandlers } from './kafka/topics.handlers.js';
 import { CreateCatalog1798588800011 } from './persistence/migrations/1798588800011-create-catalog.js';
+import { AddHeaderModes1798588800090 } from './persistence/migrations/1798588800090-add-header-modes.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -30,15 +31,18 @@ import { KafkaTopics } from './provisioning/kafka-topics.js';
 import { TopicIntents } from './provisioning/topic-intents.js';
 import { TopicReconciler } from './provisioning/topic-reconciler.js';
 import { ChangeTopic } from './use-cases/change-topic.js';
+import { CheckHeaderChange } from './use-cases/check-header-change.js';
 import { CheckTopicUsers } from './use-cases/check-topic-users.js';
 import { CreateTopic } from './use-cases/create-topic.js';
 import { DeleteTopic } from './use-cases/delete-topic.js';
+import { FindCopiedHeaders } from './use-cases/find-copied-headers.js';
 import { InspectTopics } from './use-cases/inspect-topics.js';
 import { ManageSchemas } from './use-cases/manage-schemas.js';
 import { PutSchema } from './use-cases/put-schema.js';
 import { PutTopic } from './use-cases/put-topic.js';
 import { ReconcileTopics } from './use-cases/reconcile-topics.js';
 import { SendExample } from './use-cases/send-example.js';
+import { WarnOfCopiedHeaders } from './use-cases/warn-of-copied-headers.js';
 
 /** Topics, and the types and schemas of their events. */
 @Module({
@@ -47,7 +51,7 @@ import { SendExample } from './use-cases/send-example.js';
       module: 'catalog',
       hostsProbe: true,
       entities: [TopicEntity, SchemaSubjectEntity, SchemaVersionEntity],
-      migrations: [CreateTransport1798588800001, CreateCatalog1798588800011],
+      migrations: [CreateTransport1798588800001, CreateCatalog1798588800011, AddHeaderModes1798588800090],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
   ],
@@ -61,10 +65,12 @@ import { SendExample } from './use-cases/send-example.js';
   ],
   providers: [
     ChangeTopic,
+    CheckHeaderChange,
     CheckTopicUsers,
     CreateTopic,
     ManageSchemas,
     DeleteTopic,
+    FindCopiedHeaders,
     InspectTopics,
     KafkaTopics,
     LogPositions,
@@ -78,6 +84,7 @@ import { SendExample } from './use-cases/send-example.js';
     TopicIntents,
     TopicStore,
     TopicReconciler,
+    WarnOfCopiedHeaders,
     // A schema may be large.
     tableSource(
       schemasState,

@@ -5,6 +5,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import {
+  ignoresHeaders,
   schemaCheckingOf,
   topicsState,
   type TopicState,
@@ -66,6 +67,7 @@ export class TopicRules {
     return {
       tenant,
       requireTenant: topic.requireTenant,
+      ignoresHeaders: ignoresHeaders(topic),
       isDeleted: (id) => this.tenants.isDeleted(id),
       maxEventBytes: topic.maxEventBytes,
       retentionSeconds: topic.retentionSeconds,

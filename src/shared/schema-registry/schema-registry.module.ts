@@ -1,4 +1,4 @@
-import { Injectable, Module } from '@nestjs/common';
+import { Inject, Injectable, Module } from '@nestjs/common';
 
 import { HealthRegistry, type HealthState } from '#common/health/health-registry.js';
 import { BoundedLabel } from '#common/metrics/bounded-label.js';
@@ -8,7 +8,8 @@ import {
   MetricsRegistry,
   type Sample,
 } from '#common/metrics/metrics-registry.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { ignoresHeaders, topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
@@ -34,7 +35,10 @@ const RECORDS = defineCounter(
 
 const outcomes = ['decoded', ...decodeErrors] as const;
 
-/** Puts the decoder together, and shows its state in the metrics and in `/readyz`. */
+/**
+ * Puts the decoder together, and shows its state in the metrics and in `/readyz`. It also passes
+ * each topic's `cloudEventsHeaders` to the log, because every module that reads events imports it.
+ */
 @Injectable()
 class Decoding {
   readonly decoder: RecordDecoder;
@@ -47,16 +51,25 @@ class Decoding {
     health: HealthRegistry,
     metrics: MetricsRegistry,
     tables: StateTables,
+    @Inject(EVENT_LOG) log: EventLog,
   ) {
     this.decoder = new RecordDecoder(topics, this.cache, (topic, error) => {
       const [counts, outcome] = [this.records.of(topic), error ?? 'decoded'];
       counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
     });
     metrics.addCollector(() => (this.isInUse ? this.samples() : []));
+    let anyIgnoresHeaders = false;
+    const applyHeaders = (topic: TopicState): void => {
+      log.ignoreAttributes(topic.name, ignoresHeaders(topic));
+      anyIgnoresHeaders ||= ignoresHeaders(topic);
+    };
+    for (const topic of topics.values()) applyHeaders(topic);
+    // A deleted topic keeps its rule, because its readers may end later.
+    topics.onChange((_, topic) => topic && applyHeaders(topic));
     let removeCheck: (() => void) | undefined;
     const follow = (): void => {
-      // A new subscription must not read before this process knows what its topic decodes or hides.
-      const waits = this.isInUse || this.decoder.customers.isInUse;
+      // A new subscription must not read before this process knows how to read its topic.
+      const waits = this.isInUse || this.decoder.customers.isInUse || anyIgnoresHeaders;
       tables.of(subscriptionsState).after = waits ? tables.of(topicsState) : undefined;
       removeCheck?.();
       if (this.isInUse) removeCheck = health.register('schema-registry', async () => this.health());

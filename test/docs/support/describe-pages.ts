@@ -6,6 +6,7 @@ import {
   hasMicromamba,
   hasPython,
   postgres15,
+  quixStreams,
   sqsPython,
 } from '../../kafka/cached-tools.mjs';
 import { emptyInstallation } from '../../support/empty-installation.js';
@@ -22,7 +23,7 @@ const isPythonHere = await hasPython();
 const isMicromambaHere = await hasMicromamba();
 
 function canRun({ notes: { needs } }: Block): boolean {
-  if (needs === 'python' || needs === 'boto3') return isPythonHere;
+  if (needs === 'python' || needs === 'boto3' || needs === 'quix') return isPythonHere;
   if (needs === 'postgres-15') return isMicromambaHere;
   return needs === undefined || spawnSync('sh', ['-c', `command -v ${needs}`]).status === 0;
 }
@@ -34,6 +35,7 @@ async function variablesFor(
   const uses = (program: string) => blocks.some(({ notes }) => notes['needs'] === program);
   const python = uses('python') ? [join(await fileReaders(), 'bin')] : [];
   if (uses('boto3')) python.push(join(await sqsPython(), 'bin'));
+  if (uses('quix')) python.push(join(await quixStreams(), 'bin'));
   const postgres = uses('postgres-15') ? [await postgres15()] : [];
   return {
     PATH: [...python, ...postgres, process.env['PATH']].join(delimiter),

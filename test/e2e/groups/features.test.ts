@@ -8,6 +8,7 @@ import '../scheduling.test.js';
 import '../tenants.test.js';
 import '../tenant-deletion.test.js';
 import '../hidden-fields.test.js';
+import '../copied-headers.test.js';
 import '../failure-groups.test.js';
 import '../outcomes.test.js';
 import '../progress.test.js';

@@ -125,6 +125,14 @@ export const fileSchema: object = {
               "registry-values"
             ]
           },
+          "cloudEventsHeaders": {
+            "type": "string",
+            "enum": [
+              "check",
+              "trust",
+              "ignore"
+            ]
+          },
           "maxEventBytes": {
             "type": "integer",
             "minimum": 1024,

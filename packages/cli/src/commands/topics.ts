@@ -20,6 +20,15 @@ type DecodeMode = (typeof DECODE_MODES)[number];
 const decodeOption = () =>
   new Option('--decode <mode>', 'registry: turn Avro and Protobuf into JSON').choices(DECODE_MODES);
 
+const HEADER_MODES = ['check', 'trust', 'ignore'] as const;
+type HeaderMode = (typeof HEADER_MODES)[number];
+
+const headersOption = () =>
+  new Option(
+    '--cloud-events-headers <mode>',
+    'ignore: a stream processor has copied them from its input',
+  ).choices(HEADER_MODES);
+
 /** Adds `millrace topics`. */
 export function addTopics(program: Command, session: () => Session): void {
   const topics = program
@@ -59,12 +68,14 @@ export function addTopics(program: Command, session: () => Session): void {
     )
     .option('--no-customer-transform', 'show them all fields again')
     .addOption(decodeOption())
+    .addOption(headersOption())
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
   topics
     .command('adopt [topic]')
     .description('add a topic of Kafka to the catalog, unchanged; without a name, list them')
     .addOption(decodeOption())
+    .addOption(headersOption())
     .action((topic, options) =>
       topic === undefined ? listAdoptable(session()) : adopt(session(), topic, options),
     );
@@ -136,6 +147,7 @@ async function create(
     portal?: boolean;
     customerTransform?: object | false;
     decode?: DecodeMode;
+    cloudEventsHeaders?: HeaderMode;
     settings?: object;
   },
 ) {
@@ -148,6 +160,7 @@ async function create(
     portal: options.portal,
     customerTransform: options.customerTransform === false ? null : options.customerTransform,
     decode: options.decode,
+    cloudEventsHeaders: options.cloudEventsHeaders,
     ...options.settings,
   };
   const request = { params: { topic }, query: { adopt: false }, body };
@@ -161,7 +174,7 @@ const listAdoptable = (session: Session) =>
     ({ name }) => ({ name }),
   );
 
-async function adopt(session: Session, topic: string, body: { decode?: DecodeMode }) {
+async function adopt(session: Session, topic: string, body: { decode?: DecodeMode; cloudEventsHeaders?: HeaderMode }) {
   const request = { params: { topic }, query: { adopt: true }, body };
   const saved = await session.request('PUT', PATH, request);
   await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);

@@ -123,6 +123,20 @@ export interface components {
                     } | null;
                     /** @enum {string} */
                     readonly decode: "none" | "registry" | "registry-values";
+                    /** @enum {string} */
+                    readonly cloudEventsHeaders: "check" | "trust" | "ignore";
+                    /** @description A warning: this record seems to have another event's headers. A change of `cloudEventsHeaders` clears it. A tenant's key always reads null. */
+                    readonly copiedHeaders: {
+                        /**
+                         * @description `partitionkey`: it differs from the record's key. `source`: it names another topic.
+                         * @enum {string}
+                         */
+                        readonly attribute: "partitionkey" | "source";
+                        readonly partition: number;
+                        readonly offset: number;
+                        /** Format: date-time */
+                        readonly foundAt: string;
+                    } | null;
                     readonly maxEventBytes: number;
                     /** @description 0: repeated events are stored again. */
                     readonly deduplicationSeconds: number;
@@ -183,6 +197,20 @@ export interface components {
                         } | null;
                         /** @enum {string} */
                         readonly decode: "none" | "registry" | "registry-values";
+                        /** @enum {string} */
+                        readonly cloudEventsHeaders: "check" | "trust" | "ignore";
+                        /** @description A warning: this record seems to have another event's headers. A change of `cloudEventsHeaders` clears it. A tenant's key always reads null. */
+                        readonly copiedHeaders: {
+                            /**
+                             * @description `partitionkey`: it differs from the record's key. `source`: it names another topic.
+                             * @enum {string}
+                             */
+                            readonly attribute: "partitionkey" | "source";
+                            readonly partition: number;
+                            readonly offset: number;
+                            /** Format: date-time */
+                            readonly foundAt: string;
+                        } | null;
                         readonly maxEventBytes: number;
                         /** @description 0: repeated events are stored again. */
                         readonly deduplicationSeconds: number;
@@ -233,6 +261,11 @@ export interface components {
                          * @enum {string}
                          */
                         readonly decode?: "none" | "registry" | "registry-values";
+                        /**
+                         * @description `check`: use the records' `ce_` headers, and warn if they look copied from other events. `trust`: use them, and do not warn. `ignore`: for a stream processor's results; id and key come from the record, events have no tenant, and Millrace refuses to publish here. `check` in a new topic.
+                         * @enum {string}
+                         */
+                        readonly cloudEventsHeaders?: "check" | "trust" | "ignore";
                         /**
                          * @description Maximum size of an event's key, headers and data together.
                          * @default 1000000
@@ -2310,20 +2343,22 @@ export interface components {
                     readonly change?: "created" | "changed" | "deleted" | "missing";
                 };
             };
-            /** @description Scheduled events have failed, or a source has begun or ceased to refuse requests. */
+            /** @description Scheduled events have failed, a source has begun or ceased to refuse requests, or a topic's headers look copied. */
             readonly "activity.incident.reported.v1": {
                 /** @enum {string} */
-                readonly type: "scheduled-event.failed" | "schedule.failed" | "schedule.skipped" | "source.refusing" | "source.recovered";
+                readonly type: "scheduled-event.failed" | "schedule.failed" | "schedule.skipped" | "source.refusing" | "source.recovered" | "topic.headers-copied";
                 /** Format: date-time */
                 readonly at: string;
-                /** @description Of the schedule or the source. For scheduled events, of their topic. */
+                /** @description Of the schedule, source or topic. For scheduled events, of their topic. */
                 readonly uid: string;
-                /** @description Of the schedule or the source. For scheduled events, of one that failed. */
+                /** @description Of the schedule, source or topic. For scheduled events, of one that failed. */
                 readonly id: string;
                 readonly topic: string;
                 readonly tenant: string | null;
                 /** @description A code such as `CATALOG.TOPIC_NOT_FOUND`, never free text. */
                 readonly reason?: string;
+                /** @description Only for a topic. */
+                readonly readByTenants?: boolean;
             };
             /** @description A batch subscription has written a file. */
             readonly "batches.file.written.v1": {

@@ -12,6 +12,7 @@ import {
 import type { BatchView } from '@millrace/kafka-protocol/records/batches.js';
 import { RecordReader } from '@millrace/kafka-protocol/records/record-reader.js';
 import type { StoredRecord } from '#common/events/codec/record-bytes.js';
+import { withoutAttributes } from '#common/events/copied-headers.js';
 import type { DataForm } from '#common/events/event-data.js';
 import type { LogRecord, RecordHeader } from '../event-log.js';
 import type { PartitionAddress } from './partition-address.js';
@@ -93,6 +94,7 @@ export class LazyRecord implements LogRecord, StoredRecord {
     private readonly address: PartitionAddress,
     header: BatchHeader,
     reader: RecordReader,
+    readonly ignoresAttributes: boolean,
   ) {
     const length = reader.varint();
     this.#buffer = reader.bytes;
@@ -143,7 +145,8 @@ export class LazyRecord implements LogRecord, StoredRecord {
   }
 
   get headers(): readonly RecordHeader[] {
-    return readHeaders(new RecordReader(this.#buffer, this.start + this.headersAt));
+    const stored = readHeaders(new RecordReader(this.#buffer, this.start + this.headersAt));
+    return this.ignoresAttributes ? withoutAttributes(stored, this.topic) : stored;
   }
 
   detach(): void {
@@ -207,9 +210,10 @@ export const decodeRecords = (
   const reader = new RecordReader(source);
   let bytes = 0;
   let left = header.recordCount;
+  const ignoresAttributes = address.ignoresAttributes?.() ?? false;
   try {
     for (; left > 0 && bytes < maxBytes; left -= 1) {
-      const record = new LazyRecord(address, header, reader);
+      const record = new LazyRecord(address, header, reader, ignoresAttributes);
       if (record.offset < from) continue;
       records.push(record);
       bytes += RECORD_OVERHEAD_BYTES + (codec === 0 ? 0 : record.bytes);

@@ -3,4 +3,6 @@ export interface PartitionAddress {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
+  /** Whether records that are fetched now lose the attributes in their headers. */
+  readonly ignoresAttributes?: () => boolean;
 }

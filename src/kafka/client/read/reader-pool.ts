@@ -22,6 +22,7 @@ export class ReaderPool implements ReaderHome {
   private readonly partitions = new Map<string, SharedPartition>();
   private readonly tails = new Map<number, TailFetcher>();
   private readonly leaders = new WeakMap<SharedPartition, Leader>();
+  private readonly ignoring = new Set<string>();
   private readonly directRead: DirectRead;
   private closed = false;
 
@@ -37,6 +38,19 @@ export class ReaderPool implements ReaderHome {
 
   open(options: PartitionReadOptions): PartitionReader {
     return new PulledReader(options, this);
+  }
+
+  ignoresAttributes(topic: string): boolean {
+    return this.ignoring.has(topic);
+  }
+
+  ignoreAttributes(topic: string, ignores: boolean): void {
+    if (ignores === this.ignoring.has(topic)) return;
+    if (ignores) this.ignoring.add(topic);
+    else this.ignoring.delete(topic);
+    // A fetched record never changes, so later readers must not find it in the cache.
+    for (const { address, chunks } of this.partitions.values())
+      if (address.topic === topic) chunks.clear();
   }
 
   get openPartitions(): number {
@@ -60,7 +74,8 @@ export class ReaderPool implements ReaderHome {
     const { topic, partition } = options;
     const topicId = options.topicId ?? (await this.fetcher.topicId(topic));
     if (topicId === undefined) throw new LogTopicGone(`Topic ${topic} does not exist.`);
-    const address = { topic, topicId, partition };
+    const ignoresAttributes = () => this.ignoring.has(topic);
+    const address = { topic, topicId, partition, ignoresAttributes };
     let shared = this.partitions.get(nameOf(address));
     // New readers check again whether the topic exists: the broker's information may have been old.
     if (shared === undefined || shared.gone !== undefined) {

@@ -38,6 +38,7 @@ export type Run = OffsetRange & Pick<Block, 'leaderEpoch'>;
 
 /** A topic that gets filters. */
 export interface SearchedTopic {
+  /** From `filterSetOf`, as every `topicId` of this store. */
   readonly topicId: string;
   readonly decodes: boolean;
   readonly daysSinceSearch: number;

@@ -10,7 +10,7 @@ import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/e
 import { offsetsIn, without, type OffsetRange } from '#kafka/client/offset-ranges.js';
 import { MIN_FILTERED_OFFSETS } from '#kafka/contracts/activity.contracts.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
-import type { Block } from '../domain/blocks/block.js';
+import { filterSetOf, type Block } from '../domain/blocks/block.js';
 import { BlockStore, type Run } from '../persistence/block.store.js';
 
 const ANSWER_WITHIN_MS = 3_000;
@@ -26,7 +26,7 @@ const REMEMBERED_EPOCHS = 20_000;
 /** Says where in a topic an event may be (ADR 281). A term is one of an event's `termsOf`. */
 @Injectable()
 export class BlockFilters {
-  /** Kafka's ids of the topics that were searched since the builder last stored them. */
+  /** The filter sets that were searched since the builder last stored them. */
   readonly searched = new Set<string>();
   /** The builder sets it, to learn of a large topic without filters. */
   onUnfiltered = (): void => undefined;
@@ -55,18 +55,19 @@ export class BlockFilters {
     term: string,
     { mayBeKey = false } = {},
   ): Promise<OffsetRange[]> {
-    this.searched.add(topic.id);
+    const set = this.setOf(topic);
+    this.searched.add(set);
     const isPaused = this.paused.has(topic.id) || this.paused.has(ALL_TOPICS);
     if (isPaused || offsetsIn(ranges) < MIN_FILTERED_OFFSETS) return without(ranges, []);
     try {
       const late = () => new Error(`No answer within ${ANSWER_WITHIN_MS} ms.`);
       const decodes = mayBeKey && this.decoder.decodesKeys(topic.name);
-      const lacking = this.store.lacking(topic.id, ranges, term, decodes);
+      const lacking = this.store.lacking(set, ranges, term, decodes);
       const checked = lacking.then((runs) => this.validParts(topic, runs));
       const excluded = await within(ANSWER_WITHIN_MS, checked, late);
       this.failedInRow.clear();
-      if (excluded.length === 0 && !this.wokenFor.has(topic.id)) {
-        this.wokenFor.set(topic.id, true);
+      if (excluded.length === 0 && !this.wokenFor.has(set)) {
+        this.wokenFor.set(set, true);
         this.onUnfiltered();
       }
       return without(ranges, excluded);
@@ -77,6 +78,11 @@ export class BlockFilters {
       this.logger.warn(`Lookups in ${where} read the whole log for now: ${messageOf(error)}`);
       return without(ranges, []);
     }
+  }
+
+  /** The set of filters that fits the way in which this process now reads a topic. */
+  setOf({ id, name }: Pick<TopicDescription, 'id' | 'name'>): string {
+    return filterSetOf(id, this.log.ignoresAttributes(name));
   }
 
   /**

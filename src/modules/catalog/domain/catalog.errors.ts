@@ -164,3 +164,6 @@ export class SchemaSettingsConflict extends errorClass(
     super(`"${on}": true contradicts "${off}": false. Send only one of them.`);
   }
 }
+
+/** Something relies on the present `cloudEventsHeaders` of a topic. */
+export class HeadersInUse extends errorClass('CATALOG.HEADERS_IN_USE', 'conflict') {}

@@ -76,6 +76,7 @@ export const newTopicSettings = (
   | 'portal'
   | 'customerTransform'
   | 'decode'
+  | 'cloudEventsHeaders'
   | 'maxEventBytes'
   | 'deduplicationSeconds'
 > => ({
@@ -89,6 +90,7 @@ export const newTopicSettings = (
   portal: input.portal ?? false,
   customerTransform: input.customerTransform ?? null,
   decode: input.decode ?? 'none',
+  cloudEventsHeaders: input.cloudEventsHeaders ?? 'check',
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,
   deduplicationSeconds: input.deduplicationSeconds ?? 0,
 });

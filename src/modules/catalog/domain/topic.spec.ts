@@ -20,6 +20,7 @@ const facts: KafkaFacts = {
   segmentBytes: 2 ** 30,
 };
 const intent = (input: TopicInput = {}): Topic => ({
+  copiedHeaders: null,
   ...newTopicSettings(input),
   uid: 'u',
   name: 'orders',

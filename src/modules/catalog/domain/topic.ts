@@ -1,8 +1,10 @@
 import * as s from '#common/json/schema.js';
 import {
   topicStateSchema,
+  type CopiedHeaders,
   type CustomerTransform,
   type DecodeMode,
+  type HeaderMode,
   type PortalBoundary,
   type TopicState,
 } from '#kafka/contracts/catalog.contracts.js';
@@ -56,6 +58,9 @@ export interface Topic {
   readonly portalBoundary?: PortalBoundary | null;
   readonly customerTransform: CustomerTransform | null;
   readonly decode: DecodeMode;
+  readonly cloudEventsHeaders: HeaderMode;
+  /** Only with `check`. */
+  readonly copiedHeaders: CopiedHeaders | null;
   readonly maxEventBytes: number;
   /** 0: repeated events are stored again. */
   readonly deduplicationSeconds: number;

@@ -2,8 +2,10 @@ import { Column, Entity, PrimaryColumn } from 'typeorm';
 
 import { asNumber } from '#common/database/entities.js';
 import type {
+  CopiedHeaders,
   CustomerTransform,
   DecodeMode,
+  HeaderMode,
   PortalBoundary,
 } from '#kafka/contracts/catalog.contracts.js';
 import type { Topic, TopicStatus } from '../domain/topic.js';
@@ -29,6 +31,8 @@ export class TopicEntity implements Topic {
   @Column('jsonb', { nullable: true }) portalBoundary?: PortalBoundary | null;
   @Column('json', { nullable: true }) customerTransform!: CustomerTransform | null;
   @Column('text') decode!: DecodeMode;
+  @Column('text') cloudEventsHeaders!: HeaderMode;
+  @Column('json', { nullable: true }) copiedHeaders!: CopiedHeaders | null;
   @Column('int') maxEventBytes!: number;
   @Column('int') deduplicationSeconds!: number;
   @Column('boolean') missing!: boolean;

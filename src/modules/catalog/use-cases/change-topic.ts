@@ -23,6 +23,7 @@ import {
   TopicBusy,
   TopicMissingInKafka,
 } from '../domain/catalog.errors.js';
+import { requireUsableHeaders } from '../domain/header-mode.js';
 import { schemaSettings } from '../domain/schema-settings.js';
 import {
   changedFields,
@@ -67,7 +68,8 @@ export class ChangeTopic {
 
   /**
    * @throws PreconditionFailed, TopicNotManaged, TopicMissingInKafka, PartitionsCannotShrink,
-   *   ReorderNotAllowed, ReplicationFixed, RetentionBelowDelay, SchemaSettingsConflict, OutcomesNotShared
+   *   ReorderNotAllowed, ReplicationFixed, RetentionBelowDelay, SchemaSettingsConflict, OutcomesNotShared,
+   *   HeadersInUse
    * @throws TopicBusy if the topic was deleted meanwhile
    */
   async execute(
@@ -120,6 +122,7 @@ export class ChangeTopic {
   /** Checks a change, also in Kafka, and makes none. */
   private async plan(topic: Topic, input: TopicInput): Promise<Transition> {
     const wanted = withOwnSettings(topic, input);
+    requireUsableHeaders(wanted);
     const found = await this.kafka.facts(topic.name);
     const facts = found ?? (await this.kafka.tryToMake(toRecreate(wanted, input)));
     const current = withFacts(found ? wanted : withoutKafkaId(wanted), facts);
@@ -134,6 +137,7 @@ export class ChangeTopic {
   private async change(topic: Topic, input: TopicInput): Promise<Transition> {
     const { name } = topic;
     const wanted = withOwnSettings(topic, input);
+    requireUsableHeaders(wanted);
     const found = await this.kafka.facts(name);
     const isNew = found === undefined && (await this.kafka.make(toRecreate(wanted, input)));
     const facts = found ?? (await this.kafka.factsOfExisting(name));
@@ -188,6 +192,8 @@ const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
   customerTransform:
     input.customerTransform === undefined ? topic.customerTransform : input.customerTransform,
   decode: input.decode ?? topic.decode,
+  cloudEventsHeaders: input.cloudEventsHeaders ?? topic.cloudEventsHeaders,
+  copiedHeaders: (input.cloudEventsHeaders ?? 'check') === 'check' ? topic.copiedHeaders : null,
   maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
   deduplicationSeconds: input.deduplicationSeconds ?? topic.deduplicationSeconds,
 });

@@ -72,7 +72,8 @@ export class CheckTopicUsers {
       throw new TopicBusy(name, `Customers' endpoints are still ${portal ? 'joining' : 'leaving'}`);
   }
 
-  private async catchUp(): Promise<void> {
+  /** Waits until the subscriptions and sources are current. @throws TransportUnavailable */
+  async catchUp(): Promise<void> {
     for (let tries = 0; tries < CATCH_UP_TRIES; tries += 1) {
       const current = await Promise.all([this.subscriptions.caughtUp(), this.sources.caughtUp()]);
       if (!current.includes(false)) return;

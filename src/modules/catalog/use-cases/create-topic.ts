@@ -12,6 +12,7 @@ import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TopicBusy } from '../domain/catalog.errors.js';
+import { requireUsableHeaders } from '../domain/header-mode.js';
 import { newTopicSettings, requireSameInKafka } from '../domain/topic-change.js';
 import { requireNewTopicName } from '../domain/topic-name.js';
 import { topicStateOf, withFacts, type KafkaFacts, type Topic } from '../domain/topic.js';
@@ -113,8 +114,11 @@ export class CreateTopic {
 
   private newTopic(name: string, input: TopicInput): Topic {
     this.memory.admit(input);
+    const settings = newTopicSettings(input);
+    requireUsableHeaders(settings);
     return {
-      ...newTopicSettings(input),
+      ...settings,
+      copiedHeaders: null,
       uid: newUid(),
       name,
       status: 'creating',

@@ -17,9 +17,9 @@ import { ReconcileTopics } from './reconcile-topics.js';
 
 const NONE_NEEDED: readonly number[] = [];
 
-/** A tenant does not learn the names of the hidden fields. */
+/** A tenant does not learn the names of the hidden fields, nor of others' records. */
 const shownTo = ({ tenant }: Principal, topic: Topic): Topic =>
-  tenant === null ? topic : { ...topic, customerTransform: null };
+  tenant === null ? topic : { ...topic, customerTransform: null, copiedHeaders: null };
 
 /** Reads the topics of the catalog, and those that it could adopt. */
 @Injectable()

@@ -17,6 +17,7 @@ import { TopicStore } from '../persistence/topic.store.js';
 import { KafkaTopics } from '../provisioning/kafka-topics.js';
 import { TopicIntents } from '../provisioning/topic-intents.js';
 import { ChangeTopic } from './change-topic.js';
+import { CheckHeaderChange } from './check-header-change.js';
 import { CheckTopicUsers } from './check-topic-users.js';
 import { CreateTopic } from './create-topic.js';
 
@@ -45,6 +46,7 @@ export class PutTopic {
     private readonly createTopic: CreateTopic,
     private readonly changeTopic: ChangeTopic,
     private readonly checkUsers: CheckTopicUsers,
+    private readonly checkHeaders: CheckHeaderChange,
     @Inject(kafkaConfig.KEY) private readonly kafka: ConfigType<typeof kafkaConfig>,
     @Inject(registryConfig.KEY) private readonly registry: ConfigType<typeof registryConfig>,
   ) {}
@@ -77,6 +79,7 @@ export class PutTopic {
         : this.changeTopic.dryRun(active.uid, input, ifMatch)));
     // After the dry run, which so checks the rest also for a caller who will change the users first.
     if (input.requireTenant) await this.checkUsers.execute(name);
+    await this.checkHeaders.execute(name, active, input);
     if (rehearsed) return { topic: rehearsed, created: false };
     if (active === undefined)
       return {

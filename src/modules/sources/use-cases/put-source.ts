@@ -5,11 +5,12 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Cipher } from '#common/encryption/cipher.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
+import { HeadersIgnored } from '#common/events/copied-headers.js';
 import { lacksTenant, TenantRequired } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { ignoresHeaders, topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -92,6 +93,7 @@ export class PutSource {
         : this.change(tx, principal, input, present));
       // Last, so that a dry run checks the definition also for a topic that does not exist yet.
       if (found === undefined) throw new TopicNotFound(topic);
+      if (ignoresHeaders(found)) throw new HeadersIgnored();
       if (found.requireTenant && lacksTenant(source))
         throw new TenantRequired(
           `The topic "${topic}" requires a tenant. Set the source's "tenant".`,

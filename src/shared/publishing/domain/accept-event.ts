@@ -1,5 +1,6 @@
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
+import { HeadersIgnored } from '#common/events/copied-headers.js';
 import { ownDelayOf } from '#common/events/delay.js';
 import { checkKey, keyedIfUnique } from '#common/events/event-key.js';
 import { mapBatch } from '#common/events/event.errors.js';
@@ -16,6 +17,8 @@ export interface Admission {
   readonly tenant: string | null;
   /** Whether the topic refuses an event that has no tenant, or an empty one. */
   readonly requireTenant?: boolean | undefined;
+  /** Whether the topic refuses every event, because its readers would ignore the attributes. */
+  readonly ignoresHeaders?: boolean;
   /** Whether a tenant's id is refused. */
   readonly isDeleted?: (tenant: string) => boolean;
   /** Maximum size of key, headers and data together. */
@@ -59,11 +62,12 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
 /**
  * Accepts an event: sets the key's tenant and, if it is missing, the time. Checks the tenant,
  * the key, the delay, the schema and the size.
- * @throws TenantMismatch, TenantRequired, TenantDeleted, AttributeInvalid, DelayInvalid,
- * SchemaMissing, SchemaMismatch, EventTooLarge
+ * @throws HeadersIgnored, TenantMismatch, TenantRequired, TenantDeleted, AttributeInvalid,
+ * DelayInvalid, SchemaMissing, SchemaMismatch, EventTooLarge
  */
 export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEvent => {
   const { schemas, maxEventBytes } = admission;
+  if (admission.ignoresHeaders) throw new HeadersIgnored();
   const accepted = completed(keyedIfUnique(event), admission);
   if (admission.requireTenant && !accepted.tenant)
     throw new TenantRequired('The topic requires a tenant, and the event has none.');

@@ -2,7 +2,7 @@
 import type { DataPath } from '#common/events/filter/filter-node.js';
 import { startsWith } from '#common/events/transform/transform-path.js';
 import { compileTransform, type Transform } from '#common/events/transform/transform.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { ignoresHeaders, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
 
 /** The part of a topic that hides fields from tenants. */
@@ -32,6 +32,8 @@ export function outcomeTopicProblem(
   to: TopicState,
 ): string | undefined {
   if (to.name === topic) return "`outcomeTopic` is the queue's own topic. Choose another.";
+  if (ignoresHeaders(to))
+    return `"${to.name}" ignores CloudEvents headers, so it takes no outcomes. Choose another.`;
   if ((to.openToTenants || to.portal) && !settings.shareOutcomes)
     return `Tenants can read "${to.name}", so they would see results and errors. Set \`shareOutcomes\`, or choose another topic.`;
   if (tenant !== null) return undefined;

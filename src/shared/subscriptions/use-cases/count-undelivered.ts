@@ -138,6 +138,7 @@ export class CountUndelivered {
       newestRevision(state),
       decodesFor(this.decoder, state),
       state.hiddenFields?.get(state.topic),
+      this.log.ignoresAttributes(state.topic),
     ];
     return { uid: state.uid, topic: state.topic, basis: JSON.stringify(basis) };
   }

@@ -69,3 +69,10 @@ export function addTerm(block: Block, term: string): void {
     block.filter[bit >>> 3]! |= mask;
   }
 }
+
+/**
+ * The name under which a topic's filters are stored. A topic that ignores its headers has other ids
+ * and keys, so its filters are another set.
+ */
+export const filterSetOf = (kafkaTopicId: string, ignoresHeaders: boolean): string =>
+  ignoresHeaders ? `${kafkaTopicId}/without-headers` : kafkaTopicId;

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEvent } from '#common/events/codec/json-format.js';
+import { describeCopiedHeaders } from '#common/text/describe-copied-headers.js';
 import { describeFailover } from '#common/text/describe-failover.js';
 import type { ExpiringKey } from '#kafka/contracts/access.contracts.js';
 import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
@@ -172,7 +173,7 @@ export function failoverNotificationOf(incident: FailoverIncident): CloudEvent {
   return eventOf(incident, 'millrace.database.failed-over', 'postgres', data);
 }
 
-/** The CloudEvent about scheduled events, a schedule or a source. */
+/** The CloudEvent about scheduled events, a schedule, a source or a topic. */
 export function reportedNotificationOf(incident: ReportedIncident): CloudEvent {
   const { type, uid, id, topic, tenant, reason } = incident;
   const end = reason === undefined ? '.' : `: ${reason}.`;
@@ -196,6 +197,8 @@ export function reportedNotificationOf(incident: ReportedIncident): CloudEvent {
       const text = `Source ${id} (topic ${topic}) ${state}${end}`;
       return about(id, text, { source: id, sourceUid: uid });
     }
+    case 'topic.headers-copied':
+      return about(topic, describeCopiedHeaders(incident), { readByTenants: incident.readByTenants });
   }
 }
 

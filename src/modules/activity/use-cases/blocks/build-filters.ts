@@ -82,7 +82,8 @@ export class BuildFilters {
     const rows = await this.store.searched();
     // Otherwise a new topic would look deleted.
     if (rows.length === 0 || !(await this.table.caughtUp())) return [];
-    const states = new Map([...this.table.values()].map((state) => [state.kafkaTopicId, state]));
+    const setOf = ({ kafkaTopicId: id, name }: TopicState) => this.filters.setOf({ id, name });
+    const states = new Map([...this.table.values()].map((state) => [setOf(state), state]));
     const kept = new Map<string, Topic>();
     for (const row of rows) {
       const state = states.get(row.topicId);
@@ -116,7 +117,7 @@ export class BuildFilters {
     // Another builder may have gone beyond the earlier bounds, and its blocks would look cut off.
     const bounds = (await this.readBounds([searched]))(searched);
     const topic = await this.log.admin.describeTopic(state.name);
-    if (topic?.id !== topicId) return;
+    if (topic === undefined || this.filters.setOf(topic) !== topicId) return;
     const needsNone = isSmall(searched, bounds);
     if (needsNone || decodes !== searched.decodes || (await this.hasErasedEvents(searched))) {
       done.clear();
@@ -129,7 +130,7 @@ export class BuildFilters {
     const led = bounds.filter(({ partition }) => (topic.partitions[partition]?.leader ?? -1) >= 0);
     for (const { partition, from } of bounds)
       if (from > (done.get(partition)?.from ?? 0))
-        await this.store.delete(topic.id, { partition, from: 0, to: from });
+        await this.store.delete(topicId, { partition, from: 0, to: from });
     // A turn may end early, so the same partitions must not always come first.
     led.push(...led.splice(0, Math.floor(Math.random() * led.length)));
     for (const range of led.filter(isNew)) {

@@ -43,7 +43,8 @@ export class FilterPartition {
    * @throws LogUnavailable, LogTopicGone, RegistryUnavailable, DatabaseUnavailable
    */
   async *execute(topic: TopicDescription, bounds: OffsetRange): AsyncGenerator<void> {
-    const last = await this.prune(topic, bounds);
+    const set = this.filters.setOf(topic);
+    const last = await this.prune(topic, set, bounds);
     const from = Math.max(bounds.from, last?.to ?? 0);
     const tailBytes = last ? ((bounds.to - from) * last.bytes) / (last.to - last.from) : Infinity;
     if (tailBytes < Math.max(MIN_PARTITION_TAIL_BYTES, TAIL_BYTES / topic.partitions.length))
@@ -53,7 +54,9 @@ export class FilterPartition {
     try {
       for await (const block of this.blocksOf(scan, last?.to === from ? last : undefined)) {
         if (block.to > (await this.filters.validUntil(topic, block))) return;
-        if (block.to > from) yield await this.store.save(topic.id, block);
+        // The topic's setting has changed meanwhile, so the block may have terms of the other set.
+        if (this.filters.setOf(topic) !== set) return;
+        if (block.to > from) yield await this.store.save(set, block);
       }
     } finally {
       await scan.close();
@@ -61,11 +64,11 @@ export class FilterPartition {
   }
 
   /** Deletes the blocks that were cut off. @returns the newest one that is left */
-  private async prune(topic: TopicDescription, { partition, to }: OffsetRange) {
+  private async prune(topic: TopicDescription, set: string, { partition, to }: OffsetRange) {
     for (;;) {
-      const last = await this.store.last(topic.id, partition);
+      const last = await this.store.last(set, partition);
       if (!last || last.to <= Math.min(to, await this.filters.validUntil(topic, last))) return last;
-      await this.store.delete(topic.id, last);
+      await this.store.delete(set, last);
     }
   }
 

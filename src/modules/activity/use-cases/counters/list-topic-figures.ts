@@ -83,7 +83,7 @@ export class ListTopicFigures {
         published: flows.get(topic.uid)?.published ?? 0,
         sizeBytes: sizes?.get(topic.name) ?? null,
         subscriptions: countOf(subscribers.get(topic.uid) ?? []),
-        ...(!seesAll && { portalBoundary: null, customerTransform: null }),
+        ...(!seesAll && { portalBoundary: null, customerTransform: null, copiedHeaders: null }),
       }));
     const page = sortedPage<(typeof rows)[number], TopicListRequest['sort']>(
       rows,

@@ -100,6 +100,15 @@ export class JobStore {
     return query.orderBy('job.id').limit(limit).getMany();
   }
 
+  /** The ids of some running jobs of a topic. */
+  async runningOn(topicUid: string): Promise<string[]> {
+    const rows = await this.dataSource.query<{ id: string }[]>(
+      `SELECT id FROM jobs WHERE topic_uid = $1 AND status = 'running' ORDER BY id LIMIT 10`,
+      [topicUid],
+    );
+    return rows.map(({ id }) => id);
+  }
+
   /** Frees the failed slices. The time since the job failed does not count as work. @throws JobCancelled */
   retry(uid: string, audit: AuditEntry): Promise<void> {
     return this.dataSource.transaction(async (manager) => {

@@ -12,6 +12,20 @@ const CUSTOMERS_SEE = {
   keep: 'Only these fields',
 };
 
+const HEADER_MODES = {
+  check: 'Use them, and warn if they look copied',
+  trust: 'Use them, and do not warn',
+  ignore: 'Ignore them',
+};
+
+function headersHint({ copiedHeaders: sign }: Schemas['TopicView']): string {
+  const rule =
+    "Stream processors copy them from their input. Without them, events have no tenant, and Millrace can't publish here.";
+  return sign
+    ? `The ${sign.attribute} at offset ${sign.offset} of partition ${sign.partition} looks copied. ${rule}`
+    : rule;
+}
+
 function Group({ title, children }: { title: string; children: ReactNode }) {
   return (
     <div className="settings-group">
@@ -93,6 +107,12 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
         />
       </Group>
       <Group title="Reading">
+        <SelectField
+          label="CloudEvents headers"
+          hint={headersHint(topic)}
+          options={HEADER_MODES}
+          {...field('cloudEventsHeaders')}
+        />
         <Checkbox
           label="Decode with the schema registry"
           hint="Turns Avro and Protobuf into JSON, also for the subscriptions that exist. It needs SCHEMA_REGISTRY_URL."

@@ -15,6 +15,7 @@ const topic: Settings = {
   portal: false,
   customerTransform: { omit: ['cost', 'items.cost'] },
   decode: 'none',
+  cloudEventsHeaders: 'check',
 };
 
 describe("the form of a topic's settings", () => {

@@ -33,6 +33,7 @@ const CHECKINGS = ['off', 'check', 'enforce', 'require'];
 export type Settings = Record<AmountName | 'partitions', number> &
   Record<(typeof STEPS)[number] | 'requireTenant' | 'openToTenants' | 'portal', boolean> & {
     decode: 'none' | 'registry' | 'registry-values';
+    cloudEventsHeaders: 'check' | 'trust' | 'ignore';
     customerTransform: { omit?: string[] | null; keep?: string[] | null } | null;
   };
 
@@ -49,6 +50,7 @@ export interface Draft extends Record<AmountName, Amount> {
   paths: string;
   decodes: boolean;
   keepsKeys: boolean;
+  cloudEventsHeaders: string;
 }
 
 /** The largest unit that states the value exactly. */
@@ -97,6 +99,7 @@ export const draftOf = (topic: Settings): Draft => ({
   ...hidingOf(topic),
   decodes: topic.decode !== 'none',
   keepsKeys: topic.decode === 'registry-values',
+  cloudEventsHeaders: topic.cloudEventsHeaders,
 });
 
 /** The settings in which a draft differs from the topic. */
@@ -112,6 +115,7 @@ export function changesOf(topic: Settings, draft: Draft): Partial<Settings> {
     portal: draft.portal,
     customerTransform: customerTransformOf(topic, draft),
     decode: draft.decodes ? registry : 'none',
+    cloudEventsHeaders: draft.cloudEventsHeaders,
   };
   return Object.fromEntries(
     Object.entries(wanted).filter(([name, value]) => value !== topic[name as keyof Settings]),

@@ -1,0 +1,102 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+
+import { notificationsConfig } from '#common/config/notifications.config.js';
+import type { BacklogPage } from '#kafka/contracts/backlog.contracts.js';
+import { findRunningJobs } from '#kafka/contracts/batches.contracts.js';
+import { ignoresHeaders, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
+import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
+import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
+import { inTopic, readTopics } from '#kafka/contracts/subscription-topics.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import { RequestClient } from '#kafka/transport/client/request-client.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
+import { HeadersInUse } from '../domain/catalog.errors.js';
+import type { Topic } from '../domain/topic.js';
+import { CheckTopicUsers } from './check-topic-users.js';
+
+const MAX_NAMED = 10;
+
+/** Throws if any of the lists has an id. */
+function requireNone(users: Record<string, readonly string[]>, fault: string, cure: string): void {
+  const named = Object.entries(users)
+    .filter(([, ids]) => ids.length > 0)
+    .map(([kind, ids]) => [kind, ids.toSorted().slice(0, MAX_NAMED)] as const);
+  if (named.length === 0) return;
+  const list = named.map(([kind, ids]) => `${kind}: ${ids.join(', ')}`).join('; ');
+  throw new HeadersInUse(`${fault} (${list}). ${cure}`, Object.fromEntries(named));
+}
+
+/** Checks that a topic may begin or cease to ignore its records' CloudEvents headers (ADR 293). */
+@Injectable()
+export class CheckHeaderChange {
+  constructor(
+    @InjectStateTable(subscriptionsState)
+    private readonly subscriptions: StateTable<SubscriptionState>,
+    @InjectStateTable(sourcesState) private readonly sources: StateTable<SourceState>,
+    @InjectRequestClient('catalog') private readonly requests: RequestClient,
+    @Inject(notificationsConfig.KEY)
+    private readonly notifications: ConfigType<typeof notificationsConfig>,
+    private readonly users: CheckTopicUsers,
+  ) {}
+
+  /**
+   * @param topic undefined: it is new
+   * @throws HeadersInUse, TransportUnavailable, RequestTimedOut
+   */
+  async execute(name: string, topic: Topic | undefined, input: TopicInput): Promise<void> {
+    const ignores = ignoresHeaders(input);
+    if (!input.cloudEventsHeaders || ignores === ignoresHeaders(topic ?? {})) return;
+    await this.users.catchUp();
+    if (ignores) this.requireNoPublishers(name);
+    if (topic === undefined) return;
+    const { ids: jobs } = await this.requests.request(findRunningJobs, { topicUid: topic.uid });
+    requireNone(
+      { subscriptions: await this.withUndelivered(topic), jobs },
+      `Events of "${name}" are under way, and the change would give them other ids`,
+      'Stop the producers. Then let these finish, seek past the events, or cancel the jobs.',
+    );
+  }
+
+  private requireNoPublishers(name: string): void {
+    if (name === this.notifications.topic)
+      throw new HeadersInUse(`"${name}" takes Millrace's notifications, which need their headers.`);
+    const queues = [...this.subscriptions.values()].filter(
+      ({ kind, settings }) =>
+        kind === 'queue' && [settings.deadLetterTopic, settings.outcomeTopic].includes(name),
+    );
+    const sources = [...this.sources.values()].filter(({ topic }) => topic === name);
+    requireNone(
+      { subscriptions: queues.map(({ id }) => id), sources: sources.map(({ id }) => id) },
+      `Millrace publishes to "${name}", and those events need their headers`,
+      'Give these another topic.',
+    );
+  }
+
+  /** Dead letters do not count: their rows keep the headers with which they were delivered. */
+  private async withUndelivered({ name, uid }: Topic): Promise<string[]> {
+    const readers = [...this.subscriptions.values()].filter(
+      (each) => inTopic(each, name)?.topicUid === uid,
+    );
+    const byUid = new Map(readers.map((each) => [each.uid, each]));
+    const ids: string[] = [];
+    for (const kind of new Set(readers.map((each) => each.kind))) {
+      let after: string | null = null;
+      do {
+        const { backlogs } = requestsByKind[kind];
+        const page: BacklogPage = await this.requests.request(backlogs, { after });
+        for (const { uid: readerUid, byTopic, undelivered } of page.backlogs) {
+          const reader = byUid.get(readerUid);
+          if (reader && (byTopic[readTopics(reader).indexOf(name)] !== 0 || !undelivered.isExact))
+            ids.push(reader.id);
+        }
+        after = page.next;
+      } while (after !== null);
+    }
+    return ids;
+  }
+}
