@@ -39,7 +39,11 @@ const write = (topic: string, results: Record<string, string | null>, more: obje
   produce(
     millrace().installation.kafka.brokers,
     topic,
-    Object.entries(results).map(([key, value]) => ({ key, value, headers: { ...headers, ...more } })),
+    Object.entries(results).map(([key, value]) => ({
+      key,
+      value,
+      headers: { ...headers, ...more },
+    })),
   );
 
 const put = (topic: string, json: object) =>
@@ -88,7 +92,11 @@ describe('a topic that ignores CloudEvents headers', () => {
     });
 
     expect((await new QueueWorker(millrace(), ofTenant).receive()).messages).toEqual([]);
-    const key = await millrace().createKey({ tenant: 'acme', scopes: ['consume'], topics: [topic] });
+    const key = await millrace().createKey({
+      tenant: 'acme',
+      scopes: ['consume'],
+      topics: [topic],
+    });
     expect(await browse(topic, millrace().as(key))).toEqual([]);
   });
 

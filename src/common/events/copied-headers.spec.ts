@@ -26,7 +26,9 @@ describe('a record without its attributes', () => {
 
   it('is read like a record that never had any', () => {
     const record = { key, value: Buffer.from('3') };
-    expect(plainEvent(readForeign({ ...record, headers }))).toEqual(plainEvent(readForeign(record)));
+    expect(plainEvent(readForeign({ ...record, headers }))).toEqual(
+      plainEvent(readForeign(record)),
+    );
     expect(headers).toContainEqual(headerOf('x-request-id', '7'));
   });
 

@@ -29,7 +29,8 @@ export type ReportedIncident = s.Infer<typeof reportedIncident>;
 export const incidentReported = defineEvent({
   name: 'activity.incident.reported.v1',
   owner: 'activity',
-  description: "Scheduled events have failed, a source has begun or ceased to refuse requests, or a topic's headers look copied.",
+  description:
+    "Scheduled events have failed, a source has begun or ceased to refuse requests, or a topic's headers look copied.",
   authenticated: true,
   schema: reportedIncident,
   example: {

@@ -51,7 +51,11 @@ import { WarnOfCopiedHeaders } from './use-cases/warn-of-copied-headers.js';
       module: 'catalog',
       hostsProbe: true,
       entities: [TopicEntity, SchemaSubjectEntity, SchemaVersionEntity],
-      migrations: [CreateTransport1798588800001, CreateCatalog1798588800011, AddHeaderModes1798588800090],
+      migrations: [
+        CreateTransport1798588800001,
+        CreateCatalog1798588800011,
+        AddHeaderModes1798588800090,
+      ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
   ],

@@ -9,7 +9,11 @@ import {
   type Sample,
 } from '#common/metrics/metrics-registry.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { ignoresHeaders, topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import {
+  ignoresHeaders,
+  topicsState,
+  type TopicState,
+} from '#kafka/contracts/catalog.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';

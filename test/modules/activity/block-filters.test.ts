@@ -115,6 +115,17 @@ describe('an exact lookup', () => {
     }
   });
 
+  it('uses other filters once the topic ignores its headers', async () => {
+    await store(event('old', { ce_partitionkey: 'copied' }), ...many('a'));
+    await build();
+    expect([await find('copied'), await find('key-old')]).toEqual([['old'], []]);
+    app.apply(topicsState, topic.uid, { ...topic, cloudEventsHeaders: 'ignore' });
+    expect(await find('key-old')).toHaveLength(1);
+    await build();
+    expect(await toRead('copied')).toBe(0);
+    expect(await find('key-old')).toHaveLength(1);
+  });
+
   it('pages through blocks and the unfiltered tail, and shows a tenant only its own', async () => {
     const hit = (id: string, partition = 0) =>
       event(id, { ce_correlationid: 'chain', ce_tenant: id }, partition);

@@ -2,6 +2,7 @@
 import { createHmac } from 'node:crypto';
 
 import { eventually } from '../eventually.js';
+import { produce } from '../produce.js';
 import { sqsClient, type SqsCredentials } from '../sqs.js';
 import { untilMatches, untilPasses } from '../until-passes.js';
 import { expectEvents, idsOf, WEEK_SECONDS, type Part, type Site, type Stored } from './site.js';
@@ -155,4 +156,19 @@ const sqs: Part<{ key: SqsCredentials; MessageId?: string }> = {
   },
 };
 
-export const publishers = { deduplication, scheduled, cron, source, sqs };
+/** A stream processor has written two results with one id, to a topic that ignores their headers. */
+const processor: Part<Stored[]> = {
+  async leave(site) {
+    await site.putTopic('words', { cloudEventsHeaders: 'ignore' });
+    const headers = { ce_specversion: '1.0', ce_id: 'input', ce_tenant: 'acme' };
+    const results = ['a', 'b'].map((key) => ({ key, value: '{}', headers }));
+    await produce([site.address.kafka], 'words', results);
+    return site.events('words', 2);
+  },
+  async check(site, _orders, left) {
+    expect(new Set(idsOf(left)).size).toBe(2);
+    expectEvents(await site.events('words', 2), left);
+  },
+};
+
+export const publishers = { deduplication, scheduled, cron, source, sqs, processor };

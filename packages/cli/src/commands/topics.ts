@@ -174,7 +174,11 @@ const listAdoptable = (session: Session) =>
     ({ name }) => ({ name }),
   );
 
-async function adopt(session: Session, topic: string, body: { decode?: DecodeMode; cloudEventsHeaders?: HeaderMode }) {
+async function adopt(
+  session: Session,
+  topic: string,
+  body: { decode?: DecodeMode; cloudEventsHeaders?: HeaderMode },
+) {
   const request = { params: { topic }, query: { adopt: true }, body };
   const saved = await session.request('PUT', PATH, request);
   await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);

@@ -14,7 +14,10 @@ import { ReencryptJobs } from '../use-cases/jobs/reencrypt-jobs.js';
 /** Requests about batch jobs. */
 @Controller()
 export class JobsHandlers {
-  constructor(private readonly reencryptUseCase: ReencryptJobs, private readonly jobs: JobStore) {}
+  constructor(
+    private readonly reencryptUseCase: ReencryptJobs,
+    private readonly jobs: JobStore,
+  ) {}
 
   @HandlesRequest(findRunningJobs)
   async running(@Payload() { topicUid }: { topicUid: string }): Promise<{ ids: string[] }> {

@@ -74,7 +74,10 @@ export class FindCopiedHeaders {
       if (!this.sampled.has(uid)) this.sampled.set(uid, new Map());
     const checked = [...this.sampled.keys()]
       .flatMap((uid) => this.topics.get(uid) ?? [])
-      .filter(({ cloudEventsHeaders: mode = 'check', copiedHeaders }) => mode === 'check' && !copiedHeaders);
+      .filter(
+        ({ cloudEventsHeaders: mode = 'check', copiedHeaders }) =>
+          mode === 'check' && !copiedHeaders,
+      );
     if (checked.length === 0) return [];
     const names = checked.map(({ name }) => name);
     const ends = await this.log.admin.offsetsOfTopics(names, 'latest');

@@ -78,7 +78,8 @@ export class WarnOfCopiedHeaders {
     const hasOne = (list: readonly string[] | null) => list?.some((name) => names.has(name));
     for (const each of this.subscriptions.values())
       if (each.tenant !== null && hasOne(subscribedTopics(each))) return true;
-    for (const key of this.keys.values()) if (key.tenant !== null && hasOne(key.topics)) return true;
+    for (const key of this.keys.values())
+      if (key.tenant !== null && hasOne(key.topics)) return true;
     return false;
   }
 

@@ -10,7 +10,11 @@ import { lacksTenant, TenantRequired } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { MemoryGuard } from '#common/health/memory-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { ignoresHeaders, topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import {
+  ignoresHeaders,
+  topicsState,
+  type TopicState,
+} from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';

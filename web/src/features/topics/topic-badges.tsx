@@ -2,7 +2,16 @@ import type { Schemas } from '../../api/client';
 import { Badge, Chip } from '../../components';
 
 type Marks = Partial<
-  Pick<Schemas['TopicView'], 'status' | 'managed' | 'requireTenant' | 'portal' | 'decode' | 'cloudEventsHeaders' | 'copiedHeaders'>
+  Pick<
+    Schemas['TopicView'],
+    | 'status'
+    | 'managed'
+    | 'requireTenant'
+    | 'portal'
+    | 'decode'
+    | 'cloudEventsHeaders'
+    | 'copiedHeaders'
+  >
 >;
 
 /** Marks a topic that is unusual. */

@@ -198,7 +198,9 @@ export function reportedNotificationOf(incident: ReportedIncident): CloudEvent {
       return about(id, text, { source: id, sourceUid: uid });
     }
     case 'topic.headers-copied':
-      return about(topic, describeCopiedHeaders(incident), { readByTenants: incident.readByTenants });
+      return about(topic, describeCopiedHeaders(incident), {
+        readByTenants: incident.readByTenants,
+      });
   }
 }
 
