@@ -25,5 +25,6 @@ export function multipartFields(body: Buffer): ((name: string) => string | undef
     if (name !== undefined && !fields.has(name)) fields.set(name, part.subarray(headEnd + 4));
     start = end + delimiter.length;
   }
-  return (name) => fields.get(name)?.toString();
+  // A field that was read from a file may begin with a byte order mark.
+  return (name) => fields.get(name)?.toString().replace(/^\uFEFF/, '');
 }

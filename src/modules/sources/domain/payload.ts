@@ -14,7 +14,6 @@ const JSON_TYPE = 'application/json';
 const BYTES_TYPE = 'application/octet-stream';
 const MAX_CONTENT_TYPE_LENGTH = 256;
 const WRAPPER = 'payload=';
-const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 const OPEN_BRACKET = 0x5b;
 
 /** The data of an event. */
@@ -25,6 +24,9 @@ export interface Payload {
   /** The text or number at a path such as `items.0.id`, or the value of a form's field. */
   readonly field: (path: string) => string | undefined;
 }
+
+const withoutByteOrderMark = (bytes: Buffer): Buffer =>
+  bytes.toString('latin1', 0, 3) === '\xef\xbb\xbf' ? bytes.subarray(3) : bytes;
 
 const noField = (): undefined => undefined;
 
@@ -57,9 +59,7 @@ function jsonField(children: Children | undefined, path: string): string | undef
 
 /** It drops a byte order mark (RFC 8259, 8.1). With one, filters and receivers would see no JSON. */
 function jsonPayload(body: Buffer, contentType: string): Payload | undefined {
-  const { length } = BYTE_ORDER_MARK;
-  const bytes =
-    body.toString('latin1', 0, length) === BYTE_ORDER_MARK ? body.subarray(length) : body;
+  const bytes = withoutByteOrderMark(body);
   const children = isUtf8(bytes) ? childrenOf(bytes) : undefined;
   if (children === undefined) return undefined;
   const field = (path: string): string | undefined => jsonField(children, path);
@@ -75,7 +75,7 @@ export function stableBytes({ data }: Payload, changesInRetry?: RegExp): Buffer 
 /** The payload of bytes that are known to be a form. */
 export function formPayload(bytes: Buffer): Payload {
   if (bytes.length === 0) return { field: noField };
-  const fields = new URLSearchParams(bytes.toString());
+  const fields = new URLSearchParams(withoutByteOrderMark(bytes).toString());
   const field = (name: string): string | undefined => fields.get(name) ?? undefined;
   return { data: EventData.received(bytes, FORM_TYPE), contentType: FORM_TYPE, field };
 }
@@ -104,7 +104,7 @@ export function bodyPayload(request: InboundRequest): Payload {
   const saysJson = declared !== undefined && contentClassOf(declared) === 'json';
   const json = jsonPayload(body, saysJson ? declared : JSON_TYPE);
   if (json !== undefined) return json;
-  const parts = multipartFields(body);
+  const parts = multipartFields(withoutByteOrderMark(body));
   if (parts === undefined && declaresForm(request)) return formPayload(body);
   const data = EventData.received(body, declared);
   const contentType = saysJson && data.kind !== 'json' ? BYTES_TYPE : declared;
@@ -113,7 +113,7 @@ export function bodyPayload(request: InboundRequest): Payload {
 
 /** The JSON in a form's only field `payload`, which filters can look into; else the body. */
 export function unwrappedPayload(request: InboundRequest): Payload {
-  const { body } = request;
+  const body = withoutByteOrderMark(request.body);
   const isWrapped = body.toString('latin1', 0, WRAPPER.length) === WRAPPER && !body.includes('&');
   const inner = isWrapped ? new URLSearchParams(body.toString()).get('payload') : null;
   const json = inner === null ? undefined : jsonPayload(Buffer.from(inner), JSON_TYPE);

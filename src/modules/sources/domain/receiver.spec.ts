@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import * as fc from 'fast-check';
 import { attributeFault } from '#common/events/attribute-rules.js';
+import { FORM_TYPE, unwrappedPayload } from './payload.js';
 import type { InboundRequest, Reception, Verified } from './reception.js';
 import type { SourceSettings } from './providers.js';
 import type { HmacSettings, ProviderOptions } from './source-settings.js';
@@ -160,6 +161,20 @@ describe('a path', () => {
       event: { id: 'e1', type: 'e1', partitionkey: 'e1' },
       notFound: [],
     });
+  });
+
+  it.each([
+    '\ufeffid=e1&a=b',
+    '\ufeff--b\r\ncontent-disposition: form-data; name=id\r\n\r\ne1\r\n--b--',
+    '--b\r\ncontent-disposition: form-data; name=id\r\n\r\n\ufeffe1\r\n--b--',
+  ])('finds the field after the byte order mark of %j, and keeps the bytes', (body) => {
+    const event = eventIn(withToken(body, { idFrom: 'body:id' }, { 'content-type': FORM_TYPE }));
+    expect([event.id, event.data?.bytes.toString()]).toEqual(['e1', body]);
+  });
+
+  it('finds the JSON that a form wraps after a byte order mark', () => {
+    const request = { body: Buffer.from('\ufeffpayload=%7B%22id%22:7%7D'), headers: {} };
+    expect(unwrappedPayload({ ...request, method: 'POST', query: '' }).field('id')).toBe('7');
   });
 
   it('finds a field of a multipart form, whatever the unsigned content type says', async () => {
