@@ -92,6 +92,7 @@ const SLOW = [
   'e2e/openapi-tools',
   'e2e/runtimes',
   'e2e/orms',
+  'e2e/library-errors',
   'crash/alerts',
   'sources/provider-sdks',
   // Long runs: installs, builds, floods, demos and backups.

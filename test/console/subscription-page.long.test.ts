@@ -201,12 +201,18 @@ describe('subscription page: deliveries', () => {
     );
     const reason =
       'Request for order 4711 failed with status code 503, because the warehouse is closed for its inventory';
-    await worker.settle('nack', await worker.lease(4), { reason, delaySeconds: 3_600 });
+    await worker.settle('nack', await worker.lease(4), {
+      reason: `DrizzleQueryError: Failed query: select 1\nparams: Ada; caused by: ${reason}`,
+      stack: 'Error\n    at async reserveStock (/app/orders.js:17:3)',
+      delaySeconds: 3_600,
+    });
     await worker.settle('reject', await worker.lease(3), { reason: HOSTILE });
     await worker.settle('reject', await worker.lease(2), { reason: 'No such customer' });
     const page = await harness.open(`/subscriptions/${worker.id}`);
     const row = (index: number) => rowsOf(page, 'Failures').nth(index);
     await expectRows(page, 'Failures', 3);
+    await expectText(page, 'DrizzleQueryError: Request for order * failed with status code 503');
+    await expectText(page, 'at reserveStock (orders.js)');
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'subscription-failures');
     for (const index of [0, 2]) {

@@ -54,6 +54,25 @@ describe('failure groups', () => {
     ).toMatchObject({ status: 'done', total: 1 });
   });
 
+  it('of a queue differ by the place of their error, which only the operator sees', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const blue = millrace().as(
+      await millrace().createKey({ scopes: ['manage', 'publish', 'consume'], tenant: 'blue' }),
+    );
+    const worker = new QueueWorker(blue, await blue.createQueue(topic, { id: undefined }));
+    const path = `/v1/subscriptions/${worker.id}`;
+    await publishLabels(blue, topic, 'a1', 'b1', 'c1');
+    const [first, second, other] = await worker.lease(3);
+    const thrownIn = (name: string) => ({ stack: `Error\n    at ${name} (/app/jobs.js:1:2)` });
+    await worker.settle('nack', [first!, second!], { ...thrownIn('pay'), delaySeconds: 3_600 });
+    await worker.settle('nack', [other!], { ...thrownIn('ship'), delaySeconds: 3_600 });
+    await untilMatches(() => groupsOf(path), {
+      data: ['pay', 'ship'].map((name) => ({ debug: { stack: `at ${name} (jobs.js)` } })),
+    });
+    const own = await blue.must<Page<FailureGroup>>('GET', `${path}/failure-groups`);
+    expect(own.data.map(({ debug }) => debug)).toEqual([undefined, undefined]);
+  });
+
   it('are deleted in the background if they are large', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const worker = new QueueWorker(millrace(), await millrace().createQueue(topic));

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: b76c78d65b1163b872a3994e2d695a34eb0319127573b46c2f93564e33ad0945
+ * Source: 72064f623cce1458c446c25c9b4c51bb7cbb9f69356f8a9e921aa99ffa7250b6
  */
 export interface paths {
     "/livez": {
@@ -1420,7 +1420,7 @@ export interface paths {
         };
         /**
          * List failure groups
-         * @description Groups retries and dead letters by event type and error, the largest group first. A retry, a redrive and a deletion accept the id of a group.
+         * @description Groups retries and dead letters by event type and cause, the largest group first. A retry, a redrive and a deletion accept the id of a group.
          */
         get: operations["DeliveriesController_failureGroups"];
         put?: never;
@@ -3638,7 +3638,7 @@ export interface components {
                 /** @description With it, the scope `publish` is enough. Without a position, it names a scheduled event. */
                 messageId?: string;
                 scheduledAs?: {
-                    /** @description An event that was scheduled with `replace` needs these three fields. */
+                    /** @description Only an event that 0.1.0 has scheduled with `replace` needs these three fields. */
                     id: string;
                     source: string;
                     tenant?: string;
@@ -4246,7 +4246,7 @@ export interface components {
             key: string | null;
             tenant: string | null;
             topic: string;
-            /** @description With `replace`: its id in the topic, which is new each time. */
+            /** @description If the request had an `id`: the id in the topic, which is new for each firing. */
             eventId?: string;
             /** @description Every delivery of the event will have this id. */
             messageId: string;
@@ -5014,7 +5014,7 @@ export interface components {
             code: string;
             /** @description The receiver's HTTP status, or one that the message names. */
             status: number | null;
-            /** @description The start of the error's message, with `*` for ids and numbers. */
+            /** @description The error's class and innermost cause, without SQL, and with `*` for ids, numbers and quoted values. */
             pattern: string;
             retrying: number;
             deadLetters: number;
@@ -5046,6 +5046,8 @@ export interface components {
                 error: components["schemas"]["AttemptFaultView"];
                 deadLetterId: string | null;
             };
+            /** @description Only for queues, and only for a key without a tenant. */
+            debug?: components["schemas"]["DebugInfoView"];
         };
         FailureGroupPageView: {
             data: components["schemas"]["FailureGroupView"][];

@@ -130,7 +130,9 @@ export const failureGroupSchema = s.named('FailureGroupView', {
   type: s.string('The event type.'),
   code: s.string("The last error's code."),
   status: s.nullable(s.integer("The receiver's HTTP status, or one that the message names.")),
-  pattern: s.string("The start of the error's message, with `*` for ids and numbers."),
+  pattern: s.string(
+    "The error's class and innermost cause, without SQL, and with `*` for ids, numbers and quoted values.",
+  ),
   retrying: s.integer(),
   deadLetters: s.integer(),
   firstFailedAt: s.time('When the first of these events began to fail in this way.'),
@@ -142,6 +144,7 @@ export const failureGroupSchema = s.named('FailureGroupView', {
     error: attemptFaultSchema,
     deadLetterId: s.nullable(s.string()),
   }),
+  debug: debugField,
 });
 export type FailureGroup = s.Infer<typeof failureGroupSchema>;
 

@@ -1,5 +1,14 @@
 import { settlementFor } from './failure.js';
 
+describe('the reason of a failure', () => {
+  it('ends with the innermost cause and its code, however long the messages are', () => {
+    const cause = Object.assign(new RangeError(`${'sql '.repeat(500)}- no price`), { code: 'E1' });
+    const { reason } = settlementFor(new Error('x'.repeat(900), { cause })) as { reason: string };
+    expect(reason).toMatch(/^x+; caused by: RangeError \[E1\]: sql .*- no price$/);
+    expect(reason.length).toBeLessThanOrEqual(500);
+  });
+});
+
 describe('the stack of a failure', () => {
   it('has frames of the error and of its causes, however long their messages are', () => {
     const cause = new RangeError('long\n'.repeat(5_000));

@@ -319,13 +319,13 @@ describe('a worker', () => {
     ['text', { reason: 'text' }],
     [undefined, { reason: 'undefined' }],
     [Object.create(null), { reason: 'The handler threw an error without a message.' }],
-    [new AggregateError([refused]), { reason: 'AggregateError: connect ECONNREFUSED' }],
+    [new AggregateError([refused]), { reason: 'AggregateError; caused by: connect ECONNREFUSED' }],
     [
       new TypeError('fetch failed', { cause: refused }),
-      { reason: 'TypeError: fetch failed: connect ECONNREFUSED' },
+      { reason: 'TypeError: fetch failed; caused by: connect ECONNREFUSED' },
     ],
-    [circle, { reason: 'round: round: round: round' }],
-    [new Error('😀'.repeat(900)), { reason: '😀'.repeat(500) }],
+    [circle, { reason: Array(4).fill('round').join('; caused by: ') }],
+    [new Error('😀'.repeat(900)), { reason: `${'😀'.repeat(124)}…${'😀'.repeat(124)}` }],
     [
       new RetryMessage(59.5, 'Too many requests.'),
       { reason: 'Too many requests.', delaySeconds: 60 },

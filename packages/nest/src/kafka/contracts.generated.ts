@@ -567,7 +567,7 @@ export interface components {
                         readonly key: string | null;
                         readonly tenant: string | null;
                         readonly topic: string;
-                        /** @description With `replace`: its id in the topic, which is new each time. */
+                        /** @description If the request had an `id`: the id in the topic, which is new for each firing. */
                         readonly eventId?: string;
                         /** @description Every delivery of the event will have this id. */
                         readonly messageId: string;

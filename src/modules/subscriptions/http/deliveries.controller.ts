@@ -15,6 +15,7 @@ import {
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
+import { withVisibleDebugInfo } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
@@ -71,7 +72,7 @@ export class DeliveriesController {
   @Explain({
     summary: 'List failure groups',
     description:
-      'Groups retries and dead letters by event type and error, the largest group first. A retry, a redrive and a deletion accept the id of a group.',
+      'Groups retries and dead letters by event type and cause, the largest group first. A retry, a redrive and a deletion accept the id of a group.',
     response: sample.page({
       id: '5f0c2a9be17d4c36',
       type: example.type,
@@ -86,13 +87,14 @@ export class DeliveriesController {
     }),
   })
   @ApiResponse({ status: 200, schema: s.page(failureGroupSchema) })
-  failureGroups(
+  async failureGroups(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Query() query: PageQuery,
   ) {
     const page = { limit: query.limit, after: query.cursor ?? null };
-    return this.askDelivery.execute(principal, id, 'failureGroups', page);
+    const reply = await this.askDelivery.execute(principal, id, 'failureGroups', page);
+    return { ...reply, data: reply.data.map((group) => withVisibleDebugInfo(principal, group)) };
   }
 
   @Post('retry-now')

@@ -151,6 +151,8 @@ export interface PendingWrite extends PendingFields {
   /** Null keeps the stored summary. The same applies to `error`. */
   readonly summary: EventSummary | null;
   readonly error: AttemptFault | null;
+  /** Where a queue's worker has thrown `error`. */
+  readonly place?: string | undefined;
   /** Only a queue's dead letter has it. */
   readonly debug?: DebugInfo | undefined;
 }

@@ -15,6 +15,7 @@ import { WorkInParts1798588800039 } from './migrations/1798588800039-work-in-par
 import { KeepProgress1798588800049 } from './migrations/1798588800049-keep-progress.js';
 import { NoteStartsOfWaits1798588800070 } from './migrations/1798588800070-note-starts-of-waits.js';
 import { CreateFailureRates1798588800071 } from './migrations/1798588800071-create-failure-rates.js';
+import { StoreFailureCauses1798588800095 } from './migrations/1798588800095-store-failure-causes.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -33,4 +34,5 @@ export const deliveryMigrations = [
   KeepProgress1798588800049,
   NoteStartsOfWaits1798588800070,
   CreateFailureRates1798588800071,
+  StoreFailureCauses1798588800095,
 ];

@@ -1,6 +1,11 @@
 import type { DataSource } from 'typeorm';
 
-import type { EventSummary, FailureGroup } from '#kafka/contracts/delivery-shapes.js';
+import {
+  debugInfoOf,
+  type EventSummary,
+  type FailureGroup,
+} from '#kafka/contracts/delivery-shapes.js';
+import { patternOf, type FailureCause } from '../core/failure-cause.js';
 
 /** A position in a list of failure groups: after the one with this size and id. */
 export type GroupPosition = readonly [size: number, id: string];
@@ -9,7 +14,8 @@ const FAILED = `subscription_uid = $1 AND state IN ('retry', 'delayed', 'dead')`
 
 /** Do not force the index: before a vacuum, it is far slower than a scan of the table. */
 const LIST = `
-  SELECT g.*, failure_cause(e.summary, e.error) AS cause, e.summary,
+  SELECT g.*, e.cause::json, e.summary,
+    CASE WHEN e.cause IS NULL THEN failure_cause(e.summary, e.error) END AS former,
     json_build_object('topic', e.topic, 'partition', e.partition, 'offset', e."offset",
       'error', e.error, 'deadLetterId', CASE WHEN e.state = 'dead' THEN e.id::text END) AS example
   FROM (
@@ -27,12 +33,21 @@ interface GroupRow extends Pick<FailureGroup, 'id' | 'deadLetters'> {
   readonly size: number;
   readonly first: Date;
   readonly last: Date;
-  readonly cause: [type: string, code: string, status: string | null, pattern: string];
+  readonly cause: FailureCause | null;
+  /** Instead of `cause`, if 0.2.0 has stored the failure. */
+  readonly former: [type: string, code: string, status: string | null, pattern: string] | null;
   readonly summary: EventSummary;
   readonly example: Omit<FailureGroup['example'], keyof EventSummary>;
 }
 
-/** Retries and dead letters by their cause. A trigger gives each row its group (ADR 271). */
+/** A group of 0.2.0 may mix causes, so its pattern comes from what all its rows have in common. */
+function causeOfRow({ cause, former }: GroupRow): FailureCause {
+  if (cause !== null) return cause;
+  const [, code, status, pattern] = former!;
+  return [code, ...patternOf(pattern, status === null ? undefined : Number(status))];
+}
+
+/** Retries and dead letters by their cause. A trigger gives each row its group (ADR 271, 295). */
 export class FailureGroupStore {
   constructor(private readonly dataSource: DataSource) {}
 
@@ -44,17 +59,21 @@ export class FailureGroupStore {
       after?.[0],
       after?.[1],
     ]);
-    return rows.map(({ cause: [, code, status, pattern], ...row }) => ({
-      id: row.id,
-      type: row.summary.type,
-      code,
-      status: status === null ? null : Number(status),
-      pattern,
-      retrying: row.size - row.deadLetters,
-      deadLetters: row.deadLetters,
-      firstFailedAt: row.first.toISOString(),
-      lastFailedAt: row.last.toISOString(),
-      example: { ...row.summary, ...row.example },
-    }));
+    return rows.map((row) => {
+      const [code, status, pattern, stack] = causeOfRow(row);
+      return {
+        id: row.id,
+        type: row.summary.type,
+        code,
+        status,
+        pattern,
+        retrying: row.size - row.deadLetters,
+        deadLetters: row.deadLetters,
+        firstFailedAt: row.first.toISOString(),
+        lastFailedAt: row.last.toISOString(),
+        example: { ...row.summary, ...row.example },
+        debug: debugInfoOf({ stack }),
+      };
+    });
   }
 }

@@ -19,6 +19,7 @@ import type {
   PendingWrite,
   RedriveRoom,
 } from '../core/checkpoint.js';
+import { causeOf } from '../core/failure-cause.js';
 import type { RetryPause } from '../core/retry-schedule.js';
 import { columnWithoutSeek, IS_LOADED } from '../core/stored-states.js';
 import { IS_OWNED, type Statement } from './floors.js';
@@ -307,6 +308,7 @@ function storeParameters(writes: readonly PartitionWrite[]): unknown[] {
     writes.map(({ burst }) => jsonOf(burst ?? null)),
     writes.map(({ progress }) => progress ?? null),
     writes.map(({ timedAt }) => dateOf(timedAt)),
+    writes.map(({ error, place }) => jsonOf(error && causeOf(error, place))),
   ];
 }
 
@@ -354,11 +356,11 @@ const storeIf = (condition: string): string => `
     (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
      record_timestamp, record_value, lease, expired_leases, first_delivered_at, ended_lease,
-     key_slot, tenant, debug, burst, progress, timed_at, blocked, paused_ms, dead_at)
+     key_slot, tenant, debug, burst, progress, timed_at, cause, blocked, paused_ms, dead_at)
   SELECT topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
     record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease, expired_leases,
-    first_delivered_at, ended_lease, key_slot, tenant, debug, burst, progress, timed_at,
+    first_delivered_at, ended_lease, key_slot, tenant, debug, burst, progress, timed_at, cause,
     key_slot IS NOT NULL,
     CASE WHEN state = 'delayed' AND waits_since IS NOT NULL THEN coalesce(${pausedMsOfLane('w')}, 0) END,
     CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
@@ -366,16 +368,17 @@ const storeIf = (condition: string): string => `
       $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
       $13::timestamptz[], $14::timestamptz[], $15::bytea[], $16::json[], $17::bigint[], $18::int[],
       $19::int[], $21::json[], $22::int[], $23::timestamptz[], $24::json[], $25::int[],
-      $26::bytea[], $27::json[], $28::json[], $29::text[], $30::timestamptz[])
+      $26::bytea[], $27::json[], $28::json[], $29::text[], $30::timestamptz[], $31::text[])
     AS w (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
       summary, error, operation_id, waits_since, not_before, record_key, record_headers,
       record_timestamp, value_start, value_size, lease, expired_leases, first_delivered_at,
-      ended_lease, key_slot, tenant, debug, burst, progress, timed_at)
+      ended_lease, key_slot, tenant, debug, burst, progress, timed_at, cause)
   WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
   SET state = excluded.state, order_key = excluded.order_key, attempts = excluded.attempts,
     due = excluded.due, summary = coalesce(excluded.summary, e.summary),
-    error = coalesce(excluded.error, e.error), operation_id = excluded.operation_id,
+    error = coalesce(excluded.error, e.error), cause = coalesce(excluded.cause, e.cause),
+    operation_id = excluded.operation_id,
     waits_since = excluded.waits_since, not_before = excluded.not_before, taken = true,
     lease = excluded.lease, expired_leases = excluded.expired_leases, updated_at = clock_timestamp(),
     first_delivered_at = excluded.first_delivered_at, ended_lease = excluded.ended_lease,

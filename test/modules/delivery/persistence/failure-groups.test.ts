@@ -67,21 +67,31 @@ async function stored(...first: Row[]) {
 
 describe('a failure group', () => {
   it.each([
-    ['Order 17 costs 1,200.50.', 'Order 4711 costs -3.', 'Order * costs *.'],
-    ['No abcdefab-d561-4287-aebc-abcdefabcdef', 'No deadbeefcafe', 'No *'],
-    ['No cus_NffrFeUfNV2Hib', 'No cus_NffrFeUfNVxHib', 'No *'],
-    ['a.b+c@example.com bounced', 'x1@mail.example.org bounced', '* bounced'],
-    ['ECONNRESET 10.0.0.1:80', 'ECONNRESET 2026-01-01T10:00:00.000Z', 'ECONNRESET *'],
-    ['GET /users/7/cart', 'GET /users/u-8a/cart', 'GET /users/*/cart'],
-    ['é\0 C:\\users \\u0000 1', 'é\ud800 C:\\users \\u0000 2', 'é\t C:\\users \\t *'],
+    ['Order 17 is late', 'Order 4711 is late', 'Order * is late'],
+    ['é\0\ud800 \\u0000 1', 'é\0\ud800 \\u0000 2', 'é \ud800 \\* *'],
   ])('has both %j and %j', async (one, other, pattern) => {
     const { groups } = await stored(failed(one), failed(other));
     expect(await groups()).toMatchObject([{ pattern, deadLetters: 2 }]);
   });
 
+  it('of 0.2.0 gets a pattern without SQL, and its rows leave it when they fail again', async () => {
+    const query = `Failed query: insert into orders (${'column, '.repeat(30)})\nparams: Ada: error: `;
+    const { uid, topics, groups, write } = await stored(failed(`${query}a`), failed(`${query}b`));
+    await schema.dataSource.query(
+      'UPDATE pending_records SET cause = NULL, error = error WHERE subscription_uid = $1',
+      [uid],
+    );
+    const [former] = await groups();
+    expect(former).toMatchObject({ pattern: 'Failed query', deadLetters: 2 });
+    expect(await deletions.count(uid, topics, { group: former!.id })).toMatchObject({ total: 2 });
+    await write(failed(`${query}a`));
+    expect(await groups()).toHaveLength(2);
+  });
+
   it.each<Row>([
     failed('Failed with status code 503'),
     failed('Ended with status code 404'),
+    failed('Failed with status code 404', { place: 'at pay (orders.js)' }),
     failed('Failed with status code 404', { summary: { ...summaryAt(1), type: 'other' } }),
     { error: { code: 'Y', message: 'Failed with status code 404' } },
     { error: { code: 'X', message: 'Failed with status code 404', status: 500 } },

@@ -1,4 +1,4 @@
-import type { DebugInfo } from '#kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, DebugInfo } from '#kafka/contracts/delivery-shapes.js';
 import type {
   EndedLease,
   LeaseId,
@@ -6,6 +6,8 @@ import type {
   PendingWrite,
 } from '#shared/delivery/core/checkpoint.js';
 import { Delivery } from '#shared/delivery/core/delivery.js';
+import { placeOf } from '#shared/delivery/core/failure-cause.js';
+import type { Failure } from './failures.js';
 
 /** This id sorts after every real lease, so an old receipt cannot acknowledge a redriven event. */
 const REDRIVEN: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
@@ -37,6 +39,8 @@ export class QueueDelivery extends Delivery {
   progress: string | undefined = undefined;
   /** The worker and the stack of the attempt that made it a dead letter. */
   debug: DebugInfo | undefined = undefined;
+  /** Where a worker has thrown an error. It counts while that is the delivery's error. */
+  private thrown: { readonly error: AttemptFault; readonly place?: string } | undefined = undefined;
   /** Since when its workers have had no handler for it, in Unix milliseconds. */
   unhandledSince: number | undefined = undefined;
   /** The lease's entry in `LeaseEnds`. */
@@ -52,6 +56,11 @@ export class QueueDelivery extends Delivery {
     return this.attempts > 0 || this.unhandledSince !== undefined;
   }
 
+  /** Notes the place of a failure. A retry does not keep the whole stack, which is large. */
+  notePlace({ error, stack }: Failure): void {
+    this.thrown = stack ? { error, place: placeOf(stack, error.message) } : undefined;
+  }
+
   /** The fields about leases for the delivery's pending record. */
   get storedLeases(): Partial<PendingWrite> {
     const { lease, endedLease: ended } = this;
@@ -61,6 +70,7 @@ export class QueueDelivery extends Delivery {
       firstDeliveredAt: this.firstDeliveredAt ?? undefined,
       endedLease: ended ? { ...ended, id: this.toStore(ended.id) } : undefined,
       progress: this.progress,
+      place: this.thrown?.error === this.error ? this.thrown?.place : undefined,
       debug: this.state === 'dead-lettering' ? this.debug : undefined,
     };
   }

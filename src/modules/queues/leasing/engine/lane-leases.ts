@@ -239,6 +239,7 @@ export class LaneLeases {
       this.services.counts.failedAttempts += 1;
       this.entryOf(delivery, moment, failure)?.record();
     }
+    delivery.notePlace(failure);
     this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, failure.error);
     return 'done';
   }
@@ -270,6 +271,7 @@ export class LaneLeases {
     const { moment } = this;
     const entry = this.entryOf(delivery, moment, failure);
     delivery.debug = debugInfoOf({ worker: delivery.lastLease?.worker, stack: failure.stack });
+    if (isLoaded) delivery.notePlace(failure);
     if (isLoaded) this.lane.outcomes.deadLetter(delivery, failure.error);
     else this.lane.putBack(delivery, moment.now);
     entry?.record();

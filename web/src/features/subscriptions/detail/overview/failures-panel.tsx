@@ -24,9 +24,14 @@ type Group = Schemas['FailureGroupView'];
 /** Each request counts all failures of the subscription. */
 const REFRESH_MS = 30_000;
 
-function Cause({ type, example }: Group) {
+/** A pattern of 0.2.0 has `*` for its status. */
+const titleOf = ({ pattern, status }: Group): string =>
+  status === null || pattern.includes(String(status)) ? pattern : `${pattern} (status ${status})`;
+
+function Cause(group: Group) {
+  const { type, example, debug } = group;
   const { id } = useSubscription();
-  const { deadLetterId: letter, topic, error } = example;
+  const { deadLetterId: letter, topic } = example;
   return (
     <>
       <Link
@@ -36,12 +41,14 @@ function Cause({ type, example }: Group) {
       >
         {type}
       </Link>
-      <div className="failure-message muted">{error.message}</div>
+      <div className="failure-message">{titleOf(group)}</div>
+      {debug && <div className="failure-message muted">{debug.stack}</div>}
     </>
   );
 }
 
-function Actions({ id: group, type, example, retrying, deadLetters }: Group) {
+function Actions(row: Group) {
+  const { id: group, type, retrying, deadLetters } = row;
   const { id, status } = useSubscription();
   const retry = useOperation(() =>
     api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { group } }),
@@ -66,11 +73,7 @@ function Actions({ id: group, type, example, retrying, deadLetters }: Group) {
       <DialogButton
         {...letters}
         dialog={(close) => (
-          <DeleteLettersDialog
-            group={group}
-            cause={`${type}: ${example.error.message}`}
-            onClose={close}
-          />
+          <DeleteLettersDialog group={group} cause={`${type}: ${titleOf(row)}`} onClose={close} />
         )}
       >
         Delete
@@ -81,7 +84,7 @@ function Actions({ id: group, type, example, retrying, deadLetters }: Group) {
 }
 
 const COLUMNS: Column<Group>[] = [
-  { header: 'Event type and example', wide: true, cell: (group) => <Cause {...group} /> },
+  { header: 'Event type and cause', wide: true, cell: (group) => <Cause {...group} /> },
   { header: 'Retrying', numeric: true, cell: ({ retrying }) => formatCount(retrying) },
   { header: 'Dead letters', numeric: true, cell: ({ deadLetters }) => formatCount(deadLetters) },
   { header: 'First', cell: (group) => <Time value={group.firstFailedAt} /> },

@@ -1,0 +1,119 @@
+/** What tells the causes of failures apart (ADR 295). Pure, and linear in a worker's text. */
+import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+
+/** Failures of one event type are a group if these are equal. Only the operator may see `place`. */
+export type FailureCause = readonly [
+  code: string,
+  status: number | null,
+  pattern: string,
+  place?: string,
+];
+
+const MESSAGE_LENGTH = 1_000;
+const PATTERN_LENGTH = 200;
+const CAUSED_BY = /\bcaused by:\s/i;
+const CLASS = /^[\w.$]*(?:Error|Exception)\b/;
+
+/** Statements, their parameters and the like. They quote customers' values, and hide the cause. */
+const NOISE: readonly (readonly [RegExp, string])[] = [
+  // Python's `repr` and traceback.
+  [/^([\w.]+)\((['"])(.*)\2\)$/s, '$1: $3'],
+  [/\\n/g, '\n'],
+  [/^Traceback .*\n +File [^\n]*(?:\n [^\n]*)*/s, ''],
+  // Drizzle. Up to 0.2.0, the client put the cause behind the parameters with a colon.
+  [/\bFailed query: (?:.*?: (?=\w*[eE]rror: |\w+ E[A-Z]{4}|Connection )|.*)/s, 'Failed query: '],
+  // Prisma quotes the call, and ends with the cause.
+  [/(\bInvalid `[^`\n]*` invocation)(?:.*\n\n|.*)/s, '$1: '],
+  // Knex puts " - " behind a statement, and others a colon. "Delete from the cart" is no SQL.
+  [
+    /(?<=^|: |\[)(?:select(?=.* from )|SELECT|insert into|INSERT INTO|(?:update|UPDATE) \S+ (?:set|SET)|delete from|DELETE FROM)\s(?:.* - |(?:'[^']*(?:'|$)|[^'])*?(?:: |(?=\])|$))/gs,
+    '',
+  ],
+  [/\n\s{0,8}(?:DETAIL:|Detail:|LINE \d|\[parameters:|at .*:\d+(?::\d+)?\)?$).*/gm, ''],
+  [/(?<=\)=\()[^)]*/g, '*'],
+  [/(?<=[\w/]\?)\w+=\S*/g, '*'],
+];
+
+/** An apostrophe inside a word is no quote. A text that was cut may lack the last quote. */
+const QUOTED = /"(?:\\.?|[^"\\])*"?|(?<!\w)'(?:'\w|[^'])*'?/gs;
+/** After these words comes a name from the program or its schema. */
+const BEFORE_NAME =
+  /(?:constraint|column|relation|table|for key|index|field|property|attribute|argument|reading|setting|module|function|named|error|exception|code|type|reason|message|expected|path)"?:? ?\[? ?$/i;
+const BEFORE_JSON_KEY = /[{,] ?$/;
+
+/** An error's class with its code in brackets, as Node prints them, or a reply of SMTP. */
+const CODE = /\b\w*(?:Error|Exception)\b(?: \[[\w.-]{1,40}\])?|\b[45]\d\d[ -][45]\.\d\.\d+\b/;
+/** An email address, a word with a digit, an id such as `cus_NffrFeUf`, or a hash without digits. */
+const VARIABLE =
+  /(?<![\w.+-])[\w.+-]+@[\w.-]*\w|(?<![\w-])[\w-]*\d(?:[\w.:,-]*\w)?|\b[a-z]+_[a-z]*[A-Z]\w*|\b[a-f]{8,}\b/;
+const CODE_OR_VARIABLE = new RegExp(`(${CODE.source})|${VARIABLE.source}`, 'g');
+
+function withoutValues(text: string): string {
+  const line = NOISE.reduce((rest, [noise, by]) => rest.replace(noise, by), text.trim())
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim();
+  return line.replace(QUOTED, (quoted: string, at: number) => {
+    const before = line.slice(Math.max(0, at - 16), at);
+    const isKey = line[at + quoted.length] === ':' && BEFORE_JSON_KEY.test(before);
+    return at === 0 || isKey || BEFORE_NAME.test(before) ? quoted : '*';
+  });
+}
+
+function statusIn(text: string): number | null {
+  const found = /status|http/i.test(text)
+    ? /(?:status|code|http|error)\W+([1-5]\d\d)\b/i.exec(text)
+    : null;
+  return found && Number(found[1]);
+}
+
+/** The HTTP status and the pattern of a message: its outermost class and its innermost cause. */
+export function patternOf(message: string, given?: number): [status: number | null, string] {
+  const chain = message.slice(0, MESSAGE_LENGTH).split(CAUSED_BY);
+  const outer = chain.length > 1 ? CLASS.exec(chain[0]!)?.[0] : undefined;
+  const text = withoutValues(chain.at(-1)!);
+  const status = given ?? statusIn(text);
+  const inner = text.replace(CODE_OR_VARIABLE, (word, code) =>
+    code || word === String(status) ? word : '*',
+  );
+  const pattern = outer && !inner.startsWith(outer) ? `${outer}: ${inner}` : inner;
+  return [status, shortened(pattern.replace(/:$/, ''))];
+}
+
+const shortened = (text: string): string => text.slice(0, PATTERN_LENGTH).replace(/\p{Cs}$/u, '');
+
+/** The cause of a failure. @param place from `placeOf` */
+export function causeOf({ code, message, status }: AttemptFault, place?: string): FailureCause {
+  const cause = [code, ...patternOf(message, status)] as const;
+  return place === undefined ? cause : [...cause, place];
+}
+
+const NODE_FRAME = /^ {4}at (?:async )?(?:([^(]+) \()?([^(].*):\d+:\d+\)?$/;
+const PYTHON_FRAME = /^ +File "([^"]+)", line \d+, in (.+)/;
+const LIBRARY = /^node:|[/\\](?:node_modules|generated|(?:site|dist)-packages|python3[.\d]*)[/\\]/;
+
+/** The application's innermost frame. Lines, folders and a bundle's hash change with a release. */
+function frameOf(stack: string): string | undefined {
+  let found: string | undefined;
+  for (const line of stack.split('\n')) {
+    const [node, python] = [NODE_FRAME.exec(line), PYTHON_FRAME.exec(line)];
+    const [name, path] = node ? [node[1], node[2]] : [python?.[2], python?.[1]];
+    if (path === undefined || LIBRARY.test(path)) continue;
+    const file = path.split(/[/\\]/).at(-1)!;
+    const stable = file.replace(/(?<=[.-])\w+(?=\.)/g, (part) => (/\d/.test(part) ? '*' : part));
+    found = name ? `at ${name} (${stable})` : `at ${stable}`;
+    if (node) break;
+  }
+  return found;
+}
+
+/**
+ * Where an error and its causes were thrown, by a stack trace of Node or Python. It begins with the
+ * innermost cause if only the trace names that.
+ */
+export function placeOf(stack: string, message: string): string | undefined {
+  const chain = stack.split('\nCaused by: ');
+  const isCauseHidden = chain.length > 1 && !CAUSED_BY.test(message);
+  const cause = isCauseHidden ? patternOf(chain.at(-1)!.split(/\n\s{1,4}at /)[0]!)[1] : undefined;
+  const lines = new Set([cause, ...chain.map(frameOf).toReversed()].filter((line) => line != null));
+  return [...lines].slice(0, 4).map(shortened).join('\n') || undefined;
+}
