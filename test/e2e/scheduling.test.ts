@@ -34,7 +34,7 @@ describe('scheduled events', () => {
     });
 
     const events = await eventsIn(topic, 1);
-    expect(events).toMatchObject([{ id: 'moved', tenant: 'acme', data: { id: 'moved' } }]);
+    expect(events).toMatchObject([{ scheduledid: 'moved', tenant: 'acme', data: { id: 'moved' } }]);
     expect(Date.parse(events[0]!.time)).toBeGreaterThanOrEqual(Date.parse(publishAt));
     expect((await acme.call('DELETE', `${path}/moved`)).body['code']).toBe('SCHEDULER.TOO_LATE');
   });

@@ -33,7 +33,9 @@ export const scheduledEventSchema = s.named('ScheduledEventView', {
   key: s.nullable(s.string(), "The event's `partitionkey`."),
   tenant: s.nullable(s.string()),
   topic: s.string(),
-  eventId: s.optional(s.string('With `replace`: its id in the topic, which is new each time.')),
+  eventId: s.optional(
+    s.string('If the request had an `id`: the id in the topic, which is new for each firing.'),
+  ),
   messageId: s.string('Every delivery of the event will have this id.'),
   status: s.choice(scheduledEventStatuses, 'From `publishing` on, it is too late for a change.'),
   error: s.nullable(s.object({ code: s.string(), message: s.string() }), 'Why it has failed.'),

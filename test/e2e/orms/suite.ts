@@ -105,7 +105,7 @@ void it('schedules, replaces and cancels', async () => {
     await box.schedule(tx, topic, { id, data: 'due' }, { publishAt: new Date() });
   });
   const { event } = (await log.next()).value!;
-  assert.deepEqual([event.id, event.data], [id, 'due']);
+  assert.deepEqual([event['scheduledid'], event.data], [id, 'due']);
 });
 
 void it("keeps each handler's cause while they wait for connections", async () => {

@@ -71,11 +71,12 @@ export function describeBatches(app: () => SchedulerApp): void {
       ]);
     });
 
-    it('an ordinary event is in no index for timelines', async () => {
-      await send([eventOf('a'), eventOf('b', { correlationid: '1042' })]);
-      const indexed = `SELECT id, alias FROM scheduled_events
+    it('an event without an id and a chain is in no index for timelines', async () => {
+      for (const query of [FAR, `${FAR}&type=b&ext.correlationid=1042`])
+        await app().schedule(topic, query);
+      const indexed = `SELECT type, alias FROM scheduled_events
         WHERE topic = $1 AND coalesce(chain, alias) IS NOT NULL`;
-      expect(await app().sql(indexed, topic)).toEqual([{ id: 'b', alias: null }]);
+      expect(await app().sql(indexed, topic)).toEqual([{ type: 'b', alias: null }]);
     });
 
     it('locating an event reads no rounds of distant events', async () => {
@@ -110,12 +111,17 @@ export function describeBatches(app: () => SchedulerApp): void {
       const rows = () =>
         app().sql(
           `SELECT to_jsonb(s) - $2::text[] AS named, to_jsonb(e) - $2::text[] AS content,
+             replace(e.attributes, right(s.event_id, 36), '') AS attributes,
              to_jsonb(l) - $2::text[] AS list, s.sweep_at - e.publish_at AS remembered,
              l.first_at - s.created_at AS delay
            FROM scheduled_events s JOIN unpublished_events e USING (seq, uid, publish_at)
              JOIN due_lists l USING (list) WHERE s.topic = $1`,
           topic,
-          ['seq', 'uid', 'publish_at', 'created_at', 'sweep_at', 'first_at', 'due_at'],
+          ['seq', 'uid', 'publish_at', 'created_at', 'sweep_at', 'first_at', 'due_at'].concat(
+            'event_id',
+            'alias',
+            'attributes',
+          ),
         );
       const inTransaction = jest.spyOn(ScheduledEventStore.prototype, 'add');
       expect(await send([event])).toEqual(await app().list(topic));

@@ -13,10 +13,60 @@ export function describeReplacing(
   app: () => SchedulerApp,
   hold: (topic: string) => () => void,
 ): void {
+  describe('an id that the scheduler has forgotten', () => {
+    /** Lets the event fire, and a day pass. */
+    async function fire(topic: string, time: string, headers = {}) {
+      const { body } = await app().schedule(topic, `${time}&id=renew-7`, { headers });
+      await app().drained(topic);
+      await app().sql('DELETE FROM scheduled_events WHERE topic = $1', topic);
+      await app().sql('DELETE FROM idempotency_keys');
+      return body;
+    }
+    const PAST = 'publishAt=2020-01-01T00:00:00Z';
+    const key = { 'idempotency-key': 'row-1' };
+
+    it.each([
+      [NOW, {}],
+      [NOW, key],
+      [PAST, {}],
+    ])('fires as a new event with %s and %j, in spite of deduplication', async (time, headers) => {
+      const { name: topic } = await app().createTopic({ deduplicationSeconds: 600 });
+      const fired = [await fire(topic, time, headers), await fire(topic, time, headers)];
+      expect(fired[0]!.messageId).not.toBe(fired[1]!.messageId);
+      expect(await app().stored(topic)).toMatchObject(
+        fired.map(({ eventId }) => ({ headers: { ce_id: eventId, ce_scheduledid: 'renew-7' } })),
+      );
+    });
+
+    it('fires as a new event after one that 0.2.0 has scheduled', async () => {
+      const state = await app().createTopic({ deduplicationSeconds: 600 });
+      await app().scheduleAsBefore(state, 'renew-7');
+      await app().drained(state.name);
+      await app().sql('DELETE FROM scheduled_events WHERE topic = $1', state.name);
+      const { eventId } = await fire(state.name, `${NOW}&source=/shop`);
+      expect((await app().drained(state.name, 'ce_id')).toSorted()).toEqual(['renew-7', eventId]);
+    });
+
+    it('is located by the message id of its deliveries', async () => {
+      const { name: topic, uid } = await app().createTopic();
+      const { body } = await app().schedule(topic, `${FAR}&id=renew-7`);
+      const store = app().app.get(ScheduledEventStore, { strict: false });
+      expect(await store.locate(uid, null, [body.messageId])).toMatchObject([{ id: 'renew-7' }]);
+    });
+
+    it('keeps its message id for a late repeat with the same key and time', async () => {
+      const { name: topic } = await app().createTopic();
+      const { messageId: first } = await fire(topic, PAST, key);
+      expect((await fire(topic, PAST, key)).messageId).toBe(first);
+      expect((await fire(topic, PAST, { 'idempotency-key': 'row-2' })).messageId).not.toBe(first);
+    });
+  });
+
   describe('a replacement', () => {
     let topic: string;
+    let uid: string;
     beforeEach(async () => {
-      topic = (await app().createTopic({ deduplicationSeconds: 600 })).name;
+      ({ name: topic, uid } = await app().createTopic({ deduplicationSeconds: 600 }));
     });
     const replace = async (time: string, more: object = {}, key?: string) =>
       (await app().scheduleBatch(topic, time, [eventOf('a', { replace: true, ...more })], key)).body
@@ -31,7 +81,7 @@ export function describeReplacing(
         'waiting',
         'published',
       ]);
-      expect(await app().drained(topic)).toEqual(
+      expect(await app().drained(topic, 'ce_id')).toEqual(
         expect.arrayContaining([answers[1]!.eventId, last.eventId]),
       );
       const stored = { headers: { ce_type: 'changed', ce_scheduledid: 'a' } };
@@ -54,12 +104,12 @@ export function describeReplacing(
       expect(await replace(FAR)).toMatchObject({ replaced: 'publishing', status: 'waiting' });
       const last = await replace(NOW, { partitionkey: 'k' });
       release();
-      expect(await app().drained(topic)).toEqual([old.eventId, last.eventId]);
+      expect(await app().drained(topic, 'ce_id')).toEqual([old.eventId, last.eventId]);
     });
 
     it('repairs a failed event, and the audit log says so', async () => {
       await app().client.must('POST', `/v1/topics/${topic}/events?id=a&source=/shop`, { json: {} });
-      await app().scheduleBatch(topic, NOW, [eventOf('a')]);
+      await app().scheduleAsBefore({ name: topic, uid }, 'a');
       await app().until(topic, 'a', 'failed');
       const announced = jest.spyOn(OutgoingMessages.prototype, 'event');
       expect(await replace(NOW)).toMatchObject({ replaced: 'failed', error: null });

@@ -261,7 +261,7 @@ describe('scheduled events', () => {
     const read = async (query: string, as?: string) =>
       (await app.call('GET', topic, `/${encodeURIComponent(id)}${query}`, { key: as })).body;
     expect((await read('')).code).toBe('SCHEDULER.ID_AMBIGUOUS');
-    expect((await read('?source=/shop')).event).toMatchObject({ id, data: 1 });
+    expect((await read('?source=/shop')).event).toMatchObject({ scheduledid: id, data: 1 });
     expect((await read('?tenant=acme')).tenant).toBe('acme');
     expect(await read('', key)).toEqual({ ...(await read('?tenant=acme')), event: undefined });
     expect((await read('?source=/crm', key)).code).toBe('SCHEDULER.EVENT_NOT_FOUND');
@@ -378,7 +378,7 @@ describe('the dispatcher', () => {
     jest
       .spyOn(app.ingest, 'publish')
       .mockImplementation((call) => publish(call).then(() => publish(call)));
-    await app.scheduleBatch(topic, NOW, [eventOf('taken'), eventOf('own')]);
+    for (const id of ['taken', 'own']) await app.scheduleAsBefore(state, id);
     expect((await app.until(topic, 'taken', 'failed')).error?.code).toBe('SCHEDULER.DUPLICATE');
     await app.until(topic, 'own', 'published');
     app.apply(topicsState, state.uid, { ...state, deduplicationSeconds: 0 });

@@ -5,6 +5,7 @@ import { checkTopic } from '#kafka/contracts/catalog.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { requestClientOf } from '#kafka/transport/tokens.js';
 import type { ScheduledEventView } from '#modules/scheduler/http/scheduled-event.dto.js';
+import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import type { CallOptions } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
@@ -68,6 +69,14 @@ export class SchedulerApp extends IngestApp {
     return this.call('POST', topic, `?${query}`, { body: JSON.stringify(events), headers, key });
   }
 
+  /** Schedules a due event as 0.2.0 did: with its plain id. */
+  async scheduleAsBefore({ name: topic, uid }: { name: string; uid: string }, id: string) {
+    const event = { ...eventOf(id), specversion: '1.0', extensions: {} } as const;
+    await this.app
+      .get(ScheduledEventStore, { strict: false })
+      .addIfFree({ topic, topicUid: uid, event, timing: { delaySeconds: 0 }, keyId: 'admin' });
+  }
+
   /** Follows the cursors. */
   async list(topic: string, query = '', key?: string): Promise<ScheduledEventView[]> {
     const events: ScheduledEventView[] = [];
@@ -87,13 +96,13 @@ export class SchedulerApp extends IngestApp {
     return (await eventually(ask, ({ body }) => body.status === status)).body;
   }
 
-  /** Waits until no event of the topic waits. @returns the ids in the topic */
-  async drained(topic: string): Promise<readonly string[]> {
+  /** Waits until no event of the topic waits. @returns the callers' ids of the events in the topic */
+  async drained(topic: string, header = 'ce_scheduledid'): Promise<readonly string[]> {
     const path = `/v1/topics/${topic}/scheduled-events?status=waiting&limit=1`;
     await eventually(
       () => this.client.must<{ data: unknown[] }>('GET', path),
       ({ data }) => data.length === 0,
     );
-    return (await this.stored(topic)).map(({ headers }) => headers['ce_id']!);
+    return (await this.stored(topic)).map(({ headers }) => headers[header] ?? headers['ce_id']!);
   }
 }

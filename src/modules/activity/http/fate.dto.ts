@@ -149,7 +149,9 @@ const wait = s.closed({
   ),
   scheduledAs: s.optional(
     s.closed({
-      id: s.string('An event that was scheduled with `replace` needs these three fields.'),
+      id: s.string(
+        'Only an event that 0.1.0 has scheduled with `replace` needs these three fields.',
+      ),
       source: s.string(),
       tenant: s.optional(s.string()),
     }),

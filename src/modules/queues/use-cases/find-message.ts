@@ -51,7 +51,7 @@ export interface FoundMessage {
   readonly messageId: string;
 }
 
-/** An event that was scheduled with `replace` also has its publisher's id (ADR 240). */
+/** A scheduled event also has its publisher's id (ADR 296). */
 const hasId = (event: CloudEvent, id: string): boolean =>
   event.id === id || (event.id.startsWith(id) && event.extensions['scheduledid'] === id);
 

@@ -1,7 +1,7 @@
 import { backOffMs } from '#common/async/back-off.js';
 import { groupBy } from '#common/collections/group-by.js';
 import type { ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
-import { fromKept, type KeptEvent, type Refusal } from './scheduled-event.js';
+import { callersIdOf, fromKept, type KeptEvent, type Refusal } from './scheduled-event.js';
 
 /** An event whose time has come. */
 export interface DueEvent extends KeptEvent {
@@ -118,7 +118,8 @@ export function incidentsOf(topic: string, { refused }: Outcomes, at: Date): Rep
   const groups = groupBy(refused, ({ list, scheduleUid }) => `${list} ${scheduleUid}`);
   return [...groups.values()].map(([first]) => {
     const { scheduleUid, scheduleId, topicUid, list, error } = first!;
-    const { id, tenant = null } = fromKept(first!);
+    const event = fromKept(first!);
+    const [id, tenant] = [callersIdOf(event), event.tenant ?? null];
     const facts = { at: at.toISOString(), topic, tenant, reason: error.code };
     return scheduleUid === null
       ? { ...facts, type: 'scheduled-event.failed', uid: topicUid ?? list, id }

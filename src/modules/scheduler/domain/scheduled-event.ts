@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 
+import { newUid } from '#common/entities/ids.js';
 import { plainEvent, type CloudEvent, type PlainEvent } from '#common/events/cloud-event.js';
 import { isContextExtension } from '#common/events/correlation.js';
 import { EventData } from '#common/events/event-data.js';
@@ -29,7 +30,7 @@ export interface ScheduledEvent {
   readonly tenant: string | null;
   readonly topic: string;
   readonly topicUid: string;
-  /** Its id in the topic, if it was scheduled with `replace`. */
+  /** Its id in the topic, if that differs from `id`. */
   readonly eventId?: string | null;
   /** The hash of its name. Its deliveries have another one if `eventId` is set. */
   readonly messageId: string;
@@ -117,11 +118,31 @@ export function isReplacing(replace: unknown, event: CloudEvent, hasOwnId: boole
   return true;
 }
 
-/** The event as its topic gets it. A replacement must not look like a repeat there (ADR 240). */
+/**
+ * The id in the topic of an event whose caller has chosen its id. The caller may use that id again,
+ * and consumers must not take the second firing for a repeat (ADR 296).
+ * @param request its key and a fixed time mark a repeat, even after the scheduler has forgotten both
+ */
+export function eventIdOf(
+  id: string,
+  timing: Timing,
+  request: { readonly key: string; readonly fingerprint: string } | undefined,
+): string {
+  if (request === undefined || !('publishAt' in timing)) return `${id}~${newUid()}`;
+  const seed = JSON.stringify([request.key, request.fingerprint, timing.publishAt]);
+  return `${id}~${hash('sha256', seed).slice(0, 32)}`;
+}
+
+/** The event as its topic gets it. */
 export function asPublished(event: CloudEvent, eventId: string | undefined): CloudEvent {
   if (eventId === undefined) return event;
   const extensions = { ...event.extensions, scheduledid: event.id };
   return { ...plainEvent(event), id: eventId, extensions };
+}
+
+/** The id by which the caller names an event that `asPublished` has returned. */
+export function callersIdOf({ id, extensions: { scheduledid } }: CloudEvent): string {
+  return typeof scheduledid === 'string' && id.startsWith(`${scheduledid}~`) ? scheduledid : id;
 }
 
 /** Neighbouring events mostly share their due list, which saves a hash. */
@@ -173,7 +194,7 @@ export function fingerprintOf(
   return hash('sha256', data ? Buffer.concat([text, data.bytes]) : text, 'base64url');
 }
 
-/** The message id of an event's deliveries. After `replace`, it differs from the scheduler's own. */
+/** The message id of an event's deliveries. With `eventId`, it differs from the scheduler's own. */
 export const deliveredIdOf = ({
   eventId: id,
   topic,

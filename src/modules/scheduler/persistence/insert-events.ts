@@ -24,8 +24,10 @@ export interface NewScheduledEvent {
   readonly topicUid: string;
   /** The caller has set `event.tenant`. The store does not derive it from the API key. */
   readonly event: CloudEvent;
-  /** If set, it replaces the owner of its id, and has this id in the topic. */
+  /** Its id in the topic, if that is not `event.id`. */
   readonly eventId?: string | undefined;
+  /** Whether it takes the place of the owner of its id. */
+  readonly replaces?: boolean;
   readonly timing: Timing;
   /** The id of the API key that scheduled the event. */
   readonly keyId: string;
@@ -66,7 +68,8 @@ const ADD = prepared(
       unnest($16::float8[]) AS at_ms, unnest($17::float8[]) AS delay_seconds,
       unnest($18::text[]) AS event_id, unnest($19::integer[]) AS start,
       unnest($20::integer[]) AS attribute_bytes, unnest($21::integer[]) AS data_bytes,
-      unnest($22::uuid[]) AS chain, unnest($23::uuid[]) AS alias) AS columns
+      unnest($22::uuid[]) AS chain, unnest($23::uuid[]) AS alias,
+      unnest($24::boolean[]) AS replaces) AS columns
   ), named AS (
     INSERT INTO scheduled_events (message_id, seq, uid, topic, topic_uid, tenant, source, id,
       type, key, fingerprint, key_id, publish_at, sweep_at, event_id, chain, alias)
@@ -89,7 +92,7 @@ const ADD = prepared(
     INSERT INTO due_lists AS l (list, topic, tenant, waiting, bytes, first_at)
     SELECT list, topic, tenant, count(at), sum(bytes), min(at)
     FROM (SELECT list, topic, tenant, bytes, at FROM fresh
-      UNION ALL SELECT list, topic, tenant, 0, NULL FROM given WHERE event_id IS NOT NULL) AS touched
+      UNION ALL SELECT list, topic, tenant, 0, NULL FROM given WHERE replaces) AS touched
     GROUP BY list, topic, tenant ORDER BY list
     ${ADD_TO_LIST}
   )
@@ -145,7 +148,7 @@ export type Row = ReturnType<typeof rowOf>;
 export const chainKey = (correlationId: string): string =>
   hash('sha256', correlationId).slice(0, 32);
 
-/** `chain` and `alias`. The primary key is the message id, unless `replace` gives it another. */
+/** `chain` and `alias`. The primary key is the message id, unless the event has an `eventId`. */
 function keysOf({ given: { topic, event, eventId } }: Row): (string | null)[] {
   const alias = eventId && messageId(topic, asPublished(event, eventId));
   return [correlationIdOf(event, ''), alias].map((id) => (id ? chainKey(id) : null));
@@ -180,13 +183,13 @@ function parametersOf(rows: readonly Row[]): unknown[] {
   const content: Buffer[] = [];
   let end = 1;
   const table = rows.map((row) => {
-    const { event, eventId } = row.given;
+    const { event, eventId, replaces } = row.given;
     const { attributes, data } = toKept(asPublished(event, eventId));
     const [start, text] = [end, Buffer.from(attributes)];
     content.push(text);
     if (data !== null) content.push(data);
     end += text.length + (data?.length ?? 0);
-    return [...fieldsOf(row), start, text.length, data?.length, ...keysOf(row)];
+    return [...fieldsOf(row), start, text.length, data?.length, ...keysOf(row), replaces];
   });
   return [
     Buffer.concat(content),

@@ -80,7 +80,9 @@ const LOCATE = `
     FROM published_rounds WHERE e.seq IS NULL AND seqs[1] / 256 = s.seq / 256 AND s.seq = ANY(seqs)
       AND at >= greatest(s.publish_at, s.created_at) - interval '1 ms' ORDER BY at LIMIT 1) AS at
   FROM ${EVENTS}
-  WHERE s.message_id = ANY($3) AND s.topic_uid = $1 AND (s.tenant = $2) IS NOT FALSE`;
+  WHERE s.message_id = ANY($3::text[] || ARRAY(
+      SELECT message_id FROM scheduled_events WHERE alias = ANY($4::uuid[])))
+    AND s.topic_uid = $1 AND (s.tenant = $2) IS NOT FALSE`;
 
 const CHAIN_ROWS = 200;
 const OF_CHAIN = `
@@ -169,7 +171,7 @@ function additionsOf(
 ): Addition[] {
   return rows.map((row) => {
     const owner = owners.get(row.messageId);
-    if (owner !== undefined && row.given.eventId === undefined) {
+    if (owner !== undefined && !row.given.replaces) {
       const { fingerprint, ...scheduled } = owner;
       return { outcome: repeats(row, fingerprint) ? 'duplicate' : 'taken', scheduled };
     }
@@ -214,7 +216,7 @@ export class ScheduledEventStore {
     // The events of a deleted topic wait for the next sweep, but their ids are free at once.
     for (const { messageId } of [...obsolete, ...added]) before.delete(messageId);
     const lastReplacements = new Map(
-      rows.filter(({ given }) => given.eventId !== undefined).map((row) => [row.messageId, row]),
+      rows.filter(({ given }) => given.replaces).map((row) => [row.messageId, row]),
     );
     if (obsolete.length + lastReplacements.size > 0) {
       const replaced = [...lastReplacements.keys()].map((id) => owners.get(id)!);
@@ -397,7 +399,8 @@ export class ScheduledEventStore {
   /** Finds events, with their position if they are published, or else the time until they are due. */
   locate(topicUid: string, tenant: string | null, messageIds: readonly string[]) {
     type Found = ScheduledEvent & { at: ChosenEvent | null; dueInMs: number | null };
-    return this.dataSource.query<Found[]>(LOCATE, [topicUid, tenant, messageIds]);
+    const values = [topicUid, tenant, messageIds, messageIds.map(chainKey)];
+    return this.dataSource.query<Found[]>(LOCATE, values);
   }
 
   /** A page of the events that have this correlation id or message id. */

@@ -2,7 +2,6 @@ import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import { GroupCommit } from '#common/async/group-commit.js';
 import { translateDatabaseError } from '#common/database/database.errors.js';
-import { newUid } from '#common/entities/ids.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { keyedIfUnique } from '#common/events/event-key.js';
@@ -21,6 +20,7 @@ import { TopicRules } from '#shared/publishing/topic-rules.js';
 import {
   asPublished,
   dueListOf,
+  eventIdOf,
   isReplacing,
   requireUsableNames,
 } from '../domain/scheduled-event.js';
@@ -160,13 +160,16 @@ export class ScheduleEvents {
         requireUsableNames(given);
         requireUnreserved(given);
         const { replace } = times[index] ?? time;
-        const replaces = isReplacing(replace, given, !request.generatedIds?.has(given.id));
-        const eventId = replaces ? `${given.id}~${newUid()}` : undefined;
+        const hasOwnId = !request.generatedIds?.has(given.id);
+        const replaces = isReplacing(replace, given, hasOwnId);
+        const key = keys?.[index];
+        const eventId = hasOwnId ? eventIdOf(given.id, timing, key ?? idempotency) : undefined;
         acceptEvent(asPublished(given, eventId), admission);
         const event = { ...plainEvent(given), tenant: principal.tenant ?? given.tenant };
+        const { keyId } = principal;
         return entryOf(
-          [{ topic, topicUid: state.uid, event, eventId, timing, keyId: principal.keyId }],
-          keys?.[index],
+          [{ topic, topicUid: state.uid, event, eventId, replaces, timing, keyId }],
+          key,
         );
       } catch (error) {
         if (!(error instanceof EventError)) throw error;
