@@ -3,9 +3,11 @@ import { settlementFor } from './failure.js';
 describe('the reason of a failure', () => {
   it('ends with the innermost cause and its code, however long the messages are', () => {
     const cause = Object.assign(new RangeError(`${'sql '.repeat(500)}- no price`), { code: 'E1' });
-    const { reason } = settlementFor(new Error('x'.repeat(900), { cause })) as { reason: string };
-    expect(reason).toMatch(/^x+; caused by: RangeError \[E1\]: sql .*- no price$/);
-    expect(reason.length).toBeLessThanOrEqual(500);
+    const { reason } = settlementFor(
+      [1, 2, 3].reduce((inner: Error) => new Error('x'.repeat(900), { cause: inner }), cause),
+    ) as { reason: string };
+    expect(reason).toMatch(/^(x+; caused by: ){3}RangeError \[E1\]: sql .*- no price$/);
+    expect(reason.length).toBeLessThanOrEqual(1_000);
   });
 });
 

@@ -1,8 +1,9 @@
 import { REJECTED, RETRY_REQUESTED, type RetryMessage } from './handler.js';
 import type { Settlement } from './settler.js';
 
-/** Millrace allows 1,000 characters. */
-const REASON_LENGTH = 500;
+/** Millrace allows 1,000 characters. The innermost cause gets two halves, and the other errors less. */
+const HALF_LENGTH = 250;
+const OUTER_LENGTH = 150;
 /** Causes may form a circle. */
 const MAX_CAUSES = 3;
 
@@ -11,87 +12,55 @@ const STACK_LENGTH = 3_900;
 
 /** Millrace groups failures by the text after the last of these. */
 const CAUSED_BY = '; caused by: ';
-/** The room that the innermost cause leaves for each error around it. */
-const OUTER_LENGTH = 60;
 
 /** What libraries put into their errors. Any of it may be missing, or have another type. */
 interface Thrown extends Partial<Error> {
   readonly [field: string]: unknown;
-  readonly $metadata?: { httpStatusCode?: unknown };
+  readonly code?: string | number;
+  readonly status?: number;
+  readonly $metadata?: { httpStatusCode?: number };
   readonly meta?: { driverAdapterError?: { cause?: { originalMessage?: unknown } } };
 }
 
-const firstOf = (list: unknown): unknown => (Array.isArray(list) ? list[0] : undefined);
+/** `fetch` has its cause in `cause`, Prisma in `meta`, `net` in `errors`, and zod in `issues`. */
+const causeOf = ({ cause, meta, issues, errors = issues }: Thrown): unknown =>
+  cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? (Array.isArray(errors) && errors[0]);
 
-/** Sequelize has its cause in `original`, Prisma in `meta`, `net` in `errors`, zod in `issues`. */
-const causeOf = ({ cause, original, meta, errors, issues }: Thrown): unknown =>
-  cause ??
-  (original instanceof Error ? original : undefined) ??
-  meta?.driverAdapterError?.cause?.originalMessage ??
-  firstOf(errors ?? issues);
-
-/** An error and its causes, the outermost first. */
-function chainOf(thrown: unknown): unknown[] {
-  const chain = [thrown];
-  for (let cause; chain.length <= MAX_CAUSES && (cause = causeOf(Object(chain.at(-1)))) != null;)
-    chain.push(cause);
-  return chain;
-}
-
-function stackOf(chain: unknown[]): string | undefined {
-  const stacks = chain
-    .map((error) => (error as Thrown | undefined)?.stack)
-    .filter((stack) => typeof stack === 'string')
-    // A long message must leave room for the frames.
-    .map((stack) => stack.replace(/^.*?(?=\n {4}at )/s, (message) => message.slice(0, 300)));
-  const shares = stacks.map((stack) => stack.slice(0, STACK_LENGTH / stacks.length));
-  return shares.join('\nCaused by: ') || undefined;
-}
-
-/** The class, with the code and the status that the message does not name. */
-function kindOf(error: Thrown, message: string): string {
-  const { name, code, status, statusCode, responseCode, $metadata } = error;
-  if (typeof name !== 'string' || name === 'MillraceError') return '';
-  const isNews = (value: unknown) =>
-    ['string', 'number'].includes(typeof value) && !message.includes(String(value));
-  const http = [status, statusCode, responseCode, $metadata?.httpStatusCode].find(Number.isInteger);
-  const more = `${isNews(code) ? ` [${code}]` : ''}${isNews(http) ? ` (status ${http})` : ''}`;
+/** The class, the code or HTTP status unless the message names it, a validator's path, and the message. */
+function describe(error: Thrown): string {
+  const { name, message, path, code = error.status ?? error.$metadata?.httpStatusCode } = error;
   // Many classes do not set a name of their own.
-  const kind = (/^error$/i.test(name) && error instanceof Error && error.constructor.name) || name;
-  return kind === 'Error' && !more ? '' : kind + more;
-}
-
-function describe(thrown: unknown): string {
-  if (typeof thrown !== 'object' || thrown === null) return String(thrown);
-  const error = thrown as Thrown;
-  const message = typeof error.message === 'string' ? error.message.trim() : '';
-  // A validator's issue has a path. Standard Schema allows objects in it.
-  const path = Array.isArray(error['path']) && error['path'].map((at) => String(at?.key ?? at));
-  return [kindOf(error, message), path && path.join('.'), message].filter(Boolean).join(': ');
-}
-
-/** It cuts the middle, because libraries put the cause behind a long statement. */
-function shortened(text: string, length: number): string {
-  if (text.length <= length) return text;
-  const half = Math.floor((length - 1) / 2);
-  return `${text.slice(0, half)}…${text.slice(-half)}`.replace(/\p{Cs}/gu, '');
-}
-
-function reasonOf(chain: unknown[]): string {
-  const outer = chain.map(describe).filter(Boolean);
-  const innermost = outer.pop() ?? 'The handler threw an error without a message.';
-  const inner = shortened(innermost, REASON_LENGTH - outer.length * OUTER_LENGTH);
-  const share = (REASON_LENGTH - inner.length) / outer.length - CAUSED_BY.length;
-  const starts = outer.map((text) => text.slice(0, share).replace(/\p{Cs}$/u, ''));
-  return [...starts, inner].join(CAUSED_BY).replaceAll('\0', ' ');
+  let kind = name !== 'MillraceError' && (/^error$/i.test(name!) ? error.constructor?.name : name);
+  const tag = String(code);
+  if (kind && code && !String(message).includes(tag)) kind += ` [${tag}]`;
+  return [kind !== 'Error' && kind, Array.isArray(path) && path.map(String).join('.'), message]
+    .filter((part) => part && typeof part === 'string')
+    .join(': ');
 }
 
 /** The settlement for anything that a handler has thrown. */
-export function settlementFor(error: unknown): Settlement {
-  const chain = chainOf(error);
-  const reason = reasonOf(chain);
-  const { code, delaySeconds } = (error ?? {}) as Partial<RetryMessage>;
-  const stack = stackOf(chain);
+export function settlementFor(thrown: unknown): Settlement {
+  const texts: string[] = [];
+  const stacks: string[] = [];
+  for (let error = thrown as Thrown, depth = 0; depth++ <= MAX_CAUSES;) {
+    const text = Object(error) === error ? describe(error) : String(error);
+    if (text) texts.push(text);
+    // A long message must leave room for the frames.
+    if (typeof error?.stack === 'string')
+      stacks.push(error.stack.replace(/^.*?(?=\n {4}at )/s, (message) => message.slice(0, 300)));
+    if (!(error = causeOf(error ?? {}) as Thrown)) break;
+  }
+  let inner = texts.pop() ?? 'The handler threw an error without a message.';
+  // The middle goes, because libraries put the cause behind a long statement.
+  if (inner.length > 2 * HALF_LENGTH)
+    inner = `${inner.slice(0, HALF_LENGTH)}…${inner.slice(-HALF_LENGTH)}`;
+  const reason = [...texts.map((text) => text.slice(0, OUTER_LENGTH)), inner]
+    .join(CAUSED_BY)
+    .replace(/[\0\p{Cs}]/gu, ' ');
+  const stack =
+    stacks.map((each) => each.slice(0, STACK_LENGTH / stacks.length)).join('\nCaused by: ') ||
+    undefined;
+  const { code, delaySeconds } = (thrown ?? {}) as Partial<RetryMessage>;
   if (code === REJECTED) return { verb: 'reject', reason, stack };
   return { verb: 'nack', reason, stack, ...(code === RETRY_REQUESTED && { delaySeconds }) };
 }

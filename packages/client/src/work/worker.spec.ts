@@ -325,7 +325,7 @@ describe('a worker', () => {
       { reason: 'TypeError: fetch failed; caused by: connect ECONNREFUSED' },
     ],
     [circle, { reason: Array(4).fill('round').join('; caused by: ') }],
-    [new Error('😀'.repeat(900)), { reason: `${'😀'.repeat(124)}…${'😀'.repeat(124)}` }],
+    [new Error('😀'.repeat(900)), { reason: `${'😀'.repeat(125)}…${'😀'.repeat(125)}` }],
     [
       new RetryMessage(59.5, 'Too many requests.'),
       { reason: 'Too many requests.', delaySeconds: 60 },

@@ -11,6 +11,7 @@ describe('the pattern of a message', () => {
     ['GET /users/u-8a/cart?name=Ada failed', 'GET /users/*/cart?* failed'],
     ['Order 404 failed with status 503', 'Order * failed with status 503'],
     ["Duplicate entry 'O'Neil' for key 'users.name'", "Duplicate entry * for key 'users.name'"],
+    ['Unknown [403]: Order [17]', 'Unknown [403]: Order [*]'],
     ['Cannot parse "Ada Lovel', 'Cannot parse *'],
     ['No: {"error":"card_declined","name":"Ada"}', 'No: {"error":"card_declined","name":*}'],
     ["KeyError('price')", 'KeyError: price'],

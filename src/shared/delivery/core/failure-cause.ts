@@ -41,8 +41,9 @@ const BEFORE_NAME =
   /(?:constraint|column|relation|table|for key|index|field|property|attribute|argument|reading|setting|module|function|named|error|exception|code|type|reason|message|expected|path)"?:? ?\[? ?$/i;
 const BEFORE_JSON_KEY = /[{,] ?$/;
 
-/** An error's class with its code in brackets, as Node prints them, or a reply of SMTP. */
-const CODE = /\b\w*(?:Error|Exception)\b(?: \[[\w.-]{1,40}\])?|\b[45]\d\d[ -][45]\.\d\.\d+\b/;
+/** An error's class with its code or status in brackets, as Node prints them, or a reply of SMTP. */
+const CODE =
+  /^\w+ \[[1-5]\d\d\](?=:)|\b\w*(?:Error|Exception)\b(?: \[[\w.-]{1,40}\])?|\b[45]\d\d[ -][45]\.\d\.\d+\b/;
 /** An email address, a word with a digit, an id such as `cus_NffrFeUf`, or a hash without digits. */
 const VARIABLE =
   /(?<![\w.+-])[\w.+-]+@[\w.-]*\w|(?<![\w-])[\w-]*\d(?:[\w.:,-]*\w)?|\b[a-z]+_[a-z]*[A-Z]\w*|\b[a-f]{8,}\b/;
