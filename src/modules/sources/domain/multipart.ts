@@ -26,5 +26,9 @@ export function multipartFields(body: Buffer): ((name: string) => string | undef
     start = end + delimiter.length;
   }
   // A field that was read from a file may begin with a byte order mark.
-  return (name) => fields.get(name)?.toString().replace(/^\uFEFF/, '');
+  return (name) =>
+    fields
+      .get(name)
+      ?.toString()
+      .replace(/^\uFEFF/, '');
 }
