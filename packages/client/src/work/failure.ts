@@ -1,45 +1,66 @@
 import { REJECTED, RETRY_REQUESTED, type RetryMessage } from './handler.js';
 import type { Settlement } from './settler.js';
 
-/** Millrace allows 1,000 characters. */
-const REASON = /^.{0,500}/su;
+/** Millrace allows 1,000 characters. The innermost cause gets two halves, and the other errors less. */
+const HALF_LENGTH = 250;
+const OUTER_LENGTH = 150;
 /** Causes may form a circle. */
 const MAX_CAUSES = 3;
 
 /** Millrace keeps 4,000 characters. An error and its causes share them. */
 const STACK_LENGTH = 3_900;
 
-/** `fetch` and `net` keep the useful text in `cause` or `errors`, and their own message may be empty. */
-const causeOf = ({ cause, errors }: Partial<AggregateError>): unknown =>
-  cause ?? (Array.isArray(errors) ? errors[0] : undefined);
+/** Millrace groups failures by the text after the last of these. */
+const CAUSED_BY = '; caused by: ';
 
-function stackOf(thrown: unknown): string | undefined {
-  const stacks: string[] = [];
-  for (let error = thrown, depth = 0; error && depth++ <= MAX_CAUSES; error = causeOf(error)) {
-    const { stack } = error as Error;
-    // A long message must leave room for the frames.
-    if (typeof stack === 'string')
-      stacks.push(stack.replace(/^.*?(?=\n {4}at )/s, (message) => message.slice(0, 300)));
-  }
-  const shares = stacks.map((stack) => stack.slice(0, STACK_LENGTH / stacks.length));
-  return shares.join('\nCaused by: ') || undefined;
+/** What libraries put into their errors. Any of it may be missing, or have another type. */
+interface Thrown extends Partial<Error> {
+  readonly [field: string]: unknown;
+  readonly code?: string | number;
+  readonly status?: number;
+  readonly $metadata?: { httpStatusCode?: number };
+  readonly meta?: { driverAdapterError?: { cause?: { originalMessage?: unknown } } };
 }
 
-function describe(error: unknown, depth = 0): string {
-  if (typeof error !== 'object' || error === null) return String(error);
-  const { name, message } = error as Partial<Error>;
-  const kind = name === 'Error' || name === 'MillraceError' ? undefined : name;
-  const inner = causeOf(error);
-  const why = inner == null || depth === MAX_CAUSES ? undefined : describe(inner, depth + 1);
-  return [kind, message, why].filter((part) => part && typeof part === 'string').join(': ');
+/** `fetch` has its cause in `cause`, Prisma in `meta`, `net` in `errors`, and zod in `issues`. */
+const causeOf = ({ cause, meta, issues, errors = issues }: Thrown): unknown =>
+  cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? (Array.isArray(errors) && errors[0]);
+
+/** The class, the code or HTTP status unless the message names it, a validator's path, and the message. */
+function describe(error: Thrown): string {
+  const { name, message, path, code = error.status ?? error.$metadata?.httpStatusCode } = error;
+  // Many classes do not set a name of their own.
+  let kind = name !== 'MillraceError' && (/^error$/i.test(name!) ? error.constructor?.name : name);
+  const tag = String(code);
+  if (kind && code && !String(message).includes(tag)) kind += ` [${tag}]`;
+  return [kind !== 'Error' && kind, Array.isArray(path) && path.map(String).join('.'), message]
+    .filter((part) => part && typeof part === 'string')
+    .join(': ');
 }
 
 /** The settlement for anything that a handler has thrown. */
-export function settlementFor(error: unknown): Settlement {
-  const text = describe(error) || 'The handler threw an error without a message.';
-  const reason = REASON.exec(text.replaceAll('\0', ' '))![0];
-  const { code, delaySeconds } = (error ?? {}) as Partial<RetryMessage>;
-  const stack = stackOf(error);
+export function settlementFor(thrown: unknown): Settlement {
+  const texts: string[] = [];
+  const stacks: string[] = [];
+  for (let error = thrown as Thrown, depth = 0; depth++ <= MAX_CAUSES;) {
+    const text = Object(error) === error ? describe(error) : String(error);
+    if (text) texts.push(text);
+    // A long message must leave room for the frames.
+    if (typeof error?.stack === 'string')
+      stacks.push(error.stack.replace(/^.*?(?=\n {4}at )/s, (message) => message.slice(0, 300)));
+    if (!(error = causeOf(error ?? {}) as Thrown)) break;
+  }
+  let inner = texts.pop() ?? 'The handler threw an error without a message.';
+  // The middle goes, because libraries put the cause behind a long statement.
+  if (inner.length > 2 * HALF_LENGTH)
+    inner = `${inner.slice(0, HALF_LENGTH)}…${inner.slice(-HALF_LENGTH)}`;
+  const reason = [...texts.map((text) => text.slice(0, OUTER_LENGTH)), inner]
+    .join(CAUSED_BY)
+    .replace(/[\0\p{Cs}]/gu, ' ');
+  const stack =
+    stacks.map((each) => each.slice(0, STACK_LENGTH / stacks.length)).join('\nCaused by: ') ||
+    undefined;
+  const { code, delaySeconds } = (thrown ?? {}) as Partial<RetryMessage>;
   if (code === REJECTED) return { verb: 'reject', reason, stack };
   return { verb: 'nack', reason, stack, ...(code === RETRY_REQUESTED && { delaySeconds }) };
 }
