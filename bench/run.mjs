@@ -30,6 +30,7 @@ const benchmarks = {
   fate: './fate/run.mjs',
   lookups: './lookups/run.mjs',
   wait: './fate/wait.mjs',
+  results: './fate/results.mjs',
   scheduler: './scheduler/run.mjs',
   migrate: './migrate/run.mjs',
   testing: './testing/run.mjs',

@@ -263,6 +263,25 @@ describe("the client's worker", () => {
       data: [{ eventId: 'bad', error: { message: expect.stringContaining('No total.') } }],
     });
   });
+
+  it('keeps the order of a partition when it returns prefetched messages', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const queue = await millrace().createQueue(topic);
+    const labels = Array.from({ length: 100 }, (_, index) => `k${index}`);
+    await publishLabels(millrace(), topic, ...labels);
+    const seen: unknown[] = [];
+    const handle: WorkHandler = ({ event: { data } }) => {
+      if (seen.push(data) === 50)
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_500);
+    };
+    const stop = run((signal) => millrace().library().work(queue, handle, { signal }));
+    await eventually(
+      () => seen,
+      ({ length }) => length === labels.length,
+    );
+    await stop();
+    expect(seen).toEqual(labels);
+  });
 });
 
 describe("the client's worker with a failing handler", () => {

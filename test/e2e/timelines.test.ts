@@ -125,6 +125,42 @@ describe('a timeline', () => {
     },
   );
 
+  it.each([
+    ['a unique job', {}, { uniqueKey: 'u' }],
+    ['a debounced event', { debounce: { seconds: 1 } }, { key: 'k' }],
+  ])('goes on until the successor of %s has ended in its own chain', async (_, queue, naming) => {
+    const { client, first, workerOf } = await setUp();
+    const worker = await workerOf(first, queue);
+    const publish = (data: string) => client.publish(first, { type: 'job', data, ...naming });
+    const job = await publish('a');
+    for (const data of 'bc') {
+      await publish(data);
+      await millrace().must('GET', `${worker.path}/stats`);
+    }
+    const leased = await worker.lease(1);
+    await untilPasses(async () =>
+      expect(await client.timeline(job)).toMatchObject({
+        ended: false,
+        events: [{ state: 'running', deliveries: [{ state: 'superseded', finished: false }] }],
+      }),
+    );
+    await worker.settle('reject', leased, { reason: 'No stock.' });
+    expect(await client.waitForTimeline(job)).toMatchObject({
+      totals: { events: 1, failed: 1 },
+      events: [{ deliveries: [{ state: 'superseded', error: { message: 'No stock.' } }] }],
+    });
+  });
+
+  it('counts a successor in the same chain only once', async () => {
+    const { client, first, id, event, workerOf } = await setUp();
+    const worker = await workerOf(first);
+    for (const data of 'ab')
+      await client.publish(first, event('job', undefined, { data, uniqueKey: 'u' }));
+    await millrace().must('GET', `${worker.path}/stats`);
+    await worker.settle('reject', await worker.lease(1));
+    expect((await client.waitForTimeline(id)).totals).toMatchObject({ events: 2, failed: 1 });
+  });
+
   it('is found by a replacing reminder in its middle', async () => {
     const { client, first, event } = await setUp();
     const placed = await client.publish(first, event('placed'));

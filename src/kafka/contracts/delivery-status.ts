@@ -67,6 +67,8 @@ export interface DeliveryStatus {
   readonly isOnlyWatched?: true;
   /** The status was too large for a note, which has only its state and `truncatedAt`. */
   readonly isCut?: true;
+  /** With `isCut`: the size of the whole status as JSON. */
+  readonly bytes?: number;
 }
 
 /** The position of an event in one incarnation of its topic. */
@@ -94,6 +96,9 @@ const positionFields = {
 export const statusAddressFields = { ...positionFields, subscriptionUid: s.string() };
 export type StatusAddress = s.ObjectOf<typeof statusAddressFields>;
 
+/** The caller follows superseded events, so it wants their latest known successor. */
+export const follows = s.optional(s.confirmed());
+
 /** Asks about one event for several subscriptions. */
 const requestSchema = s.closed({
   ...positionFields,
@@ -120,19 +125,30 @@ export const deliveryStatusRequest = (owner: ModuleName, kind: string) =>
 /** The most addresses in one list. Their statuses must fit into one record. */
 export const MAX_LISTED_STATUSES = 400;
 
-/** A status without a worker's values. `owesOutcome`: the queue has yet to publish its outcome. */
+/** The most bytes of results in one reply. */
+export const MAX_RESULTS_BYTES = 400_000;
+
+/** A status in a list. `owesOutcome`: the queue has yet to publish its outcome. */
 export type ListedStatus = DeliveryStatus & { readonly owesOutcome?: boolean };
+
+const listSchema = s.closed({
+  addresses: s.array(s.object({ ...statusAddressFields, follows }), {
+    maxItems: MAX_LISTED_STATUSES,
+  }),
+  /** Asks for the workers' results and progress, instead of `owesOutcome`. The caller knows their sizes. */
+  withValues: s.optional(s.confirmed()),
+});
+export type StatusListRequest = s.Infer<typeof listSchema>;
 
 /** The request for the statuses of many events. Null: the module does not know the subscription. */
 export const statusListRequest = (owner: ModuleName, kind: string) =>
-  defineRequest<{ addresses: StatusAddress[] }, { statuses: (ListedStatus | null)[] }>({
+  defineRequest<StatusListRequest, { statuses: (ListedStatus | null)[] }>({
     name: `${owner}.delivery-statuses.list.v1`,
     owner,
     access: 'internal',
     description: `The delivery statuses of many events in ${kind} subscriptions.`,
-    schema: s.closed({
-      addresses: s.array(s.object(statusAddressFields), { maxItems: MAX_LISTED_STATUSES }),
-    }),
+    schema: listSchema,
     replySchema: s.object({ statuses: s.array(s.nullable(s.anyObject())) }),
+    keepsDigits: true,
     timeoutMs: 4_000,
   });

@@ -1,7 +1,7 @@
 /** The broadcasts with which a process waits for delivery statuses (ADR 273). Nobody replies. */
 import * as s from '#common/json/schema.js';
 import { defineRequest } from './contract.js';
-import { statusAddressFields } from './delivery-status.js';
+import { follows, statusAddressFields } from './delivery-status.js';
 import type { ModuleName } from './module-names.js';
 
 /** A process repeats each of its waits within this time. */
@@ -11,8 +11,7 @@ const wait = s.object({
   id: s.integer(),
   ...statusAddressFields,
   wants: s.choice(['end', 'changes', 'nothing']),
-  /** The caller follows superseded events, so it wants their latest known successor. */
-  follows: s.optional(s.confirmed()),
+  follows,
 });
 /** A process's interest in one delivery status. `nothing` withdraws it. */
 export type StatusWait = s.Infer<typeof wait>;

@@ -10,7 +10,9 @@ const { subscription, state, next, error, deliveredAt } = subscriptionFateFields
 const ofFate = { subscription, state, next, error, deliveredAt };
 const delivery = s.object({
   ...ofFate,
-  finished: s.boolean('False also while a queue has yet to publish its outcome or dead letter.'),
+  finished: s.boolean(
+    'False also while a queue has yet to publish its outcome or dead letter, or a successor in another chain has not ended.',
+  ),
   failed: s.boolean(),
   answer: s.optional(s.string("The start of the response to a webhook's last failed attempt.")),
   attempts: s.array(attemptSchema, 'The newest three, oldest first.'),

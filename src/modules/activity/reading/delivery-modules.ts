@@ -58,10 +58,12 @@ export class DeliveryModules {
   /**
    * The statuses of many deliveries, in few requests.
    * @param silent the modules that have failed to reply. It adds to them, and does not ask them again.
+   * @param how see `StatusListRequest`
    */
   async statusList<Asked extends { subscription: SubscriptionState; position: EventPosition }>(
     deliveries: readonly Asked[],
     silent: Set<string>,
+    { follows, withValues }: { follows?: true; withValues?: true } = {},
   ): Promise<ReadonlyMap<Asked, ListedStatus | undefined>> {
     const found = new Map<Asked, ListedStatus | undefined>();
     const byKind = groupBy(deliveries, ({ subscription }) => subscription.kind);
@@ -72,13 +74,14 @@ export class DeliveryModules {
         const addresses = part.map((each) => ({
           subscriptionUid: each.subscription.uid,
           ...each.position,
+          follows,
         }));
         try {
-          const { statuses } = await this.client.request(contract, { addresses });
+          const { statuses } = await this.client.request(contract, { addresses, withValues });
           part.forEach((each, at) => found.set(each, statuses[at] ?? undefined));
         } catch (error) {
           if (!(error instanceof MillraceError)) throw error;
-          this.logger.warn(`A timeline lacks its ${kind} subscriptions: ${error.message}`);
+          this.logger.warn(`A list of statuses lacks its ${kind} subscriptions: ${error.message}`);
           silent.add(contract.owner);
         }
       }

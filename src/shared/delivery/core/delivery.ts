@@ -77,6 +77,8 @@ export class Delivery extends ListLinks<Delivery> {
   #state: DeliveryState = 'new';
   /** When its last attempt started, in monotonic milliseconds. */
   startedAt = -Infinity;
+  /** Rises with the order in which its lane has taken deliveries; 0: it waits to be taken. */
+  place = 0;
   /** Failed attempts. */
   attempts = 0;
   /** Time of the next attempt, or the end of its lease, in Unix milliseconds; null: none. */

@@ -7,6 +7,7 @@ import {
   expireDeleted,
   keepSubscriptions,
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
+import { expirePages } from '#shared/subscriptions/persistence/offset-history.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
 import {
@@ -277,6 +278,8 @@ export class DelayedStore implements DelayedRows {
             AND e.record_headers IS NULL ORDER BY e."offset" LIMIT 1)
          UNION ALL SELECT FROM ${relyingOnLog('f.topic', 'f.partition')}
          UNION ALL SELECT FROM ${EARLY_ENDS_OF_FLOOR}
+         UNION ALL SELECT FROM offset_history_pages
+           WHERE topic_id = f.topic_id AND partition = f.partition
          LIMIT 1) AS first`,
     );
   }
@@ -303,6 +306,7 @@ export class DelayedStore implements DelayedRows {
   async expire(partition: DelayedPartition, startOffset: number): Promise<void> {
     while (await this.dataSource.transaction((each) => expirePart(each, partition, startOffset)));
     await expireEarlyEnds(this.dataSource.manager, partition, startOffset);
+    await expirePages(this.dataSource.manager, partition, startOffset);
   }
 
   /** Deletes the rows that the deletion of their subscriptions has left. */

@@ -138,7 +138,10 @@ function offsetStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
   if (question.isInFlood) return { state: 'pending', heldBy: heldBy ?? 'backlog' };
   if (lane === null || !hasPassed(question, lane, row)) return { state: 'pending', heldBy };
   const { filterRevision, leaderEpoch } = lane;
-  return passedStatus(row, { state: 'delivered', seen: { filterRevision, leaderEpoch } });
+  const success = { state: 'delivered', seen: { filterRevision, leaderEpoch } } as const;
+  const status = passedStatus(row, success);
+  // Only an ack stores a result.
+  return status.state === 'passed' && row.result?.failed === false ? success : status;
 }
 
 function hasPassed(

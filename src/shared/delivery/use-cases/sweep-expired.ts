@@ -11,7 +11,7 @@ const EVERY_MS = 15_000;
 /**
  * Records the gaps of waiting rows whose events the log no longer has: now, not when their turn
  * comes. It removes the `delayed` ones among them, and all rows of deleted subscriptions. It removes
- * early ends in the same way.
+ * early ends and the pages of offset histories in the same way.
  */
 @Injectable()
 export class SweepExpired {

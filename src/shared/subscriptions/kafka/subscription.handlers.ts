@@ -14,7 +14,7 @@ import type { OperationState, SeekReply } from '#kafka/contracts/delivery-shapes
 import type {
   DeliveryStatuses,
   DeliveryStatusRequest,
-  StatusAddress,
+  StatusListRequest,
 } from '#kafka/contracts/delivery-status.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { StatusWaits } from '#kafka/contracts/status-waits.js';
@@ -69,8 +69,8 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
     }
 
     @HandlesRequest(requests.statusList)
-    async statusList(@Payload() { addresses }: { addresses: StatusAddress[] }): Promise<object> {
-      return { statuses: await this.inspect.statusList(addresses) };
+    async statusList(@Payload() request: StatusListRequest): Promise<object> {
+      return { statuses: await this.inspect.statusList(request) };
     }
 
     @HandlesRequest(requests.awaitStatuses)

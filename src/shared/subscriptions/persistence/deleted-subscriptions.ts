@@ -9,6 +9,7 @@ const KIT_TABLES = [
   'registry_waits',
   'undecodable',
   'offset_history',
+  'offset_history_pages',
   'tallies',
 ];
 

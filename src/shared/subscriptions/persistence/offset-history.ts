@@ -1,16 +1,16 @@
 /**
  * An event has succeeded if its subscription has read past it since its start or its newest seek.
  * The table `offset_history` has the exceptions to this rule, in at most one row per subscription
- * and partition (ADR 224). Call each function in the transaction of the cause, after
- * `keepSubscriptions`.
+ * and partition (ADR 224). A set that outgrows its row continues in `offset_history_pages` (ADR 297).
+ * Record each change in the transaction of its cause, after `keepSubscriptions`.
  */
 import type { EntityManager } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
 import type { PassedOffsets } from '../domain/delivery-status.js';
 
-/** A set keeps this many ranges. The offsets before them become unknown. */
-export const KEPT_RANGES = 1_000;
+/** The most ranges of a set in one row or page. A status reads each row that may have its offset. */
+export const RANGES_PER_ROW = 1_000;
 
 /** An offset of a subscription. */
 export interface SubscriptionOffset {
@@ -24,19 +24,30 @@ export interface SubscriptionOffset {
  * `succeeded`: successes that the position does not show. `skipped`: delayed events that a running
  * seek has ended. `removed`: dead letters that were deleted or moved.
  */
-type OffsetSet = 'succeeded' | 'skipped' | 'removed';
+const SETS = ['succeeded', 'skipped', 'removed'] as const;
+type OffsetSet = (typeof SETS)[number];
 
 /** SQL: the SubscriptionOffset of a row `e`. */
 export const OFFSET_COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic_id AS "topicId",
   e.partition, e."offset"::float8 AS "offset"`;
 
-/** SQL: what the row `history` says about an offset. Null: it is no exception. */
+const isIn = (set: OffsetSet, offset: string): string => `(history.${set} @> ${offset} OR EXISTS (
+  SELECT FROM offset_history_pages page
+  WHERE page.topic_id = history.topic_id AND page.partition = history.partition
+    AND page.subscription_uid = history.subscription_uid AND page.name = '${set}'
+    AND page.to_offset > ${offset} AND page.from_offset <= ${offset} AND page.offsets @> ${offset}))`;
+
+/**
+ * SQL: what the row `history` and its pages say about an offset. Null: it is no exception. Only
+ * versions without pages have raised `unknown_before`.
+ */
 export const recordedAt = (offset: string): string => `CASE
-  WHEN history.succeeded @> ${offset} THEN 'succeeded'
-  WHEN history.removed @> ${offset} THEN 'dead-letter-removed'
+  WHEN history.partition IS NULL THEN NULL
+  WHEN ${isIn('succeeded', offset)} THEN 'succeeded'
+  WHEN ${isIn('removed', offset)} THEN 'dead-letter-removed'
   WHEN ${offset} < history.unknown_before THEN 'passed'
   WHEN ${offset} < history.sought_offset AND history.mixed @> ${offset} THEN 'passed'
-  WHEN ${offset} < history.sought_offset OR history.skipped @> ${offset} THEN 'skipped' END`;
+  WHEN ${offset} < history.sought_offset OR ${isIn('skipped', offset)} THEN 'skipped' END`;
 
 const ROW = `subscription_uid = $1 AND topic_id = $2 AND partition = $3`;
 const keyOf = (at: SubscriptionOffset) => [at.subscriptionUid, at.topicId, at.partition];
@@ -58,7 +69,7 @@ export async function recordOffsets(
   const inLockOrder = present.toSorted((one, other) => one.partition - other.partition);
   for (const group of groupBy(inLockOrder, (each) => keyOf(each).join()).values()) {
     const added = setOf(group.map(({ offset }) => offset));
-    await grow(manager, group[0]!, set, `${set} = ${set} + $4::int8multirange`, [added]);
+    await change(manager, group[0]!, `${set} = ${set} + $4::int8multirange`, [added]);
   }
 }
 
@@ -77,12 +88,20 @@ export async function recordSeek(
     mixed = range_merge(mixed, int8range($9, $10)),
     succeeded = succeeded + (${passed} - skipped - removed - ${below('unknown_before')})`;
   const values = [target.offset, start, until, setOf(except), setOf(alsoPassed)];
-  await grow(manager, target, 'succeeded', changes, [
-    ...values,
-    mixed?.from ?? 0,
-    mixed?.until ?? 0,
-  ]);
+  await manager.query(TAKE_PAGES, [...keyOf(target), target.offset]);
+  await change(manager, target, changes, [...values, mixed?.from ?? 0, mixed?.until ?? 0]);
 }
+
+/** Moves the pages that a seek to $4 can change or needs back into their row. */
+const TAKE_PAGES = `
+  WITH taken AS (
+    DELETE FROM offset_history_pages WHERE ${ROW} AND (name = 'skipped' OR to_offset > least($4,
+      (SELECT coalesce(sought_offset, 0) FROM offset_history WHERE ${ROW})))
+    RETURNING name, offsets)
+  UPDATE offset_history SET ${SETS.map(
+    (set) => `${set} = ${set} + (SELECT coalesce(range_agg(part), '{}')
+      FROM taken, unnest(offsets) AS part WHERE name = '${set}')`,
+  ).join()} WHERE ${ROW} AND EXISTS (SELECT FROM taken)`;
 
 /** Forgets the offsets from the cut of a truncated log on, because they name other events now. */
 export async function recordCuts(
@@ -94,38 +113,66 @@ export async function recordCuts(
     (cut) => `${cut.topicId}/${cut.partition}/${cut.offset}`,
   ).values()) {
     const { topicId, partition, offset } = same[0]!;
+    const values = [same.map(({ subscriptionUid }) => subscriptionUid), topicId, partition, offset];
+    const rows = `subscription_uid = ANY ($1) AND topic_id = $2 AND partition = $3`;
     await manager.query(
       `UPDATE offset_history SET ${READS_AGAIN}, mixed = mixed * int8range(NULL, $4),
        succeeded = succeeded * ${below('$4')}, skipped = skipped * ${below('$4')},
-       sought_offset = CASE WHEN sought_offset > $4 THEN $4 ELSE sought_offset END
-     WHERE subscription_uid = ANY ($1) AND topic_id = $2 AND partition = $3`,
-      [same.map(({ subscriptionUid }) => subscriptionUid), topicId, partition, offset],
+       sought_offset = CASE WHEN sought_offset > $4 THEN $4 ELSE sought_offset END WHERE ${rows}`,
+      values,
+    );
+    await manager.query(
+      `UPDATE offset_history_pages SET offsets = offsets * ${below('$4')}
+       WHERE ${rows} AND to_offset > $4`,
+      values,
     );
   }
 }
 
-/** Changes a row, and then limits the set that has grown. @param values from $4 on */
-async function grow(
+/** Deletes the pages whose events lie before the start of the log. No status of those is a success. */
+export async function expirePages(
+  manager: EntityManager,
+  { topicId, partition }: Pick<SubscriptionOffset, 'topicId' | 'partition'>,
+  startOffset: number,
+): Promise<void> {
+  await manager.query(
+    `DELETE FROM offset_history_pages WHERE ctid = ANY (ARRAY(
+       SELECT ctid FROM offset_history_pages
+       WHERE topic_id = $1 AND partition = $2 AND to_offset <= $3 FOR UPDATE SKIP LOCKED))`,
+    [topicId, partition, startOffset],
+  );
+}
+
+/** Divides a set into full pages, and leaves its highest ranges in the row. */
+const fillPages = (set: OffsetSet): string => `
+  WITH pages AS (
+    SELECT range_agg(part) AS offsets, max(place) = max(last) AS stays FROM (
+      SELECT part, place, max(place) OVER () AS last
+      FROM offset_history, unnest(${set}) WITH ORDINALITY AS parts (part, place) WHERE ${ROW}) AS numbered
+    GROUP BY (place - 1) / ${RANGES_PER_ROW}
+  ), moved AS (
+    INSERT INTO offset_history_pages AS page
+    SELECT $1, $2, $3, '${set}', lower(offsets), upper(offsets), offsets FROM pages WHERE NOT stays
+    ON CONFLICT ON CONSTRAINT offset_history_pages_pkey
+      DO UPDATE SET offsets = page.offsets + excluded.offsets)
+  UPDATE offset_history SET ${set} = (SELECT offsets FROM pages WHERE stays) WHERE ${ROW}`;
+
+const FULL_SETS = SETS.map(
+  (set) => `EXISTS (SELECT FROM unnest(${set}) OFFSET ${RANGES_PER_ROW}) AS ${set}`,
+).join();
+
+/** Changes a row, and then moves what does not fit into pages. @param values from $4 on */
+async function change(
   manager: EntityManager,
   at: SubscriptionOffset,
-  set: OffsetSet,
   changes: string,
   values: readonly unknown[],
 ): Promise<void> {
   const key = keyOf(at);
   await manager.query(`INSERT INTO offset_history VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`, key);
-  const [[{ cut }]] = await manager.query<[[{ cut: string | null }]]>(
-    `UPDATE offset_history SET ${changes} WHERE ${ROW} RETURNING (
-       SELECT upper(part) FROM unnest(${set}) AS part
-       ORDER BY 1 DESC OFFSET ${KEPT_RANGES} LIMIT 1) AS cut`,
+  const [[isFull]] = await manager.query<[[Record<OffsetSet, boolean>]]>(
+    `UPDATE offset_history SET ${changes} WHERE ${ROW} RETURNING ${FULL_SETS}`,
     [...key, ...values],
   );
-  if (cut === null) return;
-  // From the newest seek on, the position shows a success without the set.
-  const unknown = set === 'succeeded' ? 'least($4, sought_offset)' : '$4';
-  await manager.query(
-    `UPDATE offset_history SET ${set} = ${set} - ${below('$4')},
-       unknown_before = greatest(unknown_before, ${unknown}) WHERE ${ROW}`,
-    [...key, cut],
-  );
+  for (const set of SETS) if (isFull[set]) await manager.query(fillPages(set), key);
 }

@@ -23,9 +23,10 @@ const MAX_NOTED_BYTES = 4_096;
 
 function jsonOf(status: DeliveryStatus): string {
   const json = stringifyKeepingDigits(status);
-  if (Buffer.byteLength(json) <= MAX_NOTED_BYTES) return json;
+  const bytes = Buffer.byteLength(json);
+  if (bytes <= MAX_NOTED_BYTES) return json;
   const { state, truncatedAt } = status;
-  return JSON.stringify({ state, truncatedAt, isCut: true } satisfies DeliveryStatus);
+  return JSON.stringify({ state, truncatedAt, isCut: true, bytes } satisfies DeliveryStatus);
 }
 
 /** Reads a status when its wait arrives and after each hint, and sends it to the waiting process. */

@@ -4,12 +4,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import type {
-  DeliveryStatus,
-  DeliveryStatuses,
-  DeliveryStatusRequest,
-  ListedStatus,
-  StatusAddress,
+import {
+  MAX_RESULTS_BYTES,
+  type DeliveryStatus,
+  type DeliveryStatuses,
+  type DeliveryStatusRequest,
+  type ListedStatus,
+  type StatusAddress,
+  type StatusListRequest,
 } from '#kafka/contracts/delivery-status.js';
 import { inTopic } from '#kafka/contracts/subscription-topics.js';
 import { ownStats } from '../domain/own-stats.js';
@@ -25,7 +27,6 @@ import { OperationNotFound } from '../subscription.errors.js';
 import { CountUndelivered } from './count-undelivered.js';
 import { PAGE_SIZE, partsOf, ReadBacklogs } from './read-backlogs.js';
 
-const MAX_RESULTS_BYTES = 400_000;
 const RESULT_LEFT_OUT = 'The response has no room for this result. Ask for this queue alone.';
 /** Slows down the requests with `waitMs`. */
 const LONGEST_HOLD_MS = 250;
@@ -82,7 +83,8 @@ export class InspectSubscriptions {
   }
 
   /** Returns the statuses of many events, in their order. @throws DatabaseUnavailable */
-  async statusList(addresses: readonly StatusAddress[]): Promise<(ListedStatus | null)[]> {
+  async statusList({ addresses, withValues }: StatusListRequest): Promise<(ListedStatus | null)[]> {
+    if (withValues) return (await this.statusesAt(addresses)).map((status) => status ?? null);
     await this.adapter.saveResults?.(addresses);
     const statuses = await this.statusesAt(addresses);
     // An outcome is stored with the end of its message, so this order misses none.

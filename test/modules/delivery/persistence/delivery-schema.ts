@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { kitEntities } from '#shared/subscriptions/persistence/kit.entity.js';
 import { CreateSubscriptions1798588800003 } from '#shared/subscriptions/persistence/migrations/1798588800003-create-subscriptions.js';
 import { MarkGaps1798588800053 } from '#shared/subscriptions/persistence/migrations/1798588800053-mark-gaps.js';
+import { PageOffsetHistory1798588800097 } from '#shared/subscriptions/persistence/migrations/1798588800097-page-offset-history.js';
 
 import { Logger } from '@nestjs/common';
 import { DataSource } from 'typeorm';
@@ -41,7 +42,12 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
     module: 'deliveries',
     entities: kitEntities,
     sessionSql: AVOID_TABLE_SCANS,
-    migrations: [...deliveryMigrations, CreateSubscriptions1798588800003, MarkGaps1798588800053],
+    migrations: [
+      ...deliveryMigrations,
+      CreateSubscriptions1798588800003,
+      MarkGaps1798588800053,
+      PageOffsetHistory1798588800097,
+    ],
   };
   await migrateSchema(database.url, schema);
   const dataSource = await new DataSource(

@@ -12,7 +12,7 @@ import {
   type LaneStatusRow,
 } from '#shared/delivery/status/lane-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
-import { KEPT_RANGES } from '#shared/subscriptions/persistence/offset-history.js';
+import { RANGES_PER_ROW } from '#shared/subscriptions/persistence/offset-history.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import {
   acquireOne,
@@ -54,7 +54,8 @@ async function subscribe() {
     states: async (...offsets: number[]) => (await Promise.all(offsets.map(stateAt))).join(' '),
     reach: (floor: number, more?: Partial<PartitionCheckpoint>) =>
       store.write([checkpoint(at, ownerEpoch, { floor, lanes: [lane(uid)], ...more })]),
-    removeDead: async () => letters.removeMoved(uid, await letters.list(uid, 2 * KEPT_RANGES), 60),
+    removeDead: async () =>
+      letters.removeMoved(uid, await letters.list(uid, 3 * RANGES_PER_ROW), 60),
     async seek(
       until: number,
       to: number,
@@ -191,11 +192,68 @@ describe('the outcome of a passed event', () => {
     expect(await states(1, 2, 3)).toBe('delivered delivered skipped');
   });
 
-  it('becomes unknown when its exception makes room for newer ones', async () => {
-    const { uid, reach, states, removeDead } = await subscribe();
-    const writes = Array.from({ length: KEPT_RANGES + 1 }, (_, index) => dead(uid, 2 * index + 2));
-    await reach(9_000, { writes });
-    await removeDead();
-    expect(await states(1, 2, 3, 4)).toBe('passed passed delivered dead-letter-removed');
+  it('is a success if its ack has left a result, whatever the history has forgotten', async () => {
+    const { uid, at, reach, seek, states } = await subscribe();
+    const result = { ...at, subscriptionUid: uid, offset: 3, json: '1', seconds: 60 };
+    await reach(7, { results: [{ ...result, tenant: undefined }] });
+    await seek(7, 9, [], { from: 3, until: 6 });
+    expect(await states(3, 4)).toBe('delivered passed');
+  });
+});
+
+describe('more exceptions than a row has room for', () => {
+  const END = 5 * RANGES_PER_ROW;
+  const even = Array.from({ length: END / 2 - 1 }, (_, index) => 2 * index + 2);
+  const MIXED = 'delivered dead-letter-removed delivered dead-letter-removed';
+
+  async function withRemovedLetters() {
+    const own = await subscribe();
+    await own.reach(END, { writes: even.map((offset) => dead(own.uid, offset)) });
+    await own.removeDead();
+    return own;
+  }
+
+  it('stay exact through a resend, a purge and a replay', async () => {
+    const { uid, reach, seek, states } = await withRemovedLetters();
+    expect(await states(1, 2, END - 3, END - 2)).toBe(MIXED);
+    await reach(END, { writes: [retry(uid, 4)] });
+    await reach(END, { ends: [end(uid, 4, true)] });
+    await seek(END, END + 9);
+    expect(await states(1, 2, END - 3, END - 2)).toBe(MIXED);
+    expect(await states(4, END)).toBe('delivered skipped');
+    await seek(END + 9, 7);
+    await reach(END);
+    expect(await states(5, 6, 8, END - 2)).toBe(
+      'delivered dead-letter-removed delivered delivered',
+    );
+  });
+
+  it('stay exact when a purge ends retries, and when those are replayed', async () => {
+    const { uid, reach, seek, states } = await subscribe();
+    await reach(END, { writes: even.map((offset) => retry(uid, offset, { state: 'delayed' })) });
+    await seek(END, END);
+    expect(await states(1, 2, END - 3, END - 2)).toBe('delivered skipped delivered skipped');
+    await seek(END, 3);
+    await reach(END);
+    expect(await states(2, 4)).toBe('skipped delivered');
+  });
+
+  it('do not pass to the new events of a truncated log', async () => {
+    const { uid, reach, states } = await withRemovedLetters();
+    const gap = { reason: 'truncated', topicId: TOPIC_ID, from: 3, to: END } as const;
+    await reach(3, { gaps: [{ subscriptionUid: uid, gap }] });
+    await reach(END);
+    expect(await states(2, 4, END - 2)).toBe('dead-letter-removed delivered delivered');
+  });
+
+  it('expire with the log', async () => {
+    const { uid, at, states } = await withRemovedLetters();
+    const sweep = new DelayedStore(schema.dataSource);
+    expect(await sweep.partitions()).toContainEqual(at);
+    const start = 2 * RANGES_PER_ROW + 1;
+    await sweep.expire(at, start);
+    expect(await states(start, start + 1, END - 3, END - 2)).toBe(MIXED);
+    const pages = `SELECT FROM offset_history_pages WHERE subscription_uid = $1`;
+    expect(await schema.dataSource.query(pages, [uid])).toHaveLength(1);
   });
 });

@@ -5,7 +5,7 @@ import { chunksOf } from '#common/collections/chunks-of.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
-import { MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
+import { MAX_RESULTS_BYTES, MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
 import { locateScheduledEvents } from '#kafka/contracts/scheduler.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
@@ -19,8 +19,9 @@ import {
   StatusWaiter,
 } from '#shared/subscriptions/waits/status-waiter.js';
 import type { SubscriptionFate } from '../../domain/fate/subscription-fate.js';
+import { DeliveryModules } from '../../reading/delivery-modules.js';
 import { ReadableTopics } from '../../reading/readable-topics.js';
-import { awaitsLog, type EventWait } from './event-wait.js';
+import { awaitsLog, type CutStatus, type EventWait } from './event-wait.js';
 import { GetFate, shownTo } from './get-fate.js';
 import { ASK_AGAIN_MS, OpenWaits, PAUSES_FOR_LOG } from './open-waits.js';
 
@@ -32,6 +33,8 @@ const LOOK_SECONDS = 2;
 const FATES_PER_RESPONSE = 16;
 /** No further fate begins after this time, because the response's other answers wait for it. */
 const FATES_WITHIN_MS = 500;
+/** The requests for large results that one response may need. They run side by side. */
+const READS_PER_RESPONSE = 5;
 
 /** A caller's wait for an event. Without a position, the event is a scheduled one. */
 interface Asked extends Partial<ChosenEvent> {
@@ -97,6 +100,7 @@ export class AwaitEvents {
     @InjectRequestClient('activity') private readonly client: RequestClient,
     private readonly topics: ReadableTopics,
     private readonly getFate: GetFate,
+    private readonly modules: DeliveryModules,
     private readonly waits: OpenWaits,
     private readonly waiter: StatusWaiter,
     private readonly quotas: Quotas,
@@ -230,15 +234,18 @@ export class AwaitEvents {
 
   private async answer(request: WaitsRequest, entries: readonly Entry[]): Promise<void> {
     const { principal, subscription, waitSeconds } = request;
+    const inTurn = entries.toSorted((a, b) => a.dueAt - b.dueAt);
+    const known = await this.outcomesWithoutFate(request, inTurn);
     let fatesLeft = FATES_PER_RESPONSE;
     const until = performance.now() + FATES_WITHIN_MS;
-    for (const entry of entries.toSorted((a, b) => a.dueAt - b.dueAt)) {
-      const wait = entry.wait!;
-      if (wait.needsFate && ((fatesLeft -= 1) < 0 || performance.now() > until)) continue;
+    for (const entry of inTurn) {
+      const [wait, outcomes] = [entry.wait!, known.get(entry)];
+      if (!outcomes && (!wait.needsFate || (fatesLeft -= 1) < 0 || performance.now() > until))
+        continue;
       await alone(entry, async () => {
-        const fates = (
-          wait.needsFate ? await this.wholeFate(request, entry) : wait.outcomes
-        ).filter((fate) => wait.counts(fate) && (subscription || fate.state !== 'not-matched'));
+        const fates = (outcomes ?? (await this.wholeFate(request, entry))).filter(
+          (fate) => wait.counts(fate) && (subscription || fate.state !== 'not-matched'),
+        );
         const finished = wait.isReady && fates.every((fate) => fate.finished);
         const isEarly = (entry.pauses += 1) <= PAUSES_FOR_LOG;
         entry.dueAt = performance.now() + ASK_AGAIN_MS * (isEarly ? 1 : entry.pauses);
@@ -247,6 +254,28 @@ export class AwaitEvents {
         entry.answer = { finished, outcomes: page.data };
       });
     }
+  }
+
+  /** Reads large results together (ADR 298). It omits the waits whose results must come later. */
+  private async outcomesWithoutFate({ principal, gone }: WaitsRequest, entries: readonly Entry[]) {
+    const reads: { bytes: number; cut: CutStatus[] }[] = [];
+    const chosen = entries.filter(({ wait }) => {
+      const { needsFate, cutBytes, cutStatuses } = wait!;
+      if (needsFate || cutBytes === 0) return !needsFate;
+      let read = reads.find(({ bytes }) => bytes + cutBytes <= MAX_RESULTS_BYTES);
+      if (!read && reads.length === READS_PER_RESPONSE) return false;
+      if (!read) reads.push((read = { bytes: 0, cut: [] }));
+      read.bytes += cutBytes;
+      read.cut.push(...cutStatuses);
+      return true;
+    });
+    const readAll = () =>
+      Promise.all(
+        reads.map(({ cut }) => this.modules.statusList(cut, new Set(), { withValues: true })),
+      );
+    const lists = reads[0] ? await this.quotas.scan(holderOf(principal), gone, readAll) : [];
+    const statuses = new Map(lists.flatMap((list) => [...list]));
+    return new Map(chosen.map((entry) => [entry, entry.wait!.outcomesWith(statuses)]));
   }
 
   private wholeFate({ principal, topic, gone }: WaitsRequest, { asked, at, wait }: Entry) {

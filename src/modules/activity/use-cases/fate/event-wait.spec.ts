@@ -27,6 +27,23 @@ it.each<[DeliveryStatus['state'][], boolean]>([
   expect([wait.isReady, wait.needsFate]).toEqual([true, needsFate]);
 });
 
+it.each<[string, number, DeliveryStatus | undefined, unknown]>([
+  ['is read again', 5_000, { state: 'delivered', result: 7 }, 7],
+  ['has changed', 5_000, { state: 'pending' }, undefined],
+  ['is of another event', 5_000, { state: 'delivered', result: 7, truncatedAt: 'x' }, undefined],
+  ['gets no reply', 5_000, undefined, undefined],
+  ['fits no reply', 500_000, { state: 'delivered', result: 7 }, undefined],
+])('a large status that %s gives its result, or needs the whole fate', (_, bytes, read, result) => {
+  const subscription = { kind: 'queue', filters: [{ number: 1 }] };
+  const target = { subscription, match: { result: 'matched' } };
+  const wait = new EventWait({ position: {} } as never, [target as never], false, () => {});
+  const takers: ((status: DeliveryStatus) => void)[] = [];
+  wait.start({ wait: (...args) => (takers.push(args[3]), () => {}) }, ['key'], true);
+  takers[0]!({ state: 'delivered', isCut: true, bytes });
+  const outcomes = wait.outcomesWith(new Map([[wait.cutStatuses[0]!, read]]));
+  expect([outcomes?.[0]!.result, wait.needsFate]).toEqual([result, result === undefined]);
+});
+
 it.each([
   [undefined, 'cancelled'],
   ['2020-01-01T00:00:00Z', 'superseded'],

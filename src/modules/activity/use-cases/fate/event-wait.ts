@@ -1,6 +1,10 @@
 import { groupBy } from '#common/collections/group-by.js';
 import type { Holder } from '#common/quota/quota.js';
-import type { DeliveryStatus } from '#kafka/contracts/delivery-status.js';
+import {
+  MAX_RESULTS_BYTES,
+  type DeliveryStatus,
+  type EventPosition,
+} from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { checkedStatus } from '../../domain/fate/checked-status.js';
 import type { LocatedEvent, Match } from '../../domain/fate/match.js';
@@ -23,7 +27,15 @@ interface Target {
   readonly source?: SubscriptionState | undefined;
 }
 
-/** Collects the outcomes of one event in its subscriptions. It keeps no payload. */
+/** A status that was too large for its note. */
+export interface CutStatus {
+  readonly subscription: SubscriptionState;
+  readonly position: EventPosition;
+  readonly noted: DeliveryStatus;
+  readonly bytes: number;
+}
+
+/** Collects the outcomes of one event in its subscriptions. It keeps no payload, and no large result. */
 export class EventWait {
   /** Whether `outcomes` is not enough, so that the caller must read the whole fate. */
   needsFate = false;
@@ -31,6 +43,7 @@ export class EventWait {
   onReady: (() => void) | undefined;
   private readonly began = Date.now();
   private readonly fates = new Map<Target, SubscriptionFate>();
+  private readonly cut = new Map<Target, CutStatus>();
   /** For a superseded unique job: the position of the job that stands for it. */
   private readonly successors = new Map<Target, LocatedEvent>();
   private readonly open = new Map<Target, () => void>();
@@ -52,6 +65,33 @@ export class EventWait {
     return this.targets.map(
       (each) => this.fates.get(each) ?? subscriptionFate(each, undefined, []),
     );
+  }
+
+  /** The statuses that `outcomes` has only in part. */
+  get cutStatuses(): readonly CutStatus[] {
+    return [...this.cut.values()];
+  }
+
+  get cutBytes(): number {
+    return this.cutStatuses.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  /**
+   * `outcomes`, completed by a new read of `cutStatuses`.
+   * @returns undefined: a status is missing or has changed, so the wait now `needsFate`
+   */
+  outcomesWith(read: ReadonlyMap<CutStatus, DeliveryStatus | undefined>) {
+    const { outcomes } = this;
+    const whole = this.targets.map((target, index) => {
+      const [cut, known] = [this.cut.get(target), outcomes[index]!];
+      if (cut === undefined) return known;
+      const status = read.get(cut);
+      const fate = subscriptionFate(target, status && this.checked(target, status), []);
+      this.needsFate ||=
+        fate.state !== known.state || status?.truncatedAt !== cut.noted.truncatedAt;
+      return fate;
+    });
+    return this.needsFate ? undefined : whole;
   }
 
   /** Whether the wait includes an outcome. A stream that is only watched never finishes an event. */
@@ -100,15 +140,25 @@ export class EventWait {
     this.release();
   }
 
-  private take(target: Target, status: DeliveryStatus, wantsEnd: boolean): void {
+  private checked(target: Target, status: DeliveryStatus): DeliveryStatus {
     const located = this.successors.get(target) ?? this.located;
-    const checked = checkedStatus(target.subscription, located, target.match, status);
+    return checkedStatus(target.subscription, located, target.match, status);
+  }
+
+  private take(target: Target, status: DeliveryStatus, wantsEnd: boolean): void {
+    const checked = this.checked(target, status);
     const fate = subscriptionFate(target, checked, []);
     if (wantsEnd && !fate.finished && this.counts(fate)) return;
     const mayBeOtherEvent = Date.parse(status.truncatedAt ?? '') > this.began - CLOCK_SKEW_MS;
     const mayBeRedriven = wantsEnd && fate.state === 'dead-letter' && this.open.size > 1;
     const mayHaveSucceeded = checked.state === 'skipped' || checked.state === 'gap';
-    if (status.isCut || mayBeOtherEvent || mayBeRedriven || mayHaveSucceeded || awaitsLog(fate))
+    if (status.isCut) {
+      const { position } = this.successors.get(target) ?? this.located;
+      const { bytes = Infinity } = status;
+      this.cut.set(target, { subscription: target.subscription, position, noted: status, bytes });
+    }
+    const isTooLarge = this.cutBytes > MAX_RESULTS_BYTES;
+    if (isTooLarge || mayBeOtherEvent || mayBeRedriven || mayHaveSucceeded || awaitsLog(fate))
       this.needsFate = true;
     this.fates.set(target, fate);
     this.open.get(target)!();

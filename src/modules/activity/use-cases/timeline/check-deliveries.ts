@@ -4,7 +4,11 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { chunksOf } from '#common/collections/chunks-of.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { EventNotFound, TopicNotFound } from '#common/events/topic.errors.js';
-import { MAX_LISTED_STATUSES, type ListedStatus } from '#kafka/contracts/delivery-status.js';
+import {
+  MAX_LISTED_STATUSES,
+  type EventPosition,
+  type ListedStatus,
+} from '#kafka/contracts/delivery-status.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Attempt } from '../../domain/attempts/attempt.js';
@@ -28,6 +32,8 @@ export interface Check {
   open: number;
   /** The first few subscriptions: failed ones, then unfinished ones. */
   shown: readonly SubscriptionState[];
+  /** By subscription uid: the status of the event in another chain that has superseded this one. */
+  successors?: Map<string, ListedStatus>;
 }
 
 /** The reader of a timeline, and the modules that have failed to reply to it. */
@@ -45,18 +51,39 @@ export function deliveryOf(subscription: SubscriptionState, located: LocatedEven
 }
 type Delivery = ReturnType<typeof deliveryOf>;
 
-/** A delivery's fate. Here it is finished only when it can cause no further event. */
-export function stepOf(delivery: Delivery, status?: ListedStatus, logged: Attempt[] = []) {
+/** Whether the timeline has the event at a position. */
+type HasEvent = (position: EventPosition) => boolean;
+
+function eventsOf(entries: readonly Entry[]): HasEvent {
+  const nameOf = (at?: EventPosition) => `${at?.topicId} ${at?.partition} ${at?.offset}`;
+  let names: Set<string> | undefined;
+  return (at) =>
+    (names ??= new Set(entries.map(({ position }) => nameOf(position)))).has(nameOf(at));
+}
+
+/**
+ * A delivery's fate. Here it is finished only when it can cause no further event. A superseded one
+ * runs, fails and ends with its successor.
+ */
+export function stepOf(
+  delivery: Delivery,
+  { successors }: Check,
+  status?: ListedStatus,
+  logged: Attempt[] = [],
+) {
   const { subscription: own, match } = delivery;
   const fate = subscriptionFate(
     delivery,
     status && checkedStatus(own, delivery, match, status),
     logged,
   );
-  const { subscription, state, next, error, deliveredAt, attempts } = fate;
+  const { subscription, state, deliveredAt, attempts } = fate;
+  const successor = state === 'superseded' ? successors?.get(own.uid) : undefined;
+  const last = successor ? subscriptionFate(delivery, successor, []) : fate;
+  const { next, error } = last;
   const willMove = state === 'dead-letter' && own.kind === 'queue' && own.settings.deadLetterTopic;
-  const finished = (fate.finished || !!fate.isOnlyWatched) && !willMove && !status?.owesOutcome;
-  const failed = FAILURES.has(state) || (!fate.finished && error !== undefined);
+  const finished = (last.finished || !!fate.isOnlyWatched) && !willMove && !status?.owesOutcome;
+  const failed = FAILURES.has(last.state) || (!last.finished && error !== undefined);
   const answer = attempts.findLast((each) => each.error)?.error?.answer?.slice(0, 200);
   return { subscription, state, finished, failed, next, error, answer, deliveredAt, attempts };
 }
@@ -73,6 +100,7 @@ export class CheckDeliveries {
   async *execute(inquiry: Inquiry, entries: readonly Entry[], checks: Map<Entry, Check>) {
     const candidates = new Map<string, readonly SubscriptionState[]>();
     const batch = new Map<Delivery, Check>();
+    const hasEvent = eventsOf(entries);
     let [matches, endsAt] = [0, performance.now() + STEP.ms];
     for await (const { entry, uid, stored } of this.read(inquiry.principal, entries)) {
       const key = `${uid} ${entry.tenant ?? ''}`;
@@ -84,11 +112,11 @@ export class CheckDeliveries {
       matches += candidates.get(key)!.length;
       if (batch.size < MAX_LISTED_STATUSES && matches < STEP.matches && performance.now() < endsAt)
         continue;
-      yield* this.count(inquiry, batch);
+      yield* this.count(inquiry, batch, hasEvent);
       yield await nextTurn();
       [matches, endsAt] = [0, performance.now() + STEP.ms];
     }
-    yield* this.count(inquiry, batch);
+    yield* this.count(inquiry, batch, hasEvent);
   }
 
   /** Reads records as the caller may see them, and omits lost ones. @throws like `GetFate.execute` */
@@ -118,13 +146,15 @@ export class CheckDeliveries {
     return subscriptions.filter(({ id }) => ids?.includes(id) ?? true);
   }
 
-  private async *count({ silent }: Inquiry, batch: Map<Delivery, Check>) {
+  private async *count({ silent }: Inquiry, batch: Map<Delivery, Check>, hasEvent: HasEvent) {
     for (const part of chunksOf([...batch.keys()], MAX_LISTED_STATUSES)) {
       const statuses = await this.modules.statusList(part, silent);
+      for (const [delivery, status] of yield* this.follow(statuses, silent, hasEvent))
+        (batch.get(delivery)!.successors ??= new Map()).set(delivery.subscription.uid, status);
       for (const delivery of part) {
-        const { state, failed, finished } = stepOf(delivery, statuses.get(delivery));
-        if (state === 'not-matched') continue;
         const check = batch.get(delivery)!;
+        const { state, failed, finished } = stepOf(delivery, check, statuses.get(delivery));
+        if (state === 'not-matched') continue;
         const place = failed || !finished ? check.failed : check.total;
         check.shown = check.shown
           .toSpliced(place, 0, delivery.subscription)
@@ -136,6 +166,37 @@ export class CheckDeliveries {
       yield;
     }
     batch.clear();
+  }
+
+  /**
+   * Finds the status of each superseded delivery's last successor. It stops at an event of this
+   * timeline, which is checked by itself.
+   */
+  private async *follow(
+    statuses: ReadonlyMap<Delivery, ListedStatus | undefined>,
+    silent: Set<string>,
+    hasEvent: HasEvent,
+  ) {
+    const found = new Map<Delivery, ListedStatus>();
+    for (let open = [...statuses]; ; yield) {
+      const asked = open.flatMap(([delivery, status]) => {
+        const offset = status?.supersededByOffset;
+        if (offset === undefined) return [];
+        const position = { ...delivery.position, offset };
+        return hasEvent(position)
+          ? []
+          : { delivery, subscription: delivery.subscription, position };
+      });
+      if (asked.length === 0) return found;
+      const read = await this.modules.statusList(asked, silent, { follows: true });
+      // After a truncation, another event may have the successor's offset.
+      open = [...read].flatMap(([{ delivery }, status]) =>
+        status && status.truncatedAt === statuses.get(delivery)!.truncatedAt
+          ? [[delivery, status]]
+          : [],
+      );
+      for (const [delivery, status] of open) found.set(delivery, status!);
+    }
   }
 }
 

@@ -137,7 +137,8 @@ export class GetTimeline {
       const { messageId, causationId, tenant } = copies[0];
       const { topic, eventId, source, type, publishedBy } = names;
       const { reminder } = copies.at(-1)!;
-      const deliveries = content?.deliveries.map(stepFor) ?? [];
+      const deliveries =
+        content?.deliveries.map((each) => stepFor(each, survey.checks.get(entry)!)) ?? [];
       return {
         messageId,
         causationId,
@@ -168,10 +169,10 @@ export class GetTimeline {
       this.modules.statusList(all, silent),
       this.attempts.ofEvents(contents, uids, SHOWN.attempts),
     ]);
-    return (delivery: (typeof all)[number]) => {
+    return (delivery: (typeof all)[number], check: Check) => {
       const logged = attemptsOf(delivery.position, delivery.subscription.uid);
       const shown = logged.map((attempt) => withVisibleDebugInfo(principal, attempt));
-      return stepOf(delivery, statuses.get(delivery), shown);
+      return stepOf(delivery, check, statuses.get(delivery), shown);
     };
   }
 }

@@ -261,14 +261,15 @@ export class LeasingLane extends Lane {
 
   /**
    * Returns a taken delivery to the lane without counting an attempt: for example, its worker
-   * released it, or its record could not be loaded.
+   * released it, or its record could not be loaded. It keeps its place, unless it is a retry.
+   * @param pauseMs how long it waits after `due` if it has a row
    */
-  putBack(delivery: QueueDelivery, due: number): void {
+  putBack(delivery: QueueDelivery, due: number, pauseMs = 0): void {
     if (delivery.state !== 'in-flight') return;
     delivery.due = null;
     delivery.pause = null;
     this.limits.stop(delivery, true);
-    this.outcomes.putBack(delivery, due);
+    this.outcomes.putBack(delivery, due + pauseMs, pauseMs === 0 && !delivery.isRetry);
     this.unique.entered(delivery);
     this.rows.update(delivery);
   }

@@ -1,3 +1,4 @@
+import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 import { QueueSimulation } from './testing/queue-simulation.js';
 
 let simulation: QueueSimulation;
@@ -55,5 +56,24 @@ describe('a queue that a worker asks to prefetch', () => {
     const repeats = responses.filter((each) => each.offsets.some((offset) => offset < 2));
     const single = { offsets: [expect.any(Number)], mayPrefetch: false };
     expect(repeats).toMatchObject([single, single]);
+  });
+
+  it.each([
+    ['at once', false, {}],
+    ['when their leases have rows', true, {}],
+    ['when their leases have rows and a limit', true, { perKey: { concurrency: 2 } }],
+  ])('keeps the places of messages that are released %s', async (_, hasRows, policy) => {
+    await start(5, policy);
+    const { subscriber } = simulation.owner;
+    const lease = (await receive(4, 0)).lease!;
+    const settle = (offsets: number[], settlement: Settlement, name = lease) =>
+      subscriber.settle([{ lease: name, offsets, marks: [] }], settlement);
+    // Progress gives a lease its row at once. Otherwise that takes a second.
+    if (hasRows) await settle([0, 1, 2, 3], { verb: 'extend', leaseMs: null, progress: '1' });
+    await settle([0], { verb: 'release' });
+    const again = await receive(1, 0);
+    for (const offsets of [[1, 3], [2]]) await settle(offsets, { verb: 'release' });
+    await settle([0], { verb: 'release' }, again.lease);
+    expect((await receive(5, 0)).offsets).toEqual([0, 1, 2, 3, 4]);
   });
 });

@@ -622,7 +622,7 @@ export class PullSubscriber extends Subscriber {
       // Each delivery goes to the front of its lane, so going backwards keeps their order.
       for (const delivery of deliveries.toReversed()) {
         if (mayGrant && leases.mayGrant(delivery) && !refused.has(delivery)) continue;
-        leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);
+        leases.lane.putBack(delivery, now, failed.has(leases) ? LOAD_AGAIN_MS : 0);
       }
       return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs, worker);
     });

@@ -40,6 +40,7 @@ export class LaneOrder {
   /** The turns since a scheduled delivery had the first choice. */
   private passedTurns = Infinity;
   private blockedBytes = 0;
+  private lastPlace = 0;
 
   constructor(
     private readonly budget: { readonly exhausted: boolean },
@@ -179,7 +180,7 @@ export class LaneOrder {
     return !onlyScheduled && first !== undefined && (hasRow(first) || !this.budget.exhausted);
   }
 
-  /** Puts the delivery before the other ready ones of its tenant. */
+  /** Puts the delivery before the ready ones of its tenant, except those that were taken before it. */
   putFirst(delivery: Delivery): void {
     if (this.held.has(delivery)) return this.giveWay(delivery);
     if (this.endOutOfTurn(delivery)) {
@@ -187,6 +188,7 @@ export class LaneOrder {
       return this.block(delivery);
     }
     delivery.makeReady();
+    this.givePlace(delivery);
     this.limits.stop(delivery);
     if (this.limits.request(delivery)) this.ready.putFirst(delivery);
   }
@@ -228,6 +230,7 @@ export class LaneOrder {
       this.outOfTurn.add(delivery);
     } else this.unlist(delivery);
     delivery.start();
+    this.givePlace(delivery);
   }
 
   /** Makes the first delivery of a key ready. It may still wait for `perKey` or `perTenant`. */
@@ -314,9 +317,14 @@ export class LaneOrder {
 
   private start(delivery: Delivery): void {
     delivery.start();
+    this.givePlace(delivery);
     this.limits.start(delivery);
     if (this.rules.schedules(delivery)) delivery.due = null;
     if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
+  }
+
+  private givePlace(delivery: Delivery): void {
+    delivery.place ||= this.lastPlace += 1;
   }
 
   /** Moves due deliveries into the lines of their limits, until one is found that may start. */

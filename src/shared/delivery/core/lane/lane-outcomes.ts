@@ -40,8 +40,11 @@ export class LaneOutcomes {
     this.contents.close(delivery);
   }
 
-  /** Takes back a delivery whose attempt does not count. One with a row waits until `due`. */
-  putBack(delivery: Delivery, due: number): void {
+  /**
+   * Takes back a delivery whose attempt does not count. One with a row waits until `due`.
+   * @param keepsPlace whether it is due now, and returns to its place like one without a row
+   */
+  putBack(delivery: Delivery, due: number, keepsPlace = false): void {
     if (delivery.state !== 'in-flight') return;
     const isEarly = delivery.isEarly(due);
     // An early retry moves behind the others. A cancelled attempt passes its own `due`, and so
@@ -52,7 +55,10 @@ export class LaneOutcomes {
     if (delivery.requestedRetry?.state === 'running') delivery.setRetryState('requested');
     if (!this.rows.has(delivery)) return this.order.putFirst(delivery);
     if (waitsUntil !== delivery.due) delivery.timedAt = this.now();
-    this.order.wait(delivery, waitsUntil);
+    // Rows that wait behind a delivery without one could never give their budget back.
+    if (!keepsPlace || this.rows.full) return this.order.wait(delivery, waitsUntil);
+    delivery.due = waitsUntil;
+    this.order.putFirst(delivery);
   }
 
   /** Records a failure and schedules the retry. @param counts whether it uses up an attempt */

@@ -24,13 +24,22 @@ export class ReadyList {
   }
 
   put(delivery: Delivery): void {
+    delivery.place = 0;
     this.items.push(delivery);
     this.heldBytes += delivery.bytes;
   }
 
+  /** Returns a delivery to the front. Returned ones stay in the order of their `place`. */
   putFirst(delivery: Delivery): void {
-    if (this.start > 0) this.items[--this.start] = delivery;
-    else this.items.unshift(delivery);
+    let [low, high] = [this.start, this.items.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      const { place } = this.items[middle]!;
+      if (place > 0 && place < delivery.place) low = middle + 1;
+      else high = middle;
+    }
+    if (low === this.start && low > 0) this.items[--this.start] = delivery;
+    else this.items.splice(low, 0, delivery);
     this.heldBytes += delivery.bytes;
   }
 
@@ -57,6 +66,7 @@ export class ReadyList {
 
   /** Puts `next` in the place of `delivery`. The caller must correct `bytes` with `resize`. */
   replace(delivery: Delivery, next: Delivery): void {
+    next.place = delivery.place;
     this.items[this.items.lastIndexOf(delivery)] = next;
   }
 
