@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: b76c78d65b1163b872a3994e2d695a34eb0319127573b46c2f93564e33ad0945
+ * Source: 1b96aa8f951dde1ebca6308a7d899ce05e5bc63bda6777b21e6d6e3f1a586d48
  */
 export interface paths {
     "/livez": {
@@ -15112,7 +15112,7 @@ export interface operations {
                                  * @description The newest success in the attempt log, which follows a second later.
                                  */
                                 deliveredAt: string | null;
-                                /** @description False also while a queue has yet to publish its outcome or dead letter. */
+                                /** @description False also while a queue has yet to publish its outcome or dead letter, or a successor in another chain has not ended. */
                                 finished: boolean;
                                 failed: boolean;
                                 /** @description The start of the response to a webhook's last failed attempt. */

@@ -61,7 +61,11 @@ describe('a queue that a worker asks to prefetch', () => {
   it.each([
     ['at once', false, {}],
     ['when their leases have rows', true, {}],
-    ['when their leases have rows and a limit', true, { perKey: { concurrency: 2 } }],
+    [
+      'when their leases have rows and a limit',
+      true,
+      { perKey: { concurrency: 2, maxPerSecond: null } },
+    ],
   ])('keeps the places of messages that are released %s', async (_, hasRows, policy) => {
     await start(5, policy);
     const { subscriber } = simulation.owner;
