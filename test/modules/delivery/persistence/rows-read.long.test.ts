@@ -87,7 +87,6 @@ const fill = (size: number, all = numbers(1, size)) => [
   `INSERT INTO covered_lanes SELECT ${UID_OF_N}, '${AT.topic}', '{"0": 1}' FROM ${all}`,
   `INSERT INTO deleted_subscriptions SELECT ${UID_OF_N} FROM ${numbers(1e6, size)}`,
   `INSERT INTO offset_history SELECT ${UID_OF_N}, '${TOPIC_ID}', 0, 1e6 FROM ${all}`,
-  `INSERT INTO offset_history VALUES ('${UID}', '${TOPIC_ID}', 0)`,
   `INSERT INTO offset_history_pages
    SELECT ${UID_OF_N}, 'id-' || n / 10, 0, 'removed', 0, 1, '{}' FROM ${all}`,
   `INSERT INTO operations (id, subscription_uid, type) SELECT n, '${UID}', 'retry' FROM ${all}`,

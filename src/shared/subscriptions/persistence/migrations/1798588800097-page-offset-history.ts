@@ -17,7 +17,8 @@ export class PageOffsetHistory1798588800097 implements MigrationInterface {
         to_offset bigint NOT NULL,
         offsets int8multirange NOT NULL,
         PRIMARY KEY (topic_id, partition, subscription_uid, name, to_offset, from_offset)
-      )`);
+      );
+      CREATE INDEX offset_history_pages_by_subscription ON offset_history_pages (subscription_uid)`);
   }
 
   async down(runner: QueryRunner): Promise<void> {
