@@ -51,6 +51,7 @@ const WRITERS = {
   earlyAt: ['lane-outcomes'],
   requestedRetry: ['lane-outcomes'],
   pause: ['lane-outcomes', 'leasing-lane'],
+  place: ['lane-order', 'ready-list'],
   due: [
     'lane',
     'lane-contents',
