@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 5e2340ce27b2abfd74775895c8ae3ad30b26e235397dfc6ae71c47da9c56d4f2
+ * Source: 7896e41ca40a3bcaa8dd9f29259eeb3aed6b215bf1d3f8be14d6551e5034abb1
  */
 export interface paths {
     "/livez": {
@@ -1420,7 +1420,7 @@ export interface paths {
         };
         /**
          * List failure groups
-         * @description Groups retries and dead letters by event type and error, the largest group first. A retry, a redrive and a deletion accept the id of a group.
+         * @description Groups retries and dead letters by event type and cause, the largest group first. A retry, a redrive and a deletion accept the id of a group.
          */
         get: operations["DeliveriesController_failureGroups"];
         put?: never;
@@ -3643,7 +3643,7 @@ export interface components {
                 /** @description With it, the scope `publish` is enough. Without a position, it names a scheduled event. */
                 messageId?: string;
                 scheduledAs?: {
-                    /** @description An event that was scheduled with `replace` needs these three fields. */
+                    /** @description Only an event that 0.1.0 has scheduled with `replace` needs these three fields. */
                     id: string;
                     source: string;
                     tenant?: string;
@@ -4265,7 +4265,7 @@ export interface components {
             key: string | null;
             tenant: string | null;
             topic: string;
-            /** @description With `replace`: its id in the topic, which is new each time. */
+            /** @description If the request had an `id`: the id in the topic, which is new for each firing. */
             eventId?: string;
             /** @description Every delivery of the event will have this id. */
             messageId: string;
@@ -5033,7 +5033,7 @@ export interface components {
             code: string;
             /** @description The receiver's HTTP status, or one that the message names. */
             status: number | null;
-            /** @description The start of the error's message, with `*` for ids and numbers. */
+            /** @description The error's class and innermost cause, without SQL, and with `*` for ids, numbers and quoted values. */
             pattern: string;
             retrying: number;
             deadLetters: number;
@@ -5065,6 +5065,8 @@ export interface components {
                 error: components["schemas"]["AttemptFaultView"];
                 deadLetterId: string | null;
             };
+            /** @description Only for queues, and only for a key without a tenant. */
+            debug?: components["schemas"]["DebugInfoView"];
         };
         FailureGroupPageView: {
             data: components["schemas"]["FailureGroupView"][];
@@ -15153,7 +15155,7 @@ export interface operations {
                                  * @description The newest success in the attempt log, which follows a second later.
                                  */
                                 deliveredAt: string | null;
-                                /** @description False also while a queue has yet to publish its outcome or dead letter. */
+                                /** @description False also while a queue has yet to publish its outcome or dead letter, or a successor in another chain has not ended. */
                                 finished: boolean;
                                 failed: boolean;
                                 /** @description The start of the response to a webhook's last failed attempt. */
