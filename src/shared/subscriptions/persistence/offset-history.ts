@@ -11,6 +11,8 @@ import type { PassedOffsets } from '../domain/delivery-status.js';
 
 /** The most ranges of a set in one row or page. A status reads each row that may have its offset. */
 export const RANGES_PER_ROW = 1_000;
+/** All checkpoints wait for a seek, so it reads no more pages. The successes before them become unknown. */
+export const PAGES_PER_SEEK = 25;
 
 /** An offset of a subscription. */
 export interface SubscriptionOffset {
@@ -88,20 +90,43 @@ export async function recordSeek(
     mixed = range_merge(mixed, int8range($9, $10)),
     succeeded = succeeded + (${passed} - skipped - removed - ${below('unknown_before')})`;
   const values = [target.offset, start, until, setOf(except), setOf(alsoPassed)];
-  await manager.query(TAKE_PAGES, [...keyOf(target), target.offset]);
-  await change(manager, target, changes, [...values, mixed?.from ?? 0, mixed?.until ?? 0]);
+  const cut = await takePages(manager, target);
+  const unknown = [cut > 0 ? 0 : (mixed?.from ?? 0), Math.max(cut, mixed?.until ?? 0)];
+  await change(manager, target, changes, [...values, ...unknown]);
 }
 
-/** Moves the pages that a seek to $4 can change or needs back into their row. */
-const TAKE_PAGES = `
-  WITH taken AS (
-    DELETE FROM offset_history_pages WHERE ${ROW} AND (name = 'skipped' OR to_offset > least($4,
-      (SELECT coalesce(sought_offset, 0) FROM offset_history WHERE ${ROW})))
-    RETURNING name, offsets)
-  UPDATE offset_history SET ${SETS.map(
-    (set) => `${set} = ${set} + (SELECT coalesce(range_agg(part), '{}')
-      FROM taken, unnest(offsets) AS part WHERE name = '${set}')`,
-  ).join()} WHERE ${ROW} AND EXISTS (SELECT FROM taken)`;
+/**
+ * Moves the newest pages of exceptions back into their row, and applies a seek to the others.
+ * @returns the offset below which the row still lacks exceptions since the former seek; 0: none
+ */
+async function takePages(manager: EntityManager, target: SubscriptionOffset): Promise<number> {
+  const key = keyOf(target);
+  const recent = `${ROW} AND name <> 'succeeded'
+    AND to_offset > (SELECT coalesce(sought_offset, 0) FROM offset_history WHERE ${ROW})`;
+  const [{ cut } = { cut: 0 }] = await manager.query<{ cut: number }[]>(
+    `SELECT to_offset::float8 AS cut FROM offset_history_pages WHERE ${recent}
+     ORDER BY to_offset DESC OFFSET ${PAGES_PER_SEEK} LIMIT 1`,
+    key,
+  );
+  const taking = (set: OffsetSet) => `${set} = ${set} + (
+    SELECT coalesce(range_agg(part), '{}') FROM taken, unnest(offsets) AS part WHERE name = '${set}')`;
+  await manager.query(
+    `WITH taken AS (
+       DELETE FROM offset_history_pages WHERE ${recent} AND to_offset > $4 RETURNING name, offsets)
+     UPDATE offset_history SET ${taking('skipped')}, ${taking('removed')}
+     WHERE ${ROW} AND EXISTS (SELECT FROM taken)`,
+    [...key, cut],
+  );
+  await manager.query(
+    `WITH ended AS (
+       DELETE FROM offset_history_pages
+       WHERE ${ROW} AND (name = 'skipped' OR (name = 'removed' AND from_offset >= $4)))
+     UPDATE offset_history_pages SET offsets = offsets * ${below('$4')}
+     WHERE ${ROW} AND name = 'removed' AND from_offset < $4 AND to_offset > $4`,
+    [...key, target.offset],
+  );
+  return cut;
+}
 
 /** Forgets the offsets from the cut of a truncated log on, because they name other events now. */
 export async function recordCuts(

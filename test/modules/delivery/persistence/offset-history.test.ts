@@ -12,7 +12,11 @@ import {
   type LaneStatusRow,
 } from '#shared/delivery/status/lane-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
-import { RANGES_PER_ROW } from '#shared/subscriptions/persistence/offset-history.js';
+import {
+  PAGES_PER_SEEK,
+  RANGES_PER_ROW,
+  recordOffsets,
+} from '#shared/subscriptions/persistence/offset-history.js';
 import { subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
 import {
   acquireOne,
@@ -244,6 +248,23 @@ describe('more exceptions than a row has room for', () => {
     await reach(3, { gaps: [{ subscriptionUid: uid, gap }] });
     await reach(END);
     expect(await states(2, 4, END - 2)).toBe('dead-letter-removed delivered delivered');
+  });
+
+  it('leave the oldest successes unknown if they are too many for a seek', async () => {
+    const { uid, at, reach, seek, states } = await subscribe();
+    const length = (PAGES_PER_SEEK + 2) * RANGES_PER_ROW;
+    const removed = Array.from({ length }, (_, n) => ({
+      ...at,
+      subscriptionUid: uid,
+      offset: 2 * n,
+    }));
+    const last = 2 * length;
+    await reach(last);
+    await recordOffsets(schema.dataSource.manager, 'removed', removed);
+    expect(await states(1, 2, last - 3, last - 2)).toBe(MIXED);
+    await seek(last, last);
+    expect(await states(1, 2)).toBe('passed dead-letter-removed');
+    expect(await states(END - 1, END, last - 3, last - 2)).toBe(MIXED);
   });
 
   it('expire with the log', async () => {
