@@ -1,7 +1,7 @@
 /** Links each event to the message whose handler has published it (ADR 278). */
 import type { AsyncLocalStorage } from 'node:async_hooks';
 
-import { eventInvalid, type Cause, type NewEvent } from './events.js';
+import { eventInvalid, NOT_TEXT, type Cause, type NewEvent } from './events.js';
 import { hostProcess } from './runtime.js';
 
 /** The ESM and the CommonJS build may both be loaded, so they share one storage. */
@@ -13,7 +13,7 @@ const storage = hooks && (shared[STORAGE] ??= new hooks.AsyncLocalStorage());
 
 /** A handler passes on no other id, so a publisher cannot make the handler's events invalid. */
 const isCorrelationId = (id: unknown): id is string =>
-  typeof id === 'string' && id.length <= 256 && /^[^\p{Cc}\p{Cs}\p{NChar}]+$/u.test(id);
+  typeof id === 'string' && id !== '' && id.length <= 256 && !NOT_TEXT.test(id);
 
 /** The message whose handler is running. Browsers and edge runtimes have none. */
 export const currentCause = (): Cause | undefined => storage?.getStore()?.cause;

@@ -107,6 +107,9 @@ export interface Gap {
   readonly reason: 'expired' | 'truncated' | 'deleted' | 'unreadable';
 }
 
+/** The characters that CloudEvents allows in no attribute: controls, surrogates and noncharacters. */
+export const NOT_TEXT = /[\p{Cc}\p{Cs}\p{NChar}]/u;
+
 /** The error for an event that cannot be published. */
 export const eventInvalid = (reason: string, cause?: unknown) =>
   new MillraceError('CLIENT.EVENT_INVALID', `The event is invalid: ${reason}.`, { cause });

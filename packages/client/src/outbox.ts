@@ -80,7 +80,8 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
 ): Outbox<Client extends Millrace<infer Events> ? Events : AnyEvents> {
   const { schema, query, inside } = connect(database, known(tables, 'schema'));
   const sql = statementsFor(schema);
-  const checkOld = () => checkOldTables(withTimeLimit(query), schema);
+  const limitedQuery = withTimeLimit(query);
+  const checkOld = () => checkOldTables(limitedQuery, schema);
   function addReminder(transaction: Transaction, row: unknown[]): Promise<unknown> {
     requireThat('connection' in millrace, 'For reminders, pass the client itself to outbox().');
     return inside(transaction).query(sql.reminders.add, row);
@@ -113,6 +114,6 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
       await addReminder(transaction, cancellation(topic, id, options));
     },
     relay: (options = {}) =>
-      relay(withTimeLimit(query), sql, millrace as Client & Millrace, options, checkOld),
+      relay(limitedQuery, sql, millrace as Client & Millrace, options, checkOld),
   };
 }

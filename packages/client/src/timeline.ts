@@ -1,8 +1,9 @@
 import type { Connection } from './connection.js';
-import { MillraceError, requireThat } from './errors.js';
+import { requireThat } from './errors.js';
 import { known } from './options.js';
 import { request, type ResponseOf } from './request.js';
 import { onAbort, sleep } from './signals.js';
+import { waitTimeout } from './wait-for.js';
 
 const PATH = '/v1/timelines/{correlationId}';
 const OPTIONS = ['tenant', 'subscriptions', 'reminderSeconds', 'signal'] as const;
@@ -104,9 +105,8 @@ export async function waitForTimeline(
       : !until || until(found);
   let last: Timeline | undefined;
   const timedOut = () => {
-    const reasons = last ? reasonsOf(last).join(' ') : 'Its search has not finished.';
-    const message = `The wait for the timeline ended after ${timeoutSeconds} s. ${reasons}`;
-    return new MillraceError('CLIENT.WAIT_TIMEOUT', message, { problem: { timeline: last } });
+    const reasons = last ? reasonsOf(last) : ['Its search has not finished.'];
+    return waitTimeout('timeline', timeoutSeconds, reasons, { problem: { timeline: last } });
   };
   const stop = new AbortController();
   const [began, ms] = [performance.now(), timeoutSeconds * 1000];

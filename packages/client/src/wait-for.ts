@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js';
-import { MillraceError, requireThat } from './errors.js';
+import { MillraceError, requireThat, type ErrorFacts } from './errors.js';
 import type { Published } from './events.js';
 import type { Scheduled } from './publisher.js';
 import { onAbort } from './signals.js';
@@ -55,20 +55,29 @@ function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
   };
 }
 
+/** The error for a wait whose time is up. @param reasons sentences that say what is unfinished */
+export const waitTimeout = (
+  subject: string,
+  seconds: number,
+  reasons: string[],
+  facts: ErrorFacts,
+): MillraceError =>
+  new MillraceError(
+    'CLIENT.WAIT_TIMEOUT',
+    [`The wait for the ${subject} ended after ${seconds} s.`, ...reasons].join(' '),
+    facts,
+  );
+
 function timedOut(seconds: number, last?: Answer): MillraceError {
   const outcomes = last?.outcomes ?? [];
   const reasons = outcomes
     .filter(({ finished }) => !finished)
     .map(({ subscription: { kind, id, status }, state, heldBy, error }) => {
       const why = status === 'active' ? (error?.message ?? heldBy) : status;
-      return ` In the ${kind} ${id}, it is ${state}${why ? ` (${why})` : ''}.`;
+      return `In the ${kind} ${id}, it is ${state}${why ? ` (${why})` : ''}.`;
     });
-  if (last && outcomes.length === 0) reasons.push(' It is still scheduled.');
-  const message = `The wait for the event ended after ${seconds} s.${reasons.join('')}`;
-  return new MillraceError('CLIENT.WAIT_TIMEOUT', message, {
-    problem: { outcomes },
-    mayBeStored: true,
-  });
+  if (last && outcomes.length === 0) reasons.push('It is still scheduled.');
+  return waitTimeout('event', seconds, reasons, { problem: { outcomes }, mayBeStored: true });
 }
 
 /** See `Millrace.waitFor`. */

@@ -3,7 +3,7 @@
  * to the server, but a committed row would block its key. A test compares them with the server's.
  */
 import { requireThat } from '../errors.js';
-import { eventInvalid } from '../events.js';
+import { eventInvalid, NOT_TEXT } from '../events.js';
 
 /** Millrace's limit for a request, less the brackets of a batch. */
 const MAX_EVENT_BYTES = 16 * 1024 * 1024 - 2;
@@ -13,7 +13,6 @@ const TOPIC = /^(?!\.\.?$|__|millrace\.)[\w.-]{1,249}$/;
 const RESERVED_SOURCE = /^\/(?:millrace|schedules|sources|sqs)\//;
 const RESERVED_EXTENSION =
   /^(?:deadletter(?:source|deliveries)|millrace(?:decode|transform)error|sqsdeduplicationid)$/;
-const NOT_TEXT = /[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 const MEDIA_TYPE =
   /^(?!application\/cloudevents)[\w!#$&^.+'*`|~%-]+\/[\w!#$&^.+'*`|~%-]+(?:\s*;.*)?$/i;
 const JSON_TYPE = /^(?:application\/json|text\/json|[^;]+\+json)\s*(?:;|$)/i;

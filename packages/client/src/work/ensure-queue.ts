@@ -93,6 +93,9 @@ function compare(id: string, has: Fields, wanted: Partial<QueueDefinition>, logg
     );
 }
 
+const getSubscription = (connection: Connection, id: string, signal?: AbortSignal) =>
+  routesOf(connection).route('GET', '/v1/subscriptions/{id}', NO_QUERY)(id, { signal });
+
 /** It uses POST, because PUT would replace a queue that somebody has just created. */
 async function create(
   connection: Connection,
@@ -119,7 +122,7 @@ async function create(
           await withBody('PUT', '/v1/topics/{topic}')(topic, {}, { signal, adopt: false });
       } else {
         // Either another worker was faster, or the key may not see the holder of the id.
-        const holder = route('GET', '/v1/subscriptions/{id}', NO_QUERY)(id, { signal });
+        const holder = getSubscription(connection, id, signal);
         if (!(await holder.catch(allow(NO_SUBSCRIPTION)))) throw error;
       }
     },
@@ -154,11 +157,7 @@ export async function ensureQueue(
         error,
       );
     };
-    const found = await route(
-      'GET',
-      '/v1/subscriptions/{id}',
-      NO_QUERY,
-    )(id, { signal })
+    const found = await getSubscription(connection, id, signal)
       .catch(allow(NO_SUBSCRIPTION, ready && 'AUTH.SCOPE_MISSING'))
       .catch(explain);
     if (found && (ready || found.kind !== 'queue'))

@@ -16,8 +16,8 @@ export type WorkQueues = string | readonly (string | WorkQueue)[];
 /** The fields that define a queue; undefined: none is set. */
 export function definitionIn(fields: Partial<QueueDefinition>): QueueDefinition | undefined {
   if (DEFINITION.every((name) => fields[name] === undefined)) return undefined;
-  const { topic = '', start, filter, transform, queue, tenant, allTenants } = fields;
-  return { topic, start, filter, transform, queue, tenant, allTenants };
+  const entries = DEFINITION.map((name) => [name, fields[name]]);
+  return { ...Object.fromEntries(entries), topic: fields.topic ?? '' };
 }
 
 /** The queues in the arguments of `work`. @throws MillraceError CLIENT.ARGUMENT_INVALID */

@@ -94,7 +94,7 @@ export class Receiver<Data> {
     if (!mayWait || this.#kept.length === MAX_MESSAGES)
       return this.settler.send({ verb: 'ack' }, pending);
     if (this.#kept.push(pending) === 1) this.#keptSince = performance.now();
-    if (!this.#isKeeping) this.#alarm.setBy(this.#keptSince + this.#delayMs);
+    if (!this.#isKeeping) this.#awaitDelay();
   }
 
   /** Lets no ack wait until the next response. Call it whenever no `receive` follows at once. */
@@ -108,7 +108,7 @@ export class Receiver<Data> {
   stopKeeping(): void {
     if (this.#delayMs === 0) return this.flush();
     this.#isKeeping = false;
-    if (this.#kept.length > 0) this.#alarm.setBy(this.#keptSince + this.#delayMs);
+    if (this.#kept.length > 0) this.#awaitDelay();
   }
 
   /**
@@ -189,7 +189,7 @@ export class Receiver<Data> {
     const { length } = this.#kept;
     const isEarly = performance.now() - this.#keptSince < (this.#delayMs * 2) / 3;
     if (length === 0 || length >= room || !isEarly) return this.#takeKept();
-    this.#alarm.setBy(this.#keptSince + this.#delayMs);
+    this.#awaitDelay();
     return [];
   }
 
@@ -197,6 +197,11 @@ export class Receiver<Data> {
     this.#alarm.clear();
     if (this.#kept.length > 0) this.prefetch.pauseIfLate(this.#keptSince, performance.now());
     return this.#kept.splice(0);
+  }
+
+  /** Sets the alarm for the end of the oldest kept ack's delay. */
+  #awaitDelay(): void {
+    this.#alarm.setBy(this.#keptSince + this.#delayMs);
   }
 
   #endDelay(): void {

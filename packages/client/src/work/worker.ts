@@ -394,11 +394,12 @@ export class Worker<Data> {
       reject: (error) => {
         this.#notify(error, job.message);
         const status = (error as MillraceError | undefined)?.status;
-        if (status === 400 && 'stack' in settlement && settlement.progress !== undefined)
-          return this.#settle(job, { ...settlement, progress: undefined });
-        // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
-        if (status === 400 && 'stack' in settlement)
-          this.#settle(job, { verb: settlement.verb, reason: settlement.reason });
+        if (status === 400 && 'stack' in settlement) {
+          const { verb, reason, progress } = settlement;
+          // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
+          if (progress === undefined) this.#settle(job, { verb, reason });
+          else this.#settle(job, { ...settlement, progress: undefined });
+        }
         // An older Millrace can only pause a message with a nack, which counts.
         else if (status === 400 && 'unhandledSeconds' in settlement)
           this.#settle(job, { verb: 'nack', reason: settlement.reason });
@@ -471,7 +472,7 @@ export class Worker<Data> {
 
   #noteStall(queue: string, received: Received<Data>): void {
     const stall = received.status === 'stalled' ? received : undefined;
-    const isNew = stall !== undefined && stall.reason !== this.#stallReasons.get(queue);
+    const isNew = stall && stall.reason !== this.#stallReasons.get(queue);
     this.#stallReasons.set(queue, stall?.reason);
     if (!isNew) return;
     const { reason, message } = stall;
