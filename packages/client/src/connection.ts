@@ -1,14 +1,6 @@
 import { findDevServer } from './dev-server.js';
-import {
-  argumentInvalid,
-  connectionFailed,
-  consoleLogger,
-  errorOf,
-  isShuttingDown,
-  MillraceError,
-  unexpectedResponse,
-  type Logger,
-} from './errors.js';
+import { argumentInvalid, consoleLogger, MillraceError, type Logger } from './errors.js';
+import { connectionFailed, errorOf, isShuttingDown, unexpectedResponse } from './request-errors.js';
 import { explainAge } from './server-version.js';
 import { onAbort, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';

@@ -1,5 +1,5 @@
 import type { Call, Connection } from './connection.js';
-import { connectionFailed, unexpectedResponse } from './errors.js';
+import { connectionFailed, unexpectedResponse } from './request-errors.js';
 import { abortable, onAbort, within } from './signals.js';
 
 const NDJSON = 'application/x-ndjson';

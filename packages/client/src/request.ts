@@ -1,6 +1,6 @@
 import type { Call, Connection } from './connection.js';
-import { isShuttingDown } from './errors.js';
 import type { paths } from './openapi.generated.js';
+import { isShuttingDown } from './request-errors.js';
 
 /** The HTTP methods of the API. */
 export type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';

@@ -1,5 +1,6 @@
 import type { Connection } from './connection.js';
-import { errorOfProblem, MillraceError, unexpectedResponse } from './errors.js';
+import { MillraceError } from './errors.js';
+import { errorOfProblem, unexpectedResponse } from './request-errors.js';
 import { explainAge } from './server-version.js';
 import { nextTurn } from './signals.js';
 import { outsideContext } from './runtime.js';

@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js';
-import { errorOfProblem } from './errors.js';
+import { errorOfProblem } from './request-errors.js';
 import { request, type ResponseOf } from './request.js';
 import { isEdge } from './runtime.js';
 import { nextTurn, sleep } from './signals.js';

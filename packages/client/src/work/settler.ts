@@ -1,5 +1,6 @@
 import type { Call, Connection } from '../connection.js';
-import { MillraceError, unexpectedResponse } from '../errors.js';
+import { MillraceError } from '../errors.js';
+import { unexpectedResponse } from '../request-errors.js';
 import { SERVER_TOO_OLD } from '../server-version.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
