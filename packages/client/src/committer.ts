@@ -1,5 +1,6 @@
 import type { Connection } from './connection.js';
 import { messageOf, MillraceError } from './errors.js';
+import { STREAM } from './paths.js';
 import { sleep, within } from './signals.js';
 
 const COMMIT_EVERY_MS = 500;
@@ -74,7 +75,7 @@ export class Committer {
     try {
       await this.#connection.attempt({
         method: 'POST',
-        path: '/v1/streams/{id}/commit',
+        path: `${STREAM}/commit`,
         params: { id: this.#id },
         body: JSON.stringify({ cursor }),
         signal: this.#limit.signal,

@@ -1,6 +1,13 @@
 import { findDevServer } from './dev-server.js';
-import { argumentInvalid, consoleLogger, MillraceError, type Logger } from './errors.js';
+import {
+  argumentInvalid,
+  consoleLogger,
+  MillraceError,
+  requireThat,
+  type Logger,
+} from './errors.js';
 import { connectionFailed, errorOf, isShuttingDown, unexpectedResponse } from './request-errors.js';
+import { clockMs } from './runtime.js';
 import { explainAge } from './server-version.js';
 import { onAbort, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';
@@ -74,8 +81,8 @@ function addressOf({ path, params, query, token }: Call): string {
 function retryWarning(logger: Logger): (retry: Retry) => void {
   let last = -Infinity;
   return ({ error, attempt }) => {
-    if (performance.now() - last < WARN_EVERY_MS) return;
-    last = performance.now();
+    if (clockMs() - last < WARN_EVERY_MS) return;
+    last = clockMs();
     logger.warn(`${error.message} Retrying after attempt ${attempt} (${error.code}).`);
   };
 }
@@ -100,23 +107,20 @@ export class Connection {
       /\/$/,
       '',
     );
-    if (!/^https?:\/\/[^@?#]+$/.test(this.url) || !URL.canParse(this.url))
-      throw argumentInvalid(
-        'The address of Millrace must look like http://host:8080 or https://host/path.',
-      );
-    if (new URL(this.url).pathname === '/v1')
-      throw argumentInvalid('Give the address without /v1.');
+    requireThat(
+      /^https?:\/\/[^@?#]+$/.test(this.url) && URL.canParse(this.url),
+      'The address of Millrace must look like http://host:8080 or https://host/path.',
+    );
+    requireThat(new URL(this.url).pathname !== '/v1', 'Give the address without /v1.');
     this.#apiKey = (options.apiKey ?? (env['MILLRACE_API_KEY'] || undefined))?.trim();
-    if (/[^!-~]/.test(this.#apiKey ?? ''))
-      throw argumentInvalid('The API key has invalid characters.');
+    requireThat(!/[^!-~]/.test(this.#apiKey ?? ''), 'The API key has invalid characters.');
     this.logger = options.logger ?? consoleLogger;
     if (!this.logger.warn || !this.logger.error)
       throw argumentInvalid('The logger needs warn and error.');
     this.#onRetry = options.onRetry ?? retryWarning(this.logger);
     this.#fetch = options.fetch;
     this.correlation = options.correlation ?? true;
-    if (typeof this.correlation !== 'boolean')
-      throw argumentInvalid('Set correlation to true or false.');
+    requireThat(typeof this.correlation === 'boolean', 'Set correlation to true or false.');
   }
 
   /**

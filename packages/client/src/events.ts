@@ -1,4 +1,5 @@
 import { messageOf, MillraceError } from './errors.js';
+import { isString } from './options.js';
 
 /** A delivered message, as the cause of further events. */
 export interface Cause {
@@ -184,14 +185,14 @@ export function encodeEvent(
         : `"${unknown}" is unknown. Put it into "data", or into "extensions" as "${unknown.toLowerCase()}"`,
     );
   if (uniqueKey !== undefined) {
-    if (typeof uniqueKey !== 'string' || !uniqueKey)
+    if (!isString(uniqueKey) || !uniqueKey)
       throw eventInvalid('"uniqueKey" must be a non-empty string');
     if (key !== uniqueKey || event.keyBase64 !== undefined)
       throw eventInvalid('"uniqueKey" is also its key. Set no other key');
     if (extensions?.['delayseconds'] !== undefined)
       throw eventInvalid('"uniqueKey" allows no delayseconds. Use schedule() with `replace`');
   }
-  if (typeof (key ?? '') !== 'string') throw eventInvalid('"key" must be a string');
+  if (!isString(key ?? '')) throw eventInvalid('"key" must be a string');
   try {
     const own: Record<string, unknown> = {
       specversion: '1.0',

@@ -2,7 +2,8 @@
 import { connect, creationOf, probe, tableIn, wrongWrapper } from './database.js';
 import type { Database, TableOptions, Transaction } from './database.js';
 import { logError, requireThat } from './errors.js';
-import { known, noMore } from './options.js';
+import { isString, known, noMore } from './options.js';
+import { clockMs } from './runtime.js';
 
 export type { Database, Transaction };
 
@@ -83,8 +84,8 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
 
   /** In the caller's transaction, it would cause serialization failures. */
   async function sweep(): Promise<void> {
-    if (performance.now() < nextSweep) return;
-    do nextSweep = performance.now() + SWEEP_EVERY_MS;
+    if (clockMs() < nextSweep) return;
+    do nextSweep = clockMs() + SWEEP_EVERY_MS;
     while ((await outside(sql.sweep)).length > 0);
   }
 
@@ -99,7 +100,7 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
       const { query, transaction } = inside(given);
       const key = [consumer, message?.messageId];
       requireThat(
-        key.every((part) => part && typeof part === 'string') && typeof handler === 'function',
+        key.every((part) => part && isString(part)) && typeof handler === 'function',
         "Pass the consumer's name, a message with its messageId, and a handler.",
       );
       const other = running.get(transaction);

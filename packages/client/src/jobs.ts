@@ -1,10 +1,11 @@
 import type { Connection } from './connection.js';
 import { MillraceError } from './errors.js';
+import { QUEUE } from './paths.js';
 import type { ResponseOf } from './request.js';
 import { sleep } from './signals.js';
 import { tokenOf } from './watch.js';
 
-export const JOB = '/v1/queues/{id}/messages/{eventId}';
+export const JOB = `${QUEUE}/messages/{eventId}` as const;
 
 /**
  * Names a job: the result of `publish` or `schedule`, or the event's id. If you published the event

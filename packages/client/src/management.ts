@@ -1,14 +1,13 @@
 import type { Connection } from './connection.js';
+import { QUEUE, STREAM, SUBSCRIPTION, TOPIC } from './paths.js';
 import type { Scheduled } from './publisher.js';
 import type { CommonOptions } from './request.js';
 import { NO_QUERY, routesOf, type Options } from './routes.js';
 import { ensureQueue, type QueueDefinition } from './work/ensure-queue.js';
 
-const TOPIC = '/v1/topics/{topic}';
-const SUBSCRIPTION = '/v1/subscriptions/{id}';
 const TENANT = '/v1/tenants/{id}';
 const SCHEDULE = '/v1/schedules/{id}';
-const SCHEDULED_EVENT = '/v1/topics/{topic}/scheduled-events/{id}';
+const SCHEDULED_EVENT = `${TOPIC}/scheduled-events/{id}` as const;
 
 /** Like its route, but it also takes a `Date`. */
 type Move = (
@@ -59,7 +58,7 @@ export function managementOf(connection: Connection) {
       seek: withBody('POST', `${SUBSCRIPTION}/seek`, NO_QUERY),
       /** Starts an operation that drops a queue's unfinished messages. It never acts twice. */
       purge: (id: string, options?: CommonOptions) =>
-        route('POST', '/v1/queues/{id}/purge', NO_QUERY)(id, { retry: false, ...options }),
+        route('POST', `${QUEUE}/purge`, NO_QUERY)(id, { retry: false, ...options }),
       /** Lists retries and dead letters by their cause, the largest group first. */
       failureGroups: list(`${SUBSCRIPTION}/failure-groups`),
       /** Starts an operation that retries waiting events: `retryNow(id, { group })`. */
@@ -74,7 +73,7 @@ export function managementOf(connection: Connection) {
       secret: async (id: string, options?: CommonOptions) =>
         (await route('GET', `${SUBSCRIPTION}/secret`, NO_QUERY)(id, options)).secrets[0]!.secret,
       /** Creates a token with which a browser can `watch` a stream. It never acts twice. */
-      readToken: withBody('POST', '/v1/streams/{id}/tokens', NO_QUERY),
+      readToken: withBody('POST', `${STREAM}/tokens`, NO_QUERY),
     },
     schedules: {
       /** Creates or replaces a schedule. */

@@ -24,6 +24,7 @@ import {
 import { managementOf, type Management } from './management.js';
 import type { components } from './openapi.generated.js';
 import { known } from './options.js';
+import { QUEUE } from './paths.js';
 import {
   Publisher,
   type PublishOptions,
@@ -267,7 +268,7 @@ export class Millrace<Events = AnyEvents> {
     options: Omit<ListJobsOptions, 'cursor' | 'limit'> = {},
   ): AsyncGenerator<ListedJob & { queue: string; event?: { data: Data } }, void> {
     known(options, 'state', 'type', 'tenant', 'key', 'signal');
-    const list = routesOf(this.connection).list('/v1/queues/{id}/messages');
+    const list = routesOf(this.connection).list(`${QUEUE}/messages`);
     for (const queue of [queues].flat())
       for await (const job of list(queue, options)) yield { ...job, queue } as never;
   }
@@ -280,7 +281,7 @@ export class Millrace<Events = AnyEvents> {
   async jobPage(queue: string, { signal, ...query }: ListJobsOptions = {}): Promise<JobPage> {
     for (;;) {
       const call = { params: { id: queue }, query, signal };
-      const page = await this.request('GET', '/v1/queues/{id}/messages', call);
+      const page = await this.request('GET', `${QUEUE}/messages`, call);
       if (page.data.length > 0 || !page.nextCursor) return page;
       query.cursor = page.nextCursor;
     }

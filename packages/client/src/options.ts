@@ -1,5 +1,8 @@
 import { argumentInvalid, requireThat } from './errors.js';
 
+/** Whether a value is text. Callers in JavaScript, and responses, may hold any other type. */
+export const isString = (value: unknown): value is string => typeof value === 'string';
+
 /**
  * Rejects a misspelt option, which would silently leave its default in place.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
@@ -23,3 +26,10 @@ export function noMore(surplus: readonly unknown[], advice = ''): void {
   const isEmpty = surplus.every((each) => each === undefined);
   requireThat(isEmpty, `The call has too many arguments.${advice}`);
 }
+
+/** @throws MillraceError CLIENT.ARGUMENT_INVALID, unless the option is an integer from 0 to `max` */
+export const requireCount = (name: string, value: number, max: number): void =>
+  requireThat(
+    Number.isInteger(value) && value >= 0 && value <= max,
+    `Set ${name} to an integer from 0 to ${max}.`,
+  );

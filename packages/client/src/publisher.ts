@@ -9,6 +9,7 @@ import {
   type Published,
 } from './events.js';
 import type { components } from './openapi.generated.js';
+import { isString } from './options.js';
 import { isEdge } from './runtime.js';
 import { GIVES_UP, onAbort, type Attempts } from './signals.js';
 import { timingOf, type Timing } from './timing.js';
@@ -113,10 +114,10 @@ export class Publisher {
     { signal, [GIVES_UP]: givesUp }: Attempts,
   ): Promise<Result> {
     const { idempotencyKey } = options;
-    requireThat(typeof topic === 'string' && event, 'Pass a topic and an event: { type, data }.');
+    requireThat(isString(topic) && event, 'Pass a topic and an event: { type, data }.');
     requireThat(
       idempotencyKey === undefined ||
-        (typeof idempotencyKey === 'string' && IDEMPOTENCY_KEY.test(idempotencyKey)),
+        (isString(idempotencyKey) && IDEMPOTENCY_KEY.test(idempotencyKey)),
       '"idempotencyKey" must be a text of visible ASCII characters, without spaces.',
     );
     // With a key, Millrace makes the id. A random one would give a repeated call another body, which

@@ -10,6 +10,9 @@ export const isEdge = 'WebSocketPair' in globalThis || 'EdgeRuntime' in globalTh
 export const hostProcess = (): NodeJS.Process | undefined =>
   isEdge ? undefined : globalThis.process;
 
+/** The monotonic clock. It looks up `performance` at each call, because a test may fake it. */
+export const clockMs = (): number => performance.now();
+
 interface DenoGlobals {
   readonly Deno?: { readonly permissions: { querySync?(wanted: object): { state: string } } };
 }

@@ -3,6 +3,7 @@ import type { Call, Connection } from './connection.js';
 import { obey, type Line, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
+import { STREAM } from './paths.js';
 import { onAbort } from './signals.js';
 import { inContextOf } from './trace.js';
 
@@ -32,7 +33,7 @@ export async function* subscribe<Data>(
   let cursor: string | undefined;
   let inHand = false;
   const call = (): Call => ({
-    path: '/v1/streams/{id}/events',
+    path: `${STREAM}/events`,
     params: { id },
     headers: cursor ? { 'last-event-id': cursor } : {},
   });

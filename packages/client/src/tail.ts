@@ -2,6 +2,7 @@ import type { Call, Connection } from './connection.js';
 import { obey, type Control, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
 import { LINE_FEED, linesOf, readLines, textOf } from './lines.js';
+import { TOPIC } from './paths.js';
 
 /** The offsets that are left to read in a partition. */
 export interface PartitionRange {
@@ -95,7 +96,7 @@ export async function* tailBytes(
   } = options;
   let cursor: string | undefined;
   const call = (): Call => ({
-    path: '/v1/topics/{topic}/events',
+    path: `${TOPIC}/events`,
     params: { topic },
     query: { from, to, filter, key, keyBase64, partition, raw: options.raw },
     headers: cursor ? { 'last-event-id': cursor } : {},

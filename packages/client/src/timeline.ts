@@ -1,7 +1,8 @@
 import type { Connection } from './connection.js';
 import { requireThat } from './errors.js';
-import { known } from './options.js';
+import { isString, known } from './options.js';
 import { request, type ResponseOf } from './request.js';
+import { clockMs } from './runtime.js';
 import { onAbort, sleep } from './signals.js';
 import { waitTimeout } from './wait-for.js';
 
@@ -47,7 +48,7 @@ export async function timeline(
   isWaiting = false,
 ): Promise<Timeline> {
   const { signal, subscriptions, view = 'all', ...rest } = known(options, ...OPTIONS, 'view');
-  const params = { correlationId: typeof of === 'string' ? of : of?.messageId };
+  const params = { correlationId: isString(of) ? of : of?.messageId };
   requireThat(params.correlationId, 'Pass an id, or the result of publish.');
   const query = { ...rest, view, subscription: subscriptions?.join(), limit: 200 };
   const events: TimelineEvent[] = [];
@@ -100,7 +101,7 @@ export async function waitForTimeline(
   } = known(options, ...OPTIONS, 'until', 'timeoutSeconds');
   requireThat(timeoutSeconds >= 0, 'timeoutSeconds must be 0 or more.');
   const isMet = (found: Timeline) =>
-    typeof until === 'string'
+    isString(until)
       ? found.events.some(({ type, position }) => type === until && position)
       : !until || until(found);
   let last: Timeline | undefined;
@@ -109,14 +110,14 @@ export async function waitForTimeline(
     return waitTimeout('timeline', timeoutSeconds, reasons, { problem: { timeline: last } });
   };
   const stop = new AbortController();
-  const [began, ms] = [performance.now(), timeoutSeconds * 1000];
+  const [began, ms] = [clockMs(), timeoutSeconds * 1000];
   const timer = setTimeout(() => stop.abort(timedOut()), Math.min(ms + GRACE_MS, 2 ** 31 - 1));
   const cancel = onAbort(signal, () => stop.abort(signal!.reason));
   try {
     for (let round = 1; ; round += 1) {
       last = await timeline(connection, of, { ...rest, signal: stop.signal }, true);
       if (last.ended && isMet(last)) return last;
-      if (performance.now() - began >= ms) throw timedOut();
+      if (clockMs() - began >= ms) throw timedOut();
       await sleep(Math.min(round * 50, 1_000), stop.signal);
     }
   } finally {

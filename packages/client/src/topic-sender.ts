@@ -1,5 +1,6 @@
 import type { Connection } from './connection.js';
 import { MillraceError } from './errors.js';
+import { TOPIC } from './paths.js';
 import { errorOfProblem, unexpectedResponse } from './request-errors.js';
 import { explainAge } from './server-version.js';
 import { nextTurn } from './signals.js';
@@ -58,7 +59,7 @@ export class TopicSender {
   /** @param onEmpty is called when the last event has left; add none after that */
   constructor(connection: Connection, route: Route, topic: string, onEmpty: () => void) {
     this.#connection = connection;
-    this.#path = `/v1/topics/{topic}/${route}`;
+    this.#path = `${TOPIC}/${route}`;
     this.#topic = topic;
     this.#onEmpty = onEmpty;
     void Promise.resolve()

@@ -4,6 +4,7 @@
  */
 import { withCause } from './cause.js';
 import type { Message, NewEvent } from './events.js';
+import { isString } from './options.js';
 import { outsideContext } from './runtime.js';
 import type { WorkContext } from './work/handler.js';
 
@@ -46,9 +47,9 @@ function inTraceOf<Result>({ event }: Message, handle: () => Result): Result {
   const { context, propagation } = registryOf();
   if (!context || !propagation) return handle();
   const { traceparent, tracestate } = event;
-  if (typeof traceparent !== 'string') return handle();
+  if (!isString(traceparent)) return handle();
   // Only these two: other attributes must not pass for baggage, or for another format's headers.
-  const carrier = { traceparent, ...(typeof tracestate === 'string' && { tracestate }) };
+  const carrier = { traceparent, ...(isString(tracestate) && { tracestate }) };
   return context.with(propagation.extract(context.active(), carrier, getter), handle);
 }
 

@@ -1,10 +1,11 @@
 import type { Connection } from './connection.js';
+import { TOPIC } from './paths.js';
 import { errorOfProblem } from './request-errors.js';
 import { request, type ResponseOf } from './request.js';
-import { isEdge } from './runtime.js';
+import { clockMs, isEdge } from './runtime.js';
 import { nextTurn, sleep } from './signals.js';
 
-const WAITS = '/v1/topics/{topic}/waits';
+const WAITS = `${TOPIC}/waits` as const;
 /** Each response makes the client repeat the other waits of its request. */
 const PER_REQUEST = 250;
 /** Further small requests all end at the next tick, so that their waits can join. */
@@ -107,7 +108,7 @@ class WaitSender {
     const body = {
       waits: waits.map(({ id, event }) => ({ id, ...event })),
       subscriptions: subscriptions && [...subscriptions],
-      waitSeconds: isLast ? 0 : isShort ? (TICK_MS - (performance.now() % TICK_MS)) / 1000 : 20,
+      waitSeconds: isLast ? 0 : isShort ? (TICK_MS - (clockMs() % TICK_MS)) / 1000 : 20,
     };
     this.#smallRequests += small;
     try {

@@ -1,9 +1,10 @@
 import type { Connection } from './connection.js';
+import { QUEUE } from './paths.js';
 import type { ResponseOf } from './request.js';
 import { NO_QUERY, routesOf } from './routes.js';
 import { sleep } from './signals.js';
 
-const STATS = '/v1/queues/{id}/stats';
+const STATS = `${QUEUE}/stats` as const;
 const PAUSE_STEP_MS = 25;
 const LONGEST_PAUSE_MS = 1_000;
 

@@ -1,8 +1,10 @@
 import type { Call, Connection } from './connection.js';
 import { obey, type Line, type ReadOptions } from './control.js';
-import { argumentInvalid, messageOf, MillraceError } from './errors.js';
+import { messageOf, MillraceError, requireThat } from './errors.js';
 import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
+import { isString } from './options.js';
+import { STREAM } from './paths.js';
 import { abortable } from './signals.js';
 
 /** Options of `watch`. */
@@ -23,8 +25,7 @@ export async function tokenOf({ token, signal }: WatchOptions): Promise<string> 
     throw new MillraceError('CLIENT.TOKEN_FAILED', message, { cause, transient: true });
   }
   // Without a token the request would use the key, and take partitions from other readers.
-  if (!text || typeof text !== 'string')
-    throw argumentInvalid('"token" must return the token as text.');
+  requireThat(text && isString(text), '"token" must return the token as text.');
   return text;
 }
 
@@ -39,7 +40,7 @@ export async function* watch<Data>(
   const call = async (): Promise<Call> => {
     const token = await tokenOf(options);
     const query = cursor ? { cursor } : { from };
-    return { path: '/v1/streams/{id}/events', params: { id }, query, token };
+    return { path: `${STREAM}/events`, params: { id }, query, token };
   };
   while (!signal?.aborted) {
     let expired = false;

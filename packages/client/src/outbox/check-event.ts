@@ -4,6 +4,7 @@
  */
 import { requireThat } from '../errors.js';
 import { eventInvalid, NOT_TEXT } from '../events.js';
+import { isString } from '../options.js';
 
 /** Millrace's limit for a request, less the brackets of a batch. */
 const MAX_EVENT_BYTES = 16 * 1024 * 1024 - 2;
@@ -38,7 +39,7 @@ export function isDateTime(text: string): boolean {
 
 /** An attribute with a fraction must be text. */
 const isDelay = (value: unknown): boolean =>
-  (typeof value === 'string' || Number.isInteger(value)) &&
+  (isString(value) || Number.isInteger(value)) &&
   /^\d+(\.\d+)?$/.test(String(value)) &&
   Number(value) <= MAX_DELAY_SECONDS;
 
@@ -57,12 +58,12 @@ const textRules = new Map<string, Rule>([
 /** @returns the rule that the value breaks */
 function brokenRule(name: string, value: unknown): string | undefined {
   if (RESERVED_EXTENSION.test(name)) return 'omitted, because only Millrace may set it';
-  if (name === 'source' && typeof value === 'string' && RESERVED_SOURCE.test(value))
+  if (name === 'source' && isString(value) && RESERVED_SOURCE.test(value))
     return `your own, because only Millrace may set "${value}"`;
   if (name === 'delayseconds')
     return isDelay(value) ? undefined : `a number of seconds from 0 to ${MAX_DELAY_SECONDS}`;
   const [description, holds] = textRules.get(name) ?? [];
-  if (typeof value !== 'string') {
+  if (!isString(value)) {
     const fits = typeof value === 'boolean' || (typeof value === 'number' && value === (value | 0));
     return description ?? (fits ? undefined : 'a string, a boolean or a 32-bit integer');
   }
@@ -71,12 +72,12 @@ function brokenRule(name: string, value: unknown): string | undefined {
 }
 
 function checkData({ datacontenttype: type, data, data_base64 }: Record<string, unknown>): void {
-  if (typeof type !== 'string') return;
+  if (!isString(type)) return;
   if (!JSON_TYPE.test(type)) {
-    if (data === undefined || typeof data === 'string') return;
+    if (data === undefined || isString(data)) return;
     throw eventInvalid(`"data" of type ${type} must be a string or bytes`);
   }
-  if (typeof data_base64 !== 'string') return;
+  if (!isString(data_base64)) return;
   const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
     JSON.parse(utf8.decode(Buffer.from(data_base64, 'base64')));
@@ -92,7 +93,7 @@ function checkData({ datacontenttype: type, data, data_base64 }: Record<string, 
  * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID
  */
 export function checkEvent(topic: string, json: string, extensions?: object): void {
-  requireThat(typeof topic === 'string' && TOPIC.test(topic), `No topic can be named "${topic}".`);
+  requireThat(isString(topic) && TOPIC.test(topic), `No topic can be named "${topic}".`);
   if (Buffer.byteLength(json) > MAX_EVENT_BYTES) throw eventInvalid('it is larger than 16 MiB');
   for (const [name, value] of Object.entries(extensions ?? {})) {
     if (value !== undefined && (!/^[a-z\d]+$/.test(name) || name === 'data'))

@@ -2,6 +2,7 @@ import type { Query } from '../database.js';
 import { consoleLogger, requireThat } from '../errors.js';
 import type { Millrace } from '../millrace.js';
 import { known } from '../options.js';
+import { clockMs } from '../runtime.js';
 import { abortable, onAbort, sleep, within } from '../signals.js';
 import { reminderSender } from './reminders.js';
 import { publishRound, type Failure, type Holds, type Send } from './round.js';
@@ -60,8 +61,8 @@ export async function relay(
 
   function report({ row, reason, error }: Failure): void {
     if (error) return onError(error, row);
-    if (performance.now() < nextWarning) return;
-    nextWarning = performance.now() + WARN_EVERY_MS;
+    if (clockMs() < nextWarning) return;
+    nextWarning = clockMs() + WARN_EVERY_MS;
     logger.warn(`Row ${row.position} of the outbox waits. ${reason}`);
   }
 
@@ -84,7 +85,7 @@ export async function relay(
     /** @returns the pause until the next round, in milliseconds */
     async function takeRound(): Promise<number> {
       await removePublished();
-      for (const [reason, until] of holds) if (until <= performance.now()) holds.delete(reason);
+      for (const [reason, until] of holds) if (until <= clockMs()) holds.delete(reason);
       const rows = await query<Row>(table.take, [name, leaseSeconds, [...holds.keys()]]);
       const round = await publishRound(send, rows, holds, leaseSeconds * 1000, signal);
       const { failed, hasOwnFault } = round;

@@ -2,7 +2,7 @@
 import { messageOf, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
-import { outsideContext } from '../runtime.js';
+import { clockMs, outsideContext } from '../runtime.js';
 import type { Reminder } from './reminders.js';
 import type { Row } from './sql.js';
 
@@ -73,7 +73,7 @@ export async function publishRound(
   const givesUp = (error: unknown) => stop.aborted || isOverRate(error);
   const attempts = { signal: limit.signal, [GIVES_UP]: givesUp };
   // A long chain continues in the next round, under a renewed lease.
-  const lastStart = performance.now() + leaseMs / 2;
+  const lastStart = clockMs() + leaseMs / 2;
 
   async function publish(row: Row & Partial<Reminder>): Promise<Failure | undefined> {
     let reason = '';
@@ -88,7 +88,7 @@ export async function publishRound(
       if (isOverRate(error)) {
         holds.set(
           reason,
-          performance.now() + Math.min((error as MillraceError).retryAfterMs ?? 1000, 30_000),
+          clockMs() + Math.min((error as MillraceError).retryAfterMs ?? 1000, 30_000),
         );
         return { row, reason, maxPauseSeconds: 0 };
       }
@@ -111,7 +111,7 @@ export async function publishRound(
         const failure = await publish(row);
         if (failure) return void (stop.aborted || round.failed.push(failure));
         round.published.push(row);
-        if (performance.now() > lastStart) return;
+        if (clockMs() > lastStart) return;
       }
     }),
   );

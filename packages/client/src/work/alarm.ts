@@ -1,3 +1,5 @@
+import { clockMs } from '../runtime.js';
+
 /** Deadlines that lie closer together than this share a call. */
 const MIN_PAUSE_MS = 10;
 /** A timer for more than 24 days would fire at once. */
@@ -19,7 +21,7 @@ export class Alarm {
     if (at >= this.#at) return;
     this.clear();
     this.#at = at;
-    const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, at - performance.now()));
+    const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, at - clockMs()));
     this.#timer = setTimeout(() => {
       this.clear();
       this.#ring();

@@ -1,7 +1,8 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat, type Logger } from '../errors.js';
 import type { components } from '../openapi.generated.js';
-import { known } from '../options.js';
+import { isString, known } from '../options.js';
+import { QUEUE, SUBSCRIPTION, TOPIC } from '../paths.js';
 import { NO_QUERY, routesOf } from '../routes.js';
 import { sleep } from '../signals.js';
 
@@ -94,7 +95,7 @@ function compare(id: string, has: Fields, wanted: Partial<QueueDefinition>, logg
 }
 
 const getSubscription = (connection: Connection, id: string, signal?: AbortSignal) =>
-  routesOf(connection).route('GET', '/v1/subscriptions/{id}', NO_QUERY)(id, { signal });
+  routesOf(connection).route('GET', SUBSCRIPTION, NO_QUERY)(id, { signal });
 
 /** It uses POST, because PUT would replace a queue that somebody has just created. */
 async function create(
@@ -111,15 +112,10 @@ async function create(
       allow(NO_TOPIC, NO_OUTCOME_TOPIC, ID_TAKEN)(error);
       if (error.code !== ID_TAKEN) {
         const topic = error.code === NO_TOPIC ? body.topic : body.queue!.outcomeTopic!;
-        const found = await route(
-          'GET',
-          '/v1/topics/{topic}',
-          NO_QUERY,
-        )(topic, { signal }).catch(allow(NO_TOPIC));
+        const found = await route('GET', TOPIC, NO_QUERY)(topic, { signal }).catch(allow(NO_TOPIC));
         // An operator decides about a topic that Kafka has lost, and about adopting one.
         if (found?.status === 'missing') throw error;
-        if (!found)
-          await withBody('PUT', '/v1/topics/{topic}')(topic, {}, { signal, adopt: false });
+        if (!found) await withBody('PUT', TOPIC)(topic, {}, { signal, adopt: false });
       } else {
         // Either another worker was faster, or the key may not see the holder of the id.
         const holder = getSubscription(connection, id, signal);
@@ -141,12 +137,12 @@ export async function ensureQueue(
 ): Promise<void> {
   const { signal, ...definition } = known(options, ...DEFINITION, 'signal');
   requireThat(
-    definition.topic && typeof definition.topic === 'string',
+    definition.topic && isString(definition.topic),
     'Set topic to the name of a topic, so that the queue can be created.',
   );
   const { route } = routesOf(connection);
   for (let round = 0; ; round += 1) {
-    const ready = await route('GET', '/v1/queues/{id}/peek')(id, { limit: 1, signal }).catch(
+    const ready = await route('GET', `${QUEUE}/peek`)(id, { limit: 1, signal }).catch(
       allow(NO_SUBSCRIPTION),
     );
     const explain = (error: MillraceError): never => {

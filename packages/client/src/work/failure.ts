@@ -1,3 +1,4 @@
+import { isString } from '../options.js';
 import { REJECTED, RETRY_REQUESTED, type RetryMessage } from './handler.js';
 import type { Settlement } from './settler.js';
 
@@ -34,7 +35,7 @@ function describe(error: Thrown): string {
   const tag = String(code);
   if (kind && code && !String(message).includes(tag)) kind += ` [${tag}]`;
   return [kind !== 'Error' && kind, Array.isArray(path) && path.map(String).join('.'), message]
-    .filter((part) => part && typeof part === 'string')
+    .filter((part) => part && isString(part))
     .join(': ');
 }
 
@@ -46,7 +47,7 @@ export function settlementFor(thrown: unknown): Settlement {
     const text = Object(error) === error ? describe(error) : String(error);
     if (text) texts.push(text);
     // A long message must leave room for the frames.
-    if (typeof error?.stack === 'string')
+    if (isString(error?.stack))
       stacks.push(error.stack.replace(/^.*?(?=\n {4}at )/s, (message) => message.slice(0, 300)));
     if (!(error = causeOf(error ?? {}) as Thrown)) break;
   }

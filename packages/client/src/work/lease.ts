@@ -1,4 +1,5 @@
 import { MillraceError } from '../errors.js';
+import { clockMs } from '../runtime.js';
 import type { QueueMessage, WorkContext } from './handler.js';
 import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
@@ -86,7 +87,7 @@ export class Lease {
 
   /** Whether it has run out, or Millrace has refused to extend it. */
   get isLost(): boolean {
-    if (performance.now() >= this.#endsAt) this.#lose();
+    if (clockMs() >= this.#endsAt) this.#lose();
     return this.#state === 'lost';
   }
 

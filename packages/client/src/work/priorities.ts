@@ -1,4 +1,5 @@
 import type { Connection } from '../connection.js';
+import { clockMs } from '../runtime.js';
 import type { Received, Receiver } from './receiver.js';
 
 /** The other queues wait this long for a response. Millrace may first read for 2 s. */
@@ -119,12 +120,12 @@ export class Priorities<Data> {
   }
 
   async #take(queue: QueueState<Data>, max: number): Promise<Received<Data> | undefined> {
-    const askedAt = performance.now();
+    const askedAt = clockMs();
     queue.isOwedTurn = false;
     try {
       const received = await queue.receiver.take(max);
       const { length } = received.messages;
-      queue.tookMs = performance.now() - askedAt;
+      queue.tookMs = clockMs() - askedAt;
       queue.failures = 0;
       queue.pass += length / (queue.receiver.queue.weight ?? Infinity);
       // A short response proves nothing, because Millrace also limits its bytes.

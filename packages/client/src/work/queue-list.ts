@@ -1,5 +1,5 @@
 import { requireThat, type Logger } from '../errors.js';
-import { known } from '../options.js';
+import { isString, known } from '../options.js';
 import { DEFINITION, type QueueDefinition } from './ensure-queue.js';
 import type { QueueMessage } from './handler.js';
 
@@ -23,12 +23,12 @@ export function definitionIn(fields: Partial<QueueDefinition>): QueueDefinition 
 /** The queues in the arguments of `work`. @throws MillraceError CLIENT.ARGUMENT_INVALID */
 export function listOf(queues: WorkQueues, options: Partial<QueueDefinition>): WorkQueue[] {
   const definition = definitionIn(options);
-  if (typeof queues === 'string') return [{ id: queues, ...definition }];
+  if (isString(queues)) return [{ id: queues, ...definition }];
   requireThat(Array.isArray(queues) && queues.length > 0, 'Pass a queue id, or a list of queues.');
   // Queues with the same definition would each deliver every event.
   requireThat(!definition, 'Define each queue in the list, as in [{ id, topic }, { id, topic }].');
   const list = queues.map((each): WorkQueue =>
-    typeof each === 'string' ? { id: each } : known(each, 'id', 'weight', ...DEFINITION),
+    isString(each) ? { id: each } : known(each, 'id', 'weight', ...DEFINITION),
   );
   requireThat(new Set(list.map(({ id }) => id)).size === list.length, 'Name each queue once.');
   requireThat(

@@ -1,4 +1,6 @@
 import { requireThat, type Logger } from '../errors.js';
+import { requireCount } from '../options.js';
+import { clockMs } from '../runtime.js';
 import type { QueueMessage, WorkHandler } from './handler.js';
 import type { Settlement } from './settler.js';
 
@@ -20,10 +22,7 @@ export class Router<Data> {
 
   /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
   constructor(handlers: Handlers<Data>, logger: Logger, seconds = 3_600) {
-    requireThat(
-      Number.isInteger(seconds) && seconds >= 0 && seconds <= MAX_UNHANDLED_SECONDS,
-      `Set unhandledSeconds to an integer from 0 to ${MAX_UNHANDLED_SECONDS}.`,
-    );
+    requireCount('unhandledSeconds', seconds, MAX_UNHANDLED_SECONDS);
     this.#logger = logger;
     this.#seconds = seconds;
     if (typeof handlers === 'function') this.handlerOf = () => handlers;
@@ -43,8 +42,8 @@ export class Router<Data> {
   decline(queue: string, { event }: QueueMessage): Settlement {
     const type = JSON.stringify(String(event.type).slice(0, 120));
     const reason = `The worker of "${queue}" has no handler for the type ${type}.`;
-    if (performance.now() - this.#warnedAt >= WARN_EVERY_MS) {
-      this.#warnedAt = performance.now();
+    if (clockMs() - this.#warnedAt >= WARN_EVERY_MS) {
+      this.#warnedAt = clockMs();
       this.#warned.clear();
     }
     if (this.#warned.size < MAX_WARNINGS && !this.#warned.has(reason)) {

@@ -1,6 +1,8 @@
 import type { Call, Connection } from '../connection.js';
 import { MillraceError } from '../errors.js';
+import { QUEUE } from '../paths.js';
 import { unexpectedResponse } from '../request-errors.js';
+import { clockMs } from '../runtime.js';
 import { SERVER_TOO_OLD } from '../server-version.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
@@ -138,7 +140,7 @@ export class Settler {
 
   /** Settles the receipts that get a final result, and throws if others remain. */
   async #attempt({ verb, ...fields }: ReturnType<typeof joined>, batch: Pending[]): Promise<void> {
-    const sentAt = performance.now();
+    const sentAt = clockMs();
     let body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     if (batch[0]!.entry)
       body = `${body.slice(0, -1)},"results":[${batch.map(({ entry }) => entry)}]}`;
@@ -148,7 +150,7 @@ export class Settler {
     const call = {
       ...this.#queue,
       method: 'POST',
-      path: `/v1/queues/{id}/${verb}`,
+      path: `${QUEUE}/${verb}`,
       body,
       timeoutMs,
     };

@@ -1,5 +1,7 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
+import { requireCount } from '../options.js';
+import { clockMs } from '../runtime.js';
 import { nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
 import { Alarm } from './alarm.js';
@@ -89,10 +91,7 @@ export class Worker<Data> {
     const { concurrency = 1, prefetch = 0, timeoutSeconds = Infinity, signal } = this.#options;
     this.#router = new Router(handlers, this.#connection.logger, this.#options.unhandledSeconds);
     this.setConcurrency(concurrency);
-    requireThat(
-      Number.isInteger(prefetch) && prefetch >= 0 && prefetch <= MAX_MESSAGES,
-      `Set prefetch to an integer from 0 to ${MAX_MESSAGES}.`,
-    );
+    requireCount('prefetch', prefetch, MAX_MESSAGES);
     // Millrace accepts 0, but every worker would then run the same message.
     requireThat(this.#options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
     requireThat(
@@ -161,7 +160,7 @@ export class Worker<Data> {
     for (let failures = 0; !this.#isStopping;) {
       try {
         const mayPrefetch = receiver.mayPrefetch && this.#withoutPrefetch.size === 0;
-        const ahead = mayPrefetch ? receiver.prefetch.count(performance.now()) : 0;
+        const ahead = mayPrefetch ? receiver.prefetch.count(clockMs()) : 0;
         const room = this.#concurrency + ahead - this.#jobs.size;
         if (this.#places > 0 && room + receiver.keptAcks > 0) await this.#receive(receiver, room);
         else {
@@ -184,7 +183,7 @@ export class Worker<Data> {
       // The concurrency may have changed meanwhile.
       room = this.#concurrency;
     }
-    const askedAt = performance.now();
+    const askedAt = clockMs();
     const isWorking = this.#jobs.size > receiver.keptAcks;
     const received = await receiver.receive(room, this.#places, isWorking);
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
@@ -209,7 +208,7 @@ export class Worker<Data> {
       onError: (error) => this.#fail(error),
       onFree: () => this.#wake(),
       onResponse: (receiver, received) => {
-        for (const job of this.#acceptAll(receiver, received, performance.now()))
+        for (const job of this.#acceptAll(receiver, received, clockMs()))
           this.#finish(job, { verb: 'release' });
         this.#wake();
       },
@@ -218,7 +217,7 @@ export class Worker<Data> {
     while (!this.#isStopping) {
       const free = this.#places - priorities.reserved;
       if (free > 0 && priorities.hasNext) {
-        const askedAt = performance.now();
+        const askedAt = clockMs();
         const turn = await priorities.next(free);
         if (turn) await this.#startAll(this.#acceptAll(...turn, askedAt));
       } else await this.#change();
@@ -229,7 +228,7 @@ export class Worker<Data> {
 
   #acceptAll(receiver: Receiver<Data>, received: Received<Data>, askedAt: number): Job<Data>[] {
     this.#noteStall(receiver.queue.id, received);
-    const receivedAt = performance.now();
+    const receivedAt = clockMs();
     const holder: LeaseHolder = {
       settler: receiver.settler,
       onChange: this.#onLeaseChange,
@@ -291,16 +290,16 @@ export class Worker<Data> {
   async #startInTurn(jobs: Job<Data>[]): Promise<void> {
     const prefetched = jobs.slice(Math.max(0, this.#places));
     this.#limitWaiting(prefetched);
-    let turnEndsAt = prefetched.length > 0 ? performance.now() + TURN_MS : Infinity;
+    let turnEndsAt = prefetched.length > 0 ? clockMs() + TURN_MS : Infinity;
     for (const job of jobs) {
       // A lower concurrency has taken its place.
       if (this.#places <= 0 && job.giveUpAt === Infinity)
         this.#limitWaiting(jobs.slice(jobs.indexOf(job)));
       while (this.#places <= 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
-      let now = performance.now();
+      let now = clockMs();
       if (now > turnEndsAt) {
         await nextTurn();
-        now = performance.now();
+        now = clockMs();
         turnEndsAt = now + TURN_MS;
       }
       if (job.lease.extendIfDue(now)) {
@@ -324,7 +323,7 @@ export class Worker<Data> {
   #start(job: Job<Data>): void {
     const { message, lease } = job;
     if (!this.#isOpen(job)) return;
-    const now = performance.now();
+    const now = clockMs();
     if (now >= job.giveUpAt) return this.#giveUp(job);
     if (lease.isLost || this.#isStopping) return this.#finish(job, { verb: 'release' });
     job.startedAt = now;
@@ -367,7 +366,7 @@ export class Worker<Data> {
     if (!this.#isOpen(job)) return;
     if (job.startedAt !== undefined) {
       this.#places += 1;
-      job.receiver.prefetch.finished(job.startedAt, performance.now());
+      job.receiver.prefetch.finished(job.startedAt, clockMs());
     }
     const { isLost } = job.lease;
     job.lease.end();
@@ -387,8 +386,7 @@ export class Worker<Data> {
       resolve: (_, { resultError }) => {
         if (resultError) this.#notify(valueDropped(resultError), job.message);
         // It counts as a quick job, so that prefetch gets past many of them.
-        if ('unhandledSeconds' in settlement)
-          job.receiver.prefetch.finished(performance.now(), performance.now());
+        if ('unhandledSeconds' in settlement) job.receiver.prefetch.finished(clockMs(), clockMs());
         this.#remove(job);
       },
       reject: (error) => {
@@ -439,12 +437,12 @@ export class Worker<Data> {
   }
 
   #giveUpAfter(job: Job<Data>, seconds: number): void {
-    job.giveUpAt = performance.now() + seconds * 1000;
+    job.giveUpAt = clockMs() + seconds * 1000;
     this.#alarm.setBy(job.giveUpAt);
   }
 
   #checkDeadlines(): void {
-    const now = performance.now();
+    const now = clockMs();
     let next = Infinity;
     for (const job of this.#jobs) {
       if (now >= job.giveUpAt) this.#giveUp(job);
@@ -461,7 +459,7 @@ export class Worker<Data> {
       return job.result.reject(leaseLost());
     }
     if (job.startedAt === undefined) {
-      job.receiver.prefetch.missed(job.giveUpAt, performance.now());
+      job.receiver.prefetch.missed(job.giveUpAt, clockMs());
       return this.#finish(job, { verb: 'release' });
     }
     const error = timedOut(this.#timeoutSecondsOf(job.message));

@@ -1,0 +1,5 @@
+/** The paths of the resources whose routes several files call. */
+export const TOPIC = '/v1/topics/{topic}';
+export const SUBSCRIPTION = '/v1/subscriptions/{id}';
+export const QUEUE = '/v1/queues/{id}';
+export const STREAM = '/v1/streams/{id}';
