@@ -11,7 +11,7 @@ export class Committer {
   readonly #connection: Connection;
   readonly #id: string;
   /** Whether partitions of the present assignment have gone to another reader, or were moved. */
-  outdated = false;
+  outdated: boolean;
   /** The error that stopped the commits. */
   failure: unknown;
   #handled: string | undefined;
@@ -25,6 +25,7 @@ export class Committer {
   constructor(connection: Connection, id: string) {
     this.#connection = connection;
     this.#id = id;
+    this.outdated = false;
   }
 
   /** Notes that the reader got partitions. Rejections of earlier cursors say nothing about them. */

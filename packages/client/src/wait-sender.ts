@@ -74,15 +74,18 @@ function holding(waits: OpenWait[]): [left: Map<string, OpenWait>, signal: Abort
 
 /** Sends the waits of one route. A new wait never queues behind a request that is under way. */
 class WaitSender {
-  users = 0;
+  users: number;
+  readonly #connection: Connection;
+  readonly #route: Route;
   readonly #unsent = new Set<OpenWait>();
   #isGathering = false;
   #smallRequests = 0;
 
-  constructor(
-    private readonly connection: Connection,
-    private readonly route: Route,
-  ) {}
+  constructor(connection: Connection, route: Route) {
+    this.users = 0;
+    this.#connection = connection;
+    this.#route = route;
+  }
 
   add(wait: OpenWait): void {
     this.#unsent.add(wait);
@@ -101,7 +104,7 @@ class WaitSender {
   }
 
   async #send(waits: OpenWait[]): Promise<void> {
-    const { topic, subscriptions, isLast } = this.route;
+    const { topic, subscriptions, isLast } = this.#route;
     const [left, signal] = holding(waits);
     const small = Number(waits.length < PER_REQUEST / 2);
     const isShort = small && this.#smallRequests >= FEW_REQUESTS;
@@ -113,7 +116,7 @@ class WaitSender {
     this.#smallRequests += small;
     try {
       const options = { params: { topic }, body, signal, retry: false };
-      const { data } = await request(this.connection, 'POST', WAITS, options).finally(
+      const { data } = await request(this.#connection, 'POST', WAITS, options).finally(
         () => (this.#smallRequests -= small),
       );
       const refused: OpenWait[] = [];
@@ -124,7 +127,7 @@ class WaitSender {
         left.delete(wait.id);
         const error =
           problem &&
-          errorOfProblem(this.connection.url, { ...problem, problem, retryAfterMs: 1000 });
+          errorOfProblem(this.#connection.url, { ...problem, problem, retryAfterMs: 1000 });
         if (!error) wait.onAnswer(answer);
         else if (!error.transient) wait.onError(error);
         else if (refused.push(wait) === 1) refusal = error;
@@ -142,7 +145,7 @@ class WaitSender {
     if (waits.length === 0) return;
     const [left, signal] = holding(waits);
     const attempt = Math.max(...waits.map((wait) => (wait.failures += 1)));
-    await this.connection.backOff(error, attempt, signal).then(
+    await this.#connection.backOff(error, attempt, signal).then(
       () => left.forEach((wait) => this.add(wait)),
       (final) => left.forEach((wait) => wait.onError(final)),
     );

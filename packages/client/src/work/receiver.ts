@@ -43,7 +43,7 @@ export class Receiver<Data> {
   readonly settler: Settler;
   readonly prefetch: Prefetch;
   /** Whether Millrace has allowed prefetch with its last messages. */
-  mayPrefetch = false;
+  mayPrefetch: boolean;
   readonly #connection: Connection;
   readonly #leaseSeconds: number | undefined;
   readonly #alarm = new Alarm(() => this.#endDelay());
@@ -70,6 +70,7 @@ export class Receiver<Data> {
     this.#connection = connection;
     this.settler = settler;
     this.queue = queue;
+    this.mayPrefetch = false;
     const onPause = (lateMs: number): void =>
       connection.logger.warn(
         `A blocked event loop has held up jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal here, set prefetch to 0.`,
