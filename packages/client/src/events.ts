@@ -182,7 +182,7 @@ export function encodeEvent(
     throw eventInvalid(
       isOption(unknown) || unknown === 'replace'
         ? `"${unknown}" is an option of ${unknown === 'idempotencyKey' ? 'publish' : 'schedule'}(topic, event, options)`
-        : `"${unknown}" is unknown. Put it into "data", or into "extensions" as "${unknown.toLowerCase()}"`,
+        : `"${unknown}" is unknown. Put it in "data", or in "extensions" as "${unknown.toLowerCase()}"`,
     );
   if (uniqueKey !== undefined) {
     if (!isString(uniqueKey) || !uniqueKey)

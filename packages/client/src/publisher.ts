@@ -118,7 +118,7 @@ export class Publisher {
     requireThat(
       idempotencyKey === undefined ||
         (isString(idempotencyKey) && IDEMPOTENCY_KEY.test(idempotencyKey)),
-      '"idempotencyKey" must be a text of visible ASCII characters, without spaces.',
+      '"idempotencyKey" must be visible ASCII text without spaces.',
     );
     // With a key, Millrace makes the id. A random one would give a repeated call another body, which
     // Millrace refuses. The key itself would give a later event the old message id.

@@ -11,14 +11,14 @@ const MAX_EVENT_BYTES = 16 * 1024 * 1024 - 2;
 const MAX_DELAY_SECONDS = 604_800;
 
 const TOPIC = /^(?!\.\.?$|__|millrace\.)[\w.-]{1,249}$/;
-const RESERVED_SOURCE = /^\/(?:millrace|schedules|sources|sqs)\//;
+const RESERVED_SOURCE = /^\/(millrace|schedules|sources|sqs)\//;
 const RESERVED_EXTENSION =
-  /^(?:deadletter(?:source|deliveries)|millrace(?:decode|transform)error|sqsdeduplicationid)$/;
+  /^(deadletter(source|deliveries)|millrace(decode|transform)error|sqsdeduplicationid)$/;
 const MEDIA_TYPE =
-  /^(?!application\/cloudevents)[\w!#$&^.+'*`|~%-]+\/[\w!#$&^.+'*`|~%-]+(?:\s*;.*)?$/i;
-const JSON_TYPE = /^(?:application\/json|text\/json|[^;]+\+json)\s*(?:;|$)/i;
+  /^(?!application\/cloudevents)[\w!#$&^.+'*`|~%-]+\/[\w!#$&^.+'*`|~%-]+(\s*;.*)?$/i;
+const JSON_TYPE = /^(application\/|text\/|[^;]+\+)json\s*(;|$)/i;
 const DATE_TIME =
-  /^(\d{4}-\d\d-\d\d)T(?:[01]\d|2[0-3]):[0-5]\d:(?:[0-5]\d|60)(?:\.\d+)?(?:Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/i;
+  /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3]):[0-5]\d:([0-5]\d|60)(\.\d+)?(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$/i;
 
 const NAME = String.raw`\w\-.~!$&'()*+,;=%`;
 const SCHEME = String.raw`[A-Za-z][A-Za-z\d+.-]*:`;
@@ -51,7 +51,7 @@ const textRules = new Map<string, Rule>([
   ...['id', 'type', 'subject', 'partitionkey', 'tenant'].map((name) => [name, notEmpty] as const),
   ['source', ['a URI-reference, such as /shop', isUriAfter(`(?:${SCHEME}|(?![^/?#]*:))`)]],
   ['dataschema', ['an absolute URI', isUriAfter(SCHEME)]],
-  ['time', ['a Date, or a date-time as in RFC 3339', isDateTime]],
+  ['time', ['a Date or an RFC 3339 date-time', isDateTime]],
   ['datacontenttype', ['the media type of the data', (text) => MEDIA_TYPE.test(text)]],
 ]);
 
@@ -97,7 +97,7 @@ export function checkEvent(topic: string, json: string, extensions?: object): vo
   if (Buffer.byteLength(json) > MAX_EVENT_BYTES) throw eventInvalid('it is larger than 16 MiB');
   for (const [name, value] of Object.entries(extensions ?? {})) {
     if (value !== undefined && (!/^[a-z\d]+$/.test(name) || name === 'data'))
-      throw eventInvalid(`"${name}" is no name for an extension. Use only lower-case a-z and 0-9`);
+      throw eventInvalid(`"${name}" is no extension name. Use only lower-case a-z and 0-9`);
   }
   const event = JSON.parse(json) as Record<string, unknown>;
   const { data: _data, data_base64: _bytes, ...attributes } = event;

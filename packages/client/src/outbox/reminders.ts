@@ -39,7 +39,7 @@ function rowOf(topic: string, event: Record<string, string | undefined>): unknow
     [id, source, type, partitionkey, tenant].every((name) => Buffer.byteLength(name ?? '') <= 1024),
     'The id, source, type, key and tenant of a scheduled event may have at most 1024 bytes.',
   );
-  requireThat(!('replace' in event), '"replace" is an option, and no extension.');
+  requireThat(!('replace' in event), '"replace" is an option, not an extension.');
   return [topic, id, JSON.stringify(event), tenant ?? '', source ?? null, crypto.randomUUID()];
 }
 

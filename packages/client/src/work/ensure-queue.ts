@@ -138,7 +138,7 @@ export async function ensureQueue(
   const { signal, ...definition } = known(options, ...DEFINITION, 'signal');
   requireThat(
     definition.topic && isString(definition.topic),
-    'Set topic to the name of a topic, so that the queue can be created.',
+    "Set topic to a topic's name to create the queue.",
   );
   const { route } = routesOf(connection);
   for (let round = 0; ; round += 1) {

@@ -123,7 +123,7 @@ export class RetryMessage extends MillraceError {
   constructor(delaySeconds: number, reason?: string) {
     super(
       RETRY_REQUESTED,
-      reason || `The handler asked for another try in ${Math.ceil(delaySeconds)} s.`,
+      reason || `The handler asked for a retry in ${Math.ceil(delaySeconds)} s.`,
     );
     requireThat(
       Number.isFinite(delaySeconds) && delaySeconds >= 0,

@@ -12,11 +12,9 @@ const WATCH_EVERY_MS = 3_000;
 
 /** The error for a lease that has ended without a result. */
 export const leaseLost = (cause?: unknown): MillraceError =>
-  new MillraceError(
-    'CLIENT.LEASE_LOST',
-    'The lease has ended, so the message may be delivered again.',
-    { cause },
-  );
+  new MillraceError('CLIENT.LEASE_LOST', 'The lease has ended, so the message may come again.', {
+    cause,
+  });
 
 /** Lets a signal call `check` before it answers. No timer fires while synchronous code runs. */
 function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {

@@ -34,7 +34,7 @@ export function listOf(queues: WorkQueues, options: Partial<QueueDefinition>): W
   requireThat(
     list.every(({ weight }) => weight === undefined) ||
       list.every(({ weight }) => Number.isFinite(weight) && weight! > 0),
-    'Give every queue a weight above 0, or give none a weight.',
+    'Give each queue a weight above 0, or none a weight.',
   );
   return list;
 }

@@ -49,7 +49,7 @@ export class Router<Data> {
     if (this.#warned.size < MAX_WARNINGS && !this.#warned.has(reason)) {
       this.#warned.add(reason);
       this.#logger.warn(
-        `${reason} Such jobs wait ${this.#seconds} s for another worker, and then become dead letters.`,
+        `${reason} Such jobs wait ${this.#seconds} s for another worker, then become dead letters.`,
       );
     }
     return { verb: 'release', reason, unhandledSeconds: this.#seconds };
