@@ -129,16 +129,14 @@ function typeOrmAdapter(db: Traits, source: Traits): Adapter {
 }
 
 /** @param transaction null stays out of a transaction in Sequelize's CLS namespace */
-function sequelizeAdapter(root: Traits, transaction: Traits | null): Adapter {
-  return {
-    async run(sql, values) {
-      // With `bind`, Sequelize turns `$$` into `$`. By default, it would log each poll of a relay.
-      const options = { transaction, bind: values.length > 0 && values, logging: false };
-      return ((await root.query(sql, options)) as unknown[])[0];
-    },
-    transaction: !transaction?.finished && transaction,
-  };
-}
+const sequelizeAdapter = (root: Traits, transaction: Traits | null): Adapter => ({
+  async run(sql, values) {
+    // With `bind`, Sequelize turns `$$` into `$`. By default, it would log each poll of a relay.
+    const options = { transaction, bind: values.length > 0 && values, logging: false };
+    return ((await root.query(sql, options)) as unknown[])[0];
+  },
+  transaction: !transaction?.finished && transaction,
+});
 
 /** @param root the object that `outbox` or `inbox` has got, which a wrapper's transaction is not */
 function adapterOf(given: Database | Transaction, root: Database): Adapter {

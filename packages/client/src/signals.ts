@@ -32,8 +32,8 @@ export function onAbort(signal: AbortSignal | undefined, callback: () => void): 
 }
 
 /** Resolves after the time, or as soon as the signal aborts. */
-export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
+export const sleep = (ms: number, signal?: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
     const timer = setTimeout(() => {
       cancel();
       resolve();
@@ -43,7 +43,6 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
       resolve();
     });
   });
-}
 
 /** Taken at the import, so that workers go on when a test of the application fakes the timers. */
 const realImmediate = globalThis.setImmediate as typeof setImmediate | undefined;
@@ -58,12 +57,11 @@ export const nextTurn = (): Promise<void> =>
   });
 
 /** Awaits work that may ignore the signal. @throws the signal's reason as soon as it aborts */
-export function abortable<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
+export const abortable = <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> =>
+  new Promise((resolve, reject) => {
     const cancel = onAbort(signal, () => reject(signal!.reason));
     void work.then(resolve, reject).then(cancel);
   });
-}
 
 /** Awaits work that ends with the controller's signal, and aborts it if it takes too long. */
 export async function within<T>(ms: number, limit: AbortController, work: Promise<T>): Promise<T> {
