@@ -1,4 +1,4 @@
-import { Committer } from './committer.js';
+import { committerOf } from './committer.js';
 import type { Call, Connection } from './connection.js';
 import { obey, type Line, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
@@ -28,7 +28,7 @@ export async function* subscribe<Data>(
   options: ReadOptions,
 ): AsyncGenerator<Message<Data>, void> {
   const { signal } = options;
-  const commits = new Committer(connection, id);
+  const commits = committerOf(connection, id);
   const closing = new AbortController();
   let cursor: string | undefined;
   let inHand = false;

@@ -2,9 +2,9 @@ import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
 import { QUEUE } from '../paths.js';
 import { clockMs, hostAndPid } from '../runtime.js';
-import { Alarm } from './alarm.js';
+import { alarmFor } from './alarm.js';
 import type { QueueMessage, QueueStall, WorkOptions } from './handler.js';
-import { Prefetch } from './prefetch.js';
+import { prefetchOf, type Prefetch } from './prefetch.js';
 import type { WorkQueue } from './queue-list.js';
 import { conclude, MAX_MESSAGES, type Pending, type Result, type Settler } from './settler.js';
 
@@ -46,7 +46,7 @@ export class Receiver<Data> {
   mayPrefetch: boolean;
   readonly #connection: Connection;
   readonly #leaseSeconds: number | undefined;
-  readonly #alarm = new Alarm(() => this.#endDelay());
+  readonly #alarm = alarmFor(() => this.#endDelay());
   readonly #kept: Pending[] = [];
   #workerName: string | undefined;
   #keptSince = 0;
@@ -75,7 +75,7 @@ export class Receiver<Data> {
       connection.logger.warn(
         `A blocked event loop has delayed jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal, set prefetch to 0.`,
       );
-    this.prefetch = new Prefetch(onPause, prefetch);
+    this.prefetch = prefetchOf(onPause, prefetch);
     this.#leaseSeconds = leaseSeconds;
     this.#workerName = workerName;
   }

@@ -4,13 +4,13 @@ import { requireCount } from '../options.js';
 import { clockMs } from '../runtime.js';
 import { nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
-import { Alarm } from './alarm.js';
+import { alarmFor } from './alarm.js';
 import { ensureQueue } from './ensure-queue.js';
 import { settlementFor } from './failure.js';
 import type { QueueMessage, WorkOptions } from './handler.js';
 import { handlerEnded, type Job } from './job.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
-import { OverdueHandlers } from './overdue-handlers.js';
+import { overdueHandlers } from './overdue-handlers.js';
 import { START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
 import {
@@ -22,7 +22,7 @@ import {
 } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
-import { Router, type Handlers } from './router.js';
+import { routerOf, type Handlers, type Router } from './router.js';
 import { MAX_MESSAGES, Settler, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
@@ -54,9 +54,9 @@ export class Worker<Data> {
   readonly #withoutPrefetch = new Set<Job<Data>>();
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
-  readonly #alarm = new Alarm(() => this.#checkDeadlines());
+  readonly #alarm = alarmFor(() => this.#checkDeadlines());
   readonly #failures: unknown[] = [];
-  readonly #overdue = new OverdueHandlers();
+  readonly #overdue = overdueHandlers();
   readonly #warned = new Set<string>();
   readonly #stallReasons = new Map<string, string | undefined>();
   /** One for each queue. */
@@ -89,7 +89,7 @@ export class Worker<Data> {
   /** Works until the signal or a lasting error, and then finishes its messages. */
   async run(handlers: Handlers<Data>): Promise<void> {
     const { concurrency = 1, prefetch = 0, timeoutSeconds = Infinity, signal } = this.#options;
-    this.#router = new Router(handlers, this.#connection.logger, this.#options.unhandledSeconds);
+    this.#router = routerOf(handlers, this.#connection.logger, this.#options.unhandledSeconds);
     this.setConcurrency(concurrency);
     requireCount('prefetch', prefetch, MAX_MESSAGES);
     // Millrace accepts 0, but every worker would then run the same message.
