@@ -321,7 +321,7 @@ export class Worker<Data> {
   }
 
   #start(job: Job<Data>): void {
-    const { message, lease } = job;
+    const { message, lease, receiver } = job;
     if (!this.#isOpen(job)) return;
     const now = clockMs();
     if (now >= job.giveUpAt) return this.#giveUp(job);
@@ -329,9 +329,9 @@ export class Worker<Data> {
     job.startedAt = now;
     this.#places -= 1;
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
-    const queue = job.receiver.queue.id;
+    const queue = receiver.queue.id;
     this.#overdue.check(queue, message, this.#connection.logger);
-    warnIfUngrouped(job.receiver.queue, message, this.#warned, this.#connection.logger);
+    warnIfUngrouped(receiver.queue, message, this.#warned, this.#connection.logger);
     job.isRunning = true;
     const failed = (error: unknown): void => {
       handlerEnded(job);
@@ -363,34 +363,36 @@ export class Worker<Data> {
 
   /** The first outcome of a job counts: a handler may return after its time is up. */
   #finish(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
+    const { lease, startedAt } = job;
     if (!this.#isOpen(job)) return;
-    if (job.startedAt !== undefined) {
+    if (startedAt !== undefined) {
       this.#places += 1;
-      job.receiver.prefetch.finished(job.startedAt, clockMs());
+      job.receiver.prefetch.finished(startedAt, clockMs());
     }
-    const { isLost } = job.lease;
-    job.lease.end();
+    const { isLost } = lease;
+    lease.end();
     job.giveUpAt = Infinity;
     // After the end of a lease, only an ack can still count.
     if (isLost && settlement.verb !== 'ack') return this.#remove(job);
     if (this.#isStopping) this.#limitSaving(job);
-    if ('stack' in settlement) settlement.progress = job.lease.finalProgress();
+    if ('stack' in settlement) settlement.progress = lease.finalProgress();
     this.#settle(job, settlement, entry);
   }
 
   #settle(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
+    const { message, receiver } = job;
     job.result = {
-      receipt: job.message.receipt,
+      receipt: message.receipt,
       isOpen: true,
       entry,
       resolve: (_, { resultError }) => {
-        if (resultError) this.#notify(valueDropped(resultError), job.message);
+        if (resultError) this.#notify(valueDropped(resultError), message);
         // It counts as a quick job, so that prefetch gets past many of them.
-        if ('unhandledSeconds' in settlement) job.receiver.prefetch.finished(clockMs(), clockMs());
+        if ('unhandledSeconds' in settlement) receiver.prefetch.finished(clockMs(), clockMs());
         this.#remove(job);
       },
       reject: (error) => {
-        this.#notify(error, job.message);
+        this.#notify(error, message);
         const status = (error as MillraceError | undefined)?.status;
         if (status === 400 && 'stack' in settlement) {
           const { verb, reason, progress } = settlement;
@@ -411,10 +413,10 @@ export class Worker<Data> {
         else this.#remove(job);
       },
     };
-    if (settlement.verb === 'ack' && !entry) job.receiver.ack(job.result);
+    if (settlement.verb === 'ack' && !entry) receiver.ack(job.result);
     else {
-      job.receiver.settler.send(settlement, job.result);
-      if (settlement.verb !== 'release') job.freePlace ??= this.#priorities?.reserve(job.receiver);
+      receiver.settler.send(settlement, job.result);
+      if (settlement.verb !== 'release') job.freePlace ??= this.#priorities?.reserve(receiver);
     }
     this.#wake();
   }
