@@ -7,7 +7,7 @@ const COMMIT_EVERY_MS = 500;
 const LAST_COMMIT_MS = 5_000;
 
 /** Commits the newest handled cursor of a stream in the background. */
-export function committerOf(connection: Connection, id: string) {
+export const committerOf = (connection: Connection, id: string) => {
   const leaving = new AbortController();
   const limit = new AbortController();
   let handled: string | undefined;
@@ -81,4 +81,4 @@ export function committerOf(connection: Connection, id: string) {
     finish: (): Promise<void> => (finished ??= commitLast()),
   };
   return committer;
-}
+};

@@ -59,12 +59,12 @@ const MAX_BACKOFF_MS = 5_000;
 const MAX_RETRY_AFTER_MS = 3_600_000;
 const WARN_EVERY_MS = 10_000;
 
-function textOf(value: unknown): string {
+const textOf = (value: unknown): string => {
   if (value instanceof Date) return value.toISOString();
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
-}
+};
 
-function addressOf({ path, params, query, token }: Call): string {
+const addressOf = ({ path, params, query, token }: Call): string => {
   const filled = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => {
     const value = String(params?.[name] ?? '');
     // These would lead to another route.
@@ -76,16 +76,16 @@ function addressOf({ path, params, query, token }: Call): string {
   for (const [name, value] of Object.entries({ access_token: token, ...query }))
     if (value !== undefined) search.set(name, textOf(value));
   return `${filled}?${search}`.replace(/\?$/, '');
-}
+};
 
-function retryWarning(logger: Logger): (retry: Retry) => void {
+const retryWarning = (logger: Logger): ((retry: Retry) => void) => {
   let last = -Infinity;
   return ({ error, attempt }) => {
     if (clockMs() - last < WARN_EVERY_MS) return;
     last = clockMs();
     logger.warn(`${error.message} Retrying after attempt ${attempt} (${error.code}).`);
   };
-}
+};
 
 /** Sends requests to one Millrace, and holds the rules for repeating them. */
 export class Connection {

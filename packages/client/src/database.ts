@@ -110,7 +110,7 @@ interface Traits extends Prisma, Kysely, Drizzle, Pick<Knex, 'raw'> {
   getKysely(): Traits;
 }
 
-function typeOrmAdapter(db: Traits, source: Traits): Adapter {
+const typeOrmAdapter = (db: Traits, source: Traits): Adapter => {
   const runner = 'isTransactionActive' in db ? db : db.queryRunner;
   // typeorm-transactional makes this the manager of the caller's `@Transactional()`.
   const around = source.manager.queryRunner;
@@ -126,7 +126,7 @@ function typeOrmAdapter(db: Traits, source: Traits): Adapter {
     },
     transaction: runner?.isTransactionActive && runner,
   };
-}
+};
 
 /** @param transaction null stays out of a transaction in Sequelize's CLS namespace */
 const sequelizeAdapter = (root: Traits, transaction: Traits | null): Adapter => ({
@@ -139,7 +139,7 @@ const sequelizeAdapter = (root: Traits, transaction: Traits | null): Adapter => 
 });
 
 /** @param root the object that `outbox` or `inbox` has got, which a wrapper's transaction is not */
-function adapterOf(given: Database | Transaction, root: Database): Adapter {
+const adapterOf = (given: Database | Transaction, root: Database): Adapter => {
   // The proxies of nestjs-cls stand for any transaction. This returns the caller's current one.
   const db = (given?.valueOf?.() ?? given ?? {}) as Traits;
   if (db.$queryRawUnsafe)
@@ -194,7 +194,7 @@ function adapterOf(given: Database | Transaction, root: Database): Adapter {
       db.getTransactionStatus?.() !== 'I' &&
       db,
   };
-}
+};
 
 const queryOf =
   (adapter: Adapter): Query =>
@@ -211,7 +211,7 @@ export const wrongWrapper = (cause?: unknown): Error =>
  * Tries what wrappers get wrong: `$$`, the order of parameters, arrays, and the result's shape.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID, or the driver's error if Postgres is unavailable
  */
-export async function probe(query: Query): Promise<void> {
+export const probe = async (query: Query): Promise<void> => {
   await query('SELECT 1');
   const rows = await query('SELECT $$a$$')
     .then(() =>
@@ -221,13 +221,13 @@ export async function probe(query: Query): Promise<void> {
       throw wrongWrapper(error);
     });
   if (rows?.[0]?.text !== 'caa') throw wrongWrapper();
-}
+};
 
 /**
  * Returns the schema of the tables, and the ways to query them outside and inside a transaction.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID, also from `inside`
  */
-export function connect(database: Database, { schema }: TableOptions) {
+export const connect = (database: Database, { schema }: TableOptions) => {
   // Many libraries would run the query in the transaction of whoever happens to call.
   const root = outsideContext(() => adapterOf(database, database));
   const query: Query = (sql, values) => outsideContext(() => queryOf(root)(sql, values));
@@ -242,7 +242,7 @@ export function connect(database: Database, { schema }: TableOptions) {
     !isMikroOrm || config.get('schemaGenerator').ignoreSchema?.includes(own!),
     `Add "${own}" to schemaGenerator.ignoreSchema, or MikroORM will drop it.`,
   );
-  function inside(given: Transaction): { query: Query; transaction: object } {
+  const inside = (given: Transaction): { query: Query; transaction: object } => {
     const adapter = adapterOf(given, database);
     const { transaction } = adapter;
     requireThat(
@@ -250,9 +250,9 @@ export function connect(database: Database, { schema }: TableOptions) {
       'Pass an open transaction. The pool or root client belongs only in outbox() and inbox().',
     );
     return { query: queryOf(adapter), transaction };
-  }
+  };
   return { schema: own, query, inside };
-}
+};
 
 /** The name of a table in SQL. Without a schema, the search path decides. */
 export const tableIn = (schema: string | undefined, name: string): string =>
@@ -263,7 +263,7 @@ export const tableIn = (schema: string | undefined, name: string): string =>
  * need the right to create them, and for an index it would block the table's writers.
  * @param tables the SQL that creates each table, by the result of `tableIn`
  */
-export function creationOf(schema: string | undefined, tables: Record<string, string>): string {
+export const creationOf = (schema: string | undefined, tables: Record<string, string>): string => {
   const prefix = schema ? '' : "quote_ident(current_schema)||'.'||";
   const steps = Object.entries(tables).map(
     ([table, sql]) => `IF to_regclass(${prefix}'${table}') IS NULL THEN ${sql}; END IF;`,
@@ -274,4 +274,4 @@ export function creationOf(schema: string | undefined, tables: Record<string, st
 THEN CREATE SCHEMA "${schema}"; END IF;`);
   return `DO $$ BEGIN PERFORM pg_advisory_xact_lock(hashtext('millrace_outbox'));
 ${steps.join('\n')} END $$`;
-}
+};

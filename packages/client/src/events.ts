@@ -158,12 +158,12 @@ const isOption = (name: string): boolean => /^(publishAt|delaySeconds|idempotenc
  * @param options given only for a request to Millrace, which may have members beside attributes
  * @throws MillraceError CLIENT.EVENT_INVALID
  */
-export function encodeEvent(
+export const encodeEvent = (
   topic: string,
   event: NewEvent,
   id: string | undefined,
   options?: EventOptions,
-): string {
+): string => {
   const {
     type,
     source,
@@ -223,9 +223,9 @@ export function encodeEvent(
   } catch (error) {
     throw eventInvalid(messageOf(error), error);
   }
-}
+};
 
 /** Call it before you copy an event: the copy of a list is an object. @throws MillraceError */
-export function refuseList(event: NewEvent): void {
+export const refuseList = (event: NewEvent): void => {
   if (Array.isArray(event)) throw eventInvalid('it is a list. Make one call for each event');
-}
+};

@@ -51,7 +51,7 @@ const OVERLAP = 'Calls of once() in one transaction cannot overlap. Await each i
 /** The running call of each transaction. The savepoints of two calls would undo each other's work. */
 const running = new WeakMap<object, { isAlone: boolean }>();
 
-function statementsFor(schema?: string) {
+const statementsFor = (schema?: string) => {
   const table = tableIn(schema, 'millrace_inbox');
   return {
     setup: creationOf(schema, {
@@ -67,7 +67,7 @@ ON CONFLICT DO NOTHING RETURNING 1 AS marked`,
   SELECT ctid FROM ${table} WHERE expires_at < now() LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED))
 RETURNING 1) SELECT 1 FROM gone HAVING count(*) = ${SWEEP_ROWS}`,
   };
-}
+};
 
 /**
  * Returns the inbox of a database.
@@ -83,11 +83,11 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
   let nextSweep = 0;
 
   /** In the caller's transaction, it would cause serialization failures. */
-  async function sweep(): Promise<void> {
+  const sweep = async (): Promise<void> => {
     if (clockMs() < nextSweep) return;
     do nextSweep = clockMs() + SWEEP_EVERY_MS;
     while ((await outside(sql.sweep)).length > 0);
-  }
+  };
 
   return {
     async setup(...surplus) {

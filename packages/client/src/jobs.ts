@@ -53,12 +53,12 @@ export interface FollowOptions {
 }
 
 /** The parts of a request that name a job. */
-export function addressOf(queue: string, job: JobRef) {
+export const addressOf = (queue: string, job: JobRef) => {
   const named: Exclude<JobRef, string> = typeof job === 'object' ? job : { id: job };
   const { id, eventId = id, source, partition, offset } = named;
   const tenant = named.tenant ?? undefined;
   return { params: { id: queue, eventId }, query: { source, tenant, partition, offset } };
-}
+};
 
 /** See `Millrace.followJob`. */
 export async function* followJob(

@@ -73,7 +73,7 @@ const allocate =
   (globalThis as { Buffer?: { allocUnsafeSlow(length: number): Uint8Array } }).Buffer
     ?.allocUnsafeSlow ?? ((length: number) => new Uint8Array(length));
 
-function concat(parts: readonly Uint8Array[]): Uint8Array {
+const concat = (parts: readonly Uint8Array[]): Uint8Array => {
   const all = allocate(parts.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const part of parts) {
@@ -81,4 +81,4 @@ function concat(parts: readonly Uint8Array[]): Uint8Array {
     at += part.length;
   }
   return all;
-}
+};

@@ -21,7 +21,7 @@ type Move = (
 export type Management = ReturnType<typeof managementOf>;
 
 /** See `Management`. */
-export function managementOf(connection: Connection) {
+export const managementOf = (connection: Connection) => {
   const { route, withBody, list } = routesOf(connection);
   return {
     topics: {
@@ -103,4 +103,4 @@ export function managementOf(connection: Connection) {
       revoke: route('DELETE', '/v1/keys/{id}', NO_QUERY),
     },
   };
-}
+};

@@ -7,25 +7,25 @@ export const isString = (value: unknown): value is string => typeof value === 's
  * Rejects a misspelt option, which would silently leave its default in place.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
-export function known<Options extends object>(
+export const known = <Options extends object>(
   options: Options,
   ...names: (keyof Options & string)[]
-): Options {
+): Options => {
   const invalid = (why: string) => argumentInvalid(`${why} The options are ${names.join(', ')}.`);
   if (!options || typeof options !== 'object') throw invalid('Pass the options as an object.');
   for (const name of Object.keys(options))
     if (!(names as string[]).includes(name)) throw invalid(`"${name}" is unknown.`);
   return options;
-}
+};
 
 /**
  * Rejects arguments after the last one, which are mostly options that the function does not have.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
-export function noMore(surplus: readonly unknown[], advice = ''): void {
+export const noMore = (surplus: readonly unknown[], advice = ''): void => {
   const isEmpty = surplus.every((each) => each === undefined);
   requireThat(isEmpty, `The call has too many arguments.${advice}`);
-}
+};
 
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID, unless the option is an integer from 0 to `max` */
 export const requireCount = (name: string, value: number, max: number): void =>

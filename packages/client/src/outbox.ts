@@ -82,10 +82,10 @@ export function outbox<Client extends Pick<Millrace, 'publish'>>(
   const sql = statementsFor(schema);
   const limitedQuery = withTimeLimit(query);
   const checkOld = () => checkOldTables(limitedQuery, schema);
-  function addReminder(transaction: Transaction, row: unknown[]): Promise<unknown> {
+  const addReminder = (transaction: Transaction, row: unknown[]): Promise<unknown> => {
     requireThat('connection' in millrace, 'For reminders, pass the client itself to outbox().');
     return inside(transaction).query(sql.reminders.add, row);
-  }
+  };
   return {
     async setup(...surplus) {
       noMore(surplus);

@@ -31,7 +31,7 @@ const FIELDS = [
  * Returns CLIENT.SERVER_TOO_OLD if the server's age explains the error, and else the error itself.
  * @param path the request's path, with its `{name}` not filled in
  */
-export function explainAge(error: MillraceError, path: string, method = 'GET'): MillraceError {
+export const explainAge = (error: MillraceError, path: string, method = 'GET'): MillraceError => {
   const { code, status, problem } = error;
   const { attribute, fields = [attribute], apiRevision } = problem;
   let feature: string | undefined;
@@ -48,4 +48,4 @@ export function explainAge(error: MillraceError, path: string, method = 'GET'): 
     `"${feature}" needs Millrace ${VERSION} or newer (${method} ${path}). Upgrade the server.`,
     { status, problem: { ...problem, feature, requiredVersion: VERSION }, cause: error },
   );
-}
+};

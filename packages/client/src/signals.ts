@@ -19,7 +19,7 @@ const callbacks = new WeakMap<AbortSignal, Set<() => void>>();
  * Node warns about more than ten.
  * @returns a function that cancels the callback
  */
-export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
+export const onAbort = (signal: AbortSignal | undefined, callback: () => void): (() => void) => {
   if (signal?.aborted) callback();
   if (signal === undefined || signal.aborted) return () => {};
   const waiting = callbacks.get(signal) ?? new Set();
@@ -29,7 +29,7 @@ export function onAbort(signal: AbortSignal | undefined, callback: () => void): 
   }
   waiting.add(callback);
   return () => void waiting.delete(callback);
-}
+};
 
 /** Resolves after the time, or as soon as the signal aborts. */
 export const sleep = (ms: number, signal?: AbortSignal): Promise<void> =>
@@ -64,11 +64,15 @@ export const abortable = <T>(work: Promise<T>, signal?: AbortSignal): Promise<T>
   });
 
 /** Awaits work that ends with the controller's signal, and aborts it if it takes too long. */
-export async function within<T>(ms: number, limit: AbortController, work: Promise<T>): Promise<T> {
+export const within = async <T>(
+  ms: number,
+  limit: AbortController,
+  work: Promise<T>,
+): Promise<T> => {
   const timer = setTimeout(() => limit.abort(new Error(`no data for ${ms / 1000} s`)), ms);
   try {
     return await work;
   } finally {
     clearTimeout(timer);
   }
-}
+};

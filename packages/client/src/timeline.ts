@@ -41,12 +41,12 @@ export interface TimelineWaitOptions extends Omit<TimelineOptions, 'view'> {
 }
 
 /** See `Millrace.timeline`. @param isWaiting an unfinished timeline needs only its first page */
-export async function timeline(
+export const timeline = async (
   connection: Connection,
   of: TimelineRef,
   options: TimelineOptions,
   isWaiting = false,
-): Promise<Timeline> {
+): Promise<Timeline> => {
   const { signal, subscriptions, view = 'all', ...rest } = known(options, ...OPTIONS, 'view');
   const params = { correlationId: isString(of) ? of : of?.messageId };
   requireThat(params.correlationId, 'Pass an id, or the result of publish.');
@@ -68,9 +68,9 @@ export async function timeline(
     if (!nextCursor || (isWaiting && !ended)) return { ...facts, ended, events };
     cursor = nextCursor;
   }
-}
+};
 
-function reasonsOf({ ended, events, skippedTopics, unavailableModules, totals }: Timeline) {
+const reasonsOf = ({ ended, events, skippedTopics, unavailableModules, totals }: Timeline) => {
   if (ended) return ['Nothing runs, but `until` is not met.'];
   return [
     totals.events
@@ -85,14 +85,14 @@ function reasonsOf({ ended, events, skippedTopics, unavailableModules, totals }:
             .map((each) => `${type} is ${each.state} in ${each.subscription.id}.`),
     ),
   ].slice(0, 6);
-}
+};
 
 /** See `Millrace.waitForTimeline`. */
-export async function waitForTimeline(
+export const waitForTimeline = async (
   connection: Connection,
   of: TimelineRef,
   options: TimelineWaitOptions,
-): Promise<Timeline> {
+): Promise<Timeline> => {
   const {
     until,
     timeoutSeconds = 30,
@@ -124,4 +124,4 @@ export async function waitForTimeline(
     clearTimeout(timer);
     cancel();
   }
-}
+};

@@ -38,7 +38,7 @@ export type StoredAt =
 
 const isSuccess = ({ state }: Outcome) => ['delivered', 'committed', 'written'].includes(state);
 
-function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
+const finishedWith = <Result>(outcomes: readonly Outcome[]): Finished<Result> => {
   const failed = outcomes.filter((outcome) => !isSuccess(outcome));
   const message = outcomes.find(({ resultError }) => resultError)?.resultError;
   const dropped = message ? { code: 'CLIENT.VALUE_DROPPED', message } : undefined;
@@ -53,7 +53,7 @@ function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
     error: handled ? dropped : (failed.find(({ error }) => error)?.error ?? unhandled),
     outcomes,
   };
-}
+};
 
 /** The error for a wait whose time is up. @param reasons sentences that say what is unfinished */
 export const waitTimeout = (
@@ -68,7 +68,7 @@ export const waitTimeout = (
     facts,
   );
 
-function timedOut(seconds: number, last?: Answer): MillraceError {
+const timedOut = (seconds: number, last?: Answer): MillraceError => {
   const outcomes = last?.outcomes ?? [];
   const reasons = outcomes
     .filter(({ finished }) => !finished)
@@ -78,14 +78,14 @@ function timedOut(seconds: number, last?: Answer): MillraceError {
     });
   if (last && outcomes.length === 0) reasons.push('It is still scheduled.');
   return waitTimeout('event', seconds, reasons, { problem: { outcomes }, mayBeStored: true });
-}
+};
 
 /** See `Millrace.waitFor`. */
-export function waitFor<Result>(
+export const waitFor = <Result>(
   connection: Connection,
   stored: StoredAt,
   { subscriptions, timeoutSeconds = 30, signal }: WaitOptions,
-): Promise<Finished<Result>> {
+): Promise<Finished<Result>> => {
   let leave: (() => void) | undefined;
   const cleanUps = [() => leave?.()];
   return new Promise<Finished<Result>>((resolve, reject) => {
@@ -123,4 +123,4 @@ export function waitFor<Result>(
     cleanUps.push(onAbort(signal, () => reject(signal!.reason)));
     ask(timeoutSeconds === 0);
   }).finally(() => cleanUps.forEach((cleanUp) => cleanUp()));
-}
+};

@@ -12,21 +12,21 @@ const LONGEST_PAUSE_MS = 1_000;
  * The live counts include an event that was just published. The stored count includes a message
  * that moves between memory and Postgres. A tenant's key gets `isCaughtUp` instead of `unread`.
  */
-function isEmpty(stats: ResponseOf<'GET', typeof STATS>): boolean {
+const isEmpty = (stats: ResponseOf<'GET', typeof STATS>): boolean => {
   const { ready, unread, leased, delayed, blocked, undelivered, isCaughtUp = true } = stats;
   const unfinished = ready + unread + leased + delayed + blocked + undelivered.events;
   return unfinished === 0 && undelivered.isExact && isCaughtUp;
-}
+};
 
 /** See `Millrace.waitUntilEmpty`. */
-export async function waitUntilEmpty(
+export const waitUntilEmpty = async (
   connection: Connection,
   queues: readonly string[],
   signal?: AbortSignal,
-): Promise<void> {
+): Promise<void> => {
   const count = (id: string) => routesOf(connection).route('GET', STATS, NO_QUERY)(id, { signal });
   const areEmpty = async () => (await Promise.all(queues.map(count))).every(isEmpty);
   // During one count, the last handler can publish another job and end. The second count finds it.
   for (let round = 1; !((await areEmpty()) && (await areEmpty())); round += 1)
     await sleep(Math.min(round * PAUSE_STEP_MS, LONGEST_PAUSE_MS), signal);
-}
+};

@@ -16,7 +16,7 @@ export interface WatchOptions extends ReadOptions {
 }
 
 /** @throws MillraceError CLIENT.TOKEN_FAILED, which is transient, or CLIENT.ARGUMENT_INVALID */
-export async function tokenOf({ token, signal }: WatchOptions): Promise<string> {
+export const tokenOf = async ({ token, signal }: WatchOptions): Promise<string> => {
   let text: unknown;
   try {
     text = await abortable(Promise.resolve(token()), signal);
@@ -27,7 +27,7 @@ export async function tokenOf({ token, signal }: WatchOptions): Promise<string> 
   // Without a token the request would use the key, and take partitions from other readers.
   requireThat(text && isString(text), '"token" must return the token as text.');
   return text;
-}
+};
 
 /** See `Millrace.watch`. */
 export async function* watch<Data>(

@@ -31,11 +31,11 @@ const isUriAfter = (start: string) => {
 };
 
 /** Whether the text is a time with its zone (RFC 3339). */
-export function isDateTime(text: string): boolean {
+export const isDateTime = (text: string): boolean => {
   const day = DATE_TIME.exec(text)?.[1];
   // February 30 would become a day in March.
   return day !== undefined && new Date(day).toJSON()?.startsWith(day) === true;
-}
+};
 
 /** An attribute with a fraction must be text. */
 const isDelay = (value: unknown): boolean =>
@@ -56,7 +56,7 @@ const textRules = new Map<string, Rule>([
 ]);
 
 /** @returns the rule that the value breaks */
-function brokenRule(name: string, value: unknown): string | undefined {
+const brokenRule = (name: string, value: unknown): string | undefined => {
   if (RESERVED_EXTENSION.test(name)) return 'omitted, because only Millrace may set it';
   if (name === 'source' && isString(value) && RESERVED_SOURCE.test(value))
     return `your own, because only Millrace may set "${value}"`;
@@ -69,9 +69,9 @@ function brokenRule(name: string, value: unknown): string | undefined {
   }
   if (NOT_TEXT.test(value)) return 'text without control characters';
   return holds?.(value) === false ? description : undefined;
-}
+};
 
-function checkData({ datacontenttype: type, data, data_base64 }: Record<string, unknown>): void {
+const checkData = ({ datacontenttype: type, data, data_base64 }: Record<string, unknown>): void => {
   if (!isString(type)) return;
   if (!JSON_TYPE.test(type)) {
     if (data === undefined || isString(data)) return;
@@ -84,7 +84,7 @@ function checkData({ datacontenttype: type, data, data_base64 }: Record<string, 
   } catch (error) {
     throw eventInvalid(`"data" of type ${type} must be JSON in UTF-8`, error);
   }
-}
+};
 
 /**
  * Refuses an event that no Millrace can take.
@@ -92,7 +92,7 @@ function checkData({ datacontenttype: type, data, data_base64 }: Record<string, 
  * @param extensions as the caller gave them
  * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID
  */
-export function checkEvent(topic: string, json: string, extensions?: object): void {
+export const checkEvent = (topic: string, json: string, extensions?: object): void => {
   requireThat(isString(topic) && TOPIC.test(topic), `No topic can be named "${topic}".`);
   if (Buffer.byteLength(json) > MAX_EVENT_BYTES) throw eventInvalid('it is larger than 16 MiB');
   for (const [name, value] of Object.entries(extensions ?? {})) {
@@ -106,4 +106,4 @@ export function checkEvent(topic: string, json: string, extensions?: object): vo
     if (rule) throw eventInvalid(`"${name === 'partitionkey' ? 'key' : name}" must be ${rule}`);
   }
   checkData(event);
-}
+};

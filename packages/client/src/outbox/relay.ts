@@ -41,13 +41,13 @@ export const withTimeLimit =
   };
 
 /** See `Outbox.relay`. */
-export async function relay(
+export const relay = async (
   query: Query,
   sql: Statements,
   millrace: Millrace,
   options: RelayOptions,
   checkOldTables: () => Promise<Error | undefined>,
-): Promise<void> {
+): Promise<void> => {
   known(options, 'signal', 'pollSeconds', 'leaseSeconds', 'onError');
   const { pollSeconds = 0.2, leaseSeconds = 10 } = options;
   const logger = millrace['connection']?.logger ?? consoleLogger;
@@ -59,31 +59,31 @@ export async function relay(
 
   let nextWarning = 0;
 
-  function report({ row, reason, error }: Failure): void {
+  const report = ({ row, reason, error }: Failure): void => {
     if (error) return onError(error, row);
     if (clockMs() < nextWarning) return;
     nextWarning = clockMs() + WARN_EVERY_MS;
     logger.warn(`Row ${row.position} of the outbox waits. ${reason}`);
-  }
+  };
 
-  async function drain(table: RelayStatements, send: Send): Promise<void> {
+  const drain = async (table: RelayStatements, send: Send): Promise<void> => {
     const name = crypto.randomUUID();
     const holds: Holds = new Map();
     /** They are deleted before anything else, so that a failing DELETE cannot repeat them. */
     let published: Row[] = [];
     let wasFruitless: boolean | undefined;
 
-    async function removePublished(): Promise<void> {
+    const removePublished = async (): Promise<void> => {
       if (published.length > 0)
         await query(table.remove, [
           published.map((row) => row.position),
           published.map((row) => row.added),
         ]);
       published = [];
-    }
+    };
 
     /** @returns the pause until the next round, in milliseconds */
-    async function takeRound(): Promise<number> {
+    const takeRound = async (): Promise<number> => {
       await removePublished();
       for (const [reason, until] of holds) if (until <= clockMs()) holds.delete(reason);
       const rows = await query<Row>(table.take, [name, leaseSeconds, [...holds.keys()]]);
@@ -107,7 +107,7 @@ export async function relay(
       // Its rows wait a second. By the end of this pause, another relay has taken them.
       await query(sql.leave, [name]);
       return 1000 + pollSeconds * 2000;
-    }
+    };
 
     try {
       for (let failures = 0; !signal.aborted;) {
@@ -125,15 +125,15 @@ export async function relay(
         .then(() => query(sql.leave, [name]))
         .catch(onError);
     }
-  }
+  };
 
-  async function watch(): Promise<void> {
+  const watch = async (): Promise<void> => {
     while (!signal.aborted) {
       const error = await checkOldTables().catch((cause: unknown) => cause);
       if (error) onError(error);
       await sleep(CHECK_EVERY_MS, signal);
     }
-  }
+  };
 
   // Separate loops, because the scheduler may be down while publishing works.
   const loops = [
@@ -146,4 +146,4 @@ export async function relay(
   await Promise.allSettled(loops.map((loop) => loop.finally(() => stop.abort())));
   stopListening();
   await Promise.all(loops);
-}
+};

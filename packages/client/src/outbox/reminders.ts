@@ -32,7 +32,7 @@ const OBSOLETE_WAITS_MS = 3_600_000;
 const PATH = '/v1/topics/{topic}/scheduled-events/{id}';
 
 /** The first values of a row. It repeats the scheduler's rules for names. */
-function rowOf(topic: string, event: Record<string, string | undefined>): unknown[] {
+const rowOf = (topic: string, event: Record<string, string | undefined>): unknown[] => {
   const { id, source, type, partitionkey, tenant } = event;
   requireThat(id && !/^\.\.?$/.test(id), 'A scheduled event needs an id other than "." and "..".');
   requireThat(
@@ -41,13 +41,13 @@ function rowOf(topic: string, event: Record<string, string | undefined>): unknow
   );
   requireThat(!('replace' in event), '"replace" is an option, not an extension.');
   return [topic, id, JSON.stringify(event), tenant ?? '', source ?? null, crypto.randomUUID()];
-}
+};
 
 /**
  * The values of the row that schedules an event, which `json` encodes.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID
  */
-export function scheduling(topic: string, event: NewEvent, json: string, timing: Timing) {
+export const scheduling = (topic: string, event: NewEvent, json: string, timing: Timing) => {
   known(timing, 'publishAt', 'delaySeconds', 'replace');
   const { publishAt, delaySeconds, replace } = timingOf(event, timing);
   const at = publishAt && isDateTime(publishAt) ? Math.max(0, Date.parse(publishAt)) : NaN;
@@ -61,30 +61,30 @@ export function scheduling(topic: string, event: NewEvent, json: string, timing:
   if (event.time === undefined) delete encoded['time'];
   const action = replace ? 'replace' : 'schedule';
   return [...rowOf(topic, encoded), action, publishAt ? at / 1000 : null, delaySeconds ?? null];
-}
+};
 
 /**
  * The values of the row that cancels an event.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID, CLIENT.EVENT_INVALID
  */
-export function cancellation(topic: string, id: string, options: CancelOptions) {
+export const cancellation = (topic: string, id: string, options: CancelOptions) => {
   const { tenant, source } = known(options, 'tenant', 'source');
   const name = { id, tenant: tenant ?? undefined, source: source ?? undefined };
   checkEvent(topic, JSON.stringify(name));
   return [...rowOf(topic, name), 'cancel', null, null];
-}
+};
 
 /** Returns the function that takes a row to Millrace. A repeated or late call changes nothing. */
-export function reminderSender(
+export const reminderSender = (
   millrace: Millrace,
   query: Query,
   sql: Statements,
   onError: (error: unknown, row: Row) => void,
-) {
+) => {
   const connection = millrace['connection'];
   let hasWarned = false;
 
-  async function schedule(row: Reminder, event: NewEvent, attempts: Attempts): Promise<void> {
+  const schedule = async (row: Reminder, event: NewEvent, attempts: Attempts): Promise<void> => {
     // An obsolete event must not fire, even if it is due. It still has to use up its idempotency
     // key, because another relay's request may be under way.
     const at = Math.max(Number(row.at), row.obsolete ? Date.now() + OBSOLETE_WAITS_MS : 0);
@@ -100,9 +100,9 @@ export function reminderSender(
       const isRejected = [400, 404, 409, 413, 422].includes(status);
       if (code !== 'INGEST.IDEMPOTENCY_KEY_REUSED' && !(row.obsolete && isRejected)) throw error;
     }
-  }
+  };
 
-  async function cancel(row: Reminder, event: NewEvent, { signal }: Attempts): Promise<void> {
+  const cancel = async (row: Reminder, event: NewEvent, { signal }: Attempts): Promise<void> => {
     const { id = '', tenant, source } = event;
     const call = {
       path: PATH,
@@ -125,7 +125,7 @@ export function reminderSender(
       if (!hasWarned) connection.logger.warn(`The outbox did not cancel "${id}". ${message}`);
       hasWarned = true;
     }
-  }
+  };
 
   return (row: Reminder, event: NewEvent, attempts: Attempts): Promise<void> =>
     (row.action === 'cancel' ? cancel : schedule)(row, event, attempts).catch(
@@ -135,4 +135,4 @@ export function reminderSender(
         onError(error, row);
       },
     );
-}
+};

@@ -41,33 +41,33 @@ const codeOf = (error: unknown): string => String((error as MillraceError | unde
 
 const isOverRate = (error: unknown): boolean => codeOf(error) === 'INGEST.TENANT_RATE_EXCEEDED';
 
-function decode(json: string): NewEvent {
+const decode = (json: string): NewEvent => {
   const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = JSON.parse(json);
   const { id, source, type, subject, time, tenant, data, ...extensions } = event;
   const payload = bytes === undefined ? data : Uint8Array.from(Buffer.from(bytes, 'base64'));
   return { id, source, type, subject, time, tenant, key, extensions, data: payload, cause: null };
-}
+};
 
-function byKey(rows: Row[]): Row[][] {
+const byKey = (rows: Row[]): Row[][] => {
   const chains = new Map<string, Row[]>();
   for (const row of rows) {
     const name = row.key === null ? row.position : `${row.topic} ${row.key}`;
     chains.set(name, [...(chains.get(name) ?? []), row]);
   }
   return [...chains.values()];
-}
+};
 
 /**
  * Sends a key's next event only when the previous one is stored. It does not wait for a tenant that
  * is over its rate, but adds it to `holds`. After `stop`, it begins no request.
  */
-export async function publishRound(
+export const publishRound = async (
   send: Send,
   rows: Row[],
   holds: Holds,
   leaseMs: number,
   stop: AbortSignal,
-): Promise<Round> {
+): Promise<Round> => {
   const round: Round = { published: [], failed: [] };
   const limit = new AbortController();
   const givesUp = (error: unknown) => stop.aborted || isOverRate(error);
@@ -75,7 +75,7 @@ export async function publishRound(
   // A long chain continues in the next round, under a renewed lease.
   const lastStart = clockMs() + leaseMs / 2;
 
-  async function publish(row: Row & Partial<Reminder>): Promise<Failure | undefined> {
+  const publish = async (row: Row & Partial<Reminder>): Promise<Failure | undefined> => {
     let reason = '';
     try {
       const event = decode(row.event);
@@ -102,7 +102,7 @@ export async function publishRound(
       reason = messageOf(error).replaceAll('\0', '');
       return { row, reason, maxPauseSeconds: isUrgent ? 1 : 60, error };
     }
-  }
+  };
 
   const all = Promise.all(
     byKey(rows).map(async (chain) => {
@@ -122,4 +122,4 @@ export async function publishRound(
   if (round.published.length > 0)
     round.failed = round.failed.filter(({ error }) => codeOf(error) !== 'CLIENT.BUFFER_FULL');
   return round;
-}
+};

@@ -10,11 +10,11 @@ type Step = [request: IncomingMessage, response: ServerResponse, next: (error?: 
 const PARSER_ERRORS = ['entity.too.large', 'entity.parse.failed', 'charset.unsupported'];
 
 /** Express recognises an error handler by its four parameters. */
-function forgiveParser(error: unknown, request: Step[0], _: Step[1], next: Step[2]): void {
+const forgiveParser = (error: unknown, request: Step[0], _: Step[1], next: Step[2]): void => {
   const forgiven =
     request.method === 'POST' && PARSER_ERRORS.includes((error as { type: string }).type);
   next(forgiven ? undefined : error);
-}
+};
 
 /**
  * Middleware for Express 4 and 5, before or behind body parsers. Mount it with `app.use(path, …)`:
@@ -29,7 +29,7 @@ export function expressWebhook<Data = unknown>(
   const { maxBytes = MAX_BYTES } = options;
   const receive = receiver(secrets, handler, options);
   keepBodies(maxBytes);
-  async function webhook(...[request, response, next]: Step): Promise<void> {
+  const webhook = async (...[request, response, next]: Step): Promise<void> => {
     if (request.method !== 'POST') return next();
     try {
       const [status, body] = await receive(request.headers, rawBody(request, maxBytes));
@@ -38,6 +38,6 @@ export function expressWebhook<Data = unknown>(
     } catch (error) {
       next(error);
     }
-  }
+  };
   return [forgiveParser, webhook];
 }

@@ -9,7 +9,7 @@ const MAX_PAUSE_MS = 2 ** 30;
  * One timer for many deadlines. Times are those of `performance.now()`.
  * @param ring handles what is due, and calls `setBy` for each deadline that remains
  */
-export function alarmFor(ring: () => void) {
+export const alarmFor = (ring: () => void) => {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let ringsAt = Infinity;
 
@@ -31,4 +31,4 @@ export function alarmFor(ring: () => void) {
   };
 
   return { setBy, clear };
-}
+};

@@ -55,10 +55,10 @@ const canonical = (json: unknown): string =>
   );
 
 /** The `filterDigest` of a peek. */
-async function digestOf(filter: object): Promise<number> {
+const digestOf = async (filter: object): Promise<number> => {
   const bytes = new TextEncoder().encode(canonical(JSON.parse(JSON.stringify(filter))));
   return new DataView(await crypto.subtle.digest('SHA-256', bytes)).getUint16(0);
-}
+};
 
 type Fields = Record<string, unknown>;
 
@@ -79,7 +79,12 @@ const differences = (has: Fields, wanted: object, path = ''): string =>
  * Another kind, topic or tenant is an error. An operator may have changed the filter or the
  * settings, so that is only a warning.
  */
-function compare(id: string, has: Fields, wanted: Partial<QueueDefinition>, logger: Logger): void {
+const compare = (
+  id: string,
+  has: Fields,
+  wanted: Partial<QueueDefinition>,
+  logger: Logger,
+): void => {
   const { topic, tenant, filter, transform, queue } = wanted;
   const conflict = differences(has, { kind: 'queue', topic, tenant });
   if (conflict)
@@ -92,18 +97,18 @@ function compare(id: string, has: Fields, wanted: Partial<QueueDefinition>, logg
     logger.warn(
       `The queue "${id}" keeps ${kept}. Change it with subscriptions.update("${id}", ${JSON.stringify({ filter, transform, queue })}).`,
     );
-}
+};
 
 const getSubscription = (connection: Connection, id: string, signal?: AbortSignal) =>
   routesOf(connection).route('GET', SUBSCRIPTION, NO_QUERY)(id, { signal });
 
 /** It uses POST, because PUT would replace a queue that somebody has just created. */
-async function create(
+const create = async (
   connection: Connection,
   id: string,
   definition: QueueDefinition,
   signal?: AbortSignal,
-): Promise<void> {
+): Promise<void> => {
   const { route, withBody } = routesOf(connection);
   const { start = 'earliest' } = definition;
   const body = { ...definition, id, kind: 'queue', start } as const;
@@ -123,18 +128,18 @@ async function create(
       }
     },
   );
-}
+};
 
 /**
  * Resolves when the queue can be read. Each round creates what is missing, so workers may race or
  * die at any step. An existing queue needs only the scope `consume`.
  * @throws MillraceError CLIENT.QUEUE_CONFLICT or Millrace's refusal, or the signal's reason
  */
-export async function ensureQueue(
+export const ensureQueue = async (
   connection: Connection,
   id: string,
   options: QueueDefinition & { readonly signal?: AbortSignal },
-): Promise<void> {
+): Promise<void> => {
   const { signal, ...definition } = known(options, ...DEFINITION, 'signal');
   requireThat(
     definition.topic && isString(definition.topic),
@@ -178,4 +183,4 @@ export async function ensureQueue(
       await connection.backOff(late, round, signal);
     }
   }
-}
+};

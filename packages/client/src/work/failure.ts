@@ -28,7 +28,7 @@ const causeOf = ({ cause, meta, issues, errors = issues }: Thrown): unknown =>
   cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? (Array.isArray(errors) && errors[0]);
 
 /** The class, the code or HTTP status unless the message names it, a validator's path, and the message. */
-function describe(error: Thrown): string {
+const describe = (error: Thrown): string => {
   const { name, message, path, code = error.status ?? error.$metadata?.httpStatusCode } = error;
   // Many classes do not set a name of their own.
   let kind = name !== 'MillraceError' && (/^error$/i.test(name!) ? error.constructor?.name : name);
@@ -37,10 +37,10 @@ function describe(error: Thrown): string {
   return [kind !== 'Error' && kind, Array.isArray(path) && path.map(String).join('.'), message]
     .filter((part) => part && isString(part))
     .join(': ');
-}
+};
 
 /** The settlement for anything that a handler has thrown. */
-export function settlementFor(thrown: unknown): Settlement {
+export const settlementFor = (thrown: unknown): Settlement => {
   const texts: string[] = [];
   const stacks: string[] = [];
   for (let error = thrown as Thrown, depth = 0; depth++ <= MAX_CAUSES;) {
@@ -64,4 +64,4 @@ export function settlementFor(thrown: unknown): Settlement {
   const { code, delaySeconds } = (thrown ?? {}) as Partial<RetryMessage>;
   if (code === REJECTED) return { verb: 'reject', reason, stack };
   return { verb: 'nack', reason, stack, ...(code === RETRY_REQUESTED && { delaySeconds }) };
-}
+};

@@ -25,7 +25,7 @@ export interface Job<Data> {
 }
 
 /** Notes that the handler has returned or thrown. */
-export function handlerEnded(job: Job<unknown>): void {
+export const handlerEnded = (job: Job<unknown>): void => {
   job.isRunning = false;
   job.endOverdue?.();
-}
+};

@@ -17,7 +17,7 @@ export const leaseLost = (cause?: unknown): MillraceError =>
   });
 
 /** Lets a signal call `check` before it answers. No timer fires while synchronous code runs. */
-function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
+const checkedBy = (signal: AbortSignal, check: () => void): AbortSignal => {
   const aborted = (): boolean => {
     check();
     return Reflect.get(AbortSignal.prototype, 'aborted', signal);
@@ -29,7 +29,7 @@ function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
     aborted: { get: aborted },
     throwIfAborted: { value: throwIfAborted },
   });
-}
+};
 
 /** The services that the leases of a worker share. */
 export interface LeaseHolder {

@@ -6,7 +6,7 @@ const keyOf = (queue: string, { event, key, keyBase64, messageId }: QueueMessage
   JSON.stringify([queue, event?.tenant, key, keyBase64, key ?? keyBase64 ?? messageId]);
 
 /** The handlers that still run although their lease has ended, so that nothing guards their key. */
-export function overdueHandlers() {
+export const overdueHandlers = () => {
   const counts = new Map<string, number>();
   const changeCount = (key: string, change: number): void => {
     const count = (counts.get(key) ?? 0) + change;
@@ -31,4 +31,4 @@ export function overdueHandlers() {
       );
     },
   };
-}
+};

@@ -17,7 +17,7 @@ const LONGEST_PAUSE_MS = 3_600_000;
 export type Prefetch = ReturnType<typeof prefetchOf>;
 
 /** @param onPause called when a pause begins, with the delay that has caused it */
-export function prefetchOf(onPause: (lateMs: number) => void, most = MOST) {
+export const prefetchOf = (onPause: (lateMs: number) => void, most = MOST) => {
   /** When quick handlers have finished, ascending. */
   let ends: number[] = [];
   let pausedUntil = 0;
@@ -46,4 +46,4 @@ export function prefetchOf(onPause: (lateMs: number) => void, most = MOST) {
       pausedUntil = now + Math.min((now - dueAt) * PAUSE_FACTOR, LONGEST_PAUSE_MS);
     },
   };
-}
+};

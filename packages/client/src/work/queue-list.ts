@@ -14,14 +14,14 @@ export interface WorkQueue extends Partial<QueueDefinition> {
 export type WorkQueues = string | readonly (string | WorkQueue)[];
 
 /** The fields that define a queue; undefined: none is set. */
-export function definitionIn(fields: Partial<QueueDefinition>): QueueDefinition | undefined {
+export const definitionIn = (fields: Partial<QueueDefinition>): QueueDefinition | undefined => {
   if (DEFINITION.every((name) => fields[name] === undefined)) return undefined;
   const entries = DEFINITION.map((name) => [name, fields[name]]);
   return { ...Object.fromEntries(entries), topic: fields.topic ?? '' };
-}
+};
 
 /** The queues in the arguments of `work`. @throws MillraceError CLIENT.ARGUMENT_INVALID */
-export function listOf(queues: WorkQueues, options: Partial<QueueDefinition>): WorkQueue[] {
+export const listOf = (queues: WorkQueues, options: Partial<QueueDefinition>): WorkQueue[] => {
   const definition = definitionIn(options);
   if (isString(queues)) return [{ id: queues, ...definition }];
   requireThat(Array.isArray(queues) && queues.length > 0, 'Pass a queue id, or a list of queues.');
@@ -37,15 +37,15 @@ export function listOf(queues: WorkQueues, options: Partial<QueueDefinition>): W
     'Give each queue a weight above 0, or none a weight.',
   );
   return list;
-}
+};
 
 /** Warns of an event that the queue's settings cannot apply to, unless `warned` has that warning. */
-export function warnIfUngrouped(
+export const warnIfUngrouped = (
   { id, queue }: WorkQueue,
   { event, key, keyBase64 }: QueueMessage,
   warned: Set<string>,
   logger: Logger,
-): void {
+): void => {
   if (!queue) return;
   const lacks = (setting: string, what: string): void => {
     const text = `The queue "${id}" cannot apply ${setting} to events without a ${what}. Publish them with the field ${what}.`;
@@ -55,4 +55,4 @@ export function warnIfUngrouped(
   if (queue.perTenant && event.tenant === undefined) lacks('perTenant', 'tenant');
   if ((queue.perKey || queue.debounce) && (key ?? keyBase64) === undefined)
     lacks(queue.debounce ? 'debounce' : 'perKey', 'key');
-}
+};

@@ -15,7 +15,7 @@ export const errorEntry = (error: unknown): ResultEntry =>
  * Writes a handler's value as JSON. It gives a huge object up early.
  * @throws if the value is too large, is no JSON, or would make Millrace refuse the whole request
  */
-export function jsonOf(value: unknown, maxBytes: number): string {
+export const jsonOf = (value: unknown, maxBytes: number): string => {
   let members = 0;
   const tooLarge = () => new RangeError(`It has more than ${maxBytes} bytes of JSON.`);
   const json: string | undefined = JSON.stringify(value, (key, member) => {
@@ -27,13 +27,13 @@ export function jsonOf(value: unknown, maxBytes: number): string {
   if (json === undefined) throw new TypeError('It is no JSON value.');
   if (new TextEncoder().encode(json).length > maxBytes) throw tooLarge();
   return json;
-}
+};
 
 /** The entry for a handler's return value. An unusable one must not fail the finished work. */
-export function entryOf(value: unknown, maxBytes: number): ResultEntry {
+export const entryOf = (value: unknown, maxBytes: number): ResultEntry => {
   try {
     return `{"value":${jsonOf(value, maxBytes)}}`;
   } catch (error) {
     return errorEntry(error);
   }
-}
+};

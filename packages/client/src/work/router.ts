@@ -19,7 +19,7 @@ export interface Router<Data> {
   decline(queue: string, message: QueueMessage): Settlement;
 }
 
-function lookupIn<Data>(handlers: Handlers<Data>): Router<Data>['handlerOf'] {
+const lookupIn = <Data>(handlers: Handlers<Data>): Router<Data>['handlerOf'] => {
   if (typeof handlers === 'function') return () => handlers;
   // Only own fields count, or `constructor` would acknowledge events of that type.
   const entries = Array.isArray(handlers) ? [] : Object.entries(handlers ?? {});
@@ -29,14 +29,14 @@ function lookupIn<Data>(handlers: Handlers<Data>): Router<Data>['handlerOf'] {
   );
   const byType = new Map(entries.map(([type, each]) => [type, each.bind(handlers)]));
   return ({ event }) => byType.get(event.type);
-}
+};
 
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
-export function routerOf<Data>(
+export const routerOf = <Data>(
   handlers: Handlers<Data>,
   logger: Logger,
   seconds = 3_600,
-): Router<Data> {
+): Router<Data> => {
   requireCount('unhandledSeconds', seconds, MAX_UNHANDLED_SECONDS);
   const warned = new Set<string>();
   let warnedAt = -Infinity;
@@ -58,4 +58,4 @@ export function routerOf<Data>(
       return { verb: 'release', reason, unhandledSeconds: seconds };
     },
   };
-}
+};
