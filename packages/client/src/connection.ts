@@ -1,14 +1,13 @@
 import { findDevServer } from './dev-server.js';
 import {
   argumentInvalid,
-  connectionFailed,
   consoleLogger,
-  errorOf,
-  isShuttingDown,
   MillraceError,
-  unexpectedResponse,
+  requireThat,
   type Logger,
 } from './errors.js';
+import { connectionFailed, errorOf, isShuttingDown, unexpectedResponse } from './request-errors.js';
+import { clockMs } from './runtime.js';
 import { explainAge } from './server-version.js';
 import { onAbort, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';
@@ -60,12 +59,12 @@ const MAX_BACKOFF_MS = 5_000;
 const MAX_RETRY_AFTER_MS = 3_600_000;
 const WARN_EVERY_MS = 10_000;
 
-function textOf(value: unknown): string {
+const textOf = (value: unknown): string => {
   if (value instanceof Date) return value.toISOString();
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
-}
+};
 
-function addressOf({ path, params, query, token }: Call): string {
+const addressOf = ({ path, params, query, token }: Call): string => {
   const filled = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => {
     const value = String(params?.[name] ?? '');
     // These would lead to another route.
@@ -77,16 +76,16 @@ function addressOf({ path, params, query, token }: Call): string {
   for (const [name, value] of Object.entries({ access_token: token, ...query }))
     if (value !== undefined) search.set(name, textOf(value));
   return `${filled}?${search}`.replace(/\?$/, '');
-}
+};
 
-function retryWarning(logger: Logger): (retry: Retry) => void {
+const retryWarning = (logger: Logger): ((retry: Retry) => void) => {
   let last = -Infinity;
   return ({ error, attempt }) => {
-    if (performance.now() - last < WARN_EVERY_MS) return;
-    last = performance.now();
+    if (clockMs() - last < WARN_EVERY_MS) return;
+    last = clockMs();
     logger.warn(`${error.message} Retrying after attempt ${attempt} (${error.code}).`);
   };
-}
+};
 
 /** Sends requests to one Millrace, and holds the rules for repeating them. */
 export class Connection {
@@ -108,23 +107,20 @@ export class Connection {
       /\/$/,
       '',
     );
-    if (!/^https?:\/\/[^@?#]+$/.test(this.url) || !URL.canParse(this.url))
-      throw argumentInvalid(
-        'The address of Millrace must look like http://host:8080 or https://host/path.',
-      );
-    if (new URL(this.url).pathname === '/v1')
-      throw argumentInvalid('Give the address without /v1.');
+    requireThat(
+      /^https?:\/\/[^@?#]+$/.test(this.url) && URL.canParse(this.url),
+      "Millrace's address must look like http://host:8080 or https://host/path.",
+    );
+    requireThat(new URL(this.url).pathname !== '/v1', 'Give the address without /v1.');
     this.#apiKey = (options.apiKey ?? (env['MILLRACE_API_KEY'] || undefined))?.trim();
-    if (/[^!-~]/.test(this.#apiKey ?? ''))
-      throw argumentInvalid('The API key has invalid characters.');
+    requireThat(!/[^!-~]/.test(this.#apiKey ?? ''), 'The API key has invalid characters.');
     this.logger = options.logger ?? consoleLogger;
     if (!this.logger.warn || !this.logger.error)
       throw argumentInvalid('The logger needs warn and error.');
     this.#onRetry = options.onRetry ?? retryWarning(this.logger);
     this.#fetch = options.fetch;
     this.correlation = options.correlation ?? true;
-    if (typeof this.correlation !== 'boolean')
-      throw argumentInvalid('Set correlation to true or false.');
+    requireThat(typeof this.correlation === 'boolean', 'Set correlation to true or false.');
   }
 
   /**

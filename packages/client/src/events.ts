@@ -1,4 +1,5 @@
 import { messageOf, MillraceError } from './errors.js';
+import { isString } from './options.js';
 
 /** A delivered message, as the cause of further events. */
 export interface Cause {
@@ -107,6 +108,9 @@ export interface Gap {
   readonly reason: 'expired' | 'truncated' | 'deleted' | 'unreadable';
 }
 
+/** The characters that CloudEvents allows in no attribute: controls, surrogates and noncharacters. */
+export const NOT_TEXT = /[\p{Cc}\p{Cs}\p{NChar}]/u;
+
 /** The error for an event that cannot be published. */
 export const eventInvalid = (reason: string, cause?: unknown) =>
   new MillraceError('CLIENT.EVENT_INVALID', `The event is invalid: ${reason}.`, { cause });
@@ -154,12 +158,12 @@ const isOption = (name: string): boolean => /^(publishAt|delaySeconds|idempotenc
  * @param options given only for a request to Millrace, which may have members beside attributes
  * @throws MillraceError CLIENT.EVENT_INVALID
  */
-export function encodeEvent(
+export const encodeEvent = (
   topic: string,
   event: NewEvent,
   id: string | undefined,
   options?: EventOptions,
-): string {
+): string => {
   const {
     type,
     source,
@@ -178,17 +182,17 @@ export function encodeEvent(
     throw eventInvalid(
       isOption(unknown) || unknown === 'replace'
         ? `"${unknown}" is an option of ${unknown === 'idempotencyKey' ? 'publish' : 'schedule'}(topic, event, options)`
-        : `"${unknown}" is unknown. Put it into "data", or into "extensions" as "${unknown.toLowerCase()}"`,
+        : `"${unknown}" is unknown. Put it in "data", or in "extensions" as "${unknown.toLowerCase()}"`,
     );
   if (uniqueKey !== undefined) {
-    if (typeof uniqueKey !== 'string' || !uniqueKey)
+    if (!isString(uniqueKey) || !uniqueKey)
       throw eventInvalid('"uniqueKey" must be a non-empty string');
     if (key !== uniqueKey || event.keyBase64 !== undefined)
       throw eventInvalid('"uniqueKey" is also its key. Set no other key');
     if (extensions?.['delayseconds'] !== undefined)
       throw eventInvalid('"uniqueKey" allows no delayseconds. Use schedule() with `replace`');
   }
-  if (typeof (key ?? '') !== 'string') throw eventInvalid('"key" must be a string');
+  if (!isString(key ?? '')) throw eventInvalid('"key" must be a string');
   try {
     const own: Record<string, unknown> = {
       specversion: '1.0',
@@ -219,9 +223,9 @@ export function encodeEvent(
   } catch (error) {
     throw eventInvalid(messageOf(error), error);
   }
-}
+};
 
 /** Call it before you copy an event: the copy of a list is an object. @throws MillraceError */
-export function refuseList(event: NewEvent): void {
+export const refuseList = (event: NewEvent): void => {
   if (Array.isArray(event)) throw eventInvalid('it is a list. Make one call for each event');
-}
+};

@@ -2,7 +2,8 @@
 import { connect, creationOf, probe, tableIn, wrongWrapper } from './database.js';
 import type { Database, TableOptions, Transaction } from './database.js';
 import { logError, requireThat } from './errors.js';
-import { known, noMore } from './options.js';
+import { isString, known, noMore } from './options.js';
+import { clockMs } from './runtime.js';
 
 export type { Database, Transaction };
 
@@ -45,12 +46,12 @@ export interface Inbox {
 const SWEEP_EVERY_MS = 60_000;
 const SWEEP_ROWS = 1_000;
 const SAVEPOINT = 'SAVEPOINT millrace_inbox';
-const OVERLAP = 'Calls of once() in one transaction cannot overlap. Await each before the next.';
+const OVERLAP = 'Calls of once() in one transaction cannot overlap. Await each in turn.';
 
 /** The running call of each transaction. The savepoints of two calls would undo each other's work. */
 const running = new WeakMap<object, { isAlone: boolean }>();
 
-function statementsFor(schema?: string) {
+const statementsFor = (schema?: string) => {
   const table = tableIn(schema, 'millrace_inbox');
   return {
     setup: creationOf(schema, {
@@ -66,7 +67,7 @@ ON CONFLICT DO NOTHING RETURNING 1 AS marked`,
   SELECT ctid FROM ${table} WHERE expires_at < now() LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED))
 RETURNING 1) SELECT 1 FROM gone HAVING count(*) = ${SWEEP_ROWS}`,
   };
-}
+};
 
 /**
  * Returns the inbox of a database.
@@ -82,11 +83,11 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
   let nextSweep = 0;
 
   /** In the caller's transaction, it would cause serialization failures. */
-  async function sweep(): Promise<void> {
-    if (performance.now() < nextSweep) return;
-    do nextSweep = performance.now() + SWEEP_EVERY_MS;
+  const sweep = async (): Promise<void> => {
+    if (clockMs() < nextSweep) return;
+    do nextSweep = clockMs() + SWEEP_EVERY_MS;
     while ((await outside(sql.sweep)).length > 0);
-  }
+  };
 
   return {
     async setup(...surplus) {
@@ -99,7 +100,7 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
       const { query, transaction } = inside(given);
       const key = [consumer, message?.messageId];
       requireThat(
-        key.every((part) => part && typeof part === 'string') && typeof handler === 'function',
+        key.every((part) => part && isString(part)) && typeof handler === 'function',
         "Pass the consumer's name, a message with its messageId, and a handler.",
       );
       const other = running.get(transaction);
@@ -126,11 +127,9 @@ export function inbox(database: Database, options: InboxOptions = {}): Inbox {
           return isNew;
         } catch (error) {
           await query(`ROLLBACK TO ${SAVEPOINT}`).catch((failure: unknown) => {
-            throw new AggregateError(
-              [failure],
-              'The rollback of a failed handler has failed too.',
-              { cause: error },
-            );
+            throw new AggregateError([failure], "A failed handler's rollback failed too.", {
+              cause: error,
+            });
           });
           await query(`RELEASE ${SAVEPOINT}`);
           throw error;

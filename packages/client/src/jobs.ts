@@ -1,10 +1,11 @@
 import type { Connection } from './connection.js';
 import { MillraceError } from './errors.js';
+import { QUEUE } from './paths.js';
 import type { ResponseOf } from './request.js';
 import { sleep } from './signals.js';
 import { tokenOf } from './watch.js';
 
-export const JOB = '/v1/queues/{id}/messages/{eventId}';
+export const JOB = `${QUEUE}/messages/{eventId}` as const;
 
 /**
  * Names a job: the result of `publish` or `schedule`, or the event's id. If you published the event
@@ -52,12 +53,12 @@ export interface FollowOptions {
 }
 
 /** The parts of a request that name a job. */
-export function addressOf(queue: string, job: JobRef) {
+export const addressOf = (queue: string, job: JobRef) => {
   const named: Exclude<JobRef, string> = typeof job === 'object' ? job : { id: job };
   const { id, eventId = id, source, partition, offset } = named;
   const tenant = named.tenant ?? undefined;
   return { params: { id: queue, eventId }, query: { source, tenant, partition, offset } };
-}
+};
 
 /** See `Millrace.followJob`. */
 export async function* followJob(

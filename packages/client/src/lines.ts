@@ -1,5 +1,5 @@
 import type { Call, Connection } from './connection.js';
-import { connectionFailed, unexpectedResponse } from './errors.js';
+import { connectionFailed, unexpectedResponse } from './request-errors.js';
 import { abortable, onAbort, within } from './signals.js';
 
 const NDJSON = 'application/x-ndjson';
@@ -73,7 +73,7 @@ const allocate =
   (globalThis as { Buffer?: { allocUnsafeSlow(length: number): Uint8Array } }).Buffer
     ?.allocUnsafeSlow ?? ((length: number) => new Uint8Array(length));
 
-function concat(parts: readonly Uint8Array[]): Uint8Array {
+const concat = (parts: readonly Uint8Array[]): Uint8Array => {
   const all = allocate(parts.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const part of parts) {
@@ -81,4 +81,4 @@ function concat(parts: readonly Uint8Array[]): Uint8Array {
     at += part.length;
   }
   return all;
-}
+};

@@ -9,6 +9,7 @@ import {
   type Published,
 } from './events.js';
 import type { components } from './openapi.generated.js';
+import { isString } from './options.js';
 import { isEdge } from './runtime.js';
 import { GIVES_UP, onAbort, type Attempts } from './signals.js';
 import { timingOf, type Timing } from './timing.js';
@@ -113,11 +114,11 @@ export class Publisher {
     { signal, [GIVES_UP]: givesUp }: Attempts,
   ): Promise<Result> {
     const { idempotencyKey } = options;
-    requireThat(typeof topic === 'string' && event, 'Pass a topic and an event: { type, data }.');
+    requireThat(isString(topic) && event, 'Pass a topic and an event: { type, data }.');
     requireThat(
       idempotencyKey === undefined ||
-        (typeof idempotencyKey === 'string' && IDEMPOTENCY_KEY.test(idempotencyKey)),
-      '"idempotencyKey" must be a text of visible ASCII characters, without spaces.',
+        (isString(idempotencyKey) && IDEMPOTENCY_KEY.test(idempotencyKey)),
+      '"idempotencyKey" must be visible ASCII text without spaces.',
     );
     // With a key, Millrace makes the id. A random one would give a repeated call another body, which
     // Millrace refuses. The key itself would give a later event the old message id.

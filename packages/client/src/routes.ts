@@ -1,6 +1,6 @@
 import type { Connection } from './connection.js';
 import { requireThat } from './errors.js';
-import { known, noMore } from './options.js';
+import { isString, known, noMore } from './options.js';
 import {
   request,
   type CommonOptions,
@@ -44,14 +44,14 @@ type Mark<M extends Method, P> = [RequestOptions<M, P>['query']] extends [undefi
   : [];
 
 /** Makes methods from routes. They retry, except for a POST with a body, which may act twice. */
-export function routesOf(connection: Connection) {
+export const routesOf = (connection: Connection) => {
   const bind =
     (hasBody: boolean) =>
     (method: Method, path: string, ...[noQuery]: unknown[]) =>
     async (...args: unknown[]) => {
       const params: Record<string, unknown> = {};
       for (const [, name] of path.matchAll(/\{(\w+)/g)) {
-        requireThat(typeof args[0] === 'string', `Pass the ${name} as a string.`);
+        requireThat(isString(args[0]), `Pass the ${name} as a string.`);
         params[name!] = args.shift();
       }
       const body = hasBody ? (args.shift() ?? {}) : undefined;
@@ -94,4 +94,4 @@ export function routesOf(connection: Connection) {
       }
     };
   return { route, withBody, list };
-}
+};

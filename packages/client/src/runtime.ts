@@ -10,18 +10,21 @@ export const isEdge = 'WebSocketPair' in globalThis || 'EdgeRuntime' in globalTh
 export const hostProcess = (): NodeJS.Process | undefined =>
   isEdge ? undefined : globalThis.process;
 
+/** The monotonic clock. It looks up `performance` at each call, because a test may fake it. */
+export const clockMs = (): number => performance.now();
+
 interface DenoGlobals {
   readonly Deno?: { readonly permissions: { querySync?(wanted: object): { state: string } } };
 }
 
 /** `host:pid`; undefined if the runtime has no host name, or would ask for a permission. */
-export function hostAndPid(): string | undefined {
+export const hostAndPid = (): string | undefined => {
   const { Deno } = globalThis as DenoGlobals;
   if (Deno && Deno.permissions.querySync?.({ name: 'sys', kind: 'hostname' }).state !== 'granted')
     return undefined;
   const host = hostProcess()?.getBuiltinModule?.('os')?.hostname();
   return host && `${host.slice(0, 180)}:${hostProcess()!.pid}`;
-}
+};
 
 /**
  * Runs work outside the caller's asynchronous context: its trace, its cause and its transaction.

@@ -1,8 +1,9 @@
-import { Committer } from './committer.js';
+import { committerOf } from './committer.js';
 import type { Call, Connection } from './connection.js';
 import { obey, type Line, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
+import { STREAM } from './paths.js';
 import { onAbort } from './signals.js';
 import { inContextOf } from './trace.js';
 
@@ -10,15 +11,15 @@ import { inContextOf } from './trace.js';
 export type StreamHandler<Data = unknown> = (message: Message<Data>) => unknown;
 
 /** Calls the handler for each message, in its context. */
-export async function handleEach<Data>(
+export const handleEach = async <Data>(
   connection: Connection,
   id: string,
   handler: StreamHandler<Data>,
   options: ReadOptions,
-): Promise<void> {
+): Promise<void> => {
   for await (const message of subscribe<Data>(connection, id, options))
     await inContextOf(message, id, connection, () => handler(message));
-}
+};
 
 /** See `Millrace.subscribe`. */
 export async function* subscribe<Data>(
@@ -27,12 +28,12 @@ export async function* subscribe<Data>(
   options: ReadOptions,
 ): AsyncGenerator<Message<Data>, void> {
   const { signal } = options;
-  const commits = new Committer(connection, id);
+  const commits = committerOf(connection, id);
   const closing = new AbortController();
   let cursor: string | undefined;
   let inHand = false;
   const call = (): Call => ({
-    path: '/v1/streams/{id}/events',
+    path: `${STREAM}/events`,
     params: { id },
     headers: cursor ? { 'last-event-id': cursor } : {},
   });

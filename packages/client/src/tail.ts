@@ -2,6 +2,7 @@ import type { Call, Connection } from './connection.js';
 import { obey, type Control, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
 import { LINE_FEED, linesOf, readLines, textOf } from './lines.js';
+import { TOPIC } from './paths.js';
 
 /** The offsets that are left to read in a partition. */
 export interface PartitionRange {
@@ -49,10 +50,10 @@ const OPEN_BRACE = 0x7b;
 const cursorEnd = (lines: Uint8Array, start: number): number =>
   lines.indexOf(QUOTE, start + CURSOR_AT);
 
-function lastCursorOf(lines: Uint8Array): string {
+const lastCursorOf = (lines: Uint8Array): string => {
   const start = lines.lastIndexOf(LINE_FEED, -2) + 1;
   return textOf(lines.subarray(start + CURSOR_AT, cursorEnd(lines, start)));
-}
+};
 
 type TailControl = Control & { partitions: PartitionRange[] };
 
@@ -63,7 +64,7 @@ function* partsOf(lines: Uint8Array): Generator<Uint8Array | TailControl, void> 
   for (let start = 0, end; start < lines.length; start = end) {
     const quote = cursorEnd(lines, start);
     end = lines.indexOf(LINE_FEED, start) + 1;
-    if (quote < 0 || quote >= end) throw new SyntaxError('A line of the stream has no cursor.');
+    if (quote < 0 || quote >= end) throw new SyntaxError('A stream line has no cursor.');
     if (CONTROL.every((byte, index) => lines[quote + index] === byte)) {
       if (runEnd > runStart) yield lines.subarray(runStart, runEnd);
       yield JSON.parse(textOf(lines.subarray(start, end))) as TailControl;
@@ -95,7 +96,7 @@ export async function* tailBytes(
   } = options;
   let cursor: string | undefined;
   const call = (): Call => ({
-    path: '/v1/topics/{topic}/events',
+    path: `${TOPIC}/events`,
     params: { topic },
     query: { from, to, filter, key, keyBase64, partition, raw: options.raw },
     headers: cursor ? { 'last-event-id': cursor } : {},

@@ -1,8 +1,10 @@
 import type { Connection } from './connection.js';
-import { MillraceError, requireThat } from './errors.js';
-import { known } from './options.js';
+import { requireThat } from './errors.js';
+import { isString, known } from './options.js';
 import { request, type ResponseOf } from './request.js';
+import { clockMs } from './runtime.js';
 import { onAbort, sleep } from './signals.js';
+import { waitTimeout } from './wait-for.js';
 
 const PATH = '/v1/timelines/{correlationId}';
 const OPTIONS = ['tenant', 'subscriptions', 'reminderSeconds', 'signal'] as const;
@@ -39,14 +41,14 @@ export interface TimelineWaitOptions extends Omit<TimelineOptions, 'view'> {
 }
 
 /** See `Millrace.timeline`. @param isWaiting an unfinished timeline needs only its first page */
-export async function timeline(
+export const timeline = async (
   connection: Connection,
   of: TimelineRef,
   options: TimelineOptions,
   isWaiting = false,
-): Promise<Timeline> {
+): Promise<Timeline> => {
   const { signal, subscriptions, view = 'all', ...rest } = known(options, ...OPTIONS, 'view');
-  const params = { correlationId: typeof of === 'string' ? of : of?.messageId };
+  const params = { correlationId: isString(of) ? of : of?.messageId };
   requireThat(params.correlationId, 'Pass an id, or the result of publish.');
   const query = { ...rest, view, subscription: subscriptions?.join(), limit: 200 };
   const events: TimelineEvent[] = [];
@@ -66,9 +68,9 @@ export async function timeline(
     if (!nextCursor || (isWaiting && !ended)) return { ...facts, ended, events };
     cursor = nextCursor;
   }
-}
+};
 
-function reasonsOf({ ended, events, skippedTopics, unavailableModules, totals }: Timeline) {
+const reasonsOf = ({ ended, events, skippedTopics, unavailableModules, totals }: Timeline) => {
   if (ended) return ['Nothing runs, but `until` is not met.'];
   return [
     totals.events
@@ -83,14 +85,14 @@ function reasonsOf({ ended, events, skippedTopics, unavailableModules, totals }:
             .map((each) => `${type} is ${each.state} in ${each.subscription.id}.`),
     ),
   ].slice(0, 6);
-}
+};
 
 /** See `Millrace.waitForTimeline`. */
-export async function waitForTimeline(
+export const waitForTimeline = async (
   connection: Connection,
   of: TimelineRef,
   options: TimelineWaitOptions,
-): Promise<Timeline> {
+): Promise<Timeline> => {
   const {
     until,
     timeoutSeconds = 30,
@@ -99,28 +101,27 @@ export async function waitForTimeline(
   } = known(options, ...OPTIONS, 'until', 'timeoutSeconds');
   requireThat(timeoutSeconds >= 0, 'timeoutSeconds must be 0 or more.');
   const isMet = (found: Timeline) =>
-    typeof until === 'string'
+    isString(until)
       ? found.events.some(({ type, position }) => type === until && position)
       : !until || until(found);
   let last: Timeline | undefined;
   const timedOut = () => {
-    const reasons = last ? reasonsOf(last).join(' ') : 'Its search has not finished.';
-    const message = `The wait for the timeline ended after ${timeoutSeconds} s. ${reasons}`;
-    return new MillraceError('CLIENT.WAIT_TIMEOUT', message, { problem: { timeline: last } });
+    const reasons = last ? reasonsOf(last) : ['Its search has not finished.'];
+    return waitTimeout('timeline', timeoutSeconds, reasons, { problem: { timeline: last } });
   };
   const stop = new AbortController();
-  const [began, ms] = [performance.now(), timeoutSeconds * 1000];
+  const [began, ms] = [clockMs(), timeoutSeconds * 1000];
   const timer = setTimeout(() => stop.abort(timedOut()), Math.min(ms + GRACE_MS, 2 ** 31 - 1));
   const cancel = onAbort(signal, () => stop.abort(signal!.reason));
   try {
     for (let round = 1; ; round += 1) {
       last = await timeline(connection, of, { ...rest, signal: stop.signal }, true);
       if (last.ended && isMet(last)) return last;
-      if (performance.now() - began >= ms) throw timedOut();
+      if (clockMs() - began >= ms) throw timedOut();
       await sleep(Math.min(round * 50, 1_000), stop.signal);
     }
   } finally {
     clearTimeout(timer);
     cancel();
   }
-}
+};

@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js';
-import { MillraceError, requireThat } from './errors.js';
+import { MillraceError, requireThat, type ErrorFacts } from './errors.js';
 import type { Published } from './events.js';
 import type { Scheduled } from './publisher.js';
 import { onAbort } from './signals.js';
@@ -38,7 +38,7 @@ export type StoredAt =
 
 const isSuccess = ({ state }: Outcome) => ['delivered', 'committed', 'written'].includes(state);
 
-function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
+const finishedWith = <Result>(outcomes: readonly Outcome[]): Finished<Result> => {
   const failed = outcomes.filter((outcome) => !isSuccess(outcome));
   const message = outcomes.find(({ resultError }) => resultError)?.resultError;
   const dropped = message ? { code: 'CLIENT.VALUE_DROPPED', message } : undefined;
@@ -53,30 +53,39 @@ function finishedWith<Result>(outcomes: readonly Outcome[]): Finished<Result> {
     error: handled ? dropped : (failed.find(({ error }) => error)?.error ?? unhandled),
     outcomes,
   };
-}
+};
 
-function timedOut(seconds: number, last?: Answer): MillraceError {
+/** The error for a wait whose time is up. @param reasons sentences that say what is unfinished */
+export const waitTimeout = (
+  subject: string,
+  seconds: number,
+  reasons: string[],
+  facts: ErrorFacts,
+): MillraceError =>
+  new MillraceError(
+    'CLIENT.WAIT_TIMEOUT',
+    [`The wait for the ${subject} ended after ${seconds} s.`, ...reasons].join(' '),
+    facts,
+  );
+
+const timedOut = (seconds: number, last?: Answer): MillraceError => {
   const outcomes = last?.outcomes ?? [];
   const reasons = outcomes
     .filter(({ finished }) => !finished)
     .map(({ subscription: { kind, id, status }, state, heldBy, error }) => {
       const why = status === 'active' ? (error?.message ?? heldBy) : status;
-      return ` In the ${kind} ${id}, it is ${state}${why ? ` (${why})` : ''}.`;
+      return `In the ${kind} ${id}, it is ${state}${why ? ` (${why})` : ''}.`;
     });
-  if (last && outcomes.length === 0) reasons.push(' It is still scheduled.');
-  const message = `The wait for the event ended after ${seconds} s.${reasons.join('')}`;
-  return new MillraceError('CLIENT.WAIT_TIMEOUT', message, {
-    problem: { outcomes },
-    mayBeStored: true,
-  });
-}
+  if (last && outcomes.length === 0) reasons.push('It is still scheduled.');
+  return waitTimeout('event', seconds, reasons, { problem: { outcomes }, mayBeStored: true });
+};
 
 /** See `Millrace.waitFor`. */
-export function waitFor<Result>(
+export const waitFor = <Result>(
   connection: Connection,
   stored: StoredAt,
   { subscriptions, timeoutSeconds = 30, signal }: WaitOptions,
-): Promise<Finished<Result>> {
+): Promise<Finished<Result>> => {
   let leave: (() => void) | undefined;
   const cleanUps = [() => leave?.()];
   return new Promise<Finished<Result>>((resolve, reject) => {
@@ -84,7 +93,7 @@ export function waitFor<Result>(
     const { eventId, id, source, tenant } = stored as Scheduled;
     requireThat(
       timeoutSeconds >= 0 && subscriptions?.length !== 0,
-      'timeoutSeconds must be 0 or more, and subscriptions must not be empty.',
+      'timeoutSeconds must be 0 or more, and subscriptions not empty.',
     );
     // An invalid wait would fail all others in its request.
     const isScheduled = partition === undefined && offset === undefined;
@@ -114,4 +123,4 @@ export function waitFor<Result>(
     cleanUps.push(onAbort(signal, () => reject(signal!.reason)));
     ask(timeoutSeconds === 0);
   }).finally(() => cleanUps.forEach((cleanUp) => cleanUp()));
-}
+};

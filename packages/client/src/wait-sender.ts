@@ -1,10 +1,11 @@
 import type { Connection } from './connection.js';
-import { errorOfProblem } from './errors.js';
+import { TOPIC } from './paths.js';
+import { errorOfProblem } from './request-errors.js';
 import { request, type ResponseOf } from './request.js';
-import { isEdge } from './runtime.js';
+import { clockMs, isEdge } from './runtime.js';
 import { nextTurn, sleep } from './signals.js';
 
-const WAITS = '/v1/topics/{topic}/waits';
+const WAITS = `${TOPIC}/waits` as const;
 /** Each response makes the client repeat the other waits of its request. */
 const PER_REQUEST = 250;
 /** Further small requests all end at the next tick, so that their waits can join. */
@@ -43,7 +44,7 @@ const senders = new WeakMap<Connection, Map<string, WaitSender>>();
 let count = 0;
 
 /** Asks for a wait together with others, until it has an answer. @returns a function that ends it */
-export function gatherWait(connection: Connection, route: Route, wait: Wait): () => void {
+export const gatherWait = (connection: Connection, route: Route, wait: Wait): (() => void) => {
   const own = senders.get(connection) ?? new Map<string, WaitSender>();
   const key = JSON.stringify(route);
   const sender = own.get(key) ?? new WaitSender(connection, route);
@@ -61,27 +62,30 @@ export function gatherWait(connection: Connection, route: Route, wait: Wait): ()
     open.leave?.();
     if ((sender.users -= 1) === 0) own.delete(key);
   };
-}
+};
 
 /** Returns the waits that have not left yet, and a signal that aborts when the last one leaves. */
-function holding(waits: OpenWait[]): [left: Map<string, OpenWait>, signal: AbortSignal] {
+const holding = (waits: OpenWait[]): [left: Map<string, OpenWait>, signal: AbortSignal] => {
   const [left, stop] = [new Map(waits.map((wait) => [wait.id, wait])), new AbortController()];
   for (const wait of waits)
     wait.leave = () => left.delete(wait.id) && left.size === 0 && stop.abort();
   return [left, stop.signal];
-}
+};
 
 /** Sends the waits of one route. A new wait never queues behind a request that is under way. */
 class WaitSender {
-  users = 0;
+  users: number;
+  readonly #connection: Connection;
+  readonly #route: Route;
   readonly #unsent = new Set<OpenWait>();
   #isGathering = false;
   #smallRequests = 0;
 
-  constructor(
-    private readonly connection: Connection,
-    private readonly route: Route,
-  ) {}
+  constructor(connection: Connection, route: Route) {
+    this.users = 0;
+    this.#connection = connection;
+    this.#route = route;
+  }
 
   add(wait: OpenWait): void {
     this.#unsent.add(wait);
@@ -100,19 +104,19 @@ class WaitSender {
   }
 
   async #send(waits: OpenWait[]): Promise<void> {
-    const { topic, subscriptions, isLast } = this.route;
+    const { topic, subscriptions, isLast } = this.#route;
     const [left, signal] = holding(waits);
     const small = Number(waits.length < PER_REQUEST / 2);
     const isShort = small && this.#smallRequests >= FEW_REQUESTS;
     const body = {
       waits: waits.map(({ id, event }) => ({ id, ...event })),
       subscriptions: subscriptions && [...subscriptions],
-      waitSeconds: isLast ? 0 : isShort ? (TICK_MS - (performance.now() % TICK_MS)) / 1000 : 20,
+      waitSeconds: isLast ? 0 : isShort ? (TICK_MS - (clockMs() % TICK_MS)) / 1000 : 20,
     };
     this.#smallRequests += small;
     try {
       const options = { params: { topic }, body, signal, retry: false };
-      const { data } = await request(this.connection, 'POST', WAITS, options).finally(
+      const { data } = await request(this.#connection, 'POST', WAITS, options).finally(
         () => (this.#smallRequests -= small),
       );
       const refused: OpenWait[] = [];
@@ -123,7 +127,7 @@ class WaitSender {
         left.delete(wait.id);
         const error =
           problem &&
-          errorOfProblem(this.connection.url, { ...problem, problem, retryAfterMs: 1000 });
+          errorOfProblem(this.#connection.url, { ...problem, problem, retryAfterMs: 1000 });
         if (!error) wait.onAnswer(answer);
         else if (!error.transient) wait.onError(error);
         else if (refused.push(wait) === 1) refusal = error;
@@ -141,7 +145,7 @@ class WaitSender {
     if (waits.length === 0) return;
     const [left, signal] = holding(waits);
     const attempt = Math.max(...waits.map((wait) => (wait.failures += 1)));
-    await this.connection.backOff(error, attempt, signal).then(
+    await this.#connection.backOff(error, attempt, signal).then(
       () => left.forEach((wait) => this.add(wait)),
       (final) => left.forEach((wait) => wait.onError(final)),
     );

@@ -4,7 +4,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import { Webhook } from 'standardwebhooks';
 
 import { MillraceError, requireThat } from '../errors.js';
-import { known } from '../options.js';
+import { isString, known } from '../options.js';
 import { binaryEvent, jsonMessages, messageWith, type WebhookMessage } from './messages.js';
 
 /** A webhook's secret, or several of which one must match. An unset variable is rejected. */
@@ -34,17 +34,17 @@ export function requireSecrets(secrets: Secrets): string[] {
 }
 
 /** `standardwebhooks` takes only text. */
-function sign(secret: string, id: string, seconds: number, body: string | Buffer): string {
-  if (typeof body === 'string') return new Webhook(secret).sign(id, new Date(seconds * 1000), body);
+const sign = (secret: string, id: string, seconds: number, body: string | Buffer): string => {
+  if (isString(body)) return new Webhook(secret).sign(id, new Date(seconds * 1000), body);
   const hmac = createHmac('sha256', Buffer.from(secret.slice('whsec_'.length), 'base64'));
   return `v1,${hmac.update(`${id}.${seconds}.`).update(body).digest('base64')}`;
-}
+};
 
-function authenticId(
+const authenticId = (
   secrets: string[],
   headers: Map<string, string>,
   body: string | Buffer,
-): string {
+): string => {
   const [id, time, signatures] = ['id', 'timestamp', 'signature'].map((name) =>
     headers.get(`webhook-${name}`),
   );
@@ -58,7 +58,7 @@ function authenticId(
       return id;
   }
   throw invalidWebhook(401, 'No signature matches. Check the secret.');
-}
+};
 
 /**
  * Checks a request's signature and age, and returns its events: one, or those of a batch.
@@ -72,7 +72,7 @@ export function verifyWebhook<Data = unknown>(
 ): WebhookMessage<Data>[] {
   const { allowBinary } = known(options, 'allowBinary');
   requireThat(
-    typeof body === 'string' || ArrayBuffer.isView(body),
+    isString(body) || ArrayBuffer.isView(body),
     'Pass the unparsed body, as a Buffer or Uint8Array.',
   );
   const entries = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
@@ -82,7 +82,7 @@ export function verifyWebhook<Data = unknown>(
   const messageId = authenticId(requireSecrets(secrets), named, text ?? bytes);
   const isBinary = named.has('ce-specversion');
   if (isBinary && !allowBinary)
-    throw invalidWebhook(415, 'Set allowBinary to accept the payload cloudevents-binary.');
+    throw invalidWebhook(415, 'Set allowBinary to accept cloudevents-binary.');
   try {
     const messages = isBinary
       ? [messageWith(messageId, binaryEvent(named, bytes, text))]

@@ -1,7 +1,8 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat, type Logger } from '../errors.js';
 import type { components } from '../openapi.generated.js';
-import { known } from '../options.js';
+import { isString, known } from '../options.js';
+import { QUEUE, SUBSCRIPTION, TOPIC } from '../paths.js';
 import { NO_QUERY, routesOf } from '../routes.js';
 import { sleep } from '../signals.js';
 
@@ -54,10 +55,10 @@ const canonical = (json: unknown): string =>
   );
 
 /** The `filterDigest` of a peek. */
-async function digestOf(filter: object): Promise<number> {
+const digestOf = async (filter: object): Promise<number> => {
   const bytes = new TextEncoder().encode(canonical(JSON.parse(JSON.stringify(filter))));
   return new DataView(await crypto.subtle.digest('SHA-256', bytes)).getUint16(0);
-}
+};
 
 type Fields = Record<string, unknown>;
 
@@ -78,7 +79,12 @@ const differences = (has: Fields, wanted: object, path = ''): string =>
  * Another kind, topic or tenant is an error. An operator may have changed the filter or the
  * settings, so that is only a warning.
  */
-function compare(id: string, has: Fields, wanted: Partial<QueueDefinition>, logger: Logger): void {
+const compare = (
+  id: string,
+  has: Fields,
+  wanted: Partial<QueueDefinition>,
+  logger: Logger,
+): void => {
   const { topic, tenant, filter, transform, queue } = wanted;
   const conflict = differences(has, { kind: 'queue', topic, tenant });
   if (conflict)
@@ -91,15 +97,18 @@ function compare(id: string, has: Fields, wanted: Partial<QueueDefinition>, logg
     logger.warn(
       `The queue "${id}" keeps ${kept}. Change it with subscriptions.update("${id}", ${JSON.stringify({ filter, transform, queue })}).`,
     );
-}
+};
+
+const getSubscription = (connection: Connection, id: string, signal?: AbortSignal) =>
+  routesOf(connection).route('GET', SUBSCRIPTION, NO_QUERY)(id, { signal });
 
 /** It uses POST, because PUT would replace a queue that somebody has just created. */
-async function create(
+const create = async (
   connection: Connection,
   id: string,
   definition: QueueDefinition,
   signal?: AbortSignal,
-): Promise<void> {
+): Promise<void> => {
   const { route, withBody } = routesOf(connection);
   const { start = 'earliest' } = definition;
   const body = { ...definition, id, kind: 'queue', start } as const;
@@ -108,42 +117,37 @@ async function create(
       allow(NO_TOPIC, NO_OUTCOME_TOPIC, ID_TAKEN)(error);
       if (error.code !== ID_TAKEN) {
         const topic = error.code === NO_TOPIC ? body.topic : body.queue!.outcomeTopic!;
-        const found = await route(
-          'GET',
-          '/v1/topics/{topic}',
-          NO_QUERY,
-        )(topic, { signal }).catch(allow(NO_TOPIC));
+        const found = await route('GET', TOPIC, NO_QUERY)(topic, { signal }).catch(allow(NO_TOPIC));
         // An operator decides about a topic that Kafka has lost, and about adopting one.
         if (found?.status === 'missing') throw error;
-        if (!found)
-          await withBody('PUT', '/v1/topics/{topic}')(topic, {}, { signal, adopt: false });
+        if (!found) await withBody('PUT', TOPIC)(topic, {}, { signal, adopt: false });
       } else {
         // Either another worker was faster, or the key may not see the holder of the id.
-        const holder = route('GET', '/v1/subscriptions/{id}', NO_QUERY)(id, { signal });
+        const holder = getSubscription(connection, id, signal);
         if (!(await holder.catch(allow(NO_SUBSCRIPTION)))) throw error;
       }
     },
   );
-}
+};
 
 /**
  * Resolves when the queue can be read. Each round creates what is missing, so workers may race or
  * die at any step. An existing queue needs only the scope `consume`.
  * @throws MillraceError CLIENT.QUEUE_CONFLICT or Millrace's refusal, or the signal's reason
  */
-export async function ensureQueue(
+export const ensureQueue = async (
   connection: Connection,
   id: string,
   options: QueueDefinition & { readonly signal?: AbortSignal },
-): Promise<void> {
+): Promise<void> => {
   const { signal, ...definition } = known(options, ...DEFINITION, 'signal');
   requireThat(
-    definition.topic && typeof definition.topic === 'string',
-    'Set topic to the name of a topic, so that the queue can be created.',
+    definition.topic && isString(definition.topic),
+    "Set topic to a topic's name to create the queue.",
   );
   const { route } = routesOf(connection);
   for (let round = 0; ; round += 1) {
-    const ready = await route('GET', '/v1/queues/{id}/peek')(id, { limit: 1, signal }).catch(
+    const ready = await route('GET', `${QUEUE}/peek`)(id, { limit: 1, signal }).catch(
       allow(NO_SUBSCRIPTION),
     );
     const explain = (error: MillraceError): never => {
@@ -154,11 +158,7 @@ export async function ensureQueue(
         error,
       );
     };
-    const found = await route(
-      'GET',
-      '/v1/subscriptions/{id}',
-      NO_QUERY,
-    )(id, { signal })
+    const found = await getSubscription(connection, id, signal)
       .catch(allow(NO_SUBSCRIPTION, ready && 'AUTH.SCOPE_MISSING'))
       .catch(explain);
     if (found && (ready || found.kind !== 'queue'))
@@ -183,4 +183,4 @@ export async function ensureQueue(
       await connection.backOff(late, round, signal);
     }
   }
-}
+};

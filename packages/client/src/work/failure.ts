@@ -1,3 +1,4 @@
+import { isString } from '../options.js';
 import { REJECTED, RETRY_REQUESTED, type RetryMessage } from './handler.js';
 import type { Settlement } from './settler.js';
 
@@ -27,26 +28,26 @@ const causeOf = ({ cause, meta, issues, errors = issues }: Thrown): unknown =>
   cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? (Array.isArray(errors) && errors[0]);
 
 /** The class, the code or HTTP status unless the message names it, a validator's path, and the message. */
-function describe(error: Thrown): string {
+const describe = (error: Thrown): string => {
   const { name, message, path, code = error.status ?? error.$metadata?.httpStatusCode } = error;
   // Many classes do not set a name of their own.
   let kind = name !== 'MillraceError' && (/^error$/i.test(name!) ? error.constructor?.name : name);
   const tag = String(code);
   if (kind && code && !String(message).includes(tag)) kind += ` [${tag}]`;
   return [kind !== 'Error' && kind, Array.isArray(path) && path.map(String).join('.'), message]
-    .filter((part) => part && typeof part === 'string')
+    .filter((part) => part && isString(part))
     .join(': ');
-}
+};
 
 /** The settlement for anything that a handler has thrown. */
-export function settlementFor(thrown: unknown): Settlement {
+export const settlementFor = (thrown: unknown): Settlement => {
   const texts: string[] = [];
   const stacks: string[] = [];
   for (let error = thrown as Thrown, depth = 0; depth++ <= MAX_CAUSES;) {
     const text = Object(error) === error ? describe(error) : String(error);
     if (text) texts.push(text);
     // A long message must leave room for the frames.
-    if (typeof error?.stack === 'string')
+    if (isString(error?.stack))
       stacks.push(error.stack.replace(/^.*?(?=\n {4}at )/s, (message) => message.slice(0, 300)));
     if (!(error = causeOf(error ?? {}) as Thrown)) break;
   }
@@ -63,4 +64,4 @@ export function settlementFor(thrown: unknown): Settlement {
   const { code, delaySeconds } = (thrown ?? {}) as Partial<RetryMessage>;
   if (code === REJECTED) return { verb: 'reject', reason, stack };
   return { verb: 'nack', reason, stack, ...(code === RETRY_REQUESTED && { delaySeconds }) };
-}
+};

@@ -1,4 +1,5 @@
 import { MillraceError } from '../errors.js';
+import { clockMs } from '../runtime.js';
 import type { QueueMessage, WorkContext } from './handler.js';
 import { jsonOf, valueDropped } from './result.js';
 import type { Pending, Settler } from './settler.js';
@@ -11,14 +12,12 @@ const WATCH_EVERY_MS = 3_000;
 
 /** The error for a lease that has ended without a result. */
 export const leaseLost = (cause?: unknown): MillraceError =>
-  new MillraceError(
-    'CLIENT.LEASE_LOST',
-    'The lease has ended, so the message may be delivered again.',
-    { cause },
-  );
+  new MillraceError('CLIENT.LEASE_LOST', 'The lease has ended, so the message may come again.', {
+    cause,
+  });
 
 /** Lets a signal call `check` before it answers. No timer fires while synchronous code runs. */
-function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
+const checkedBy = (signal: AbortSignal, check: () => void): AbortSignal => {
   const aborted = (): boolean => {
     check();
     return Reflect.get(AbortSignal.prototype, 'aborted', signal);
@@ -30,7 +29,7 @@ function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
     aborted: { get: aborted },
     throwIfAborted: { value: throwIfAborted },
   });
-}
+};
 
 /** The services that the leases of a worker share. */
 export interface LeaseHolder {
@@ -86,7 +85,7 @@ export class Lease {
 
   /** Whether it has run out, or Millrace has refused to extend it. */
   get isLost(): boolean {
-    if (performance.now() >= this.#endsAt) this.#lose();
+    if (clockMs() >= this.#endsAt) this.#lose();
     return this.#state === 'lost';
   }
 

@@ -1,5 +1,5 @@
 import { requireThat, type Logger } from '../errors.js';
-import { known } from '../options.js';
+import { isString, known } from '../options.js';
 import { DEFINITION, type QueueDefinition } from './ensure-queue.js';
 import type { QueueMessage } from './handler.js';
 
@@ -14,38 +14,38 @@ export interface WorkQueue extends Partial<QueueDefinition> {
 export type WorkQueues = string | readonly (string | WorkQueue)[];
 
 /** The fields that define a queue; undefined: none is set. */
-export function definitionIn(fields: Partial<QueueDefinition>): QueueDefinition | undefined {
+export const definitionIn = (fields: Partial<QueueDefinition>): QueueDefinition | undefined => {
   if (DEFINITION.every((name) => fields[name] === undefined)) return undefined;
-  const { topic = '', start, filter, transform, queue, tenant, allTenants } = fields;
-  return { topic, start, filter, transform, queue, tenant, allTenants };
-}
+  const entries = DEFINITION.map((name) => [name, fields[name]]);
+  return { ...Object.fromEntries(entries), topic: fields.topic ?? '' };
+};
 
 /** The queues in the arguments of `work`. @throws MillraceError CLIENT.ARGUMENT_INVALID */
-export function listOf(queues: WorkQueues, options: Partial<QueueDefinition>): WorkQueue[] {
+export const listOf = (queues: WorkQueues, options: Partial<QueueDefinition>): WorkQueue[] => {
   const definition = definitionIn(options);
-  if (typeof queues === 'string') return [{ id: queues, ...definition }];
+  if (isString(queues)) return [{ id: queues, ...definition }];
   requireThat(Array.isArray(queues) && queues.length > 0, 'Pass a queue id, or a list of queues.');
   // Queues with the same definition would each deliver every event.
   requireThat(!definition, 'Define each queue in the list, as in [{ id, topic }, { id, topic }].');
   const list = queues.map((each): WorkQueue =>
-    typeof each === 'string' ? { id: each } : known(each, 'id', 'weight', ...DEFINITION),
+    isString(each) ? { id: each } : known(each, 'id', 'weight', ...DEFINITION),
   );
   requireThat(new Set(list.map(({ id }) => id)).size === list.length, 'Name each queue once.');
   requireThat(
     list.every(({ weight }) => weight === undefined) ||
       list.every(({ weight }) => Number.isFinite(weight) && weight! > 0),
-    'Give every queue a weight above 0, or give none a weight.',
+    'Give each queue a weight above 0, or none a weight.',
   );
   return list;
-}
+};
 
 /** Warns of an event that the queue's settings cannot apply to, unless `warned` has that warning. */
-export function warnIfUngrouped(
+export const warnIfUngrouped = (
   { id, queue }: WorkQueue,
   { event, key, keyBase64 }: QueueMessage,
   warned: Set<string>,
   logger: Logger,
-): void {
+): void => {
   if (!queue) return;
   const lacks = (setting: string, what: string): void => {
     const text = `The queue "${id}" cannot apply ${setting} to events without a ${what}. Publish them with the field ${what}.`;
@@ -55,4 +55,4 @@ export function warnIfUngrouped(
   if (queue.perTenant && event.tenant === undefined) lacks('perTenant', 'tenant');
   if ((queue.perKey || queue.debounce) && (key ?? keyBase64) === undefined)
     lacks(queue.debounce ? 'debounce' : 'perKey', 'key');
-}
+};

@@ -1,9 +1,10 @@
 import type { Connection } from '../connection.js';
 import type { MillraceError } from '../errors.js';
-import { hostAndPid } from '../runtime.js';
-import { Alarm } from './alarm.js';
+import { QUEUE } from '../paths.js';
+import { clockMs, hostAndPid } from '../runtime.js';
+import { alarmFor } from './alarm.js';
 import type { QueueMessage, QueueStall, WorkOptions } from './handler.js';
-import { Prefetch } from './prefetch.js';
+import { prefetchOf, type Prefetch } from './prefetch.js';
 import type { WorkQueue } from './queue-list.js';
 import { conclude, MAX_MESSAGES, type Pending, type Result, type Settler } from './settler.js';
 
@@ -42,10 +43,10 @@ export class Receiver<Data> {
   readonly settler: Settler;
   readonly prefetch: Prefetch;
   /** Whether Millrace has allowed prefetch with its last messages. */
-  mayPrefetch = false;
+  mayPrefetch: boolean;
   readonly #connection: Connection;
   readonly #leaseSeconds: number | undefined;
-  readonly #alarm = new Alarm(() => this.#endDelay());
+  readonly #alarm = alarmFor(() => this.#endDelay());
   readonly #kept: Pending[] = [];
   #workerName: string | undefined;
   #keptSince = 0;
@@ -69,11 +70,12 @@ export class Receiver<Data> {
     this.#connection = connection;
     this.settler = settler;
     this.queue = queue;
+    this.mayPrefetch = false;
     const onPause = (lateMs: number): void =>
       connection.logger.warn(
-        `A blocked event loop has held up jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal here, set prefetch to 0.`,
+        `A blocked event loop has delayed jobs of the queue ${queue.id} for ${Math.round(lateMs)} ms, so prefetch pauses. If that is normal, set prefetch to 0.`,
       );
-    this.prefetch = new Prefetch(onPause, prefetch);
+    this.prefetch = prefetchOf(onPause, prefetch);
     this.#leaseSeconds = leaseSeconds;
     this.#workerName = workerName;
   }
@@ -93,8 +95,8 @@ export class Receiver<Data> {
     const mayWait = this.#isKeeping || this.#delayMs > 0;
     if (!mayWait || this.#kept.length === MAX_MESSAGES)
       return this.settler.send({ verb: 'ack' }, pending);
-    if (this.#kept.push(pending) === 1) this.#keptSince = performance.now();
-    if (!this.#isKeeping) this.#alarm.setBy(this.#keptSince + this.#delayMs);
+    if (this.#kept.push(pending) === 1) this.#keptSince = clockMs();
+    if (!this.#isKeeping) this.#awaitDelay();
   }
 
   /** Lets no ack wait until the next response. Call it whenever no `receive` follows at once. */
@@ -108,7 +110,7 @@ export class Receiver<Data> {
   stopKeeping(): void {
     if (this.#delayMs === 0) return this.flush();
     this.#isKeeping = false;
-    if (this.#kept.length > 0) this.#alarm.setBy(this.#keptSince + this.#delayMs);
+    if (this.#kept.length > 0) this.#awaitDelay();
   }
 
   /**
@@ -187,22 +189,26 @@ export class Receiver<Data> {
   /** Acks stay behind if a later request may still come in time, and there is enough room. */
   #acksToCarry(room: number): Pending[] {
     const { length } = this.#kept;
-    const isEarly = performance.now() - this.#keptSince < (this.#delayMs * 2) / 3;
+    const isEarly = clockMs() - this.#keptSince < (this.#delayMs * 2) / 3;
     if (length === 0 || length >= room || !isEarly) return this.#takeKept();
-    this.#alarm.setBy(this.#keptSince + this.#delayMs);
+    this.#awaitDelay();
     return [];
   }
 
   #takeKept(): Pending[] {
     this.#alarm.clear();
-    if (this.#kept.length > 0) this.prefetch.pauseIfLate(this.#keptSince, performance.now());
+    if (this.#kept.length > 0) this.prefetch.pauseIfLate(this.#keptSince, clockMs());
     return this.#kept.splice(0);
+  }
+
+  /** Sets the alarm for the end of the oldest kept ack's delay. */
+  #awaitDelay(): void {
+    this.#alarm.setBy(this.#keptSince + this.#delayMs);
   }
 
   #endDelay(): void {
     // The publisher may wait for each result before it sends the next event.
-    if (this.#lastMessageAt <= this.#keptSince)
-      this.#noDelayUntil = performance.now() + NO_DELAY_MS;
+    if (this.#lastMessageAt <= this.#keptSince) this.#noDelayUntil = clockMs() + NO_DELAY_MS;
     this.flush();
   }
 
@@ -212,7 +218,7 @@ export class Receiver<Data> {
     this.#delayMs = 0;
     this.#emptyPolls = messages.length === 0 ? this.#emptyPolls + 1 : 0;
     if (messages.length === 0) return;
-    const now = performance.now();
+    const now = clockMs();
     const gapMs = now - this.#lastMessageAt;
     this.#lastMessageAt = now;
     this.mayPrefetch = mayPrefetch === true;
@@ -228,12 +234,12 @@ export class Receiver<Data> {
     fields: object,
     signal?: AbortSignal,
   ): Promise<Received<Data>> {
-    const sentAt = performance.now();
+    const sentAt = clockMs();
     const leaseSeconds = this.#leaseSeconds;
     const ack = acks.length > 0 ? acks.map(({ receipt }) => receipt) : undefined;
     const received = await this.#connection.attempt<Received<Data>>({
       method: 'POST',
-      path: '/v1/queues/{id}/receive',
+      path: `${QUEUE}/receive`,
       params: { id: this.queue.id },
       signal,
       body: JSON.stringify({ max, ...fields, leaseSeconds, ack, worker: this.#workerName }),

@@ -1,5 +1,8 @@
 import type { Call, Connection } from '../connection.js';
-import { MillraceError, unexpectedResponse } from '../errors.js';
+import { MillraceError } from '../errors.js';
+import { QUEUE } from '../paths.js';
+import { unexpectedResponse } from '../request-errors.js';
+import { clockMs } from '../runtime.js';
 import { SERVER_TOO_OLD } from '../server-version.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
@@ -44,26 +47,26 @@ const isFailure = (settlement: Settlement): settlement is Failure =>
   'stack' in settlement && !('delaySeconds' in settlement) && settlement.progress === undefined;
 
 /** One body for the settlements of a kind. Errors mostly differ, because they name their jobs. */
-function joined(
+const joined = (
   all: Settlement[],
-): Settlement | { verb: string; reasons: string[]; stacks: string[] } {
+): Settlement | { verb: string; reasons: string[]; stacks: string[] } => {
   if (!all.every(isFailure) || new Set(all.map(({ reason, stack }) => reason + stack)).size === 1)
     return all[0]!;
   const stacks = all.map(({ stack = '' }) => stack);
   return { verb: all[0]!.verb, reasons: all.map(({ reason }) => reason), stacks };
-}
+};
 
-function refuse(pending: Pending, error: unknown): void {
+const refuse = (pending: Pending, error: unknown): void => {
   if (!pending.isOpen) return;
   pending.isOpen = false;
   pending.reject(error);
-}
+};
 
 /**
  * Gives each receipt its result, if that is final.
  * @returns a transient error, if some must be sent again
  */
-export function conclude(batch: Pending[], results: Result[], sentAt: number): unknown {
+export const conclude = (batch: Pending[], results: Result[], sentAt: number): unknown => {
   let again: unknown;
   results.forEach(({ problem }, index) => {
     const pending = batch[index]!;
@@ -78,7 +81,7 @@ export function conclude(batch: Pending[], results: Result[], sentAt: number): u
     }
   });
   return again;
-}
+};
 
 /** Sends a worker's settlements. Equal ones and failures share a request, and one of each kind is under way. */
 export class Settler {
@@ -137,7 +140,7 @@ export class Settler {
 
   /** Settles the receipts that get a final result, and throws if others remain. */
   async #attempt({ verb, ...fields }: ReturnType<typeof joined>, batch: Pending[]): Promise<void> {
-    const sentAt = performance.now();
+    const sentAt = clockMs();
     let body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     if (batch[0]!.entry)
       body = `${body.slice(0, -1)},"results":[${batch.map(({ entry }) => entry)}]}`;
@@ -147,7 +150,7 @@ export class Settler {
     const call = {
       ...this.#queue,
       method: 'POST',
-      path: `/v1/queues/{id}/${verb}`,
+      path: `${QUEUE}/${verb}`,
       body,
       timeoutMs,
     };

@@ -1,14 +1,16 @@
 import type { Connection } from '../connection.js';
 import { MillraceError, requireThat } from '../errors.js';
+import { requireCount } from '../options.js';
+import { clockMs } from '../runtime.js';
 import { nextTurn, onAbort } from '../signals.js';
 import { inContextOf, publishFor, type Publishes } from '../trace.js';
-import { Alarm } from './alarm.js';
+import { alarmFor } from './alarm.js';
 import { ensureQueue } from './ensure-queue.js';
 import { settlementFor } from './failure.js';
 import type { QueueMessage, WorkOptions } from './handler.js';
 import { handlerEnded, type Job } from './job.js';
 import { HandlerContext, Lease, leaseLost, type LeaseHolder } from './lease.js';
-import { OverdueHandlers } from './overdue-handlers.js';
+import { overdueHandlers } from './overdue-handlers.js';
 import { START_WITHIN_MS } from './prefetch.js';
 import { Priorities } from './priorities.js';
 import {
@@ -20,7 +22,7 @@ import {
 } from './queue-list.js';
 import { Receiver, WAIT_WITH_ACKS_SECONDS, type Received } from './receiver.js';
 import { entryOf, errorEntry, valueDropped, type ResultEntry } from './result.js';
-import { Router, type Handlers } from './router.js';
+import { routerOf, type Handlers, type Router } from './router.js';
 import { MAX_MESSAGES, Settler, type Settlement } from './settler.js';
 
 /** A stopping worker tries no longer than this to save a result. */
@@ -52,9 +54,9 @@ export class Worker<Data> {
   readonly #withoutPrefetch = new Set<Job<Data>>();
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
-  readonly #alarm = new Alarm(() => this.#checkDeadlines());
+  readonly #alarm = alarmFor(() => this.#checkDeadlines());
   readonly #failures: unknown[] = [];
-  readonly #overdue = new OverdueHandlers();
+  readonly #overdue = overdueHandlers();
   readonly #warned = new Set<string>();
   readonly #stallReasons = new Map<string, string | undefined>();
   /** One for each queue. */
@@ -87,12 +89,9 @@ export class Worker<Data> {
   /** Works until the signal or a lasting error, and then finishes its messages. */
   async run(handlers: Handlers<Data>): Promise<void> {
     const { concurrency = 1, prefetch = 0, timeoutSeconds = Infinity, signal } = this.#options;
-    this.#router = new Router(handlers, this.#connection.logger, this.#options.unhandledSeconds);
+    this.#router = routerOf(handlers, this.#connection.logger, this.#options.unhandledSeconds);
     this.setConcurrency(concurrency);
-    requireThat(
-      Number.isInteger(prefetch) && prefetch >= 0 && prefetch <= MAX_MESSAGES,
-      `Set prefetch to an integer from 0 to ${MAX_MESSAGES}.`,
-    );
+    requireCount('prefetch', prefetch, MAX_MESSAGES);
     // Millrace accepts 0, but every worker would then run the same message.
     requireThat(this.#options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
     requireThat(
@@ -161,7 +160,7 @@ export class Worker<Data> {
     for (let failures = 0; !this.#isStopping;) {
       try {
         const mayPrefetch = receiver.mayPrefetch && this.#withoutPrefetch.size === 0;
-        const ahead = mayPrefetch ? receiver.prefetch.count(performance.now()) : 0;
+        const ahead = mayPrefetch ? receiver.prefetch.count(clockMs()) : 0;
         const room = this.#concurrency + ahead - this.#jobs.size;
         if (this.#places > 0 && room + receiver.keptAcks > 0) await this.#receive(receiver, room);
         else {
@@ -184,7 +183,7 @@ export class Worker<Data> {
       // The concurrency may have changed meanwhile.
       room = this.#concurrency;
     }
-    const askedAt = performance.now();
+    const askedAt = clockMs();
     const isWorking = this.#jobs.size > receiver.keptAcks;
     const received = await receiver.receive(room, this.#places, isWorking);
     await this.#startAll(this.#acceptAll(receiver, received, askedAt));
@@ -209,7 +208,7 @@ export class Worker<Data> {
       onError: (error) => this.#fail(error),
       onFree: () => this.#wake(),
       onResponse: (receiver, received) => {
-        for (const job of this.#acceptAll(receiver, received, performance.now()))
+        for (const job of this.#acceptAll(receiver, received, clockMs()))
           this.#finish(job, { verb: 'release' });
         this.#wake();
       },
@@ -218,7 +217,7 @@ export class Worker<Data> {
     while (!this.#isStopping) {
       const free = this.#places - priorities.reserved;
       if (free > 0 && priorities.hasNext) {
-        const askedAt = performance.now();
+        const askedAt = clockMs();
         const turn = await priorities.next(free);
         if (turn) await this.#startAll(this.#acceptAll(...turn, askedAt));
       } else await this.#change();
@@ -229,7 +228,7 @@ export class Worker<Data> {
 
   #acceptAll(receiver: Receiver<Data>, received: Received<Data>, askedAt: number): Job<Data>[] {
     this.#noteStall(receiver.queue.id, received);
-    const receivedAt = performance.now();
+    const receivedAt = clockMs();
     const holder: LeaseHolder = {
       settler: receiver.settler,
       onChange: this.#onLeaseChange,
@@ -291,16 +290,16 @@ export class Worker<Data> {
   async #startInTurn(jobs: Job<Data>[]): Promise<void> {
     const prefetched = jobs.slice(Math.max(0, this.#places));
     this.#limitWaiting(prefetched);
-    let turnEndsAt = prefetched.length > 0 ? performance.now() + TURN_MS : Infinity;
+    let turnEndsAt = prefetched.length > 0 ? clockMs() + TURN_MS : Infinity;
     for (const job of jobs) {
       // A lower concurrency has taken its place.
       if (this.#places <= 0 && job.giveUpAt === Infinity)
         this.#limitWaiting(jobs.slice(jobs.indexOf(job)));
       while (this.#places <= 0 && this.#isOpen(job) && !this.#isStopping) await this.#change();
-      let now = performance.now();
+      let now = clockMs();
       if (now > turnEndsAt) {
         await nextTurn();
-        now = performance.now();
+        now = clockMs();
         turnEndsAt = now + TURN_MS;
       }
       if (job.lease.extendIfDue(now)) {
@@ -322,17 +321,17 @@ export class Worker<Data> {
   }
 
   #start(job: Job<Data>): void {
-    const { message, lease } = job;
+    const { message, lease, receiver } = job;
     if (!this.#isOpen(job)) return;
-    const now = performance.now();
+    const now = clockMs();
     if (now >= job.giveUpAt) return this.#giveUp(job);
     if (lease.isLost || this.#isStopping) return this.#finish(job, { verb: 'release' });
     job.startedAt = now;
     this.#places -= 1;
     this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
-    const queue = job.receiver.queue.id;
+    const queue = receiver.queue.id;
     this.#overdue.check(queue, message, this.#connection.logger);
-    warnIfUngrouped(job.receiver.queue, message, this.#warned, this.#connection.logger);
+    warnIfUngrouped(receiver.queue, message, this.#warned, this.#connection.logger);
     job.isRunning = true;
     const failed = (error: unknown): void => {
       handlerEnded(job);
@@ -364,41 +363,43 @@ export class Worker<Data> {
 
   /** The first outcome of a job counts: a handler may return after its time is up. */
   #finish(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
+    const { lease, startedAt } = job;
     if (!this.#isOpen(job)) return;
-    if (job.startedAt !== undefined) {
+    if (startedAt !== undefined) {
       this.#places += 1;
-      job.receiver.prefetch.finished(job.startedAt, performance.now());
+      job.receiver.prefetch.finished(startedAt, clockMs());
     }
-    const { isLost } = job.lease;
-    job.lease.end();
+    const { isLost } = lease;
+    lease.end();
     job.giveUpAt = Infinity;
     // After the end of a lease, only an ack can still count.
     if (isLost && settlement.verb !== 'ack') return this.#remove(job);
     if (this.#isStopping) this.#limitSaving(job);
-    if ('stack' in settlement) settlement.progress = job.lease.finalProgress();
+    if ('stack' in settlement) settlement.progress = lease.finalProgress();
     this.#settle(job, settlement, entry);
   }
 
   #settle(job: Job<Data>, settlement: Settlement, entry?: ResultEntry): void {
+    const { message, receiver } = job;
     job.result = {
-      receipt: job.message.receipt,
+      receipt: message.receipt,
       isOpen: true,
       entry,
       resolve: (_, { resultError }) => {
-        if (resultError) this.#notify(valueDropped(resultError), job.message);
+        if (resultError) this.#notify(valueDropped(resultError), message);
         // It counts as a quick job, so that prefetch gets past many of them.
-        if ('unhandledSeconds' in settlement)
-          job.receiver.prefetch.finished(performance.now(), performance.now());
+        if ('unhandledSeconds' in settlement) receiver.prefetch.finished(clockMs(), clockMs());
         this.#remove(job);
       },
       reject: (error) => {
-        this.#notify(error, job.message);
+        this.#notify(error, message);
         const status = (error as MillraceError | undefined)?.status;
-        if (status === 400 && 'stack' in settlement && settlement.progress !== undefined)
-          return this.#settle(job, { ...settlement, progress: undefined });
-        // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
-        if (status === 400 && 'stack' in settlement)
-          this.#settle(job, { verb: settlement.verb, reason: settlement.reason });
+        if (status === 400 && 'stack' in settlement) {
+          const { verb, reason, progress } = settlement;
+          // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
+          if (progress === undefined) this.#settle(job, { verb, reason });
+          else this.#settle(job, { ...settlement, progress: undefined });
+        }
         // An older Millrace can only pause a message with a nack, which counts.
         else if (status === 400 && 'unhandledSeconds' in settlement)
           this.#settle(job, { verb: 'nack', reason: settlement.reason });
@@ -412,10 +413,10 @@ export class Worker<Data> {
         else this.#remove(job);
       },
     };
-    if (settlement.verb === 'ack' && !entry) job.receiver.ack(job.result);
+    if (settlement.verb === 'ack' && !entry) receiver.ack(job.result);
     else {
-      job.receiver.settler.send(settlement, job.result);
-      if (settlement.verb !== 'release') job.freePlace ??= this.#priorities?.reserve(job.receiver);
+      receiver.settler.send(settlement, job.result);
+      if (settlement.verb !== 'release') job.freePlace ??= this.#priorities?.reserve(receiver);
     }
     this.#wake();
   }
@@ -438,12 +439,12 @@ export class Worker<Data> {
   }
 
   #giveUpAfter(job: Job<Data>, seconds: number): void {
-    job.giveUpAt = performance.now() + seconds * 1000;
+    job.giveUpAt = clockMs() + seconds * 1000;
     this.#alarm.setBy(job.giveUpAt);
   }
 
   #checkDeadlines(): void {
-    const now = performance.now();
+    const now = clockMs();
     let next = Infinity;
     for (const job of this.#jobs) {
       if (now >= job.giveUpAt) this.#giveUp(job);
@@ -460,7 +461,7 @@ export class Worker<Data> {
       return job.result.reject(leaseLost());
     }
     if (job.startedAt === undefined) {
-      job.receiver.prefetch.missed(job.giveUpAt, performance.now());
+      job.receiver.prefetch.missed(job.giveUpAt, clockMs());
       return this.#finish(job, { verb: 'release' });
     }
     const error = timedOut(this.#timeoutSecondsOf(job.message));
@@ -471,7 +472,7 @@ export class Worker<Data> {
 
   #noteStall(queue: string, received: Received<Data>): void {
     const stall = received.status === 'stalled' ? received : undefined;
-    const isNew = stall !== undefined && stall.reason !== this.#stallReasons.get(queue);
+    const isNew = stall && stall.reason !== this.#stallReasons.get(queue);
     this.#stallReasons.set(queue, stall?.reason);
     if (!isNew) return;
     const { reason, message } = stall;
