@@ -184,15 +184,14 @@ const adapterOf = (given: Database | Transaction, root: Database): Adapter => {
     const source = dataSource ?? connection;
     if (source) return typeOrmAdapter(db, source);
   }
+  const isIdle =
+    'queryRunner' in db
+      ? !db.queryRunner?.isTransactionActive
+      : db.getTransactionStatus?.() === 'I';
   requireThat(db.query, 'Pass a database or transaction of a supported library.');
   return {
     run: (sql, values) => db.query(sql, values),
-    transaction:
-      given !== root &&
-      db !== root &&
-      db.totalCount === undefined &&
-      db.getTransactionStatus?.() !== 'I' &&
-      db,
+    transaction: given !== root && db !== root && db.totalCount === undefined && !isIdle && db,
   };
 };
 

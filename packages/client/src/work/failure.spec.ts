@@ -9,6 +9,11 @@ describe('the reason of a failure', () => {
     expect(reason).toMatch(/^(x+; caused by: ){3}RangeError \[E1\]: sql .*- no price$/);
     expect(reason.length).toBeLessThanOrEqual(1_000);
   });
+
+  it('has the status beside the code', () => {
+    const error = Object.assign(new RangeError('No.'), { code: 'REFUSED', status: 429 });
+    expect(settlementFor(error)).toMatchObject({ reason: 'RangeError [REFUSED-429]: No.' });
+  });
 });
 
 describe('the stack of a failure', () => {

@@ -27,13 +27,16 @@ interface Thrown extends Partial<Error> {
 const causeOf = ({ cause, meta, issues, errors = issues }: Thrown): unknown =>
   cause ?? meta?.driverAdapterError?.cause?.originalMessage ?? (Array.isArray(errors) && errors[0]);
 
-/** The class, the code or HTTP status unless the message names it, a validator's path, and the message. */
+/** The class, the code and HTTP status unless the message names them, a validator's path, and the message. */
 const describe = (error: Thrown): string => {
-  const { name, message, path, code = error.status ?? error.$metadata?.httpStatusCode } = error;
+  const { name, message, path, code, status = error.$metadata?.httpStatusCode } = error;
   // Many classes do not set a name of their own.
   let kind = name !== 'MillraceError' && (/^error$/i.test(name!) ? error.constructor?.name : name);
-  const tag = String(code);
-  if (kind && code && !String(message).includes(tag)) kind += ` [${tag}]`;
+  const tag = [code, status]
+    .map((part) => String(part || ''))
+    .filter((part) => !String(message).includes(part))
+    .join('-');
+  if (kind && tag) kind += ` [${tag}]`;
   return [kind !== 'Error' && kind, Array.isArray(path) && path.map(String).join('.'), message]
     .filter((part) => part && isString(part))
     .join(': ');

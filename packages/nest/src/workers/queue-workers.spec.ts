@@ -55,12 +55,15 @@ async function start(
   return (app = await built.init());
 }
 
+/** An empty database, which passes the check of `setup`. */
+const rowsFor = (sql: string) => (sql.endsWith('AS text') ? [{ text: 'caa' }] : []);
+
 /** A data source that notes when it opens, when its relay leaves, and when it closes. */
 @Injectable()
 class Database {
   async query(sql: string): Promise<unknown[]> {
     if (sql.startsWith('DELETE') && steps.length > 0) steps.push('relay stopped');
-    return [];
+    return rowsFor(sql);
   }
   onApplicationBootstrap = async () => void steps.push(await nextTurn('database open'));
   onModuleDestroy = () => void steps.push('database closed');
@@ -130,6 +133,8 @@ describe('@QueueWorker', () => {
       'own start',
       'began',
       'finished',
+      // Events and reminders each have a lease to give up.
+      'relay stopped',
       'relay stopped',
       'own end after payments ack',
       'database closed',
@@ -412,7 +417,7 @@ describe('MillraceOutbox', () => {
   it("uses its data source's schema", async () => {
     const query = async (sql: string) => {
       steps.push(sql);
-      return [];
+      return rowsFor(sql);
     };
     await MillraceOutbox.open(
       { query, options: { schema: 'shop' } } as never,

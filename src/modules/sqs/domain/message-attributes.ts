@@ -15,7 +15,7 @@ export type MessageAttributes = Readonly<Record<string, AttributeValue>>;
 export const TRANSFER_ENCODING = 'content-transfer-encoding';
 
 /** The attributes of an event that a message shows with the prefix `ce-`, apart from its tenant. */
-export const SHOWN_OF_EVENT = ['id', 'source', 'type', 'subject', 'datacontenttype'];
+export const SHOWN_OF_EVENT = ['id', 'scheduledid', 'source', 'type', 'subject', 'datacontenttype'];
 
 /** Millrace adds these to a received message. They do not count, so a worker can send it on. */
 const ADDED: ReadonlySet<string> = new Set([

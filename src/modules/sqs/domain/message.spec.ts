@@ -128,6 +128,11 @@ describe('a received message can be sent on', () => {
   });
 });
 
+it('shows the id by which its event was scheduled', () => {
+  const { MessageAttributes } = receive(jobs, { id: 'renew-7~a', scheduledid: 'renew-7' });
+  expect(MessageAttributes).toMatchObject(texts({ 'ce-scheduledid': 'renew-7' }));
+});
+
 describe('a sent message', () => {
   it('may have a percent-encoded content type', () => {
     const event = send(jobs, '{}', { 'ce-datacontenttype': 'application%2Fjson' });

@@ -31,6 +31,13 @@ describe('the pattern of a message', () => {
       'Invalid `a.b()` invocation: No.',
     ],
     ['Delete from the cart failed: select a plan', 'Delete from the cart failed: select a plan'],
+    ['No: {"detail":"Database down"}', 'No: {"detail":"Database down"}'],
+    ['No: {"errors":["Rate limited"]}', 'No: {"errors":["Rate limited"]}'],
+    ['Bank said: "Your card was declined"', 'Bank said: "Your card was declined"'],
+    ['SQLSTATE[08006] for 17', 'SQLSTATE[08006] for *'],
+    ['Twilio error 21211', 'Twilio error 21211'],
+    ['Error 2026-01-01 or code 12345678', 'Error * or code *'],
+    ["SELECT a FROM b WHERE c = 'x y' timed out", 'timed out'],
     ['Invalid:\n - no price', 'Invalid: - no price'],
   ])('%j is %j', (message, pattern) => expect(patternOf(message)[1]).toBe(pattern));
 });

@@ -11,6 +11,7 @@ export type FailureCause = readonly [
 
 const MESSAGE_LENGTH = 1_000;
 const PATTERN_LENGTH = 200;
+const FRAME_LENGTH = 300;
 const CAUSED_BY = /\bcaused by:\s/i;
 const CLASS = /^[\w.$]*(?:Error|Exception)\b/;
 
@@ -24,9 +25,10 @@ const NOISE: readonly (readonly [RegExp, string])[] = [
   [/\bFailed query: (?:.*?: (?=\w*[eE]rror: |\w+ E[A-Z]{4}|Connection )|.*)/s, 'Failed query: '],
   // Prisma quotes the call, and ends with the cause.
   [/(\bInvalid `[^`\n]*` invocation)(?:.*\n\n|.*)/s, '$1: '],
-  // Knex puts " - " behind a statement, and others a colon. "Delete from the cart" is no SQL.
+  // Knex puts " - " behind a statement, and others a colon. Without either, the last two words stay.
+  // "Delete from the cart" is no SQL.
   [
-    /(?<=^|: |\[)(?:select(?=.* from )|SELECT|insert into|INSERT INTO|(?:update|UPDATE) \S+ (?:set|SET)|delete from|DELETE FROM)\s(?:.* - |(?:'[^']*(?:'|$)|[^'])*?(?:: |(?=\])|$))/gs,
+    /(?<=^|: |\[)(?:select(?=.* from )|SELECT|insert into|INSERT INTO|(?:update|UPDATE) \S+ (?:set|SET)|delete from|DELETE FROM)\s(?:.* - |(?:'[^']*(?:'|$)|[^'])*?(?:: |(?=\])|(?=\s\w+ \w+\.?$)|$))/gs,
     '',
   ],
   [/\n\s{0,8}(?:DETAIL:|Detail:|LINE \d|\[parameters:|at .*:\d+(?::\d+)?\)?$).*/gm, ''],
@@ -38,12 +40,17 @@ const NOISE: readonly (readonly [RegExp, string])[] = [
 const QUOTED = /"(?:\\.?|[^"\\])*"?|(?<!\w)'(?:'\w|[^'])*'?/gs;
 /** After these words comes a name from the program or its schema. */
 const BEFORE_NAME =
-  /(?:constraint|column|relation|table|for key|index|field|property|attribute|argument|reading|setting|module|function|named|error|exception|code|type|reason|message|expected|path)"?:? ?\[? ?$/i;
+  /(?:constraint|column|relation|table|for key|index|field|property|attribute|argument|reading|setting|module|function|named|error|exception|code|type|reason|message|errors|detail|description|expected|path)"?:? ?\[? ?$/i;
+/** A quoted sentence is rather another service's error than a customer's value. */
+const SENTENCE = /\w [a-z]+ [a-z]/;
 const BEFORE_JSON_KEY = /[{,] ?$/;
 
-/** An error's class with its code or status in brackets, as Node prints them, or a reply of SMTP. */
+/**
+ * An error's class with its code or status in brackets, as Node prints them, a reply of SMTP, or a
+ * short number that is called a code.
+ */
 const CODE =
-  /^\w+ \[[1-5]\d\d\](?=:)|\b\w*(?:Error|Exception)\b(?: \[[\w.-]{1,40}\])?|\b[45]\d\d[ -][45]\.\d\.\d+\b/;
+  /^\w+ \[[1-5]\d\d\](?=:)|\b\w*(?:Error|Exception)\b(?: \[[\w.-]{1,40}\])?|\b[45]\d\d[ -][45]\.\d\.\d+\b|\b(?:[Ee]rror|[Cc]ode|SQLSTATE)[ :=[]{1,2}\d\w{0,5}\b(?![.:-]\w)/;
 /** An email address, a word with a digit, an id such as `cus_NffrFeUf`, or a hash without digits. */
 const VARIABLE =
   /(?<![\w.+-])[\w.+-]+@[\w.-]*\w|(?<![\w-])[\w-]*\d(?:[\w.:,-]*\w)?|\b[a-z]+_[a-z]*[A-Z]\w*|\b[a-f]{8,}\b/;
@@ -56,7 +63,7 @@ function withoutValues(text: string): string {
   return line.replace(QUOTED, (quoted: string, at: number) => {
     const before = line.slice(Math.max(0, at - 16), at);
     const isKey = line[at + quoted.length] === ':' && BEFORE_JSON_KEY.test(before);
-    return at === 0 || isKey || BEFORE_NAME.test(before) ? quoted : '*';
+    return at === 0 || isKey || BEFORE_NAME.test(before) || SENTENCE.test(quoted) ? quoted : '*';
   });
 }
 
@@ -96,6 +103,8 @@ const LIBRARY = /^node:|[/\\](?:node_modules|generated|(?:site|dist)-packages|py
 function frameOf(stack: string): string | undefined {
   let found: string | undefined;
   for (const line of stack.split('\n')) {
+    // The patterns need time by the square of a line's length.
+    if (line.length > FRAME_LENGTH) continue;
     const [node, python] = [NODE_FRAME.exec(line), PYTHON_FRAME.exec(line)];
     const [name, path] = node ? [node[1], node[2]] : [python?.[2], python?.[1]];
     if (path === undefined || LIBRARY.test(path)) continue;
