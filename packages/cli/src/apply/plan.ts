@@ -20,6 +20,8 @@ import {
   type TenantDefinition,
   type TopicDefinition,
 } from './definitions.js';
+import { endsIgnoring, headerFaults } from './header-rule.js';
+import { newRequireTenantOf, rankOf, retentionChangeOf } from './order.js';
 import { getsPortal, getsRoom, getsTarget } from './prerequisites.js';
 import { missingTenants } from './tenant-rule.js';
 
@@ -209,15 +211,6 @@ function planSchemas(name: string, { schemas = {} }: TopicDefinition, state: Sta
   return { changes, notes };
 }
 
-const retentionChangeOf = (change: Change): Difference | undefined =>
-  change.kind === 'topic'
-    ? change.differences?.find(({ field }) => field === 'retentionSeconds')
-    : undefined;
-
-/** The value that a change gives to an existing topic's `requireTenant`; undefined: it stays. */
-const newRequireTenantOf = (change: Change | undefined): unknown =>
-  change?.differences?.find(({ field }) => field === 'requireTenant')?.to;
-
 /** The retention that a change gives to a topic, in seconds; undefined: it sets none. */
 function newRetentionOf(change: Change | undefined): number | undefined {
   if (change?.kind !== 'topic') return undefined;
@@ -299,6 +292,7 @@ function mayBeCured(code: string, topic: string, earlier: readonly Change[]): bo
   if (code === 'CATALOG.TOPIC_NOT_FOUND')
     return ofTopic.some(({ kind, action }) => kind === 'topic' && action === 'create');
   if (code === TENANT_REQUIRED) return ofTopic.some((each) => newRequireTenantOf(each) === false);
+  if (code === 'CATALOG.HEADERS_IGNORED') return ofTopic.some(endsIgnoring);
   // A dry run checks a schedule's event against the present schemas and size limit.
   return EVENT_REFUSED.includes(code) && ofTopic.some((each) => newRequireTenantOf(each) !== true);
 }
@@ -404,27 +398,6 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
   };
 }
 
-const becomesRaw = (change: Change): boolean =>
-  !('awaits' in change && change.awaits) &&
-  change.differences?.some(({ field, to }) => field === 'raw' && to === true) === true;
-
-/**
- * An existing topic has its schemas before it enforces them. Subscriptions exist before a schedule
- * or a source publishes. A topic requires a tenant once all that use it are ready for that.
- * A subscription becomes raw before its topic decodes. Whatever loses data comes last.
- */
-function rankOf(change: Change, state: State): number {
-  const { kind, action, name } = change;
-  if (kind === 'tenant') return -1;
-  if (kind === 'schedule' || kind === 'source') return action === 'delete' ? 5 : 4;
-  if (action === 'delete') return kind === 'subscription' ? 6 : 8;
-  if (kind === 'schema') return state.topics.has(name) ? 0 : 2;
-  if (kind === 'subscription') return becomesRaw(change) ? 0 : 3;
-  const { from, to } = retentionChangeOf(change) ?? { from: -1, to: -1 };
-  const shortens = to !== -1 && (from === -1 || Number(to) < Number(from));
-  return shortens || newRequireTenantOf(change) === true ? 7 : 1;
-}
-
 /** The changes that make an installation match a file. It never deletes an entity to replace it. */
 export function plan(file: Definitions, state: State, may: Permissions): Plan {
   const ofTenants = Object.entries(file.tenants ?? {}).map(([id, body]) =>
@@ -453,11 +426,14 @@ export function plan(file: Definitions, state: State, may: Permissions): Plan {
     ...ofPublishers,
     planDeletions(file, state, may),
   ];
+  const all = parts.flatMap(({ changes = [] }) => changes);
   return {
-    changes: parts
-      .flatMap(({ changes = [] }) => changes)
-      .sort((a, b) => rankOf(a, state) - rankOf(b, state)),
-    refusals: [...missingTenants(file), ...parts.flatMap(({ refusals = [] }) => refusals)],
+    changes: all.toSorted((a, b) => rankOf(a, state) - rankOf(b, state)),
+    refusals: [
+      ...missingTenants(file),
+      ...headerFaults(file, all),
+      ...parts.flatMap(({ refusals = [] }) => refusals),
+    ],
     notes: parts.flatMap(({ notes = [] }) => notes),
   };
 }
