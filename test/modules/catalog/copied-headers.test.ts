@@ -96,6 +96,14 @@ describe('the warning about copied headers', () => {
     await Promise.all([before.close(), after.close()]);
   });
 
+  it('ends with `ignore`, also in an installation that has never run batch jobs', async () => {
+    const topic = await topicWith([copied]);
+    await look();
+    expect(await put(topic, { cloudEventsHeaders: 'ignore' })).toMatchObject({
+      copiedHeaders: null,
+    });
+  });
+
   it('reaches a quiet partition beside a busy one', async () => {
     const topic = await topicWith([{ ...copied, partition: 1 }], { partitions: 2 });
     for (let round = 0; round < 2; round += 1) {

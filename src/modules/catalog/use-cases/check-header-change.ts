@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
+import { within } from '#common/async/wait.js';
 import { notificationsConfig } from '#common/config/notifications.config.js';
 import type { BacklogPage } from '#kafka/contracts/backlog.contracts.js';
 import { findRunningJobs } from '#kafka/contracts/batches.contracts.js';
@@ -13,13 +14,17 @@ import {
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InstallationLog } from '#kafka/transport/installation/installation-log.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
+import { TransportCore } from '#kafka/transport/transport-core.js';
+import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { HeadersInUse } from '../domain/catalog.errors.js';
 import type { Topic } from '../domain/topic.js';
 import { CheckTopicUsers } from './check-topic-users.js';
 
 const MAX_NAMED = 10;
+const READ_WITHIN_MS = 15_000;
 
 /** Throws if any of the lists has an id. */
 function requireNone(users: Record<string, readonly string[]>, fault: string, cure: string): void {
@@ -42,11 +47,12 @@ export class CheckHeaderChange {
     @Inject(notificationsConfig.KEY)
     private readonly notifications: ConfigType<typeof notificationsConfig>,
     private readonly users: CheckTopicUsers,
+    private readonly core: TransportCore,
   ) {}
 
   /**
    * @param topic undefined: it is new
-   * @throws HeadersInUse, TransportUnavailable, RequestTimedOut
+   * @throws HeadersInUse, TransportUnavailable, RequestTimedOut, LogError
    */
   async execute(name: string, topic: Topic | undefined, input: TopicInput): Promise<void> {
     const ignores = ignoresHeaders(input);
@@ -54,9 +60,8 @@ export class CheckHeaderChange {
     await this.users.catchUp();
     if (ignores) this.requireNoPublishers(name);
     if (topic === undefined) return;
-    const { ids: jobs } = await this.requests.request(findRunningJobs, { topicUid: topic.uid });
     requireNone(
-      { subscriptions: await this.withUndelivered(topic), jobs },
+      { subscriptions: await this.withUndelivered(topic), jobs: await this.runningJobs(topic) },
       `Events of "${name}" are under way, and the change would give them other ids`,
       'Stop the producers. Then let these finish, seek past the events, or cancel the jobs.',
     );
@@ -75,6 +80,18 @@ export class CheckHeaderChange {
       `Millrace publishes to "${name}", and those events need their headers`,
       'Give these another topic.',
     );
+  }
+
+  /** An installation that has never run the module batches has no jobs, and nobody would answer. */
+  private async runningJobs({ uid }: Topic): Promise<readonly string[]> {
+    const { log, topics, names } = this.core;
+    const installation = new InstallationLog(log, topics, names.installation());
+    const late = () => new TransportUnavailable('Kafka cannot confirm now which modules run.');
+    const { homes } = await within(READ_WITHIN_MS, installation.read(), late).finally(() =>
+      installation.stop(),
+    );
+    if (!homes.has(findRunningJobs.owner)) return [];
+    return (await this.requests.request(findRunningJobs, { topicUid: uid })).ids;
   }
 
   /** Dead letters do not count: their rows keep the headers with which they were delivered. */
