@@ -62,19 +62,16 @@ class Decoding {
       counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
     });
     metrics.addCollector(() => (this.isInUse ? this.samples() : []));
-    let anyIgnoresHeaders = false;
-    const applyHeaders = (topic: TopicState): void => {
+    const applyHeaders = (topic: TopicState): void =>
       log.ignoreAttributes(topic.name, ignoresHeaders(topic));
-      anyIgnoresHeaders ||= ignoresHeaders(topic);
-    };
     for (const topic of topics.values()) applyHeaders(topic);
     // A deleted topic keeps its rule, because its readers may end later.
     topics.onChange((_, topic) => topic && applyHeaders(topic));
+    // A new subscription must not read before this process knows how to read its topic. A table
+    // that is behind cannot tell whether any topic has such a setting, so it always waits.
+    tables.of(subscriptionsState).after = tables.of(topicsState);
     let removeCheck: (() => void) | undefined;
     const follow = (): void => {
-      // A new subscription must not read before this process knows how to read its topic.
-      const waits = this.isInUse || this.decoder.customers.isInUse || anyIgnoresHeaders;
-      tables.of(subscriptionsState).after = waits ? tables.of(topicsState) : undefined;
       removeCheck?.();
       if (this.isInUse) removeCheck = health.register('schema-registry', async () => this.health());
     };

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 
 import { Quotas } from '#common/quota/quotas.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { folderOwnerOf } from '#modules/batches/domain/jobs/job.js';
 import { folderOf, HOUR_MS } from '#modules/batches/domain/layout.js';
 import { DESTINATIONS, type Destinations } from '#modules/batches/domain/ports.js';
@@ -92,6 +93,24 @@ export function exportingCases(app: () => JobsApp): void {
       );
       expect(odd).toMatchObject([{ events: 1 }]);
       await expect(job.claim()).rejects.toThrow('JOBS.IS_EXPORT');
+    });
+
+    it('reads nothing until the process knows that the topic ignores its headers', async () => {
+      const topic = await app().topicWith(1, () => ({ headers: { ce_tenant: 'acme' } }));
+      const table = app().tableOf(topicsState);
+      const state = [...table.values()].find(({ name }) => name === topic)!;
+      // Like a process that has just started, or has not made the job: its table is behind.
+      jest
+        .spyOn(table, 'caughtUp')
+        .mockResolvedValueOnce(true)
+        .mockResolvedValueOnce(false)
+        .mockImplementation(async () => {
+          app().apply(topicsState, state.uid, { ...state, cloudEventsHeaders: 'ignore' });
+          return true;
+        });
+      const job = await app().createJob({ topic, files, tenant: 'acme' });
+      expect(await job.ended()).toMatchObject({ status: 'done' });
+      expect(await job.files()).toEqual([]);
     });
 
     it('starts a file for each later hour, but not for a late event', async () => {

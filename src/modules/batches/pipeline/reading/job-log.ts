@@ -1,11 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { unlessAborted } from '#common/async/wait.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { positionOf, writeEnvelope } from '#common/events/event-envelope.js';
 import { compileMightPass } from '#common/events/filter/compile-filter.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import { LogUnavailable } from '#kafka/client/log.errors.js';
 import type { Gap } from '#kafka/client/position.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { matcherOf, type Job } from '../../domain/jobs/job.js';
@@ -31,6 +36,7 @@ export class JobLog {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly decoder: RecordDecoder,
+    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {}
 
   /**
@@ -43,6 +49,9 @@ export class JobLog {
     range: PartitionRange,
     signal?: AbortSignal,
   ): AsyncGenerator<JobPart> {
+    // Jobs come from Postgres, so a process can find one before it knows what the topic ignores or hides.
+    if (!(await unlessAborted(this.topics.caughtUp(), signal)))
+      throw new LogUnavailable("Kafka cannot confirm the topic's settings now.");
     const [passes, mightPass] = [matcherOf(definition), matcherOf(definition, compileMightPass)];
     const { topic, tenant } = definition;
     const shown = (event: CloudEvent): CloudEvent =>
