@@ -166,17 +166,15 @@ describe("the client's outbox", () => {
     const client = millrace().library({ logger, onRetry: () => held.resolve() });
     await client.tenants.put(tenant, { limits: { eventsPerSecond: 1 } });
     await Promise.all(Array.from({ length: 500 }, () => client.publish(topic, { tenant })));
-    run((signal) =>
-      client.publish(topic, { tenant }, { signal }).then(
-        () => {},
-        () => {},
-      ),
+    run(
+      async (signal) =>
+        void (await Promise.allSettled([client.publish(topic, { tenant }, { signal })])),
     );
     await held.promise;
     await commit(['a1'], { tenant });
     await commit(['b1']);
     const stop = relay({ leaseSeconds: 600 }, outbox(pool, client));
-    await rowsLeft(1).finally(stop);
+    expect(await rowsLeft(1).finally(stop)).toMatchObject([{ key: 'a' }]);
     await pool.query('DELETE FROM millrace_outbox');
   });
 
@@ -227,6 +225,7 @@ describe("the client's outbox", () => {
         : client.publish(name, event);
     const stop = relay({ leaseSeconds: 0.1, onError() {} }, outbox(pool, { publish }));
     await rowsLeft(200).finally(stop);
+    expect(await labels()).toContain('b1');
     await pool.query('DELETE FROM millrace_outbox');
   });
 
