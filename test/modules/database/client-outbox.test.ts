@@ -86,6 +86,15 @@ describe("the tables of the client's outbox", () => {
     expect(sent.splice(0)).toEqual(['first', 'second']);
   });
 
+  it('keep a row that is no event', async () => {
+    await boxIn('garbage').setup();
+    await source.query(`INSERT INTO garbage.millrace_outbox (topic, event) VALUES ('bad', '[1]')`);
+    await add(boxIn('garbage'), 'good');
+    expect(new Set(await relay(boxIn('garbage')))).toEqual(
+      new Set(['MillraceError: The row has no CloudEvent with an id.', 'good']),
+    );
+  });
+
   it('hold nothing back after the clock was ahead', async () => {
     await add(boxIn('billing'), 'invoices');
     await source.query(`UPDATE billing.millrace_outbox SET retry_at = now() + '1 day';

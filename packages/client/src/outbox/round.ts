@@ -1,5 +1,5 @@
 /** Publishes the rows that a relay has taken, and decides what each failure leads to. */
-import { messageOf, type MillraceError } from '../errors.js';
+import { messageOf, requireThat, type MillraceError } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import { GIVES_UP, onAbort, within, type Attempts } from '../signals.js';
 import { clockMs, outsideContext } from '../runtime.js';
@@ -18,7 +18,7 @@ export interface Failure {
   /** For its column `error`. */
   readonly reason: string;
   readonly maxPauseSeconds: number;
-  /** Undefined if the row only waits for its tenant's rate. */
+  /** Undefined if the row waits for its tenant's rate, or shares another row's fault of the relay. */
   readonly error?: unknown;
 }
 
@@ -42,7 +42,10 @@ const codeOf = (error: unknown): string => String((error as MillraceError | unde
 const isOverRate = (error: unknown): boolean => codeOf(error) === 'INGEST.TENANT_RATE_EXCEEDED';
 
 const decode = (json: string): NewEvent => {
-  const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = JSON.parse(json);
+  const stored = JSON.parse(json);
+  // Somebody has edited the row. `publish` would make up what is missing.
+  requireThat(stored?.id, 'The row has no CloudEvent with an id.');
+  const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = stored;
   const { id, source, type, subject, time, tenant, data, ...extensions } = event;
   const payload = bytes === undefined ? data : Uint8Array.from(Buffer.from(bytes, 'base64'));
   return { id, source, type, subject, time, tenant, key, extensions, data: payload, cause: null };
@@ -95,12 +98,18 @@ export const publishRound = async (
       const isOwnFault =
         limit.signal.aborted ||
         OWN_FAULT.test(`${codeOf(error)} ${(error as MillraceError | undefined)?.status}`);
+      const isReported = isOwnFault && round.hasOwnFault;
       round.hasOwnFault ||= isOwnFault;
       // A cancellation must reach Millrace before its event is due.
       const isUrgent = isOwnFault || row.obsolete || row.action === 'cancel';
       // An error may quote the event, and Postgres rejects this character.
       reason = messageOf(error).replaceAll('\0', '');
-      return { row, reason, maxPauseSeconds: isUrgent ? 1 : 60, error };
+      return {
+        row,
+        reason,
+        maxPauseSeconds: isUrgent ? 1 : 60,
+        error: isReported ? undefined : error,
+      };
     }
   };
 
