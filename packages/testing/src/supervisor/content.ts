@@ -86,7 +86,7 @@ export class Content {
     ]);
     const topics = present
       .filter(({ name }) => names.includes(name))
-      .map(({ name, managed: _managed, kafkaTopicId: _id, ...view }) => [
+      .map(({ name, managed: _managed, kafkaTopicId: _id, copiedHeaders: _sign, ...view }) => [
         name,
         definedPartOf(view),
       ]);
