@@ -85,6 +85,13 @@ const SLOW = [
   'e2e/read-your-writes',
   'split/gateway',
   'crash/queue-kills',
+  // Crashes in one feature, whose engine the other crash tests cover.
+  'crash/client-services',
+  'crash/key-rotation',
+  'crash/outcome-kills',
+  'crash/restored-database',
+  'crash/sqs',
+  'crash/webhook-batches',
   // Repeats over TLS, and in a browser.
   'crash/secured-kafka',
   'e2e/browser',
