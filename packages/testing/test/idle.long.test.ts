@@ -248,7 +248,7 @@ describe('idle, makeDue and receiver', () => {
     await millrace.idle({ subscriptions: ['mail'] });
     const database = new Client(await millrace.createDatabase());
     await database.connect();
-    const box = outbox({ query: (sql) => database.query(sql) }, millrace.client);
+    const box = outbox({ query: database.query.bind(database) }, millrace.client);
     await box.setup();
     await database.query('BEGIN');
     await box.add(database, 'orders', { type: 'mail', data: {} });
