@@ -9,7 +9,7 @@ import { Platform } from '../webhooks/platform.mjs';
 import { showSpread } from '../webhooks/table.mjs';
 
 const { against } = parseArgs({ options: { against: { type: 'string' } } }).values;
-const [ROUNDS, PATIENCE_MS] = [3, 30_000];
+const [ROUNDS, PATIENCE_MS] = [3, 15_000];
 
 async function clientIn(root) {
   await (await import(join(root, 'scripts/bundle-packages.mjs'))).bundlePackages();
