@@ -1,4 +1,4 @@
-/** What tells the causes of failures apart (ADR 295). Pure, and linear in a worker's text. */
+/** Names the cause of a failure, by which Millrace groups failures (ADR 295). Pure. */
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 
 /** Failures of one event type are a group if these are equal. Only the operator may see `place`. */
