@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
+import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
 import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { RowSweep } from '#shared/delivery/persistence/row-sweep.js';
@@ -114,6 +115,23 @@ describe('concurrent transactions', () => {
     });
   });
 
+  it('let a deletion skip a row that is being changed, and leave it to the sweep', async () => {
+    const { dataSource } = schema;
+    const store = new PostgresCheckpointStore(dataSource);
+    const partitions = freshPartitions(1);
+    const uid = randomUUID();
+    const { ownerEpoch } = (await store.acquire(partitions))[0]!;
+    const writes = [dead(uid, 1), dead(uid, 2)];
+    await store.write([checkpoint(partitions[0]!, ownerEpoch, { writes })]);
+    const rows = `SELECT "offset"::int FROM pending_records WHERE subscription_uid = $1`;
+    await whileLocked(`${rows} AND "offset" = 1 FOR UPDATE`, [uid], () =>
+      dataSource.transaction((manager) => forget(manager, laneTables, uid)),
+    );
+    expect(await dataSource.query(rows, [uid])).toEqual([{ offset: 1 }]);
+    await new DelayedStore(dataSource).sweepDeleted();
+    expect(await dataSource.query(rows, [uid])).toEqual([]);
+  });
+
   it('cause no deadlock, whatever the order of their rows', async () => {
     const { dataSource } = schema;
     const store = new PostgresCheckpointStore(dataSource);
@@ -170,6 +188,8 @@ describe('concurrent transactions', () => {
       redrives.redrive({ id: randomUUID(), subscriptionUid: uid, type: 'redrive' }, null),
       store.takeRedriven(partitions),
     ]);
+    // The deletion has skipped the rows that `takeRedriven` had locked at that moment.
+    await new DelayedStore(dataSource).sweepDeleted();
     const left = await dataSource.query(
       `SELECT 1 FROM pending_records WHERE subscription_uid = $1
        UNION ALL SELECT 1 FROM operations WHERE subscription_uid = $1`,
