@@ -25,6 +25,7 @@ const benchmarks = {
   soak: './soak/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   customers: './customers/run.mjs',
+  https: './customers/https.mjs',
   upgrade: './upgrade/run.mjs',
   failures: './failures/run.mjs',
   sizes: './sizes/run.mjs',

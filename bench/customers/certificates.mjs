@@ -1,6 +1,6 @@
 /** Certificates for the endpoints, from an authority that lasts for one run. Needs OpenSSL 3. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext, TLSSocket } from 'node:tls';
@@ -8,25 +8,36 @@ import { createSecureContext, TLSSocket } from 'node:tls';
 /** Addresses have no wildcard, and a call of OpenSSL for each one would take too long. */
 const HOSTS_PER_CERTIFICATE = 64;
 
-/** The TLS of many hosts behind one listener. */
+/** The TLS of many hosts behind one listener. As in public chains, an intermediate has issued them. */
 export class Certificates {
   #folder = mkdtempSync(join(tmpdir(), 'millrace-bench-tls-'));
   #contexts = new Map();
   /** The file that a client must trust. */
   authority = join(this.#folder, 'ca.pem');
+  /** The file with the key of all hosts. */
+  key = join(this.#folder, 'host.key');
+  /** Each certificate's `file`, with its `hosts`. */
+  chains = [];
 
   /** @param hosts IP addresses */
   constructor(hosts) {
-    for (const name of ['ca', 'host'])
+    for (const name of ['ca', 'middle', 'host'])
       this.#openssl(`ecparam -genkey -name prime256v1 -noout -out ${name}.key`);
     this.#openssl('req -x509 -key ca.key -subj /CN=authority -out ca.pem');
-    const key = readFileSync(join(this.#folder, 'host.key'));
+    this.#openssl(
+      'req -x509 -key middle.key -subj /CN=middle -CA ca.pem -CAkey ca.key -out middle.pem',
+    );
+    const [key, middle] = [readFileSync(this.key), readFileSync(join(this.#folder, 'middle.pem'))];
     for (let at = 0; at < hosts.length; at += HOSTS_PER_CERTIFICATE) {
       const some = hosts.slice(at, at + HOSTS_PER_CERTIFICATE);
       const names = some.map((host) => `IP:${host}`).join();
-      const cert = this.#openssl(
-        `req -x509 -key host.key -subj /CN=host -CA ca.pem -CAkey ca.key -addext subjectAltName=${names}`,
+      const leaf = this.#openssl(
+        `req -x509 -key host.key -subj /CN=host -CA middle.pem -CAkey middle.key -addext subjectAltName=${names}`,
       );
+      const cert = Buffer.concat([leaf, middle]);
+      const file = join(this.#folder, `chain-${at}.pem`);
+      writeFileSync(file, cert);
+      this.chains.push({ file, hosts: some });
       const context = createSecureContext({ key, cert });
       for (const host of some) this.#contexts.set(host, context);
     }

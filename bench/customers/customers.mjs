@@ -19,7 +19,8 @@ const EVENTS_PER_BREAKER = 12;
 export const hostOf = (customer) =>
   `127.${1 + (customer >> 16)}.${(customer >> 8) & 255}.${customer & 255}`;
 
-function times(count, work) {
+/** Calls `work` with each index below `count`, 16 at a time. */
+export function times(count, work) {
   const limit = pLimit(16);
   return Promise.all(Array.from({ length: count }, (_, index) => limit(work, index)));
 }

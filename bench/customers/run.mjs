@@ -21,7 +21,7 @@ const { values, positionals } = parseArgs({
     patience: { type: 'string', default: '120' },
     against: { type: 'string' },
     traffic: { type: 'boolean' },
-    tls: { type: 'boolean' },
+    plain: { type: 'boolean' },
   },
   allowPositionals: true,
 });
@@ -98,9 +98,9 @@ function rowOf(figure) {
 }
 
 await getReadyToRun();
-const certificates = values.tls
-  ? new Certificates(Array.from({ length: Math.max(...sizes) }, (_, each) => hostOf(each)))
-  : undefined;
+const certificates = values.plain
+  ? undefined
+  : new Certificates(Array.from({ length: Math.max(...sizes) }, (_, each) => hostOf(each)));
 const former = values.against ? await checkOut(values.against) : undefined;
 try {
   for (const size of sizes) {

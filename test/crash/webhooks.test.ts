@@ -1,3 +1,8 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { localCertificate } from '../support/certificate.js';
 import { eventually } from '../support/eventually.js';
 import type { Acknowledged } from './checker/check-delivery.js';
 import { checkWebhook, type Disturbance } from './checker/check-webhook.js';
@@ -29,20 +34,24 @@ function faultsByTopic(
   });
 }
 
-describe('kill -9 while webhooks are delivered', () => {
+describe('kill -9 while webhooks are delivered over HTTPS and HTTP', () => {
+  let folder: string;
   let millrace: RealMillrace;
   let audience: Audience;
   let both: Webhook;
   let ofBoth: Witness;
 
   beforeAll(async () => {
-    millrace = await RealMillrace.create();
+    folder = await mkdtemp(join(tmpdir(), 'millrace-authority-'));
+    const authority = join(folder, 'ca.pem');
+    await writeFile(authority, localCertificate);
+    millrace = await RealMillrace.create(undefined, { NODE_EXTRA_CA_CERTS: authority });
     ofBoth = await Witness.listen(({ key, sequence, attempt }) =>
       attempt === 1 && (sequence + 7 * key) % 50 === 0 ? 500 : 200,
     );
   });
   afterEach(() => Promise.all([audience.leave(), ofBoth.goAway()]));
-  afterAll(() => millrace.remove());
+  afterAll(() => Promise.all([millrace.remove(), rm(folder, { recursive: true })]));
 
   /** Kills a part, and restarts it if nobody else does. @returns the time of the disturbance */
   const disturb = async (part: Part, load: Load): Promise<Disturbance> => {
@@ -58,7 +67,7 @@ describe('kill -9 while webhooks are delivered', () => {
   it('of each part loses no event, keeps the order of each key, and causes only necessary duplicates', async () => {
     await createLoadTopic(millrace, 'killed', []);
     const invited = [ordered, unordered, limited, tenants, debounced, failing, hanging, hopeless];
-    audience = await Audience.invite(millrace, 'killed', invited);
+    audience = await Audience.invite(millrace, 'killed', invited, 'https');
     await createLoadTopic(millrace, 'second', []);
     both = await Webhook.create(millrace, 'both', {
       topics: ['killed', 'second'],

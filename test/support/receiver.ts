@@ -141,6 +141,11 @@ export class Receiver {
     return `http://127.0.0.1:${this.port}`;
   }
 
+  /** How long it keeps idle connections, and announces that it does. */
+  set keepAliveSeconds(seconds: number) {
+    this.server.keepAliveTimeout = seconds * 1_000;
+  }
+
   /** Connections that are open now. */
   get openConnections(): number {
     return this.open.size;

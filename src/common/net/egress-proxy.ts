@@ -7,7 +7,7 @@ import { errorCode } from '#common/errors/error-code.js';
 import { systemClock, type Clock } from '#common/time/clock.js';
 import { AddressGuard, type CheckedAddress } from './address-guard.js';
 import { certificateAdvice } from './certificate-advice.js';
-import { addressTimeoutMs, connectTimeoutMs } from './connect-limits.js';
+import { addressTimeoutMs, connectTimeoutMs, keepAliveProbeMs } from './connect-limits.js';
 import { guardedLookup } from './guarded-lookup.js';
 
 /** How to reach an HTTP proxy. */
@@ -18,6 +18,12 @@ export interface ProxySettings {
   readonly authorization?: string | undefined;
   /** The certificates in PEM that vouch for an https proxy; undefined: those that Node trusts. */
   readonly ca?: string | undefined;
+}
+
+/** A connection through the proxy, and the address at its far end. */
+export interface Tunnel {
+  readonly socket: Socket;
+  readonly address: string;
 }
 
 /**
@@ -83,6 +89,7 @@ export class EgressProxy {
       ca: settings.ca,
       lookup: guardedLookup(anyAddress),
       timeout: connectTimeoutMs,
+      keepAliveInitialDelay: keepAliveProbeMs,
     });
   }
 
@@ -102,7 +109,7 @@ export class EgressProxy {
    * machine cannot know whether the proxy has IPv6.
    * @throws ProxyFailed; any other error means that no address was reachable
    */
-  async open(addresses: readonly CheckedAddress[], port: number): Promise<Socket> {
+  async open(addresses: readonly CheckedAddress[], port: number): Promise<Tunnel> {
     const endsAtMs = this.clock.monotonicMs() + connectTimeoutMs;
     let failure: unknown;
     for (const [index, each] of addresses.toSorted((a, b) => a.family - b.family).entries()) {
@@ -111,9 +118,9 @@ export class EgressProxy {
       const waitMs = index < addresses.length - 1 ? Math.min(leftMs, addressTimeoutMs) : leftMs;
       const authority = `${each.family === 6 ? `[${each.address}]` : each.address}:${port}`;
       try {
-        const tunnel = await this.ask(await this.connect(), authority, waitMs);
+        const socket = await this.ask(await this.connect(), authority, waitMs);
         this.opened();
-        return tunnel;
+        return { socket, address: each.address };
       } catch (error) {
         if (error instanceof ProxyFailed) throw this.reported(error, authority);
         if (error instanceof TargetUnreachable) this.isFailing = false;

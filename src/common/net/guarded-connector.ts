@@ -1,10 +1,11 @@
+import type { Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { callbackify } from 'node:util';
 import { buildConnector, errors } from 'undici';
 
 import { waitAtMost } from '#common/async/wait.js';
-import type { AddressGuard } from './address-guard.js';
-import { addressTimeoutMs, connectTimeoutMs } from './connect-limits.js';
+import type { AddressGuard, CheckedAddress } from './address-guard.js';
+import { addressTimeoutMs, connectTimeoutMs, keepAliveProbeMs } from './connect-limits.js';
 import type { EgressProxy } from './egress-proxy.js';
 import { AddressForbidden, guardedLookup, permittedAddresses } from './guarded-lookup.js';
 
@@ -38,6 +39,7 @@ export function guardedConnector(
     secureContext: createSecureContext(tls),
     lookup: guardedLookup(guard),
     timeout: connectTimeoutMs,
+    keepAliveInitialDelay: keepAliveProbeMs,
     autoSelectFamilyAttemptTimeout: addressTimeoutMs,
   });
   const connect = proxy === undefined ? direct : tunnelled(guard, proxy, direct);
@@ -56,6 +58,15 @@ export function guardedConnector(
   };
 }
 
+/** The address at the far end of each connection through a proxy. */
+const tunnelEnds = new WeakMap<Socket, string>();
+
+/** Whether a connection of `guardedConnector` goes to one of the addresses that a name has now. */
+export function isStillReachedBy(addresses: readonly CheckedAddress[], socket: Socket): boolean {
+  const connected = tunnelEnds.get(socket) ?? socket.remoteAddress;
+  return addresses.some(({ address }) => address === connected);
+}
+
 /** Connects through a tunnel to a checked address. @param secure starts TLS inside the tunnel */
 function tunnelled(
   guard: AddressGuard,
@@ -68,10 +79,14 @@ function tunnelled(
     return proxy.open(addresses, Number(port || (protocol === 'https:' ? 443 : 80)));
   });
   return (target, callback) => {
-    open(target, (error, httpSocket) => {
-      if (error !== null) callback(error, null);
-      else if (target.protocol === 'https:') secure({ ...target, httpSocket }, callback);
-      else callback(null, httpSocket);
+    open(target, (error, tunnel) => {
+      if (error !== null) return callback(error, null);
+      const connected: buildConnector.Callback = (...made) => {
+        if (made[0] === null) tunnelEnds.set(made[1], tunnel.address);
+        callback(...made);
+      };
+      if (target.protocol === 'https:') secure({ ...target, httpSocket: tunnel.socket }, connected);
+      else connected(null, tunnel.socket);
     });
   };
 }

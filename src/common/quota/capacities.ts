@@ -37,6 +37,13 @@ const files = ({ openFiles }: ProcessLimits, part: number): number =>
 /** The most connections that the HTTP server accepts. */
 export const incomingConnectionsOf = (limits: ProcessLimits): number => files(limits, 1 / 2);
 
+/**
+ * The most connections of webhooks that stay open between requests. One with TLS takes about 64 KiB,
+ * and together they get an eighth of the memory above 256 MiB.
+ */
+export const idleWebhookConnectionsOf = (limits: ProcessLimits): number =>
+  Math.min(files(limits, 1 / 5), between(256, (limits.memoryBytes / MIB - 256) * 2, 20_000));
+
 /** Every resource that callers share, with its bound for the process. docs/reliability.md explains them. */
 export function capacitiesOf(limits: ProcessLimits) {
   const mebibytes = limits.memoryBytes / MIB;
@@ -58,7 +65,6 @@ export function capacitiesOf(limits: ProcessLimits) {
     /** A quarter of the 128 cancellations that run at once stays free for those that need not wait. */
     cancel_waits: 96,
     slow_requests: files(limits, 1 / 48),
-    /** As many connections again may be idle. */
     webhook_requests: Math.min(files(limits, 1 / 5), between(1_024, mebibytes, Infinity)),
     /** Three quarters are enough for two subscriptions at the highest limit. */
     webhook_growth: 684,

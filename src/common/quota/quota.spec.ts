@@ -1,7 +1,12 @@
 import * as fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 
-import { capacitiesOf, incomingConnectionsOf, processLimits } from './capacities.js';
+import {
+  capacitiesOf,
+  idleWebhookConnectionsOf,
+  incomingConnectionsOf,
+  processLimits,
+} from './capacities.js';
 import { ownedBy, Quota, type Holder } from './quota.js';
 
 const GIB = 1024 ** 3;
@@ -38,7 +43,8 @@ describe('the capacities', () => {
     const limits = { openFiles, memoryBytes: 64 * GIB };
     const { readers, webhook_requests: requests, uploads, ...others } = capacitiesOf(limits);
     const incoming = incomingConnectionsOf(limits);
-    expect(incoming + 2 * requests + 2 * uploads).toBeLessThanOrEqual(openFiles - 256);
+    const idle = idleWebhookConnectionsOf(limits);
+    expect(incoming + requests + idle + 2 * uploads).toBeLessThanOrEqual(openFiles - 256);
     expect(readers + others.waiting_scans + others.slow_requests).toBeLessThan(incoming);
   });
 

@@ -5,7 +5,7 @@ import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
-import { Quotas } from '#common/quota/quotas.js';
+import { idleWebhookConnectionsOf, processLimits } from '#common/quota/capacities.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { webhookDeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import { webhookHealthReported } from '#kafka/contracts/health.contracts.js';
@@ -18,6 +18,7 @@ import { EndpointStore } from './persistence/endpoint.store.js';
 import { PlaceStore } from './persistence/place.store.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
 import { PushDelivery } from './sending/engine/push-delivery.js';
+import { IdleConnections } from './sending/idle-connections.js';
 import { WebhookSenders } from './sending/webhook-senders.js';
 import { WebhookTargets } from './sending/webhook-targets.js';
 import { DebugWebhook } from './use-cases/debug-webhook.js';
@@ -46,20 +47,18 @@ import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
             proxy ? new EgressProxy(proxy, new Logger('Delivery webhooks'), clock) : null,
         },
         {
+          provide: IdleConnections,
+          useFactory: () => new IdleConnections(idleWebhookConnectionsOf(processLimits())),
+        },
+        {
           provide: WebhookSenders,
-          inject: [webhooksConfig.KEY, CLOCK, Quotas, EgressProxy],
+          inject: [webhooksConfig.KEY, CLOCK, IdleConnections, EgressProxy],
           useFactory: (
             settings: ConfigType<typeof webhooksConfig>,
             clock: Clock,
-            quotas: Quotas,
+            idle: IdleConnections,
             proxy: EgressProxy | null,
-          ) =>
-            WebhookSenders.open(
-              settings,
-              clock,
-              quotas.of('webhook_requests').capacity,
-              proxy ?? undefined,
-            ),
+          ) => WebhookSenders.open(settings, clock, idle, proxy ?? undefined),
         },
         {
           provide: Cipher,

@@ -2,7 +2,7 @@ import type { Acknowledged } from '../checker/check-delivery.js';
 import { checkWebhook, type Disturbance } from '../checker/check-webhook.js';
 import type { Target } from './load.js';
 import { Webhook, type WebhookSettings } from './webhook.js';
-import { takeNotice, takes, Witness, type Manner } from './witness.js';
+import { takeNotice, takes, Witness, type Manner, type Scheme } from './witness.js';
 
 /** A kind of receiver. */
 export interface Character {
@@ -102,11 +102,12 @@ export class Audience {
     target: Target,
     topic: string,
     invited: readonly Character[],
+    scheme?: Scheme,
   ): Promise<Audience> {
     const members: Member[] = [];
     for (const character of invited) {
       const { name, settings, manner } = character;
-      const witness = await Witness.listen(manner);
+      const witness = await Witness.listen(manner, scheme);
       const endpoint = { topic, url: witness.url, settings };
       const webhook = await Webhook.create(target, `${name}-${topic}`, endpoint);
       members.push({ character, webhook, witness });

@@ -1,9 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 
+import { localCertificate, localKey } from '../../support/certificate.js';
 import type { Attempt, Moment } from '../checker/check-webhook.js';
 
 /** A delivery that a witness is about to answer. */
@@ -22,6 +24,8 @@ export type Manner = (
 
 /** Accepts everything. */
 export const takes: Manner = () => 200;
+
+export type Scheme = 'http' | 'https';
 
 interface Payload {
   readonly data: { readonly key: string; readonly sequence: number };
@@ -49,16 +53,20 @@ export class Witness {
   private port = 0;
   private places = 0;
 
-  private constructor(private manner: Manner) {}
+  private constructor(
+    private manner: Manner,
+    private readonly scheme: Scheme,
+  ) {}
 
-  static async listen(manner: Manner = takes): Promise<Witness> {
-    const witness = new Witness(manner);
+  /** @param scheme with `https`, the sender must trust `localCertificate` */
+  static async listen(manner: Manner = takes, scheme: Scheme = 'http'): Promise<Witness> {
+    const witness = new Witness(manner, scheme);
     await witness.comeBack();
     return witness;
   }
 
   get url(): string {
-    return `http://127.0.0.1:${this.port}/hook`;
+    return `${this.scheme}://127.0.0.1:${this.port}/hook`;
   }
 
   /** Deliveries that were neither answered nor aborted. */
@@ -90,11 +98,14 @@ export class Witness {
 
   /** Listens again on its former port. */
   async comeBack(): Promise<void> {
-    const server = createServer((request, response) => {
+    const isSecure = this.scheme === 'https';
+    const keys = { cert: localCertificate, key: localKey };
+    const server: Server = isSecure ? createTlsServer(keys) : createServer();
+    server.on('request', (request, response) => {
       // These tests kill senders while they send.
       this.serve(request, response).catch(() => request.socket.destroy());
     });
-    server.on('connection', (socket) => {
+    server.on(isSecure ? 'secureConnection' : 'connection', (socket: Socket) => {
       const hungUp = (): void => {
         if (this.hangUps.has(socket)) return;
         const moment = this.now();

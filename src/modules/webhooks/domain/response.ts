@@ -21,6 +21,8 @@ export type AttemptResult =
       readonly retryAfterMs?: number;
       /** The receiver asks for fewer requests: 429, 502, 504, or 503 with Retry-After. */
       readonly slowDown: boolean;
+      /** The request timed out without any answer, on a connection that may have been dead before. */
+      readonly isConnectionSuspect?: boolean;
       readonly durationMs: number;
     }
   /** The receiver answered 410: it wants no events any more. */

@@ -104,6 +104,11 @@ export interface AttemptListener {
 export interface SharedConnection {
   /** Number of its attempts, including the present one. */
   carried: number;
+  /** Whether it had been idle for so long, before the present attempt, that it may be dead. */
+  readonly hadLongBeenIdle: boolean;
+  /** Closes the idle connections to the same origin. */
+  closeIdleSiblings(): void;
+  attemptEnded(): void;
 }
 
 /** The functions of an HTTP client that an attempt uses. */
@@ -161,7 +166,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
   ) {
     this.response = new PartialResponse(batchEvents > 0);
     this.startedMs = clock.monotonicMs();
-    this.deadline = setTimeout(() => this.expire(), timeoutMs);
+    // After a stall of this process, timers run before the responses that arrived in time are read.
+    this.deadline = setTimeout(() => setImmediate(() => this.expire()), timeoutMs);
   }
 
   /** Whether it has a result or was abandoned. */
@@ -252,9 +258,15 @@ export class Attempt implements Dispatcher.DispatchHandler {
   }
 
   private expire(): void {
+    if (this.done) return;
     if (this.waitsFor === 'body' && !this.response.successful) return this.endByStatus();
     const [code, message] = timeouts[this.waitsFor];
-    this.fail(code, message);
+    const isSuspect = this.connection?.hadLongBeenIdle === true && !this.answered;
+    if (isSuspect) this.connection?.closeIdleSiblings();
+    this.finish((durationMs) => ({
+      ...failure({ outcome: 'failed', error: { code, message } }, durationMs),
+      ...(isSuspect && { isConnectionSuspect: true }),
+    }));
     this.hangUp();
   }
 
@@ -288,6 +300,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
 
   private end(): void {
     this.done = true;
+    this.connection?.attemptEnded();
     clearTimeout(this.deadline);
     clearTimeout(this.openEnd);
   }

@@ -1,12 +1,20 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
+import { AddressGuard } from '#common/net/address-guard.js';
+import { ExpiringSet } from '#common/net/expiring-set.js';
 import { systemClock } from '#common/time/clock.js';
 import { Connections } from './connections.js';
+import { IdleConnections } from './idle-connections.js';
 import { certificateGroups } from './send-limits.js';
 
 describe('the connections of client certificates', () => {
   it('are kept only for the most recently used ones', async () => {
-    const connections = new Connections(() => () => undefined, systemClock, 1);
+    const services = {
+      guard: new AddressGuard(),
+      clock: systemClock,
+      idle: new IdleConnections(1),
+    };
+    const connections = new Connections(() => () => undefined, services);
     const groupOf = (id: string) =>
       connections.of({ id, pem: { cert: '', key: '' }, expiresAt: 0 });
     const busy = groupOf('busy');

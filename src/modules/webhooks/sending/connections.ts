@@ -1,8 +1,7 @@
 import { LRUCache } from 'lru-cache';
 import type { buildConnector } from 'undici';
 
-import type { Clock } from '#common/time/clock.js';
-import { PooledConnections } from './pooled-connections.js';
+import { PooledConnections, type PoolServices } from './pooled-connections.js';
 import { certificateGroups, connectionLifetimeMs } from './send-limits.js';
 import { SingleConnections } from './single-connections.js';
 import type { ClientTls } from './webhook-target.js';
@@ -30,15 +29,11 @@ export class Connections {
   });
   /** Includes the groups that take no more requests, until their last one has ended. */
   private readonly open = new Set<ConnectionGroup>();
-  private readonly keep: { free: number };
 
-  /** @param maxIdle the most connections that stay open between requests, in all groups together */
   constructor(
     private readonly connectorFor: (pem?: ClientTls['pem']) => buildConnector.connector,
-    private readonly clock: Clock,
-    maxIdle: number,
+    private readonly services: PoolServices,
   ) {
-    this.keep = { free: maxIdle };
     this.shared = this.openGroup();
   }
 
@@ -46,6 +41,11 @@ export class Connections {
   of(tls: ClientTls | undefined): ConnectionGroup {
     if (tls === undefined) return this.shared;
     return this.byCertificate.get(tls.id) ?? this.openGroupFor(tls);
+  }
+
+  /** Like `of`, but it opens no group. */
+  existing(tls: ClientTls | undefined): ConnectionGroup | undefined {
+    return tls === undefined ? this.shared : this.byCertificate.peek(tls.id);
   }
 
   /** Waits for running requests, then closes all connections. */
@@ -62,7 +62,7 @@ export class Connections {
 
   private openGroup(pem?: ClientTls['pem']): ConnectionGroup {
     const connect = this.connectorFor(pem);
-    const pooled = new PooledConnections(connect, this.clock, this.keep);
+    const pooled = new PooledConnections(connect, this.services);
     const group = { connect, pooled, single: new SingleConnections(connect) };
     this.open.add(group);
     return group;

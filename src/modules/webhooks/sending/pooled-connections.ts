@@ -1,70 +1,181 @@
+import type { Socket } from 'node:net';
 import { Client, type buildConnector } from 'undici';
-import { systemClock, type Clock } from '#common/time/clock.js';
+
+import { errorCode } from '#common/errors/error-code.js';
+import type { AddressGuard } from '#common/net/address-guard.js';
+import type { ExpiringSet } from '#common/net/expiring-set.js';
+import { isStillReachedBy } from '#common/net/guarded-connector.js';
+import type { Clock } from '#common/time/clock.js';
 import type { Post, SharedConnection } from './attempt.js';
+import type { IdleConnection, IdleConnections } from './idle-connections.js';
 import {
-  responseHeaderBytes,
   connectionLifetimeMs,
-  idleConnectionMs,
+  idlePlainConnectionMs,
+  keepAliveMarginMs,
   longestIdleConnectionMs,
+  longIdleMs,
+  nameCheckMs,
+  responseHeaderBytes,
 } from './send-limits.js';
+
+/** What all pools of a sender use. */
+export interface PoolServices {
+  readonly guard: AddressGuard;
+  readonly clock: Clock;
+  readonly idle: IdleConnections;
+  /** The origins where a connection has just ended with its first request. */
+  readonly shortLived: ExpiringSet;
+}
 
 /**
  * Reports its connection to each attempt, which undici does not do, and replaces the connection
  * after its lifetime.
  */
-class PooledConnection extends Client implements SharedConnection {
+class PooledConnection extends Client implements SharedConnection, IdleConnection {
   carried = 0;
-  isFree = true;
-  private lastsUntil = Infinity;
-  private isKept = false;
+  slot = -1;
+  hadLongBeenIdle = false;
+  /** Undefined while it connects. */
+  socket: Socket | undefined;
+  private connectedAt = Infinity;
+  private connectMs = 0;
+  private idleSince = Infinity;
+  private closing: Promise<void> | undefined;
 
-  /** @param onEnd called when it has neither a connection nor a request */
-  constructor(
-    origin: string,
-    connect: buildConnector.connector,
-    private readonly clock: Clock,
-    private readonly keep: { free: number },
-    private readonly onEnd: () => void,
-  ) {
-    super(origin, {
-      connect,
+  constructor(private readonly pool: OriginPool) {
+    super(pool.origin, {
+      connect: (target, callback) => this.openSocket(target, callback),
       pipelining: 1,
       // The deadline of an attempt covers both.
       headersTimeout: 0,
       bodyTimeout: 0,
       maxHeaderSize: responseHeaderBytes,
-      keepAliveTimeout: idleConnectionMs,
+      keepAliveTimeout: pool.isSecure ? longestIdleConnectionMs : idlePlainConnectionMs,
       keepAliveMaxTimeout: longestIdleConnectionMs,
+      keepAliveTimeoutThreshold: keepAliveMarginMs,
     });
-    this.on('connect', () => {
-      this.lastsUntil = clock.monotonicMs() + connectionLifetimeMs;
-    });
-    this.on('drain', () => (this.isFree = true));
+    this.on('drain', () => this.becameFree());
     this.on('disconnect', () => this.disconnected());
     this.on('connectionError', () => this.disconnected());
   }
 
+  get isFree(): boolean {
+    return this.slot >= 0;
+  }
+
   send(post: Post): void {
+    const { clock, idle } = this.pool.services;
+    const now = clock.monotonicMs();
+    idle.delete(this);
+    this.hadLongBeenIdle = now - this.idleSince >= longIdleMs;
     post.attempt.useConnection(this);
-    if (!this.isKept && this.keep.free > 0) this.setKept(true);
-    const isLast = !this.isKept || this.clock.monotonicMs() >= this.lastsUntil;
-    this.isFree = this.dispatch(isLast ? { ...post, reset: true } : post, post.attempt);
+    const isLast = now - this.connectedAt >= connectionLifetimeMs;
+    this.dispatch(isLast ? { ...post, reset: true } : post, post.attempt);
     // Undici refuses an invalid request at once, and then emits no event.
-    if (post.attempt.ended && !this.stats.connected) this.disconnected();
+    if (post.attempt.ended) this.retire();
+  }
+
+  /** Undici's events come too late: the next attempt must know at once whether it needs a handshake. */
+  attemptEnded(): void {
+    queueMicrotask(() => {
+      if (this.socket?.destroyed === false) return;
+      if (this.carried === 1) this.pool.services.shortLived.add(this.pool.origin);
+      this.discard();
+    });
+  }
+
+  closeIdleSiblings(): void {
+    for (const each of this.pool.connections) if (each.isFree) each.retire();
+  }
+
+  /** Takes no more requests, and closes after its present one. */
+  retire(): void {
+    if (this.closing !== undefined) return;
+    this.pool.services.idle.delete(this);
+    this.closing = this.close();
+    this.pool.remove(this, this.closing);
+  }
+
+  private openSocket(target: buildConnector.Options, callback: buildConnector.Callback): void {
+    const { clock } = this.pool.services;
+    const startedAt = clock.monotonicMs();
+    this.pool.connect(target, (...made) => {
+      this.socket = made[1] ?? undefined;
+      this.connectedAt = clock.monotonicMs();
+      this.connectMs = this.connectedAt - startedAt;
+      callback(...made);
+    });
+  }
+
+  private becameFree(): void {
+    if (this.closing !== undefined || this.socket?.destroyed !== false) return;
+    this.idleSince = this.pool.services.clock.monotonicMs();
+    this.pool.handshakeMs = this.connectMs;
+    this.pool.services.idle.add(this);
   }
 
   private disconnected(): void {
     this.carried = 0;
-    this.lastsUntil = Infinity;
+    this.hadLongBeenIdle = false;
+    this.socket = undefined;
     // A client connects again for a request that it has not written yet.
-    if (this.stats.pending > 0) return;
-    this.setKept(false);
-    this.onEnd();
+    if (this.stats.pending === 0) this.discard();
   }
 
-  private setKept(isKept: boolean): void {
-    this.keep.free += Number(this.isKept) - Number(isKept);
-    this.isKept = isKept;
+  /**
+   * Ends a client whose attempt is over. Undici may still count the request: it would connect again
+   * for an aborted one, and never finish closing after some failures to connect.
+   */
+  private discard(): void {
+    this.retire();
+    void this.destroy();
+  }
+}
+
+/** The connections to one origin. It closes those to an address that the origin's name has lost. */
+class OriginPool {
+  readonly connections = new Set<PooledConnection>();
+  readonly isSecure: boolean;
+  /** How long the last connection that became free took to open. Undefined: none has yet. */
+  handshakeMs: number | undefined;
+  private readonly nameCheck: NodeJS.Timeout | undefined;
+
+  /** @param onRemove called for each connection that takes no more requests */
+  constructor(
+    readonly origin: string,
+    readonly connect: buildConnector.connector,
+    readonly services: PoolServices,
+    private readonly onRemove: (pool: OriginPool, closed: Promise<void>) => void,
+  ) {
+    const { protocol, hostname } = new URL(origin);
+    this.isSecure = protocol === 'https:';
+    if (services.guard.classifyHost(hostname) === 'name')
+      this.nameCheck = setInterval(() => void this.checkName(hostname), nameCheckMs).unref();
+  }
+
+  /** Prefers the oldest free connection, so that those which only a peak needed can expire. */
+  send(post: Post): void {
+    for (const each of this.connections) if (each.isFree) return each.send(post);
+    const connection = new PooledConnection(this);
+    this.connections.add(connection);
+    connection.send(post);
+  }
+
+  remove(connection: PooledConnection, closed: Promise<void>): void {
+    this.connections.delete(connection);
+    if (this.connections.size === 0) clearInterval(this.nameCheck);
+    this.onRemove(this, closed);
+  }
+
+  private async checkName(hostname: string): Promise<void> {
+    // If the name is gone, the next attempt looks again and reports that.
+    const addresses = await this.services.guard
+      .resolve(hostname)
+      .catch((error: unknown) => (errorCode(error) === 'EAI_AGAIN' ? undefined : []));
+    // A nameserver that is down is no reason to close connections that work.
+    if (addresses === undefined) return;
+    for (const each of this.connections)
+      if (each.socket !== undefined && !isStillReachedBy(addresses, each.socket)) each.retire();
   }
 }
 
@@ -74,34 +185,39 @@ class PooledConnection extends Client implements SharedConnection {
  * pool with a large queue for each origin, although most get only one request.
  */
 export class PooledConnections {
-  private readonly byOrigin = new Map<string, Set<PooledConnection>>();
-  private closing: Promise<unknown> | undefined;
+  private readonly byOrigin = new Map<string, OriginPool>();
+  private readonly closing = new Set<Promise<void>>();
 
-  /** @param keep how many more connections may stay open; others close after their request */
   constructor(
     private readonly connect: buildConnector.connector,
-    private readonly clock: Clock = systemClock,
-    private readonly keep = { free: Infinity },
+    private readonly services: PoolServices,
   ) {}
 
+  /** Undefined: it has no connection there. */
+  poolOf(origin: string): Pick<OriginPool, 'connections' | 'handshakeMs'> | undefined {
+    return this.byOrigin.get(origin);
+  }
+
   send(post: Post): void {
-    for (const each of this.byOrigin.get(post.origin) ?? [])
-      if (each.isFree) return each.send(post);
-    this.open(post.origin).send(post);
+    const { origin } = post;
+    let pool = this.byOrigin.get(origin);
+    if (pool === undefined) {
+      pool = new OriginPool(origin, this.connect, this.services, this.onRemove);
+      this.byOrigin.set(origin, pool);
+    }
+    pool.send(post);
   }
 
   /** Waits for running requests, then closes all connections. */
   async close(): Promise<void> {
-    const all = [...this.byOrigin.values()].flatMap((pool) => [...pool]);
-    await (this.closing ??= Promise.all(all.map((each) => each.close())));
+    for (const { connections } of this.byOrigin.values())
+      for (const each of connections) each.retire();
+    await Promise.all(this.closing);
   }
 
-  private open(origin: string): PooledConnection {
-    const pool = this.byOrigin.get(origin) ?? new Set();
-    const connection = new PooledConnection(origin, this.connect, this.clock, this.keep, () => {
-      if (pool.delete(connection) && pool.size === 0) this.byOrigin.delete(origin);
-    });
-    this.byOrigin.set(origin, pool.add(connection));
-    return connection;
-  }
+  private readonly onRemove = (pool: OriginPool, closed: Promise<void>): void => {
+    if (pool.connections.size === 0) this.byOrigin.delete(pool.origin);
+    const forgotten = closed.finally(() => this.closing.delete(forgotten));
+    this.closing.add(forgotten);
+  };
 }

@@ -10,17 +10,38 @@ export const openEndedBodyMs = 1_000;
 /** Maximum number of interim responses (1xx). */
 export const interimResponses = 16;
 
-/** How long an idle connection stays open if the receiver does not specify it. */
-export const idleConnectionMs = 4_000;
-
-/** The longest time for which an idle connection stays open, whatever the receiver specifies. */
-export const longestIdleConnectionMs = 30_000;
+/**
+ * The longest time for which an idle connection stays open, whatever the receiver allows. Azure's
+ * NAT forgets a silent connection after four minutes, and that of AWS after almost six.
+ */
+export const longestIdleConnectionMs = 230_000;
 
 /**
- * How long a connection is reused. Then the name is resolved again: otherwise a busy receiver that
- * has moved would keep getting its events at the former address.
+ * How long an idle connection without TLS stays open if the receiver does not specify it. A new one
+ * costs little, and a kept one blocks all other clients of a server with a single thread.
  */
-export const connectionLifetimeMs = 60_000;
+export const idlePlainConnectionMs = 4_000;
+
+/** An idle connection is closed this long before the time that the receiver has announced. */
+export const keepAliveMarginMs = 1_000;
+
+/** After this idle time, a NAT or a firewall may have dropped a connection without telling either end. */
+export const longIdleMs = 10_000;
+
+/**
+ * How long a connection is reused. Then the receiver's certificate is checked again, and its load
+ * balancer can choose another server.
+ */
+export const connectionLifetimeMs = 600_000;
+
+/** How often the name of a connected receiver is resolved again. A lookup adds at most 3 s. */
+export const nameCheckMs = 50_000;
+
+/** How long a handshake is expected to take, until one with that origin has been measured. */
+export const assumedHandshakeMs = 100;
+
+/** How long it is remembered that an origin closes its connections. Each one renews that. */
+export const shortLivedMs = 1_000;
 
 /** Maximum number of client certificates that keep their TLS context and their connections. */
 export const certificateGroups = 1_000;

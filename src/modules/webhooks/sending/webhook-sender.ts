@@ -21,8 +21,15 @@ import type { AttemptResult } from '../domain/response.js';
 import { sign } from '../domain/signature.js';
 import { Attempt, type AttemptListener, type Post } from './attempt.js';
 import { Connections } from './connections.js';
+import type { TargetOrigin } from './engine/ports.js';
+import { IdleConnections } from './idle-connections.js';
 import { OAuth2Attempts } from './oauth2-attempts.js';
-import { singleConnectionOrigins, singleConnectionsMs } from './send-limits.js';
+import {
+  assumedHandshakeMs,
+  shortLivedMs,
+  singleConnectionOrigins,
+  singleConnectionsMs,
+} from './send-limits.js';
 import type { ClientTls, WebhookTarget } from './webhook-target.js';
 
 /**
@@ -85,31 +92,36 @@ const expired = ({ expiresAt }: ClientTls): AttemptResult => ({
 /**
  * Sends signed webhooks (Standard Webhooks 1.0) over pooled connections. Each running attempt has
  * its own connection, which the next one to that origin takes over. So no attempt waits for another
- * one, even if many subscriptions share a host. Callers must limit the number of running attempts.
+ * one, even if many subscriptions share a host. Callers must limit the number of running attempts,
+ * and pace those that need a new connection: see `originOf`.
  *
  * A request that is repeated within its attempt uses a new connection. If that helps, all requests
  * to its origin do so for an hour.
  */
 export class WebhookSender {
+  private static count = 0;
+  private readonly number = (WebhookSender.count += 1);
   private readonly connections: Connections;
   private readonly oauth2: OAuth2Attempts;
   /** Origins that need a connection per request. */
   private readonly singleOrigins: ExpiringSet;
+  private readonly shortLived: ExpiringSet;
   private closing: Promise<void> | undefined;
   private readonly abortable = new WeakMap<AbortSignal, AttemptsUnderWay>();
 
   /**
-   * @param maxIdle the most connections that stay open between requests
+   * @param idle the budget of the connections that stay open between requests
    * @param proxy carries every connection
    */
   constructor(
     guard: AddressGuard,
     private readonly clock: Clock = systemClock,
-    maxIdle = Infinity,
+    idle = new IdleConnections(Infinity),
     proxy?: EgressProxy,
   ) {
     const connectorFor = (pem?: TargetTls) => guardedConnector(guard, { ...pem, proxy });
-    this.connections = new Connections(connectorFor, clock, maxIdle);
+    const shortLived = (this.shortLived = new ExpiringSet(shortLivedMs, clock));
+    this.connections = new Connections(connectorFor, { guard, clock, idle, shortLived });
     this.oauth2 = new OAuth2Attempts((tls) => this.connections.of(tls).connect, clock);
     this.singleOrigins = new ExpiringSet(singleConnectionsMs, clock, singleConnectionOrigins);
   }
@@ -168,6 +180,21 @@ export class WebhookSender {
       underWay?.add(attempt);
       this.dispatch(this.postOf(request, attempt), target.tls);
     });
+  }
+
+  /** A live view of the connections that a target's attempts can take over. */
+  originOf({ origin, tls }: WebhookTarget): TargetOrigin {
+    const { connections, singleOrigins, shortLived } = this;
+    const pool = () => connections.existing(tls)?.pooled.poolOf(origin);
+    return {
+      id: `${this.number} ${origin} ${tls?.id ?? ''}`,
+      isSecure: origin.startsWith('https:'),
+      connections: () => (singleOrigins.has(origin) ? 0 : (pool()?.connections.size ?? 0)),
+      handshakeMs: () =>
+        singleOrigins.has(origin) || shortLived.has(origin)
+          ? undefined
+          : (pool()?.handshakeMs ?? assumedHandshakeMs),
+    };
   }
 
   /** Whether the target has an access token that is still of use. */

@@ -4,6 +4,7 @@ import type { WebhooksSettings } from '#common/config/webhooks.config.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import type { EgressProxy } from '#common/net/egress-proxy.js';
 import type { Clock } from '#common/time/clock.js';
+import type { IdleConnections } from './idle-connections.js';
 import { WebhookSender } from './webhook-sender.js';
 
 /**
@@ -16,15 +17,14 @@ export class WebhookSenders {
     private readonly tenants: WebhookSender,
   ) {}
 
-  /** @param maxIdle the most connections that stay open between requests, in all senders together */
+  /** @param idle the budget of idle connections, for all senders together */
   static open(
     { allowCidrs, tenantAllowCidrs }: WebhooksSettings,
     clock: Clock,
-    maxIdle: number,
+    idle: IdleConnections,
     proxy?: EgressProxy,
   ): WebhookSenders {
     const isShared = isDeepStrictEqual(allowCidrs, tenantAllowCidrs);
-    const idle = isShared ? maxIdle : Math.ceil(maxIdle / 2);
     const senderFor = (cidrs: readonly string[]) =>
       new WebhookSender(new AddressGuard(cidrs), clock, idle, proxy);
     const operator = senderFor(allowCidrs);

@@ -39,7 +39,13 @@ import type { AttemptResult } from '../domain/response.js';
 import { showRequest } from '../domain/shown-request.js';
 import { parseSecret } from '../domain/signature.js';
 import { AttemptSpans } from './attempt-spans.js';
-import type { BatchTarget, DeliveryTarget, DeliveryTargets, PushPolicy } from './engine/ports.js';
+import type {
+  BatchTarget,
+  DeliveryTarget,
+  DeliveryTargets,
+  PushPolicy,
+  TargetOrigin,
+} from './engine/ports.js';
 import type { WebhookSender } from './webhook-sender.js';
 import { WebhookSenders } from './webhook-senders.js';
 import { prepareTarget, type WebhookTarget } from './webhook-target.js';
@@ -134,6 +140,7 @@ class PreparedWebhook implements DeliveryTarget {
   private readonly credentials: WebhookCredentials | undefined;
   private readonly recordHeaders: readonly string[];
   private readonly broken: MillraceError | undefined;
+  private knownOrigin: TargetOrigin | undefined;
   private prepared: { readonly target: WebhookTarget; readonly until: number } | undefined;
 
   constructor(
@@ -170,6 +177,11 @@ class PreparedWebhook implements DeliveryTarget {
     // Headers of the subscription take precedence over those of the record.
     const own = [...Object.keys(this.headers), ...(settings.oauth2 ? ['authorization'] : [])];
     this.recordHeaders = recordHeaders.filter((name) => !own.includes(name));
+  }
+
+  get origin(): TargetOrigin | undefined {
+    if (this.broken !== undefined) return undefined;
+    return (this.knownOrigin ??= this.sender.originOf(this.target()));
   }
 
   get hasToken(): boolean {

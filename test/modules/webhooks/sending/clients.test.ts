@@ -5,10 +5,12 @@ import type { AddressInfo } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { AddressGuard } from '#common/net/address-guard.js';
+import { ExpiringSet } from '#common/net/expiring-set.js';
 import { guardedConnector } from '#common/net/guarded-connector.js';
 import { systemClock } from '#common/time/clock.js';
 import type { AttemptResult } from '#modules/webhooks/domain/response.js';
 import { Attempt } from '#modules/webhooks/sending/attempt.js';
+import { IdleConnections } from '#modules/webhooks/sending/idle-connections.js';
 import { PooledConnections } from '#modules/webhooks/sending/pooled-connections.js';
 import { SingleConnections } from '#modules/webhooks/sending/single-connections.js';
 import { certificate, privateKey } from '../../../support/certificate.js';
@@ -51,7 +53,13 @@ describe.each([
     }: ServerOptions & { guard?: AddressGuard; timeoutMs?: number } = {},
   ): Promise<AttemptResult> => {
     const origin = `https://${host}:${await listen(options)}`;
-    const connections = new Connections(guardedConnector(guard, { ca: ca as string }));
+    const services = {
+      guard,
+      clock: systemClock,
+      idle: new IdleConnections(1),
+      shortLived: new ExpiringSet(1, systemClock),
+    };
+    const connections = new Connections(guardedConnector(guard, { ca: ca as string }), services);
     const result = await new Promise<AttemptResult>((settle, abandoned) => {
       const listener = { settle, abandoned, repeat: () => {}, preferSingle: () => {} };
       connections.send({

@@ -16,7 +16,7 @@ describe('the connections of a sender', () => {
   });
   afterEach(() => harness.stop());
 
-  it('are closed some seconds after their last attempt', async () => {
+  it('without TLS are closed some seconds after their last attempt', async () => {
     await Promise.all([harness.send(), harness.send(), harness.send()]);
     expect(harness.receiver.openConnections).toBe(3);
     await eventually(
@@ -49,37 +49,6 @@ describe('the connections of a sender', () => {
       expect(await harness.send()).toMatchObject({ outcome: 'delivered' });
       expect(harness.receiver.connections).toBe(expected);
     }
-  });
-
-  it('are replaced after a minute, however busy, so that a receiver can move', async () => {
-    let nowMs = 0;
-    const clock = { now: () => new Date(), monotonicMs: () => nowMs };
-    const sender = new WebhookSender(new AddressGuard(['127.0.0.0/8']), clock);
-    const connectionsAt = async (ms: number) => {
-      nowMs = ms;
-      const target = targetAt(harness.receiver.url);
-      await sender.send({ target, event: outgoing() });
-      return harness.receiver.connections;
-    };
-    expect(await connectionsAt(0)).toBe(1);
-    expect(await connectionsAt(59_999)).toBe(1);
-    expect(await connectionsAt(60_000)).toBe(1);
-    expect(harness.receiver.requests.at(-1)!.headers.connection).toBe('close');
-    expect(await connectionsAt(60_001)).toBe(2);
-    await sender.close();
-  });
-
-  it('stay open only up to a number, and make room when they end', async () => {
-    const sender = new WebhookSender(new AddressGuard(['127.0.0.0/8']), undefined, 1);
-    const target = targetAt(harness.receiver.url);
-    const send = () => sender.send({ target, event: outgoing() });
-    const kept = () =>
-      harness.receiver.requests.filter(({ headers }) => headers.connection !== 'close').length;
-    harness.receiver.respond(() => ({ status: 200, headers: { Connection: 'close' } }));
-    await Promise.all([send(), send(), send()]);
-    expect(kept()).toBe(1);
-    while (kept() === 1) await send();
-    await sender.close();
   });
 
   it('are closed when it closes, after the running attempts', async () => {

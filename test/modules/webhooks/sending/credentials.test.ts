@@ -15,6 +15,7 @@ import {
   type WebhookInput,
 } from '#modules/subscriptions/domain/webhook/webhook-definition.js';
 import { WebhookEncryption } from '#modules/subscriptions/kinds/webhook-encryption.js';
+import { IdleConnections } from '#modules/webhooks/sending/idle-connections.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { WebhookSenders } from '#modules/webhooks/sending/webhook-senders.js';
 import { WebhookTargets } from '#modules/webhooks/sending/webhook-targets.js';
@@ -75,7 +76,7 @@ describe("a tenant's webhook", () => {
   it("reaches no network of the operator's, neither over an open connection nor for a token", async () => {
     const receiver = await Receiver.listen();
     const settings = webhooksConfig({ MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.1/32' });
-    const senders = WebhookSenders.open(settings, clock, 10);
+    const senders = WebhookSenders.open(settings, clock, new IdleConnections(10));
     const send = (tenant: string | null, more = {}) =>
       subscribe({ url: receiver.url, ...more }, undefined, { tenant, senders })();
     const oauth2 = { tokenUrl: receiver.url, clientId: 'id', clientSecret: 'hush' };

@@ -23,7 +23,7 @@ import { freePort } from '#platform/free-port.js';
 import * as pem from '../../../support/certificate.js';
 import { misbehave, Receiver } from '../../../support/receiver.js';
 import { untilPasses } from '../../../support/until-passes.js';
-import { outgoing, targetAt } from './sending-harness.js';
+import { nameChecks, outgoing, targetAt } from './sending-harness.js';
 
 const delivered = { outcome: 'delivered' };
 const failed = (code: string) => ({ outcome: 'failed', error: { code: `WEBHOOKS.${code}` } });
@@ -40,6 +40,7 @@ beforeEach(async () => {
   nowMs = 0;
 });
 afterEach(async () => {
+  jest.restoreAllMocks();
   for (const cleanUp of cleanUps.splice(0).toReversed()) await cleanUp();
 });
 
@@ -48,6 +49,9 @@ async function listen(server: Server): Promise<number> {
   cleanUps.push(() => server.close().closeAllConnections());
   return (server.address() as AddressInfo).port;
 }
+
+/** Leads to 127.0.0.1 too, but differs from the proxy's own address. */
+const ALIAS = '127.0.0.9';
 
 /** A proxy that opens tunnels to 127.0.0.1, and answers 503 for other addresses. */
 async function startProxy(server: Server = createServer()) {
@@ -61,8 +65,9 @@ async function startProxy(server: Server = createServer()) {
     socket.on('error', () => socket.destroy());
     if (proxy.refuse) return void proxy.refuse(socket);
     const { hostname, port } = new URL(`tcp://${url}`);
-    if (hostname !== '127.0.0.1') return void socket.end('HTTP/1.1 503 No\r\n\r\n');
-    const onward = connect(Number(port), hostname, () => {
+    if (hostname !== '127.0.0.1' && hostname !== ALIAS)
+      return void socket.end('HTTP/1.1 503 No\r\n\r\n');
+    const onward = connect(Number(port), '127.0.0.1', () => {
       socket.write('HTTP/1.1 200 Open\r\n\r\n');
       socket.pipe(onward).pipe(socket);
     });
@@ -113,6 +118,22 @@ const namesOn = (socket: Socket) => ({
 });
 
 describe('webhooks through an egress proxy', () => {
+  it('keep a tunnel until the name has lost the address at its far end', async () => {
+    const { port, asked } = await startProxy();
+    const addresses = [ALIAS];
+    const check = nameChecks();
+    const send = senderThrough(proxyAt(`http://127.0.0.1:${port}`), guardOf(addresses));
+    receiver.keepAliveSeconds = 200;
+    await send();
+    await check();
+    await send();
+    expect(asked).toHaveLength(1);
+    addresses[0] = '127.0.0.2';
+    await check();
+    await send();
+    expect(asked.at(-1)).toMatchObject({ url: `127.0.0.2:${receiver.port}` });
+  });
+
   it('name the checked address to it, and keep its credentials from the receiver', async () => {
     const { port, asked } = await startProxy();
     const guard = guardOf(['10.0.0.1', '127.0.0.1']);

@@ -1,10 +1,13 @@
 /** Shared parts of the tests for sending: an event, a target, and a sender that may reach it. */
+import { jest } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import type { OutgoingEvent } from '#modules/webhooks/domain/payload.js';
 import { parseSecret } from '#modules/webhooks/domain/signature.js';
+import { nameCheckMs } from '#modules/webhooks/sending/send-limits.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import {
   prepareTarget,
@@ -52,6 +55,17 @@ export const targetAt = (
     timeoutSeconds: 50,
     ...settings,
   });
+
+/** @returns a function that checks the names of the pools that open from now on, without the wait */
+export function nameChecks(): () => Promise<void> {
+  const { mock } = jest.spyOn(globalThis, 'setInterval');
+  return async () => {
+    const checks = mock.calls.filter(([, ms]) => ms === nameCheckMs);
+    expect(checks).not.toHaveLength(0);
+    for (const [check] of checks) check();
+    await nextTurn();
+  };
+}
 
 /** A receiver and a sender that may reach it. */
 export class SendingHarness {

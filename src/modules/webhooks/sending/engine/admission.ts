@@ -2,9 +2,9 @@ import type { Quota } from '#common/quota/quota.js';
 import { RECHECK_MS } from '#shared/delivery/engine/subscriber.js';
 
 /**
- * A TLS handshake takes milliseconds of this thread. Thousands at once would all time out, and count
- * as failures of their receivers. A limit for each turn of the event loop follows the processor's
- * speed, and a slow host holds no part of it.
+ * Thousands of new connections at once would stall this thread, even without TLS. A limit for each
+ * turn of the event loop follows the processor's speed, and a slow host holds no part of it.
+ * `Handshakes` paces those with TLS further.
  */
 export const CONNECTS_PER_TURN = 64;
 
@@ -25,7 +25,7 @@ export class Admission {
   /** @param attempts the running attempts of all subscribers */
   constructor(private readonly attempts: Quota) {}
 
-  /** @param connects whether the request probably needs a new connection */
+  /** @param connects whether the request needs a new connection */
   allows(connects: boolean): boolean {
     if (connects && this.connects >= CONNECTS_PER_TURN) return false;
     return this.attempts.used < this.attempts.capacity;
@@ -40,7 +40,7 @@ export class Admission {
     });
   }
 
-  /** @param isUrgent whether it has had its turn, and used it to lease a place that soon expires */
+  /** @param isUrgent whether it holds something that soon expires: a place, or a turn for a handshake */
   join(waiter: Waiter, isUrgent: boolean): void {
     (isUrgent ? this.urgent : this.waiting).add(waiter);
     this.watch();

@@ -31,6 +31,8 @@ export type AttemptOutcome =
       readonly retryAfterMs?: number | undefined;
       /** The receiver asks for fewer requests. */
       readonly slowDown: boolean;
+      /** The request timed out without any answer, on a connection that may have been dead before. */
+      readonly isConnectionSuspect?: boolean;
     }
   | { readonly outcome: 'gone'; readonly error: AttemptFault }
   | { readonly outcome: 'refused'; readonly error: AttemptFault };
@@ -49,11 +51,24 @@ export interface BatchTarget {
   deliver(events: readonly DeliverableEvent[], signal: AbortSignal): Promise<AttemptOutcome>;
 }
 
+/** The server that a target sends to. Targets with the same `id` share their connections. */
+export interface TargetOrigin {
+  readonly id: string;
+  /** Whether a new connection needs a TLS handshake. */
+  readonly isSecure: boolean;
+  /** How many connections are open or opening. Each running attempt needs one of its own. */
+  connections(): number;
+  /** How long a new connection takes to open. Undefined: its connections cannot be reused. */
+  handshakeMs(): number | undefined;
+}
+
 /** The receiver of one version of a subscription, prepared once and used for each event. */
 export interface DeliveryTarget {
   readonly policy: PushPolicy;
   /** When the URL changes, an open breaker allows a probe at once. */
   readonly url?: string;
+  /** Undefined: it opens no connections. */
+  readonly origin?: TargetOrigin | undefined;
   /** Whether it keeps an access token that is still of use. */
   readonly hasToken?: boolean;
   /** Set if the subscription asks for batches. */

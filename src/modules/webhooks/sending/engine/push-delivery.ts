@@ -3,6 +3,7 @@ import { AcceptQueue } from '#common/http/accept-queue.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
 import { Quotas } from '#common/quota/quotas.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import type { CreateSubscriber, DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
@@ -11,9 +12,11 @@ import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { PlaceStore } from '../../persistence/place.store.js';
 import { EndpointMonitor } from '../endpoint-monitor.js';
+import { IdleConnections } from '../idle-connections.js';
 import { WebhookTargets } from '../webhook-targets.js';
 import { Admission } from './admission.js';
 import { BatchingSubscriber } from './batching-subscriber.js';
+import { Handshakes } from './handshakes.js';
 import type { DeliveryListener, AttemptOutcome } from './ports.js';
 import { ShareQueues } from './share-queues.js';
 
@@ -22,6 +25,7 @@ import { ShareQueues } from './share-queues.js';
 export class PushDelivery implements DeliveryMode, DeliveryListener {
   private readonly shareQueues = new ShareQueues();
   private readonly admission: Admission;
+  private readonly handshakes: Handshakes;
 
   constructor(
     private readonly targets: WebhookTargets,
@@ -34,7 +38,10 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     private readonly accepts: AcceptQueue,
     @Inject(EgressProxy) private readonly proxy: EgressProxy | null,
     private readonly places: PlaceStore,
+    private readonly idle: IdleConnections,
+    @Inject(CLOCK) clock: Clock,
   ) {
+    this.handshakes = new Handshakes(clock);
     this.admission = new Admission(quotas.of('webhook_requests'));
   }
 
@@ -52,6 +59,7 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
       extraAttempts: quotas.of('webhook_growth'),
       shareQueues,
       admission: this.admission,
+      handshakes: this.handshakes,
       places: this.places,
       accepts: this.accepts,
     });
@@ -67,6 +75,18 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
       'millrace_webhook_in_flight',
       'Running attempts to deliver an event to a webhook.',
       () => engine.inFlight,
+    );
+    showGauge(
+      this.registry,
+      'millrace_webhook_idle_connections',
+      'Connections to receivers that are kept open between requests.',
+      () => this.idle.size,
+    );
+    showGauge(
+      this.registry,
+      'millrace_webhook_awaiting_connection',
+      'Webhooks whose events wait for a TLS connection that has not begun to open.',
+      () => this.handshakes.waiting,
     );
     showGauge(
       this.registry,

@@ -3,6 +3,7 @@ import type { Quota } from '#common/quota/quota.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { Admission } from './admission.js';
+import type { Handshakes } from './handshakes.js';
 import type { DeliveryListener, DeliveryTargets } from './ports.js';
 import type { ShareQueues } from './share-queues.js';
 import type { PlaceLeases } from './shared-places.js';
@@ -18,6 +19,7 @@ export interface PushServices extends SubscriberServices {
   readonly extraAttempts: Quota;
   readonly shareQueues: ShareQueues;
   readonly admission: Admission;
+  readonly handshakes: Handshakes;
   readonly places: PlaceLeases;
   readonly accepts: Pick<AcceptQueue, 'pause'>;
 }

@@ -9,7 +9,6 @@ import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js'
 import { Breaker, ProbeSearch, refusalStatuses } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
 import { OutageSuspects } from '../core/outage-suspects.js';
-import { idleConnectionMs } from '../send-limits.js';
 import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
 import type { PushServices } from './push-services.js';
 import { countRequest, entriesOfRequest } from './request-entries.js';
@@ -31,6 +30,9 @@ const MOVE_LANES_MS = 60_000;
 const WARN_EVERY_MS = 10_000;
 const REPORT_AGAIN_MS = 1_000;
 
+/** The deliveries whose last attempt did not count, because its connection may have been dead. */
+const excused = new WeakSet<Delivery>();
+
 /** A subscription whose events this process sends to its receiver. */
 export class PushSubscriber extends Subscriber {
   protected readonly breaker = new Breaker(undefined, this.budget.maximum / 2);
@@ -46,9 +48,6 @@ export class PushSubscriber extends Subscriber {
   private waitsForShare = false;
   /** Whether the last `hasRoom` found no room in the whole process. */
   private waitsForAdmission = false;
-  /** Its recent attempts have probably left this many connections, open until the monotonic time. */
-  private connections = 0;
-  private connectedUntil = -Infinity;
   /** Undefined until it shares its `maxInFlight` with another process. */
   private places: SharedPlaces | undefined;
   private inFlight = 0;
@@ -216,6 +215,7 @@ export class PushSubscriber extends Subscriber {
     this.hasEnded = true;
     if (this.busy > 0) this.running.abort();
     this.services.shareQueues.leave(this);
+    this.services.handshakes.leave(this);
   }
 
   pump(): boolean {
@@ -226,10 +226,13 @@ export class PushSubscriber extends Subscriber {
     this.groups.refill(mono);
     let sends = false;
     let lacksPlace = false;
+    let connectAt = mono;
     const places = this.sharedPlaces();
     while (this.mayStart(mono)) {
+      connectAt = this.connectAt(now, mono);
+      if (connectAt > mono) break;
       if (places?.allows(this.inFlight, mono) === false) {
-        lacksPlace = [...this.lanes].some((each) => each.mayDeliver && this.canTake(each, now));
+        lacksPlace = this.hasDue(now);
         break;
       }
       const found = this.nextOf(now);
@@ -237,8 +240,7 @@ export class PushSubscriber extends Subscriber {
       sends = true;
       found.delivery.startedAt = mono;
       this.rate.started(mono);
-      if (this.needsConnection(mono)) this.services.admission.countConnect();
-      void this.attempt(found.owned, found.delivery);
+      void this.attempt(found.owned, found.delivery, mono);
     }
     if (this.places !== undefined) this.wake(this.places.adjust(lacksPlace, mono), mono);
     if (this.readsOn) {
@@ -246,9 +248,27 @@ export class PushSubscriber extends Subscriber {
       const inMs = this.delayed.recallAt - now;
       if (inMs > 0) this.wake(mono + inMs, mono);
     }
-    // Without a place, a timer for due deliveries would fire without pause.
-    if (!lacksPlace) this.planWake(now, mono);
+    // Without a connection or a place, a timer for due deliveries would fire without pause.
+    if (connectAt > mono) this.wake(connectAt, mono);
+    else if (!lacksPlace) {
+      // It keeps its turn for a handshake while it waits for room, or it might never have both.
+      const waitsForRoom = this.readsOn && (this.waitsForAdmission || this.waitsForShare);
+      if (!waitsForRoom) this.services.handshakes.leave(this);
+      this.planWake(now, mono);
+    }
     return sends;
+  }
+
+  private hasDue(now: number): boolean {
+    for (const each of this.lanes) if (each.mayDeliver && this.canTake(each, now)) return true;
+    return false;
+  }
+
+  /** When the next attempt can have a connection. See `Handshakes.ask`. */
+  private connectAt(now: number, mono: number): number {
+    const { origin } = this.target;
+    if (!origin?.isSecure || !this.needsConnection || !this.hasDue(now)) return mono;
+    return this.services.handshakes.ask(this, origin, mono);
   }
 
   /** Undefined: the subscription has no `maxInFlight`, or this process may use all of it. */
@@ -270,7 +290,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   private mayStart(mono: number): boolean {
-    if (this.halted || this.gone || !this.hasRoom(mono)) return false;
+    if (this.halted || this.gone || !this.hasRoom()) return false;
     return mono >= this.blockedUntil(mono) && this.breaker.allows(mono);
   }
 
@@ -280,13 +300,13 @@ export class PushSubscriber extends Subscriber {
   }
 
   /** Whether the limits allow one more attempt. The end of each attempt makes room. */
-  private hasRoom(mono: number): boolean {
+  private hasRoom(): boolean {
     this.waitsForShare = this.waitsForAdmission = false;
     if (this.inFlight >= this.limit.value) return false;
     const { attempts, extraAttempts, admission } = this.services;
     const isBeyond = this.inFlight >= this.policy.inFlight.from;
     this.waitsForShare = !attempts.allows(this.holder);
-    this.waitsForAdmission = !admission.allows(this.needsConnection(mono));
+    this.waitsForAdmission = !admission.allows(this.needsConnection);
     if (!this.waitsForShare && (!isBeyond || extraAttempts.allows(this.holder)))
       return !this.waitsForAdmission;
     // The quota is the real limit now. A trial of any higher limit would measure nothing.
@@ -294,14 +314,9 @@ export class PushSubscriber extends Subscriber {
     return false;
   }
 
-  private needsConnection(mono: number): boolean {
-    return this.inFlight >= this.connections || mono >= this.connectedUntil;
-  }
-
-  private noteConnections(count: number, mono: number): void {
-    if (count < this.connections && mono < this.connectedUntil) return;
-    this.connections = count;
-    this.connectedUntil = mono + idleConnectionMs;
+  private get needsConnection(): boolean {
+    const { origin } = this.target;
+    return origin !== undefined && this.services.handshakes.lacksConnection(origin);
   }
 
   /** Lanes take turns: a lane that returned a delivery moves to the end. */
@@ -328,7 +343,11 @@ export class PushSubscriber extends Subscriber {
     return owned && delivery && { owned, delivery };
   }
 
-  private async attempt(owned: SubscriberLane, delivery: Delivery): Promise<void> {
+  private async attempt(owned: SubscriberLane, delivery: Delivery, mono: number): Promise<void> {
+    const { admission, handshakes } = this.services;
+    const { origin } = this.target;
+    if (this.needsConnection) admission.countConnect();
+    if (origin) handshakes.started(this, origin, mono);
     owned.attemptStarted();
     this.count(1);
     const among = this.inFlight;
@@ -354,9 +373,9 @@ export class PushSubscriber extends Subscriber {
         if (!this.maySendNow(owned, delivery)) return this.cancelAttempt(owned, delivery);
       }
       const outcome = await this.send(owned, delivery);
+      if (this.isExcused(delivery, outcome)) return this.cancelAttempt(owned, delivery);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
-      if (ended.delivered) this.noteConnections(among, startedAt + tookMs);
       this.applyAndLog(owned, delivery, outcome, tookMs);
       const heldUntil = Math.max(this.holdUntil, this.breaker.nextProbeAt ?? 0);
       this.services.listener.attempted(this.state, outcome, heldUntil - startedAt - tookMs);
@@ -368,15 +387,24 @@ export class PushSubscriber extends Subscriber {
       const wasFull = this.inFlight >= this.limit.value;
       this.count(-1);
       owned.attemptEnded();
-      this.services.admission.serve();
+      if (origin) handshakes.ended(origin);
+      admission.serve();
       if (ended !== undefined && (!ended.delivered || ended.tookMs > LONGEST_TURN_MS))
         this.services.shareQueues.passOn(this);
       const heldBack = this.pump() && wasFull;
+      if (origin) handshakes.passOn(origin);
       if (ended !== undefined) {
         const { delivered, tookMs } = ended;
         this.limit.ended({ delivered, tookMs, timeoutMs: this.attemptTimeoutMs, among, heldBack });
       }
     }
+  }
+
+  /** A timeout on a connection that may have been dead earns one repeat that does not count (ADR 75). */
+  private isExcused(delivery: Delivery, outcome: AttemptOutcome): boolean {
+    if (outcome.outcome !== 'failed' || excused.delete(delivery)) return false;
+    if (outcome.isConnectionSuspect) excused.add(delivery);
+    return outcome.isConnectionSuspect === true;
   }
 
   /** Whether the lane works off a backlog that no rate limit paces. */
@@ -666,7 +694,8 @@ export class PushSubscriber extends Subscriber {
     // Even without a probe, the lanes must pass other tenants' events before those expire.
     if (this.isDown) at = Math.min(at, mono + MOVE_LANES_MS);
     if (this.waitsForAdmission) {
-      this.services.admission.join(this, this.places?.allows(this.inFlight, mono) === true);
+      const hasPlace = this.places?.allows(this.inFlight, mono) === true;
+      this.services.admission.join(this, hasPlace || this.services.handshakes.hasTurn(this, mono));
     } else if (this.waitsForShare) {
       this.services.shareQueues.join(this);
       // Poll too: fast attempts and other tenants free the quota without waking this subscriber.
@@ -674,7 +703,7 @@ export class PushSubscriber extends Subscriber {
     }
     for (const owned of this.lanes) {
       if (!owned.mayDeliver || blockedUntil === Infinity) at = Math.min(at, mono + RECHECK_MS);
-      else if (owned.lane.nextDue !== undefined && this.hasRoom(mono)) {
+      else if (owned.lane.nextDue !== undefined && this.hasRoom()) {
         at = Math.min(at, Math.max(blockedUntil, mono + owned.lane.nextDue - now));
       }
     }

@@ -13,6 +13,7 @@ import {
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { BatchLimits } from '../../core/batch-rules.js';
 import { BatchingSubscriber } from '../batching-subscriber.js';
+import { Handshakes } from '../handshakes.js';
 import type { AttemptOutcome, DeliveryTarget, PushPolicy } from '../ports.js';
 import { ShareQueues } from '../share-queues.js';
 import { Admission } from '../admission.js';
@@ -129,6 +130,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       attempts: new Quota(Infinity),
       shareQueues: new ShareQueues(),
       admission: new Admission(new Quota(Infinity)),
+      handshakes: new Handshakes({ monotonicMs: () => 0 }),
       places: this.places,
       accepts: { pause: undefined },
       extraAttempts: new Quota(0),

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
@@ -16,7 +17,8 @@ import { SimulatedRegistry } from '#shared/delivery/engine/testing/simulated-reg
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { LimitRange } from '../../core/concurrency-limit.js';
 import { Admission } from '../admission.js';
-import type { AttemptOutcome, PushPolicy } from '../ports.js';
+import { Handshakes } from '../handshakes.js';
+import type { AttemptOutcome, PushPolicy, TargetOrigin } from '../ports.js';
 import type { PushServices } from '../push-services.js';
 import { PushSubscriber } from '../push-subscriber.js';
 import { ShareQueues } from '../share-queues.js';
@@ -31,6 +33,33 @@ const state = {
   since: '',
   filters: [],
 } as unknown as SubscriptionState;
+
+/** A server that keeps every connection. */
+export class SimulatedOrigin implements TargetOrigin {
+  readonly id = randomUUID();
+  /** The requests that it has not answered. */
+  running = 0;
+  private kept = 0;
+
+  /** @param connectMs undefined: it has no TLS */
+  constructor(private readonly connectMs?: number) {}
+
+  get isSecure(): boolean {
+    return this.connectMs !== undefined;
+  }
+
+  connections(): number {
+    return this.kept;
+  }
+
+  handshakeMs(): number | undefined {
+    return this.connectMs;
+  }
+
+  receive(): void {
+    this.kept = Math.max(this.kept, (this.running += 1));
+  }
+}
 
 /** A subscription, its lane, and a receiver that answers when the test says so. */
 export class SubscriberSimulation {
@@ -66,6 +95,8 @@ export class SubscriberSimulation {
       extraAttempts = new Quota(Infinity),
       shareQueues = new ShareQueues(),
       admission = undefined as Admission | undefined,
+      handshakes = undefined as Handshakes | undefined,
+      origin = new SimulatedOrigin(),
       places = new MemoryPlaces(),
       perTenant = null as PushPolicy['perTenant'],
       id = 'u',
@@ -88,7 +119,11 @@ export class SubscriberSimulation {
     };
     const deliver = (_: unknown, signal: AbortSignal): Promise<AttemptOutcome> =>
       new Promise((resolve) => {
-        this.open.push(resolve);
+        origin.receive();
+        this.open.push((outcome) => {
+          origin.running -= 1;
+          resolve(outcome);
+        });
         this.lastSignal = signal;
         this.starts.push(this.nowMs);
         this.most = Math.max(this.most, this.open.length);
@@ -99,7 +134,13 @@ export class SubscriberSimulation {
       decoder: new SimulatedRegistry(),
       decodingListener: new SimulatedRegistry(),
       targets: {
-        prepare: () => ({ policy: this.policy, url: this.url, deliver, causeOf: () => 'events' }),
+        prepare: () => ({
+          policy: this.policy,
+          url: this.url,
+          origin,
+          deliver,
+          causeOf: () => 'events',
+        }),
         policyOf: () => this.policy,
       },
       listener: { attempted: ignore, gone: () => Promise.resolve() },
@@ -119,6 +160,7 @@ export class SubscriberSimulation {
       extraAttempts,
       shareQueues,
       admission: admission ?? new Admission(attempts),
+      handshakes: handshakes ?? new Handshakes({ monotonicMs: () => this.nowMs }),
       places,
       bulk: this.bulk,
       accepts: this.accepts,

@@ -1,0 +1,61 @@
+/** The part of its time that the event loop should work. The rest keeps its turns short. */
+const TARGET_UTILIZATION = 0.85;
+/** Above this, other work fills the process. */
+const FULL_UTILIZATION = 0.95;
+const MEASURED_MS = 100;
+const SHORTEST_GAP_MS = 0.5;
+/** A busy process still makes 100 handshakes a second, unless its turns take over 40 ms. */
+const LONGEST_GAP_MS = 10;
+/** This many handshakes may start together after a pause. */
+export const HANDSHAKES_AT_ONCE = 4;
+
+/**
+ * Spaces the starts of TLS handshakes so that they fill only the time that the process has left.
+ * Most of a handshake's cost comes with the server's answer, a round trip after its start. So a
+ * limit for each turn of the event loop would let the answers pile up, and a limit on running
+ * handshakes would let slow hosts use it up. Times are monotonic milliseconds. Pure.
+ */
+export class HandshakePace {
+  /** The present distance between two starts. */
+  gapMs = LONGEST_GAP_MS;
+  /** Whether the event loop was hardly ever idle in the last measurement. */
+  isProcessFull = false;
+  private nextAt = -Infinity;
+  private measuredAt = -Infinity;
+  private hasRefused = false;
+
+  /** @param utilization the busy part of the event loop's time since the last call, from 0 to 1 */
+  constructor(private readonly utilization: () => number) {}
+
+  /** Whether a handshake may start now. Ask only for one that waits. */
+  allows(now: number): boolean {
+    if (now - this.measuredAt >= MEASURED_MS) this.measure(now);
+    if (now < this.nextAt) this.hasRefused = true;
+    return now >= this.nextAt;
+  }
+
+  /** Counts a handshake that starts. */
+  take(now: number): void {
+    const earliest = now - (HANDSHAKES_AT_ONCE - 1) * this.gapMs;
+    this.nextAt = Math.max(this.nextAt, earliest) + this.gapMs;
+  }
+
+  /** Undoes `take` for a handshake that was not needed after all. */
+  giveBack(): void {
+    this.nextAt -= this.gapMs;
+  }
+
+  private measure(now: number): void {
+    const utilization = this.utilization();
+    this.isProcessFull = utilization > FULL_UTILIZATION;
+    // Idle time says that the gap is too long only if handshakes waited throughout.
+    const wasLimit = this.hasRefused && now - this.measuredAt < 2 * MEASURED_MS;
+    if (wasLimit || utilization > TARGET_UTILIZATION) {
+      // Small steps, because the answers to the last starts are still on their way.
+      const gapMs = this.gapMs * Math.max(0.9, Math.cbrt(utilization / TARGET_UTILIZATION));
+      this.gapMs = Math.min(LONGEST_GAP_MS, Math.max(SHORTEST_GAP_MS, gapMs));
+    }
+    this.measuredAt = now;
+    this.hasRefused = false;
+  }
+}
