@@ -22,9 +22,10 @@ RUN node scripts/server-package.mjs /package
 
 FROM node:24.21.0-trixie-slim
 WORKDIR /app
+# PORT, because MILLRACE_HTTP_PORT would win over the one that a hosting platform sets.
 ENV NODE_ENV=production \
     MILLRACE_HTTP_HOST=0.0.0.0 \
-    MILLRACE_HTTP_PORT=8080 \
+    PORT=8080 \
     MILLRACE_DATA_DIR=/var/lib/millrace
 # A fresh volume mounted there takes over owner and mode.
 RUN install -d -o node -g node -m 0700 /var/lib/millrace
@@ -40,6 +41,6 @@ STOPSIGNAL SIGTERM
 # Whether the process lives: some orchestrators restart what is unhealthy, and a restart does not
 # bring back Kafka or Postgres. Whether it can do its work now is /readyz.
 HEALTHCHECK --interval=30s --timeout=5s --start-period=6h \
-  CMD ["node", "-e", "fetch('http://127.0.0.1:' + process.env.MILLRACE_HTTP_PORT + '/livez').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
+  CMD ["node", "-e", "fetch('http://127.0.0.1:' + (process.env.MILLRACE_HTTP_PORT || process.env.PORT || 8080) + '/livez').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
 # No shell and no npm in between: signals reach the program.
 CMD ["millrace", "serve"]

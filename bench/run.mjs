@@ -23,6 +23,7 @@ const benchmarks = {
   console: './console/run.mjs',
   cost: './cost/run.mjs',
   soak: './soak/run.mjs',
+  connections: './connections/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   customers: './customers/run.mjs',
   upgrade: './upgrade/run.mjs',

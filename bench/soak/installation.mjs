@@ -22,7 +22,8 @@ export class Installation {
   #agent = new Agent({ keepAlive: true, timeout: 4_000 });
   #balancer = createServer({ keepAliveTimeout: 0 }, (...exchange) => this.#forward(...exchange));
 
-  async start() {
+  /** @param options of `Platform.create` for the instances, and their number */
+  async start({ count = 2, root, variables: given } = {}) {
     // This Millrace only keeps the embedded servers up. It has its own database and prefix.
     this.servers = await Platform.create({
       without: ['KAFKA_BROKERS', 'DATABASE_URL'],
@@ -45,8 +46,10 @@ export class Installation {
       MILLRACE_AUDIT_ENTRIES: '1000',
       // The embedded Postgres allows 80, and the saga needs some too.
       MILLRACE_DATABASE_CONNECTIONS: '26',
+      ...given,
     };
-    while (this.instances.length < 2) this.instances.push(await Platform.create({ variables }));
+    this.options = { root, variables };
+    while (this.instances.length < count) this.instances.push(await Platform.create(this.options));
     await once(this.#balancer.listen(0, '127.0.0.1'), 'listening');
     this.origin = `http://127.0.0.1:${this.#balancer.address().port}`;
     const onRetry = ({ error }) => this.#noteRetry(error);
@@ -109,6 +112,7 @@ export class Installation {
 
   #forward(request, response) {
     const ready = this.instances.filter((each) => each !== this.#restarting);
+    if (ready.length === 0) return void response.destroy();
     const { origin } = ready[(this.#turn += 1) % ready.length];
     const { method, headers, url } = request;
     const breakOff = (error) => error && response.destroy();

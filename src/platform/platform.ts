@@ -181,7 +181,7 @@ export async function startPlatform(
         ? new StartRefused(`${error.message} ${lacking}`)
         : error;
     });
-    const { poolSizes, heartbeats, places, restores, moved } = await unlessAborted(bound, stopping);
+    const { pools, heartbeats, places, restores, moved } = await unlessAborted(bound, stopping);
     if (hasEmbeddedServer(requested)) await raiseDirectoryFormat(dataDir);
     await completeRestore(dataDir, url, log);
     const kafka = { ...settings.kafka, restores, moved };
@@ -189,7 +189,7 @@ export async function startPlatform(
       settings: { ...settings, kafka },
       overrides: {
         keys,
-        database: { url, poolSizes, heartbeats, places },
+        database: { url, pools, heartbeats, places },
         // The same objects, so that the application shares the platform's token.
         kafka,
         storage: chosen.storage,

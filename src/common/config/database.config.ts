@@ -4,8 +4,16 @@ import { messageOf } from '#common/errors/message-of.js';
 import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
 
-/** One for each module that has a schema, and two spare ones. */
-const MIN_DATABASE_CONNECTIONS = 14;
+/** Eight that the modules share, and two spare ones (ADR 305). */
+export const MIN_DATABASE_CONNECTIONS = 10;
+
+/** How the modules of a process use its connections. */
+export interface PoolPlan {
+  /** The connections that each module may hold at once. */
+  readonly sizes: Readonly<Record<string, number>>;
+  /** The limits for all modules together, if the process may not open the sum of the sizes. */
+  readonly shared?: { readonly connections: number; readonly migrations: number };
+}
 
 /** How to reach Postgres. */
 export interface DatabaseSettings {
@@ -20,8 +28,8 @@ export interface DatabaseSettings {
   readonly heartbeats?: ReadonlyMap<string, { readonly epoch: number; readonly number: number }>;
   /** Where each module's schema is, as the platform has found it (docs/design/start.md). */
   readonly places?: ReadonlyMap<string, string>;
-  /** The connections of each module, which the platform derives; undefined: 5. */
-  readonly poolSizes?: Readonly<Record<string, number>>;
+  /** The platform derives it; undefined: each module has 5 connections. */
+  readonly pools?: PoolPlan;
 }
 
 /** pg reads these files for each connection, where a missing one would look like an outage. */

@@ -32,14 +32,28 @@ function loadAllowedOrigins(variables: Variables): readonly string[] {
   );
 }
 
-/** The namespace `http`: the `MILLRACE_HTTP_…` variables. */
+/** Hosting platforms name the port in `PORT`. Millrace's own variable wins. */
+const portVariable = (variables: Variables): string =>
+  variables.optional('MILLRACE_HTTP_PORT') === undefined ? 'PORT' : 'MILLRACE_HTTP_PORT';
+
+/** A platform that sets `PORT` also expects to reach it, and would only report a failed check. */
+export function httpWarnings(env: Environment): readonly string[] {
+  const variables = new Variables(env);
+  const port = portVariable(variables) === 'PORT' ? variables.optional('PORT') : undefined;
+  if (port === undefined || variables.optional('MILLRACE_HTTP_HOST') !== undefined) return [];
+  return [
+    `Millrace takes its port ${port} from PORT, but listens only on 127.0.0.1. Set MILLRACE_HTTP_HOST=0.0.0.0 if other machines must reach it, or MILLRACE_HTTP_PORT if PORT belongs to another program.`,
+  ];
+}
+
+/** The namespace `http`: the `MILLRACE_HTTP_…` variables, and `PORT`. */
 export const httpConfig = registerAs(
   'http',
   (env: Environment = process.env, overrides: Partial<HttpSettings> = {}): HttpSettings => {
     const variables = new Variables(env);
     return {
       host: variables.text('MILLRACE_HTTP_HOST', '127.0.0.1'),
-      port: variables.port('MILLRACE_HTTP_PORT', 8080),
+      port: variables.port(portVariable(variables), 8080),
       allowOrigins: loadAllowedOrigins(variables),
       ...overrides,
     };

@@ -56,6 +56,19 @@ describe('settings', () => {
     expect(settings.kafka.embeddedPort).toBe(0);
   });
 
+  it("take a host's PORT unless Millrace has its own, and warn if the address is still loopback", () => {
+    expect(load({ PORT: '3000' })).toMatchObject({
+      settings: { http: { port: 3000 } },
+      warnings: [expect.stringContaining('3000 from PORT, but listens only on 127.0.0.1')],
+    });
+    expect(load({ PORT: '3000', MILLRACE_HTTP_HOST: '0.0.0.0' }).warnings).toEqual([]);
+    expect(load({ PORT: 'of an application', MILLRACE_HTTP_PORT: '0' })).toMatchObject({
+      settings: { http: { port: 0 } },
+      warnings: [],
+    });
+    expect(() => load({ PORT: 'eighty' })).toThrow(/^PORT must be a port/);
+  });
+
   it("advertise the address of the broker's second listener, unless they name another", () => {
     expect(settingsOf(listener).kafka.externalListener).toEqual({
       host: 'fd00::1',

@@ -3,7 +3,7 @@ import { auditConfig } from './audit.config.js';
 import { requestedDatabase } from './database.config.js';
 import { isDevMode, requireDevSettings } from './dev-mode.js';
 import { filesConfig } from './files.config.js';
-import { httpConfig } from './http.config.js';
+import { httpConfig, httpWarnings } from './http.config.js';
 import { requestedKafka } from './kafka.config.js';
 import { requestedKeys } from './keys.config.js';
 import { logConfig } from './log.config.js';
@@ -151,5 +151,5 @@ export function loadSettings(
   };
   if (isDevMode(env)) requireDevSettings(settings);
   const misspelt = Object.keys(env).flatMap(warningsAbout);
-  return { settings, warnings: [...misspelt, ...settings.tracing.warnings] };
+  return { settings, warnings: [...misspelt, ...httpWarnings(env), ...settings.tracing.warnings] };
 }

@@ -5,13 +5,16 @@ import type { DataSourceOptions, Logger, MigrationInterface, ObjectLiteral } fro
 import { messageOf } from '#common/errors/message-of.js';
 import { ConnectionPool } from './connection-pool.js';
 import { SnakeCaseColumns } from './entities.js';
-import { FORMAT } from './format-mark.js';
 import {
+  applicationNameOf,
   configureSession,
   CONNECT_TIMEOUT_MS,
   RESPONSE_TIMEOUT_MS,
   STATEMENT_TIMEOUT_MS,
+  type SessionSettings,
+  type TimelyClient,
 } from './session.js';
+import type { SharedConnections } from './shared-connections.js';
 
 /**
  * Writes TypeORM's messages to the application's log. Logs errors only at debug level, because the
@@ -55,8 +58,8 @@ export type EntityClass = new () => ObjectLiteral;
 export interface ModuleSchema {
   /** The name of the data source and the schema. */
   readonly module: string;
-  /** SQL that each connection runs first, except those of migrations. */
-  readonly sessionSql?: string | undefined;
+  /** They hold for all its statements, except those of migrations. Set no others for a session. */
+  readonly sessionSettings?: SessionSettings | undefined;
   readonly entities: readonly EntityClass[];
   /** In any order. Their SQL does not name the schema. */
   readonly migrations: readonly MigrationClass[];
@@ -70,10 +73,11 @@ export interface ModuleSchema {
   readonly afterFailover?: (epoch: number) => string;
 }
 
-/** Lets `FailoverWatch` follow a module's pool. */
-export interface PoolListener {
-  /** Gets each new connection before it is lent. If it rejects, the connection has failed. */
-  readonly onConnect: (client: ClientBase) => Promise<void>;
+/** Joins a module's pool to the process's connections, and lets `FailoverWatch` follow it. */
+export interface PoolLinks {
+  readonly connections: SharedConnections;
+  /** Gets each connection before the module first uses it. If it rejects, the connection has failed. */
+  readonly admit: (client: ClientBase) => Promise<void>;
   readonly onWrite: () => void;
 }
 
@@ -84,9 +88,10 @@ function connection(
   url: string,
   module: string,
   timeoutMs: number,
-  sessionSql?: string,
-  listener?: PoolListener,
+  settings?: SessionSettings,
+  links?: PoolLinks,
 ) {
+  const admitted = new WeakSet<ClientBase>();
   return {
     type: 'postgres',
     url,
@@ -94,22 +99,22 @@ function connection(
     // Otherwise, TypeORM looks for `pg-native` for each data source.
     nativeDriver: false,
     schema: module,
-    // A newer build recognizes the sessions of an older one by this.
-    applicationName: `millrace-${module}/${FORMAT}`,
+    applicationName: applicationNameOf(module),
     connectTimeoutMS: CONNECT_TIMEOUT_MS,
     installExtensions: false,
     logger: new DatabaseLogger(module),
     logging: false,
     extra: {
       keepAlive: true,
-      idleTimeoutMillis: 30_000,
       query_timeout: timeoutMs === 0 ? undefined : RESPONSE_TIMEOUT_MS,
-      onConnect: async (client: ClientBase) => {
-        await configureSession(client, module, timeoutMs);
-        if (sessionSql !== undefined) await client.query(sessionSql);
-        await listener?.onConnect(client);
+      connections: links?.connections,
+      onConnect: (client: ClientBase) => configureSession(client, timeoutMs),
+      onEnter: async (client: TimelyClient) => {
+        await client.enter(module, settings);
+        if (!admitted.has(client)) await links?.admit(client);
+        admitted.add(client);
       },
-      onWrite: listener?.onWrite,
+      onWrite: links?.onWrite,
     },
   } as const;
 }
@@ -124,10 +129,10 @@ export function dataSourceOptions(
   schema: ModuleSchema,
   onConnectionLost: (error: Error) => void,
   poolSize = 5,
-  listener?: PoolListener,
+  links?: PoolLinks,
 ): DataSourceOptions {
   return {
-    ...connection(databaseUrl, schema.module, STATEMENT_TIMEOUT_MS, schema.sessionSql, listener),
+    ...connection(databaseUrl, schema.module, STATEMENT_TIMEOUT_MS, schema.sessionSettings, links),
     poolSize,
     entities: [...schema.entities],
     namingStrategy: new SnakeCaseColumns(),

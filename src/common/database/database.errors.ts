@@ -23,6 +23,9 @@ export class DatabaseReadOnly extends DatabaseUnavailable {
   }
 }
 
+/** Whether Postgres has rejected a connection, because it allows no further one. */
+export const isServerFull = (error: unknown): boolean => errorCode(error) === '53300';
+
 /** Node's codes for failed and lost connections. */
 const networkCodes: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
@@ -47,7 +50,6 @@ const unavailableState = /^(?:08[0-9A-Z]{3}|53[0-9A-Z]{3}|57P0[1-5]|57014|25P03|
 const driverMessages = [
   'Connection terminated',
   'timeout expired',
-  'timeout exceeded when trying to connect',
   'Query read timeout',
   'Client has encountered a connection error',
   'Client was closed and is not queryable',

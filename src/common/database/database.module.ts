@@ -1,6 +1,7 @@
 import {
   Global,
   Inject,
+  Injectable,
   Logger,
   Module,
   type DynamicModule,
@@ -11,6 +12,7 @@ import {
 } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { getDataSourceToken, getRepositoryToken } from '@nestjs/typeorm';
+import pLimit, { type LimitFunction } from 'p-limit';
 import { DataSource } from 'typeorm';
 import { databaseConfig } from '#common/config/database.config.js';
 import { registerErrorTranslator } from '#common/errors/error-translators.js';
@@ -24,33 +26,56 @@ import { MarkFormat0000000000002 } from './format-mark.js';
 import { migrateSchema } from './migrate-schema.js';
 import { CreateFailover1798588800080 } from './failover/persistence/migrations/1798588800080-create-failover.js';
 import { RowProbe } from './row-probe.js';
+import { SharedConnections } from './shared-connections.js';
 import { waitForPostgres } from './wait-for-postgres.js';
 
 const OWN_DATA_SOURCE = Symbol('OwnDataSource');
 const OWN_NAME = Symbol('OwnName');
 const logger = new Logger('Database');
 
-function openDataSource(
-  { url, poolSizes }: ConfigType<typeof databaseConfig>,
-  schema: ModuleSchema,
-  failovers: FailoverWatch,
-): Promise<DataSource> {
-  const lost = (error: unknown) =>
-    logger.warn(`${schema.module} lost a connection to Postgres: ${messageOf(error)}`);
-  const options = dataSourceOptions(url, schema, lost, poolSizes?.[schema.module], {
-    onConnect: (client) => failovers.admit(client, schema),
-    onWrite: () => failovers.noteWrite(),
-  });
-  const open = async () => {
-    await migrateSchema(url, schema);
-    return new DataSource(options).initialize();
-  };
-  return waitForPostgres(url, open, { onWaiting: (message) => logger.warn(message) });
+/** Opens the data sources of a process's modules, within its limit of connections. */
+@Injectable()
+class DataSources {
+  private readonly connections: SharedConnections;
+  private readonly migrating: LimitFunction;
+
+  constructor(
+    @Inject(databaseConfig.KEY) private readonly database: ConfigType<typeof databaseConfig>,
+    private readonly probe: RowProbe,
+    private readonly failovers: FailoverWatch,
+  ) {
+    this.connections = new SharedConnections(database.pools?.shared?.connections);
+    this.migrating = pLimit(database.pools?.shared?.migrations ?? Infinity);
+    failovers.onAnyFailover(() => this.connections.retire());
+  }
+
+  async open(schema: ModuleSchema): Promise<DataSource> {
+    const { url, pools } = this.database;
+    const lost = (error: unknown) =>
+      logger.warn(`${schema.module} lost a connection to Postgres: ${messageOf(error)}`);
+    const options = dataSourceOptions(url, schema, lost, pools?.sizes[schema.module], {
+      connections: this.connections,
+      admit: (client) => this.failovers.admit(client, schema),
+      onWrite: () => this.failovers.noteWrite(),
+    });
+    const attempt = async () => {
+      await migrateSchema(url, schema);
+      return new DataSource(options).initialize();
+    };
+    // Outside the wait, so that another module's long migration does not use up its minute.
+    const dataSource = await this.migrating(() =>
+      waitForPostgres(url, attempt, { onWaiting: (message) => logger.warn(message) }),
+    );
+    this.probe.add(dataSource, schema.hostsProbe);
+    return dataSource;
+  }
 }
+
+const SHARED = [RowProbe, FailoverWatch, DataSources];
 
 /** All modules of a process share these, because they have the same database. */
 @Global()
-@Module({ providers: [RowProbe, FailoverWatch], exports: [RowProbe, FailoverWatch] })
+@Module({ providers: SHARED, exports: SHARED })
 export class SharedDatabaseModule {}
 
 const repository = (entity: EntityClass, module: string): Provider => ({
@@ -84,17 +109,8 @@ export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
     const shared: Provider[] = [
       {
         provide: token,
-        useFactory: async (
-          database: ConfigType<typeof databaseConfig>,
-          probe: RowProbe,
-          failovers: FailoverWatch,
-        ) => {
-          const dataSource = await openDataSource(database, schema, failovers);
-          failovers.onAnyFailover(() => poolOf(dataSource)?.retireConnections());
-          probe.add(dataSource, schema.hostsProbe);
-          return dataSource;
-        },
-        inject: [databaseConfig.KEY, RowProbe, FailoverWatch],
+        useFactory: (sources: DataSources) => sources.open(schema),
+        inject: [DataSources],
       },
       ...schema.entities.map((entity) => repository(entity, schema.module)),
     ];

@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import { escapeIdentifier, type PoolClient, type QueryArrayResult } from 'pg';
+import { escapeIdentifier, type ClientBase, type QueryArrayResult } from 'pg';
 import type { DataSource } from 'typeorm';
 import { waitAtMost } from '#common/async/wait.js';
 import { messageOf } from '#common/errors/message-of.js';
@@ -45,7 +45,7 @@ export class RowProbe {
    * Runs short work on the probe's connection, between two of its statements.
    * @returns undefined, without running it, if the host is busy or Postgres is down
    */
-  borrow<T>(work: (client: PoolClient) => Promise<T>): Promise<T | undefined> {
+  borrow<T>(work: (client: ClientBase) => Promise<T>): Promise<T | undefined> {
     const done = this.last.then(() => this.host && poolOf(this.host)?.ifFree(work));
     this.last = Promise.allSettled([done]);
     return done;

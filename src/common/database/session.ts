@@ -14,6 +14,9 @@ export const DATA_FORMAT = `SET millrace.data_format = ${FORMAT}`;
 const DURABLE_COMMITS = `SELECT set_config('synchronous_commit',
   replace(current_setting('synchronous_commit'), 'off', 'on'), false)`;
 
+/** A newer build recognizes the sessions of an older one by this. */
+export const applicationNameOf = (module: string): string => `millrace-${module}/${FORMAT}`;
+
 /** Long, because a loaded machine is no outage. A server that is down refuses at once. */
 export const CONNECT_TIMEOUT_MS = 10_000;
 /** The limit of a statement, and of a pause within a transaction. */
@@ -34,15 +37,21 @@ const PREPARED = /^\/\* prepared as ([\w-]+) \*\//;
  * Marks a statement that each connection parses and plans only once. For a short one that runs
  * hundreds of times a second, that is most of Postgres's work. The mark is a comment, because
  * TypeORM passes on nothing but the text.
- * @param name belongs to this one text
+ * @param name belongs to this one text; at most 48 characters, because Postgres cuts off long names
  */
 export const prepared = (name: string, sql: string): string => `/* prepared as ${name} */ ${sql}`;
 
-/** Gives a statement that `prepared` has marked the form in which pg prepares it. */
-function named(statement: unknown): unknown {
+/**
+ * Gives a statement that `prepared` has marked the form in which pg prepares it. Modules that share a
+ * connection use the same marks for their own tables, so the name contains the schema.
+ */
+function named(statement: unknown, schema = ''): unknown {
   const name = typeof statement === 'string' ? PREPARED.exec(statement)?.[1] : undefined;
-  return name === undefined ? statement : { name, text: statement };
+  return name === undefined ? statement : { name: `${schema}/${name}`, text: statement };
 }
+
+/** Settings of Postgres, by name. Both are SQL. */
+export type SessionSettings = Readonly<Record<string, string>>;
 
 /** One connection to Postgres. TypeORM's query runners are sessions too. */
 export interface Session {
@@ -65,25 +74,46 @@ export class TimelyClient extends Client {
   timeout: Error | undefined;
   /** Whether a statement may have changed rows. The pool reads and resets it. */
   hasWritten = false;
+  /** Whether it is lost, closed or outdated, and must not be lent again. */
+  isSpent = false;
+  /** The schema that it has entered last. */
+  schema: string | undefined;
+  private settings: SessionSettings = {};
 
   constructor(config?: string | ClientConfig) {
     super(config);
     // For a moment, neither the pool nor TypeORM listens, and an error would end the process. The
     // next query of the connection reports the loss.
-    this.on('error', () => undefined);
+    this.on('error', () => (this.isSpent = true));
     const query = this.query as (...parts: unknown[]) => unknown;
     this.query = ((statement: unknown, ...rest: unknown[]) => {
       this.hasWritten ||= typeof statement === 'string' && WRITES.test(statement);
-      return this.closeIfUseless(query.call(this, named(statement), ...rest));
+      return this.closeIfUseless(query.call(this, named(statement, this.schema), ...rest));
     }) as Client['query'];
+  }
+
+  /**
+   * Makes it a module's connection, and takes back the settings of the module before. `RESET ALL`
+   * would also take back those of a pooler, such as the encoding. If it fails, close the connection.
+   */
+  async enter(schema: string, own: SessionSettings = {}): Promise<void> {
+    const statements = [
+      ...Object.keys(this.settings).map((name) => `RESET ${name}`),
+      ...Object.entries(own).map(([name, value]) => `SET ${name} = ${value}`),
+      `SET search_path = ${this.escapeIdentifier(schema)}`,
+      `SET application_name = ${this.escapeLiteral(applicationNameOf(schema))}`,
+    ];
+    await this.query(statements.join(';'));
+    this.schema = schema;
+    this.settings = own;
   }
 
   private closeIfUseless(result: unknown): unknown {
     if (result instanceof Promise)
       result.catch((error: unknown) => {
-        if (error instanceof DatabaseError && error.code === READ_ONLY) void this.end();
-        if (!(error instanceof Error) || error.message !== TIMEOUT_MESSAGE) return;
-        this.timeout = error;
+        if (error instanceof Error && error.message === TIMEOUT_MESSAGE) this.timeout = error;
+        else if (!(error instanceof DatabaseError) || error.code !== READ_ONLY) return;
+        this.isSpent = true;
         void this.end();
       });
     return result;
@@ -97,22 +127,17 @@ export function describeDatabase(databaseUrl: string): string {
 }
 
 /**
- * Sets everything that Millrace's SQL relies on, whatever the defaults of the server are. It uses a
+ * Sets what the SQL of all modules relies on, whatever the defaults of the server are. It uses a
  * statement, because poolers reject or drop startup parameters (ADR 132). A pooler may also pass on
  * a session with the prepared statements of its last client, whose names would collide. So call this
  * only on a new connection.
  * @param timeoutMs for a statement, and for a pause within a transaction; 0: none
  * @throws DatabaseReadOnly for a replica, whose rows may be outdated
  */
-export async function configureSession(
-  client: ClientBase,
-  schema: string,
-  timeoutMs: number,
-): Promise<void> {
+export async function configureSession(client: ClientBase, timeoutMs: number): Promise<void> {
   const results: unknown = await client.query(
     `DEALLOCATE ALL;
      ${DATA_FORMAT};
-     SET search_path = ${client.escapeIdentifier(schema)};
      SET default_transaction_isolation = 'read committed';
      SET DateStyle = 'ISO';
      SET standard_conforming_strings = on;

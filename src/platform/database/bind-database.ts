@@ -1,4 +1,5 @@
 import { escapeIdentifier } from 'pg';
+import type { PoolPlan } from '#common/config/database.config.js';
 import type { KafkaRestore, MovedPartition } from '#common/config/kafka.config.js';
 import type { Settings } from '#common/config/settings.js';
 import { acceptRestore } from '#common/database/failover/heartbeat-table.js';
@@ -35,8 +36,7 @@ interface Schema {
 
 /** The result of `bindDatabase`, which the application needs for its start. */
 export interface Binding {
-  /** The size of each module's pool. */
-  readonly poolSizes: Readonly<Record<string, number>>;
+  readonly pools: PoolPlan;
   /** Kafka's copy of each module's heartbeat. A schema that lacks it has lost commits. */
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   readonly places: ReadonlyMap<string, string>;
@@ -206,7 +206,7 @@ export async function bindDatabase(
       checked = await check(topic, settings, log);
     const { known, keys, abandoning } = checked;
     if (keys !== undefined) await checkProcesses(topic, known, keys);
-    const poolSizes = await prepareDatabase(settings, log, known.keys?.retired);
+    const pools = await prepareDatabase(settings, log, known.keys?.retired);
     const { schemas, marks } = await whenAvailable(settings.database.url, log, async (session) => ({
       schemas: await schemasIn(session, settings),
       marks: await readMarks(session, schemasAmong(settings)),
@@ -232,7 +232,7 @@ export async function bindDatabase(
       log.warn(`The former rows of ${abandoning.join(', ')} are abandoned.`);
     const heartbeats = new Map([...known.heartbeats].filter(([each]) => !restored.includes(each)));
     const places = new Map(schemas.map(({ module, place }) => [module, place]));
-    return { poolSizes, heartbeats, places, restores, moved: known.moved };
+    return { pools, heartbeats, places, restores, moved: known.moved };
   } finally {
     await topic.close();
   }

@@ -1,3 +1,4 @@
+import { MIN_DATABASE_CONNECTIONS, type PoolPlan } from '#common/config/database.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { moduleNames, type ModuleName } from '#kafka/contracts/module-names.js';
 
@@ -28,13 +29,18 @@ export const schemasAmong = ({
   readonly modules: readonly string[];
 }): readonly string[] => modulesWithSchema.filter((module) => modules.includes(module));
 
-/** For the checks of a process that starts, and for an operator. */
+/** For the checks and migrations of a process, and for an operator. */
 const SPARE_CONNECTIONS = 2;
 const LEAST_FOR_ALL = modulesWithSchema.length + SPARE_CONNECTIONS;
 /** Two instances fit into the 97 that Postgres allows by default, as during a rolling update. */
 const DEFAULT_CONNECTIONS = 48;
 /** PgBouncer's `default_pool_size`. Further clients would wait, and no query reveals the size. */
 const DEFAULT_BEHIND_POOLER = 20;
+
+/** A module gets so small a part of shared connections that three stuck ones leave some free. */
+const MODULES_TO_FILL = 4;
+/** A module's share of the default. */
+const LARGEST_SHARED_POOL = 4;
 
 /** The facts that limit the connections to Postgres. */
 export interface ConnectionLimits {
@@ -49,41 +55,65 @@ export interface ConnectionLimits {
   readonly isPooled: boolean;
 }
 
-/** @throws StartRefused if a module would get no connection */
-function divide(connections: number, modules: readonly string[]): Readonly<Record<string, number>> {
-  const { length } = modules;
-  const shared = connections - SPARE_CONNECTIONS;
-  if (shared < length)
-    throw new StartRefused(
-      `Postgres allows the user of DATABASE_URL ${connections} connections, and Millrace needs ${length + SPARE_CONNECTIONS}. Raise max_connections, the CONNECTION LIMIT or Pgpool-II's num_init_children.`,
-    );
-  return Object.fromEntries(
-    modules.map((module, index) => [module, Math.ceil((shared - index) / length)]),
+const sum = (sizes: readonly number[]): number => sizes.reduce((one, other) => one + other, 0);
+
+/** @returns the shares of these modules in a limit that is divided among all, at least 1 each */
+function sharesOf(modules: readonly string[], limit: number): readonly number[] {
+  const all: readonly string[] = modulesWithSchema;
+  const divided = Math.max(limit, LEAST_FOR_ALL) - SPARE_CONNECTIONS;
+  return modules.map((module) => Math.ceil((divided - all.indexOf(module)) / all.length));
+}
+
+/** The connections that Postgres, or probably its pooler, allows all instances together. */
+export const roomOf = ({ allowed, allowedToUser, isPooled, wanted }: ConnectionLimits): number =>
+  Math.min(
+    allowed,
+    allowedToUser ?? Infinity,
+    isPooled && wanted === undefined ? DEFAULT_BEHIND_POOLER : Infinity,
   );
+
+/** @throws StartRefused */
+function requireEnough(limits: ConnectionLimits, modules: number): void {
+  const needed = Math.min(modules + SPARE_CONNECTIONS, MIN_DATABASE_CONNECTIONS);
+  if (roomOf(limits) < needed)
+    throw new StartRefused(
+      `Postgres allows the user of DATABASE_URL ${roomOf(limits)} connections, and Millrace needs ${needed}. Raise max_connections, the CONNECTION LIMIT or Pgpool-II's num_init_children.`,
+    );
+  if ((limits.wanted ?? Infinity) < LEAST_FOR_ALL && modules < modulesWithSchema.length)
+    throw new StartRefused(
+      `MILLRACE_DATABASE_CONNECTIONS must be at least ${LEAST_FOR_ALL} unless one process runs all modules, because processes cannot share a connection.`,
+    );
 }
 
 /**
- * Divides the connections among all modules, also among those of other processes. So the sum is the
- * same in every layout, and a module that waits for another one never holds that one's connections.
- * A server, database or user whose limit is too low for all modules can only be this process's own,
- * so that limit is divided among the modules of the process.
- * @returns the size of each module's pool
- * @throws StartRefused if a module would get no connection
+ * Divides the connections among all modules, also among those of other processes, so that no layout
+ * exceeds the limit. A server, database or user whose limit is too low for that can only be this
+ * process's own. If the process may not open all shares of its modules, they share what it may open
+ * (ADR 305). By default, that leaves room for a second such process.
+ * @throws StartRefused if there are too few
  */
-export function poolSizesOf(limits: ConnectionLimits): Readonly<Record<string, number>> {
-  const { wanted, allowed, allowedToUser, modules, isPooled } = limits;
-  const limit = wanted ?? (isPooled ? DEFAULT_BEHIND_POOLER : DEFAULT_CONNECTIONS);
-  if (limit < LEAST_FOR_ALL)
-    throw new StartRefused(`MILLRACE_DATABASE_CONNECTIONS must be at least ${LEAST_FOR_ALL}.`);
-  const ofPostgres = [allowed, allowedToUser ?? Infinity];
-  const shared = ofPostgres.filter((each) => each >= LEAST_FOR_ALL);
-  const shares = divide(Math.min(limit, ...shared), modulesWithSchema);
-  if (shared.length === ofPostgres.length) return shares;
-  const own = modulesWithSchema.filter((module) => modules.includes(module));
-  return Object.fromEntries(
-    Object.entries(divide(Math.min(...ofPostgres), own)).map(([module, size]) => [
-      module,
-      Math.min(size, shares[module]!),
-    ]),
+export function planPools(limits: ConnectionLimits): PoolPlan {
+  const { wanted, allowed, allowedToUser, isPooled } = limits;
+  const own = schemasAmong(limits);
+  requireEnough(limits, own.length);
+  const ofAll = Math.min(
+    wanted ?? (isPooled ? DEFAULT_BEHIND_POOLER : DEFAULT_CONNECTIONS),
+    ...[allowed, allowedToUser ?? Infinity].filter((each) => each >= LEAST_FOR_ALL),
   );
+  const shares = sharesOf(own, ofAll);
+  const half = Math.max(Math.floor((roomOf(limits) - 1) / 2), MIN_DATABASE_CONNECTIONS);
+  const connections = Math.min(wanted ?? half, roomOf(limits)) - SPARE_CONNECTIONS;
+  if (sum(shares) <= connections)
+    return { sizes: Object.fromEntries(own.map((module, at) => [module, shares[at]!])) };
+  const size = Math.floor(connections / Math.min(own.length, MODULES_TO_FILL));
+  // A module that has started may keep one connection, and a migration opens up to two.
+  const migrations = Math.max(1, connections + SPARE_CONNECTIONS - own.length);
+  return {
+    sizes: Object.fromEntries(own.map((module) => [module, Math.min(size, LARGEST_SHARED_POOL)])),
+    shared: { connections, migrations },
+  };
 }
+
+/** The most connections that a process opens, with the spare ones. */
+export const connectionsOf = ({ sizes, shared }: PoolPlan): number =>
+  (shared?.connections ?? sum(Object.values(sizes))) + SPARE_CONNECTIONS;

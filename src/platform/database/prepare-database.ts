@@ -1,3 +1,4 @@
+import type { PoolPlan } from '#common/config/database.config.js';
 import type { Settings } from '#common/config/settings.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { requireSchema } from '#common/database/migrate-schema.js';
@@ -13,7 +14,13 @@ import { requireDatabaseFormat } from '../data-format.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey, storeEncryptionKey } from './encryption-key.js';
 import { pgpoolSessions, requirePgpoolOnPrimary } from './pgpool.js';
-import { modulesWithSchema, poolSizesOf, type ConnectionLimits } from './pool-sizes.js';
+import {
+  connectionsOf,
+  modulesWithSchema,
+  planPools,
+  roomOf,
+  type ConnectionLimits,
+} from './pool-sizes.js';
 import { requireServerVersion } from './server-version.js';
 
 /** More than one, because other clients of the pooler can hide the sharing by chance. */
@@ -141,26 +148,29 @@ async function bindSchemas(
 /**
  * Creates the schemas of the process's modules, and checks the encryption key against the database.
  * @param retired the fingerprints of the keys that the installation has replaced
- * @returns the size of each module's pool
  * @throws StartRefused for another key, a mixed schema, missing rights, or too few connections
  */
 export function prepareDatabase(
   settings: DatabaseUse,
   log: PlatformLog,
   retired: readonly string[] = [],
-): Promise<Readonly<Record<string, number>>> {
+): Promise<PoolPlan> {
   const { modules } = settings;
   const { url: databaseUrl, connections: wanted } = settings.database;
   return whenAvailable(databaseUrl, log, async (session) => {
-    const limits = await allowedConnections(session);
-    const poolSizes = poolSizesOf({ ...limits, wanted, modules });
-    const allowed = Math.min(limits.allowed, limits.allowedToUser ?? Infinity);
+    const limits = { ...(await allowedConnections(session)), wanted, modules };
+    const pools = planPools(limits);
+    const [allowed, used] = [roomOf(limits), connectionsOf(pools)];
     if (wanted !== undefined && wanted > allowed)
       log.warn(
         `MILLRACE_DATABASE_CONNECTIONS is ${wanted}, but Postgres allows ${allowed}. Millrace stays within ${allowed}.`,
       );
+    if (2 * used > allowed && modulesWithSchema.every((module) => modules.includes(module)))
+      log.warn(
+        `Postgres allows ${allowed} connections, and this process opens up to ${used}. A second instance does not fit, so stop this one before an update starts the next: see docs/configuration.md#connections.`,
+      );
     for (const module of modulesWithSchema) await refuseMixedSchema(session, module);
     await bindSchemas(session, settings, log, retired);
-    return poolSizes;
+    return pools;
   });
 }

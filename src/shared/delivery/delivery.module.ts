@@ -81,7 +81,7 @@ export class DeliveryModule {
       tables: laneTables,
       migrations: [...deliveryMigrations, ...(options.migrations ?? [])],
       afterFailover: (epoch) => raiseEpochsIn('partition_floors', 'owner_epoch', epoch),
-      sessionSql: AVOID_TABLE_SCANS,
+      sessionSettings: AVOID_TABLE_SCANS,
       sendsRequests: options.sendsRequests,
       imports: [SchemaRegistryModule, ...(options.imports ?? [])],
       controllers: [deliveryHandlers(requests), ...controllers],

@@ -66,7 +66,7 @@ export interface KindOptions {
   readonly entities?: ModuleSchema['entities'];
   /** Fences the owners of the kind's rows. */
   readonly afterFailover: ModuleSchema['afterFailover'];
-  readonly sessionSql?: ModuleSchema['sessionSql'];
+  readonly sessionSettings?: ModuleSchema['sessionSettings'];
   /** Whether the module needs a RequestClient; default false. */
   readonly sendsRequests?: boolean;
   readonly imports?: ModuleMetadata['imports'];
@@ -106,7 +106,7 @@ export class SubscriptionKitModule {
           module,
           entities,
           migrations,
-          sessionSql: options.sessionSql,
+          sessionSettings: options.sessionSettings,
           afterFailover: options.afterFailover,
         }),
         TransportModule.forModule({ module, sendsRequests }),

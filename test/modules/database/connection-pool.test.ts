@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, Socket, type AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
-import type { PoolClient } from 'pg';
+import type { ClientBase } from 'pg';
 import { ConnectionPool, type ConnectionPoolConfig } from '#common/database/connection-pool.js';
 import {
   DatabaseBusy,
@@ -12,7 +12,7 @@ import { configureSession } from '#common/database/session.js';
 import { eventually } from '../../support/eventually.js';
 
 const borrow = (pool: ConnectionPool) =>
-  new Promise<{ client: PoolClient; release: () => void }>((resolve, reject) => {
+  new Promise<{ client: ClientBase; release: () => void }>((resolve, reject) => {
     pool.connect((error, client, release) =>
       client && release ? resolve({ client, release }) : reject(error as Error),
     );
@@ -20,7 +20,7 @@ const borrow = (pool: ConnectionPool) =>
 
 describe('a pool of one connection', () => {
   let pool: ConnectionPool;
-  function open(config: ConnectionPoolConfig): void {
+  function open(config: Partial<ConnectionPoolConfig>): void {
     const connectionString = process.env['MILLRACE_TEST_DATABASE_URL'];
     pool = new ConnectionPool({ connectionString, max: 1, ...config });
   }
@@ -65,7 +65,7 @@ describe('a pool of one connection', () => {
     const streams = [new Socket(), Object.assign(silent, { connect() {}, setNoDelay() {} })];
     open({ max: 2, stream: () => streams.shift() });
     (await borrow(pool)).release();
-    pool['pool'].options.connectionTimeoutMillis = 20;
+    pool['borrower'].connectionTimeoutMillis = 20;
     const [first, second] = [borrow(pool), borrow(pool).catch((error: unknown) => error)];
     const failure = await second;
     (await first).release();
@@ -88,8 +88,7 @@ describe('a pool of one connection', () => {
   it('lends no new connection to a read-only server', async () => {
     open({
       options: '-c default_transaction_read_only=on',
-      // oxlint-disable-next-line typescript/no-misused-promises -- pg awaits it, despite its type
-      onConnect: (client) => configureSession(client, 'public', 0),
+      onConnect: (client) => configureSession(client, 0),
     });
     await expect(borrow(pool).then((lent) => lent.release())).rejects.toThrow(DatabaseReadOnly);
   });

@@ -4,6 +4,7 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
 import { ConfigurationModule } from '#common/config/configuration.module.js';
+import type { PoolPlan } from '#common/config/database.config.js';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import {
@@ -12,6 +13,7 @@ import {
   raiseEpochsIn,
 } from '#common/database/failover/heartbeat-table.js';
 import { withSession } from '#common/database/session.js';
+import { eventually } from '../../support/eventually.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
 
 class CreateOwners1700000000000 {
@@ -38,9 +40,9 @@ describe('a process whose database goes back', () => {
   });
 
   /** Starts a process, and stores its first heartbeat. */
-  async function start() {
+  async function start(pools?: PoolPlan) {
     const settings = {
-      database: { url: database.url },
+      database: { url: database.url, pools },
       keys: { adminKey: '', encryptionKey: Buffer.alloc(32) },
       kafka: { brokers: [] },
     };
@@ -116,6 +118,23 @@ describe('a process whose database goes back', () => {
     await goBack();
     await onNewConnection(addOwner);
     expect(await backend()).not.toBe(former);
+  });
+
+  it("checks a module's schema before it takes over a connection", async () => {
+    const shared = { connections: 1, migrations: 1 };
+    const { source, told } = await start({ sizes: { busy: 1, idle: 1 }, shared });
+    await source().query('SELECT pg_terminate_backend(pg_backend_pid())').catch(Boolean);
+    await database.query('UPDATE idle.heartbeat SET number = number - 1');
+    await eventually(
+      () =>
+        source()
+          .query('SELECT 1')
+          .then(Boolean, () => false),
+      Boolean,
+    );
+    expect(told).toEqual([]);
+    await source('idle').query('SELECT 1');
+    expect(told).toEqual(['idle']);
   });
 
   it.each([

@@ -11,6 +11,7 @@ import { migrateSchema } from '#common/database/migrate-schema.js';
 import { configureSession } from '#common/database/session.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { fingerprintOf } from '#common/encryption/key-ring.js';
+import { moduleNames } from '#kafka/contracts/module-names.js';
 import { checkDatabase, prepareDatabase } from '#platform/database/prepare-database.js';
 import { startPlatform } from '#platform/platform.js';
 import { keptLog, withScratchDirectory } from '../platform/scratch-directory.js';
@@ -48,7 +49,7 @@ function prepare(differences: Differences = {}, log = keptLog()) {
 /** The database's part of a start. */
 async function start(databaseUrl: string): Promise<DataSource> {
   await checkDatabase(databaseUrl, keptLog());
-  const sizes = await prepare({ databaseUrl });
+  const { sizes } = await prepare({ databaseUrl });
   await migrateSchema(databaseUrl, schema);
   const options = dataSourceOptions(databaseUrl, schema, () => undefined, sizes['catalog']);
   const dataSource = await new DataSource(options).initialize();
@@ -84,7 +85,7 @@ describe('a pooler', () => {
     afterwards.push(() => client.end());
     await client.connect();
     await client.query('PREPARE answer AS SELECT 1 AS value');
-    await configureSession(client, 'catalog', 0);
+    await configureSession(client, 0);
     const { rows } = await client.query({ name: 'answer', text: 'SELECT 2 AS value' });
     expect(rows).toEqual([{ value: 2 }]);
   });
@@ -130,6 +131,19 @@ describe('a restricted user', () => {
     await database.query(`ALTER ROLE ${database.name} CONNECTION LIMIT 1`);
     const answers = await Promise.all([1, 2].map((n) => dataSource.query(`SELECT ${n} AS n`)));
     expect(answers).toEqual([[{ n: 1 }], [{ n: 2 }]]);
+  });
+
+  it('is warned if a second instance does not fit', async () => {
+    const databaseUrl = await createUser();
+    await database.query(`GRANT CREATE ON DATABASE ${database.name} TO ${database.name}`);
+    const log = keptLog();
+    await prepare({ databaseUrl, modules: [...moduleNames] }, log);
+    expect(log.lines).toEqual([]);
+    await database.query(`ALTER ROLE ${database.name} CONNECTION LIMIT 19`);
+    await prepare({ databaseUrl, modules: [...moduleNames] }, log);
+    expect(log.lines).toEqual([
+      expect.stringContaining('up to 10. A second instance does not fit'),
+    ]);
   });
 
   it('works if it owns the schema, within its connections, and if the default is serializable', async () => {

@@ -139,7 +139,7 @@ export function describeBatches(app: () => SchedulerApp): void {
           for (let call = 0; call < 5; call += 1)
             await insertEvents(manager, [rowOf({ ...given, event: parseJsonEvent(eventOf('a')) })]);
           return manager.query<unknown[]>(
-            `SELECT custom_plans FROM pg_prepared_statements WHERE name = 'add-scheduled-events'`,
+            `SELECT custom_plans FROM pg_prepared_statements WHERE name = 'scheduler/add-scheduled-events'`,
           );
         };
         await manager.query('SAVEPOINT empty');

@@ -7,7 +7,7 @@ import { examples } from '../text.js';
 /** Each option only sets a variable, which the server checks. Secrets have no option. */
 const SETTINGS = [
   ['--host <address>', 'MILLRACE_HTTP_HOST', 'listen on this address; default 127.0.0.1'],
-  ['--port <port>', 'MILLRACE_HTTP_PORT', 'listen on this port; default 8080'],
+  ['--port <port>', 'MILLRACE_HTTP_PORT', 'listen on this port; default 8080, or PORT for serve'],
   ['--data-dir <directory>', 'MILLRACE_DATA_DIR', 'keep keys and data here; default .millrace'],
   ['--kafka-port <port>', 'MILLRACE_KAFKA_PORT', "the embedded broker's port; default 9092"],
   ['--kafka-brokers <addresses>', 'KAFKA_BROKERS', 'use your own Kafka'],

@@ -31,7 +31,7 @@ export interface Reading {
 
 /**
  * Notices when Postgres has lost commits (docs/design/failover.md). A server cannot forget while a
- * connection to it lasts, so each new connection is checked before it gets its first statement.
+ * connection to it lasts, so each connection is checked before its first statement of a module.
  */
 @Injectable()
 export class FailoverWatch {
@@ -96,7 +96,7 @@ export class FailoverWatch {
     this.listeners.push({ module: undefined, call: listener });
   }
 
-  /** Checks a new connection, and records a failover if there was one. @throws the errors of `pg` */
+  /** Checks a connection that is new to a module, and records any failover. @throws the errors of `pg` */
   async admit(client: ClientBase, schema: ModuleSchema): Promise<void> {
     this.schemas.set(schema.module, schema);
     this.servers.set(client, await serverOf(client));

@@ -4,6 +4,7 @@ import type { DataSource } from 'typeorm';
 import { backOffMs } from '#common/async/back-off.js';
 import { waitAtMost, within } from '#common/async/wait.js';
 import { WakeUp } from '#common/async/wake-up.js';
+import { whileWaitingForKafka } from '#common/database/connection-pool.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { HealthState } from '#common/health/health-registry.js';
 import { retrying } from '#kafka/client/cluster/retrying.js';
@@ -175,11 +176,12 @@ export class OutboxRelay {
   }
 
   private async drain(): Promise<void> {
-    const { manager } = this.parts.dataSource;
+    const { dataSource } = this.parts;
     const awaited = this.acknowledgements.awaited;
-    if (awaited.length === 0 && !(await outboxHasRows(manager))) return;
+    if (awaited.length === 0 && !(await outboxHasRows(dataSource.manager))) return;
     const quietMs = this.failures === 0 ? REPEAT_QUIETLY_MS : 0;
-    while (await retrying(() => this.relayBatch(), quietMs));
+    const relayBatch = () => whileWaitingForKafka(dataSource, () => this.relayBatch());
+    while (await retrying(relayBatch, quietMs));
   }
 
   /** @returns whether more rows may be waiting */

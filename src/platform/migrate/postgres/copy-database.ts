@@ -6,7 +6,7 @@ import { migrateSchema } from '#common/database/migrate-schema.js';
 import { describeDatabase, withSession, type Session } from '#common/database/session.js';
 import { AppModule } from '../../../app.module.js';
 import type { Watch } from '../../backup/back-up.js';
-import { modulesWithSchema, poolSizesOf } from '../../database/pool-sizes.js';
+import { modulesWithSchema, planPools } from '../../database/pool-sizes.js';
 import { allowedConnections, checkDatabase } from '../../database/prepare-database.js';
 import { readMarks, storeMarks } from '../../database/stored-marks.js';
 import type { PlatformLog } from '../../supervised-process.js';
@@ -86,7 +86,7 @@ export async function checkDatabaseCopy(
         `Millrace cannot move to ${describeDatabase(target)}: ${faults.map(({ fault }) => fault).join('; ')}.`,
       );
     const limits = await allowedConnections(session);
-    poolSizesOf({ ...limits, wanted: undefined, modules });
+    planPools({ ...limits, wanted: undefined, modules });
   });
 }
 

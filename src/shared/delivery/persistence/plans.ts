@@ -4,10 +4,10 @@
  */
 
 /**
- * SQL for each session of the engine. A prepared statement would keep the table scan that was best
+ * Settings for the engine's sessions. A prepared statement would keep the table scan that was best
  * for an empty table. Before Postgres 18, a scan that cannot be avoided would now start the JIT.
  */
-export const AVOID_TABLE_SCANS = `SET enable_seqscan = off; SET jit = off`;
+export const AVOID_TABLE_SCANS = { enable_seqscan: 'off', jit: 'off' };
 
 /**
  * SQL for a transaction that needs a few of many rows, in the order of an index. With outdated

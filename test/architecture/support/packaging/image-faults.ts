@@ -21,7 +21,7 @@ export function imageFactsOf(stages: readonly Stage[]): ImageFacts {
   const environment = environmentOf(stages.at(-1));
   return {
     environment,
-    port: environment['MILLRACE_HTTP_PORT'] ?? '',
+    port: environment['PORT'] ?? '',
     dataDir: environment['MILLRACE_DATA_DIR'] ?? '',
   };
 }
@@ -75,10 +75,8 @@ function environmentRules(final: Stage | undefined, project: ProjectFacts): read
     [unknown.length === 0, `ENV ${unknown.join(', ')}: no such setting`],
     [environment['NODE_ENV'] === 'production', 'NODE_ENV is not production'],
     [environment['MILLRACE_HTTP_HOST'] === '0.0.0.0', 'no other container can reach it'],
-    [
-      lastOf(final, 'EXPOSE')?.text === environment['MILLRACE_HTTP_PORT'],
-      'EXPOSE is not MILLRACE_HTTP_PORT',
-    ],
+    [lastOf(final, 'EXPOSE')?.text === environment['PORT'], 'EXPOSE is not PORT'],
+    [!('MILLRACE_HTTP_PORT' in environment), "a hosting platform's PORT has no effect"],
   ];
 }
 

@@ -70,7 +70,7 @@ export function readProjectFacts(root: string): ProjectFacts {
     oldestNode: [major, minor],
     variables: new Set(
       config.flatMap(({ text }) =>
-        matches(text, /'((?:MILLRACE_|KAFKA_|DATABASE_|SCHEMA_REGISTRY_)[A-Z_]+)'/g),
+        matches(text, /'((?:MILLRACE_|KAFKA_|DATABASE_|SCHEMA_REGISTRY_)[A-Z_]+|PORT)'/g),
       ),
     ),
     probes: new Set(

@@ -41,7 +41,7 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
   const schema = {
     module: 'deliveries',
     entities: kitEntities,
-    sessionSql: AVOID_TABLE_SCANS,
+    sessionSettings: AVOID_TABLE_SCANS,
     migrations: [
       ...deliveryMigrations,
       CreateSubscriptions1798588800003,
