@@ -114,6 +114,7 @@ const SLOW = [
   'crash/failovers',
   'crash/failures',
   'crash/full-memory',
+  'crash/small-memory',
   'crash/shop',
   'crash/saga',
   'crash/backup',

@@ -135,6 +135,12 @@ async function bundle(input, path) {
     dynamicImportInCjs: false,
     keepNames: true,
     comments: false,
+    // V8 keeps the source. With one character beyond Latin-1, it would take two bytes for each.
+    minify: {
+      compress: false,
+      mangle: false,
+      codegen: { removeWhitespace: false, asciiOnly: true },
+    },
     sourcemap: true,
   });
   await build.close();

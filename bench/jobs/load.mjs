@@ -11,11 +11,12 @@ const CHUNK = 1_000;
 const SPARE_JOBS = 2_000;
 const DAY_MS = 86_400_000;
 const PATIENCE_MS = 120_000;
-const NOTE = 'n'.repeat(260);
+/** What a job has besides its note. */
+const FRAME_BYTES = 40;
 
 let jobs = 0;
-/** About 300 bytes. */
-const newJob = () => ({ n: (jobs += 1), at: performance.now(), note: NOTE });
+let note;
+const newJob = () => ({ n: (jobs += 1), at: performance.now(), note });
 const times = (length, work) => Promise.all(Array.from({ length }, work));
 
 /** Keeps a number of calls under way. */
@@ -184,7 +185,8 @@ const loads = {
 };
 
 answerCalls({
-  async measure({ system, target, load, ...options }) {
+  async measure({ system, target, load, bytes = 300, ...options }) {
+    note = 'n'.repeat(bytes - FRAME_BYTES);
     const queue = await systems[system].open(target, `jobs-${Date.now()}`, options);
     const figures = await loads[load](queue, options);
     await queue.remove();

@@ -124,6 +124,15 @@ export const scenarios = {
     warmUps: 4,
     rows: [rate('single jobs, published and handled', { bullmq: 2 })],
   },
+  large: {
+    systems: [...BUILDS, 'bullmq', 'floor'],
+    measure: (entrant, scale) => run(entrant, 'single', { seconds: 3 * scale, bytes: 10_000 }),
+    warmUps: 4,
+    rows: [
+      rate('single jobs of 10 kB', { bullmq: 1 }),
+      cost('single jobs of 10 kB: CPU for each', 'cpu', 'ms'),
+    ],
+  },
   day: {
     systems: [...BUILDS, 'bullmq', 'floor'],
     measure: forSeconds('day', 8),

@@ -1,23 +1,30 @@
 /**
  * `npm run bench -- sizes [case …]`: the cost of many topics, partitions, schedules, workers and
  * waiting jobs; see README.md. Fails if one of them does not work after `kill -9`. Linux only.
+ * The case `small` takes `--against COMMIT` and `--limit MEGABYTES`.
  */
 import { spawnSync } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { bundlePackages } from '../../scripts/bundle-packages.mjs';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { choose, positive } from '../queues/options.mjs';
+import { comparison } from '../support/comparison.mjs';
 import { usageOfAll } from '../support/meters.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable, showSpread } from '../webhooks/table.mjs';
 import { cases } from './cases.mjs';
+import { smallRows } from './small.mjs';
 
 /** The length of the rest before a watch, and of the watch. */
 const SECONDS = 20;
 
-const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(cases);
-const unknown = names.find((name) => !Object.hasOwn(cases, name));
-if (unknown) throw new Error(`There is no case ${unknown}: ${Object.keys(cases).join(', ')}`);
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { against: { type: 'string' }, limit: { type: 'string', default: '512' } },
+});
+const names = choose([...Object.keys(cases), 'small'], positionals);
 
 const diskMegabytes = ({ dataDir }) =>
   Number.parseInt(spawnSync('du', ['-sm', dataDir], { encoding: 'utf8' }).stdout, 10);
@@ -61,5 +68,13 @@ async function measure(name) {
 await getReadyToRun();
 await bundlePackages();
 const rows = [];
-for (const name of names) rows.push(await measure(name));
-process.stdout.write(`\n${formatTable(rows)}\n`);
+for (const name of names) if (name !== 'small') rows.push(await measure(name));
+if (rows.length > 0) process.stdout.write(`\n${formatTable(rows)}\n`);
+if (names.includes('small')) {
+  const builds = await comparison(values);
+  try {
+    process.stdout.write(`\n${formatTable(await smallRows(builds, positive(values, 'limit')))}\n`);
+  } finally {
+    await builds.remove();
+  }
+}

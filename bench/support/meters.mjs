@@ -45,17 +45,30 @@ async function statOf(pid) {
   return { pid, parent: fields[1], ticks };
 }
 
-/** The processor time and memory (PSS) of the application with its embedded servers. */
+/**
+ * The processor time and memory (PSS) of the application with its embedded servers. `parts` has the
+ * megabytes of each, and `withoutFiles` those that the system cannot take back.
+ */
 export async function usageOfAll(platform) {
   const postgres = await readFile(join(platform.dataDir, 'postgres/postmaster.pid'), 'utf8');
-  const family = new Set([platform.pid, await brokerPid(platform), Number.parseInt(postgres, 10)]);
+  const family = new Map([
+    [platform.pid, 'application'],
+    [await brokerPid(platform), 'broker'],
+    [Number.parseInt(postgres, 10), 'postgres'],
+  ]);
   const all = await Promise.all((await readdir('/proc')).map(Number).filter(Boolean).map(statOf));
-  for (const member of family)
-    for (const { pid, parent } of all) if (parent === member) family.add(pid);
-  const usage = { cpuSeconds: 0, megabytes: 0 };
+  for (const [member, part] of family)
+    for (const { pid, parent } of all)
+      if (parent === member && !family.has(pid)) family.set(pid, part);
+  const parts = { application: 0, broker: 0, postgres: 0 };
+  const usage = { cpuSeconds: 0, megabytes: 0, withoutFiles: 0, parts };
   for (const { pid, ticks } of all.filter((each) => family.has(each.pid))) {
     const memory = await readOfProcess(pid, 'smaps_rollup');
-    usage.megabytes += Number(/^Pss:\s+(\d+)/m.exec(memory)?.[1] ?? 0) / 1024;
+    const field = (name) =>
+      Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(memory)?.[1] ?? 0) / 1024;
+    usage.megabytes += field('Pss');
+    usage.withoutFiles += field('Pss') - field('Pss_File');
+    parts[family.get(pid)] += field('Pss');
     usage.cpuSeconds += ticks / TICKS_PER_SECOND;
   }
   return usage;

@@ -41,9 +41,11 @@ export class Platform {
    * @param without variables of the environment that it does not get
    * @param root folder of the checkout to run
    * @param variables further ones for its environment
+   * @param launcher a command that replaces itself with the command in its further arguments
    */
-  static async create({ without = [], root, variables } = {}) {
+  static async create({ without = [], root, variables, launcher = [] } = {}) {
     const platform = new Platform();
+    platform.launcher = launcher;
     platform.use(root);
     platform.dataDir = await mkdtemp(join(tmpdir(), 'millrace-bench-'));
     platform.environment = {
@@ -90,9 +92,11 @@ export class Platform {
   /** Starts, or starts again after a kill: on the same ports and the same directory. */
   async start(forkOptions) {
     const program = join(this.root, 'scripts/start.mjs');
+    const [execPath, ...execArgv] = [...this.launcher, process.execPath, ...nodeFlags(this.root)];
     this.child = fork(program, [], {
       env: this.environment,
-      execArgv: nodeFlags(this.root),
+      execPath,
+      execArgv,
       ...forkOptions,
     });
     this.origin = await new Promise((resolve, reject) => {

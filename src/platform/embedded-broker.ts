@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ExternalListener } from '#common/config/kafka.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
+import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
 import { CLIENT_ID } from '#kafka/client/network/connection-options.js';
 import {
   checkListener,
@@ -60,11 +61,13 @@ const EXIT_MS = 10_000;
 /**
  * The young generation is small, because the broker has few objects. The old generation is large,
  * because V8 counts buffers there, and would otherwise run a full collection every ten megabytes.
+ * With `--expose-gc`, the broker collects by the bytes that pass through it.
  */
 const EXEC_ARGV = [
   '--enable-source-maps',
   '--max-semi-space-size=4',
   '--initial-old-space-size=48',
+  ...(HAS_SMALL_MEMORY ? ['--expose-gc'] : []),
 ];
 /**
  * More than Node's 4 threads, so that reads do not wait for the syncs of many partitions. The arena

@@ -4,6 +4,7 @@ import type { Overrides, RequestedSettings, Settings } from '#common/config/sett
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { defaultReserveOf, diskSpaceOf, inMegabytes } from '#common/health/disk-space.js';
+import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import { completeRestore } from './backup/after-restore.js';
 import { lockDataDir, type DataDirLock } from './data-dir-lock.js';
@@ -88,6 +89,12 @@ async function brokersOf(
 const hasEmbeddedServer = ({ database, kafka }: RequestedSettings): boolean =>
   database.url === undefined || kafka.brokers === undefined;
 
+/** Each takes 2 to 10 MB in Postgres. Two for each module: with one, a busy queue fell behind. */
+const CONNECTIONS_IN_SMALL_MEMORY = 26;
+
+const connectionsFor = ({ database: { url, connections } }: RequestedSettings) =>
+  connections ?? (url === undefined && HAS_SMALL_MEMORY ? CONNECTIONS_IN_SMALL_MEMORY : undefined);
+
 /** Starts both servers at the same time and adds them to `started`. */
 async function startServers(requested: RequestedSettings, started: Started, start: ServerStart) {
   const { dataDir } = requested.storage;
@@ -162,7 +169,7 @@ export async function startPlatform(
     const settings = {
       ...chosen,
       keys: { ...chosen.keys, ...keys },
-      database: { ...chosen.database, url },
+      database: { ...chosen.database, url, connections: connectionsFor(chosen) },
       kafka: { brokers, ssl, tlsFiles, sasl, prefix, abandoned, declaredRestore },
     };
     // The Kafka client loads only now, so that it does not delay the servers.

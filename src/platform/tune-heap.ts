@@ -1,4 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
+import { collectBuffersEarly } from '#common/health/garbage.js';
+import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
 
 /**
  * Keeps short-lived events out of V8's old generation: see docs/design/start.md. Call it after the
@@ -8,4 +10,8 @@ export function tuneHeap(): void {
   // The events of a slice live until it is sent. V8 would conclude that events live long, and create
   // them in the old generation, where they keep Kafka's responses in memory.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  if (!HAS_SMALL_MEMORY) return;
+  // Buffers count as growth too, so this also bounds those that have reached the old generation.
+  setFlagsFromString('--heap-growing-percent=20');
+  collectBuffersEarly();
 }

@@ -1,5 +1,6 @@
+import { isAscii } from 'node:buffer';
 import { execFile } from 'node:child_process';
-import { readFile, symlink } from 'node:fs/promises';
+import { readdir, readFile, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -63,6 +64,13 @@ describe('the bundle that npm start runs', () => {
       program,
     ]);
     expect(stdout.trim()).toBe('false');
+  });
+
+  it('is pure ASCII, so that V8 keeps one byte for each character', async () => {
+    const directory = join(root, 'dist/bundle');
+    const names = (await readdir(directory)).filter((name) => name.endsWith('.cjs'));
+    expect(names).not.toHaveLength(0);
+    for (const name of names) expect(isAscii(await readFile(join(directory, name)))).toBe(true);
   });
 
   it('names sources and lines in stack traces', () =>

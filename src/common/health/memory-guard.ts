@@ -1,12 +1,11 @@
 import { constants, PerformanceObserver } from 'node:perf_hooks';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { Injectable, Logger, type OnApplicationShutdown } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
 import { errorClass } from '#common/errors/millrace-error.js';
 import { defineGauge, MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { inMegabytes } from './disk-space.js';
+import { collectGarbage } from './garbage.js';
 import { HealthRegistry } from './health-registry.js';
 import { MemoryHistory } from './memory-history.js';
 import { heapSpace, systemSpaces } from './memory-space.js';
@@ -97,8 +96,7 @@ export class MemoryGuard implements OnApplicationShutdown {
     const state = this.history.state();
     if (state !== 'full' || performance.now() - this.forcedAt < collectAfterMs) return state;
     this.forcedAt = performance.now();
-    setFlagsFromString('--expose-gc');
-    runInNewContext('gc()');
+    collectGarbage('all');
     this.history.collected(heapSpace());
     this.record();
     return this.history.state();

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { keepSecret } from '#common/config/key-files.js';
 import { newEncryptionKey } from '#common/config/key-format.js';
 import { StartRefused } from '#common/config/start-refused.js';
+import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
 import { withSession } from '#common/database/session.js';
 import { waitForPostgres } from '#common/database/wait-for-postgres.js';
 import { freePort } from '../free-port.js';
@@ -37,7 +38,7 @@ const parameters = {
   listen_addresses: '127.0.0.1',
   unix_socket_directories: '',
   max_connections: '80',
-  shared_buffers: '48MB',
+  shared_buffers: HAS_SMALL_MEMORY ? '16MB' : '48MB',
   work_mem: '4MB',
   maintenance_work_mem: '32MB',
   max_wal_size: '256MB',

@@ -13,6 +13,7 @@ import {
 } from './delivery-module.options.js';
 import { DeliveryProcess } from './delivery-process.js';
 import { defaultDeliveryLimits } from './engine/delivery-engine.js';
+import { withinMemory } from './engine/within-memory.js';
 import { deliveryHandlers } from './kafka/delivery.handlers.js';
 import { LaneAdapter } from './lane-adapter.js';
 import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
@@ -89,7 +90,10 @@ export class DeliveryModule {
         { provide: DELIVERY_OPTIONS, useValue: options },
         { provide: DELIVERY_STATS, useClass: stats },
         { provide: DELIVERY_POLICIES, useExisting: options.policies },
-        { provide: DELIVERY_LIMITS, useValue: options.limits ?? defaultDeliveryLimits },
+        {
+          provide: DELIVERY_LIMITS,
+          useValue: withinMemory(options.limits ?? defaultDeliveryLimits),
+        },
         { provide: DELIVERY_MODE, useExisting: mode },
         ...providers,
         ...stores.map((store) => storeOf(store, module)),

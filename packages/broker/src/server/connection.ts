@@ -12,6 +12,7 @@ import type { HeldBytes } from './held-bytes.js';
 import { nextRequest } from './next-request.js';
 import type { ParsedRequest } from './request-header.js';
 import { StartedRequests, type StartedRequest } from './started-requests.js';
+import { countTraffic } from './dead-buffers.js';
 
 /** Starts a frame: length and response header (v0; v1 for flexible versions adds tagged fields). */
 function beginResponse({ api, version, correlationId }: ParsedRequest): WireWriter {
@@ -150,6 +151,7 @@ export class Connection {
   private receive(chunk: Buffer): void {
     // Read and discard: unread bytes would make the system drop responses that are being sent.
     if (this.fatalError) return;
+    countTraffic(chunk.length);
     for (const frame of this.splitter.push(chunk)) {
       this.queue.push(frame);
       this.queuedBytes += heldBytesOf(frame);
@@ -267,6 +269,7 @@ export class Connection {
   }
 
   private complete(started: StartedRequest, writer: WireWriter, hasResponse: boolean): void {
+    countTraffic(writer.length);
     const ready = this.started.answer(started, hasResponse ? endResponse(writer) : []);
     this.socket.cork();
     for (const buffer of ready) this.socket.write(buffer);

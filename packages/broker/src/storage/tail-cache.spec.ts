@@ -1,3 +1,6 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { batchesIn, type BatchView } from '@millrace/kafka-protocol/records/batches.js';
 import { TailCache } from './tail-cache.js';
 import { batchOf } from './testing/log-fixture.js';
@@ -24,6 +27,24 @@ describe('the cache of recent batches', () => {
       expect(cached.buffer).not.toBe(batch.bytes.buffer);
     },
   );
+
+  it('retains no batch that it has dropped', async () => {
+    setFlagsFromString('--expose-gc');
+    const collect = runInNewContext('gc') as () => void;
+    const size = batchOf(['x']).length + 100;
+    const tail = new TailCache(1_000).tail();
+    const buffers = Array.from({ length: 20 }, (_, offset) => {
+      const batch = batchIn(size, offset);
+      tail.push(batch);
+      return new WeakRef(batch.bytes.buffer);
+    });
+    // A WeakRef keeps its target until the end of the turn.
+    await setImmediate();
+    collect();
+    const cached = buffers.map((_, offset) => tail.read(offset, 20, 1, true) !== undefined);
+    expect(cached).toContain(true);
+    expect(buffers.map((buffer) => buffer.deref() !== undefined)).toEqual(cached);
+  });
 
   it('counts the overhead of small batches', () => {
     const tail = new TailCache(100_000).tail();

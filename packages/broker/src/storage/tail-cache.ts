@@ -11,6 +11,8 @@ interface CachedBatch {
   readonly bytes: Buffer;
 }
 
+const DROPPED: CachedBatch = { baseOffset: -1, lastOffset: -1, bytes: Buffer.alloc(0) };
+
 /**
  * The latest appends to all logs, within one memory limit. Consumers that keep up read no files.
  */
@@ -63,7 +65,8 @@ export class LogTail {
       this.cleared--;
       return;
     }
-    this.head++;
+    // The list is cut only now and then. Until then, it would keep up to 64 large batches in memory.
+    this.batches[this.head++] = DROPPED;
     if (this.head > 64 && this.head * 2 > this.batches.length) {
       this.batches = this.batches.slice(this.head);
       this.head = 0;

@@ -1,3 +1,4 @@
+import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
 import type { OffsetLookup } from '../admin/offset-lookup.js';
 import type { LogAdmin, PartitionReader, PartitionReadOptions } from '../event-log.js';
 import { LogTopicGone, LogUnavailable, type LogUnreadable } from '../log.errors.js';
@@ -12,7 +13,7 @@ import { TailFetcher } from './tail-fetcher.js';
 import { topicInfo } from './topic-info.js';
 import type { UnreadableRanges } from './unreadable-ranges.js';
 
-const CACHE_BYTES = 64 * 1024 * 1024;
+const CACHE_BYTES = (HAS_SMALL_MEMORY ? 8 : 64) * 1024 * 1024;
 
 const nameOf = ({ topicId, partition }: PartitionAddress): string => `${topicId}/${partition}`;
 

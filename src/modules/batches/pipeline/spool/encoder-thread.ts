@@ -11,6 +11,8 @@ import {
 } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 
+import { collectGarbage } from '#common/health/garbage.js';
+import { HAS_SMALL_MEMORY } from '#common/quota/small-memory.js';
 import { fittingBlock, type Format } from '../formats/format.js';
 import { ndjson } from '../formats/ndjson.js';
 import type { EncoderReply, EncoderResult, EncoderTask } from './encoder.js';
@@ -69,7 +71,11 @@ async function run(task: EncoderTask): Promise<EncoderResult> {
   return { encoded, taken, file: isLast ? { path, bytes, sha256: sha256Of(path) } : undefined };
 }
 
-const reply = (message: EncoderReply): void => parentPort!.postMessage(message, []);
+function reply(message: EncoderReply): void {
+  parentPort!.postMessage(message, []);
+  // A task leaves megabytes of buffers, but too few objects for V8 to collect by itself.
+  if (HAS_SMALL_MEMORY) collectGarbage('all');
+}
 
 parentPort!.on('message', (task: EncoderTask) => {
   run(task).then(
