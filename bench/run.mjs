@@ -22,6 +22,7 @@ const benchmarks = {
   outbox: './client/outbox.mjs',
   console: './console/run.mjs',
   cost: './cost/run.mjs',
+  rest: './cost/rest.mjs',
   soak: './soak/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   customers: './customers/run.mjs',

@@ -28,6 +28,14 @@ describe('a periodic task', () => {
     expect(runs).toEqual(expected);
   });
 
+  it('lets polls that began at different times fall together, and lengthens no period', async () => {
+    new PeriodicTask({ pollEveryMs: 100, run: taking(0) }).start();
+    await pass(30);
+    new PeriodicTask({ pollEveryMs: 200, run: taking(20) }).start();
+    await pass(600);
+    expect(runs).toEqual([100, 200, 230, 300, 400, 400, 500, 600, 600]);
+  });
+
   it('runs once more for all wake-ups during a run', async () => {
     const task = new PeriodicTask({ everyMs: 1_000, run: taking(30) });
     task.start({ now: true });

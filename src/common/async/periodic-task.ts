@@ -1,3 +1,5 @@
+import { untilNextTick } from './wait.js';
+
 const SOON_MS = 500;
 
 /** What a periodic task does, and when. */
@@ -10,6 +12,13 @@ export type PeriodicWork = {
   | {
       /** The time from the start of a run to the next. Runs that would overlap are skipped. */
       readonly everyMs: number;
+    }
+  | {
+      /**
+       * Like `everyMs`, but the second run comes early, so that all polls of the process fall on the
+       * same moments. `RowProbe` then serves them with one statement. Use whole seconds.
+       */
+      readonly pollEveryMs: number;
     }
   | {
       /** The time from the end of a run to the next. */
@@ -53,7 +62,7 @@ export class PeriodicTask {
   start({ now = false } = {}): void {
     this.started = true;
     if (now) this.wake();
-    else if (this.timer === undefined && this.running === undefined) this.schedule(0);
+    else if (this.timer === undefined && this.running === undefined) this.schedule();
   }
 
   /** Asks for a run now, or right after the present one. Does nothing unless the task is active. */
@@ -107,12 +116,18 @@ export class PeriodicTask {
     return this.started && !this.stopping.signal.aborted;
   }
 
-  private schedule(ranMs: number): void {
-    const { work } = this;
-    if (!this.isActive || work.isNeeded?.() === false) return;
-    const ms = 'everyMs' in work ? work.everyMs - (ranMs % work.everyMs) : work.pauseMs();
+  /** @param ranMs the duration of the run that has just ended, if any */
+  private schedule(ranMs?: number): void {
+    if (!this.isActive || this.work.isNeeded?.() === false) return;
     // Node keeps a list of timers for each distinct duration.
-    this.timer = setTimeout(() => void this.run(), Math.round(ms)).unref();
+    this.timer = setTimeout(() => void this.run(), Math.round(this.pauseAfter(ranMs))).unref();
+  }
+
+  private pauseAfter(ranMs: number | undefined): number {
+    const { work } = this;
+    if ('everyMs' in work) return work.everyMs - ((ranMs ?? 0) % work.everyMs);
+    if ('pauseMs' in work) return work.pauseMs();
+    return ranMs === undefined ? work.pollEveryMs : untilNextTick(work.pollEveryMs);
   }
 
   private async attempt(): Promise<void> {

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { Logger } from '@nestjs/common';
 import { escapeIdentifier, type PoolClient, type QueryArrayResult } from 'pg';
 import type { DataSource } from 'typeorm';
@@ -8,6 +9,8 @@ import { poolOf } from './connection-pool.js';
 /** A locked table of one module must not occupy the connection of another. */
 const LOCK_TIMEOUT_MS = 20;
 const ANSWER_WITHIN_MS = 500;
+/** Timers for the same moment fire a few milliseconds apart. */
+const GATHER_MS = 5;
 const probes = new WeakMap<DataSource, RowProbe>();
 
 interface Statement {
@@ -21,7 +24,7 @@ interface Statement {
  */
 export class RowProbe {
   private readonly logger = new Logger('Database');
-  private readonly unsent = new Map<string, Statement>();
+  private unsent: Statement | undefined;
   private host: DataSource | undefined;
   private last: Promise<unknown> = Promise.resolve();
 
@@ -32,11 +35,11 @@ export class RowProbe {
   }
 
   /**
-   * @param group its waiting conditions share a statement, so a slow Postgres causes no backlog
+   * All waiting conditions share a statement, so a slow Postgres causes no backlog.
    * @returns the value of an SQL condition; undefined: the host is busy, has failed or is late
    */
-  async evaluate(condition: string, group = condition): Promise<boolean | undefined> {
-    const { conditions, values } = this.unsent.get(group) ?? this.enqueue(group);
+  async evaluate(condition: string): Promise<boolean | undefined> {
+    const { conditions, values } = (this.unsent ??= this.enqueue());
     if (!conditions.includes(condition)) conditions.push(condition);
     return (await waitAtMost(ANSWER_WITHIN_MS, values))?.[conditions.indexOf(condition)];
   }
@@ -51,14 +54,13 @@ export class RowProbe {
     return done;
   }
 
-  private enqueue(group: string): Statement {
+  private enqueue(): Statement {
     const conditions: string[] = [];
-    const values = this.last.then(() => {
-      this.unsent.delete(group);
+    const values = Promise.all([this.last, pause(GATHER_MS)]).then(() => {
+      this.unsent = undefined;
       return this.ask(conditions);
     });
     this.last = values;
-    this.unsent.set(group, { conditions, values });
     return { conditions, values };
   }
 
@@ -86,6 +88,6 @@ export class RowProbe {
 export async function mayHaveRows(source: DataSource, rows: string): Promise<boolean> {
   const found = await probes
     .get(source)
-    ?.evaluate(`EXISTS (SELECT FROM ${escapeIdentifier(source.driver.schema!)}.${rows})`, rows);
+    ?.evaluate(`EXISTS (SELECT FROM ${escapeIdentifier(source.driver.schema!)}.${rows})`);
   return found ?? true;
 }

@@ -2,6 +2,7 @@ import { Client, DatabaseError, type ClientBase, type ClientConfig, type QueryRe
 import { StartRefused } from '#common/config/start-refused.js';
 import { DatabaseReadOnly, meansDatabaseUnavailable } from './database.errors.js';
 import { explainRejection } from './explain-rejection.js';
+import { noteIfWritten } from './failover/writes.js';
 import { FORMAT } from './format-mark.js';
 
 /** Says which tables this build understands. Triggers refuse some writes of older builds (ADR 265). */
@@ -27,7 +28,6 @@ const READ_ONLY = '25006';
 const poolerRejection =
   /unsupported startup parameter|authentication failed|no such (?:database|user)|does not exist|SSL required/;
 
-const WRITES = /\b(?:INSERT|UPDATE|DELETE)\b/;
 const PREPARED = /^\/\* prepared as ([\w-]+) \*\//;
 
 /**
@@ -73,8 +73,9 @@ export class TimelyClient extends Client {
     this.on('error', () => undefined);
     const query = this.query as (...parts: unknown[]) => unknown;
     this.query = ((statement: unknown, ...rest: unknown[]) => {
-      this.hasWritten ||= typeof statement === 'string' && WRITES.test(statement);
-      return this.closeIfUseless(query.call(this, named(statement), ...rest));
+      const result = query.call(this, named(statement), ...rest);
+      noteIfWritten(statement, result, () => (this.hasWritten = true));
+      return this.closeIfUseless(result);
     }) as Client['query'];
   }
 

@@ -16,7 +16,7 @@ export class TransportRegistry implements OnApplicationShutdown {
   constructor(private readonly tasks: TaskRunner) {
     tasks.add({
       name: 'Checking the outboxes',
-      everyMs: CHECK_OUTBOXES_EVERY_MS,
+      pollEveryMs: CHECK_OUTBOXES_EVERY_MS,
       run: () => this.checkOutboxes(),
     });
   }

@@ -95,7 +95,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     partitions.watch(module, this.engine);
     tasks.add({
       name: `Reading which ${module} have no room for failures`,
-      everyMs: READ_SHARES_EVERY_MS,
+      pollEveryMs: READ_SHARES_EVERY_MS,
       runsAtStart: true,
       run: async () => this.engine.useFailureShares(await totals.fullShares()),
     });

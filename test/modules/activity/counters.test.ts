@@ -99,6 +99,18 @@ describe('counters', () => {
     expect(await totals(app.client, `topic=${topic.name}`)).toEqual([7, 0]);
   });
 
+  it('store no sample without a change, and still count the next events in full', async () => {
+    const topic = await app.createTopic();
+    await sampleTopics();
+    await database.query(`UPDATE topic_sample SET at = at - 86400000`);
+    const stored = await database.query<unknown>('TABLE topic_sample');
+    await sampleMinute();
+    expect(await database.query('TABLE topic_sample')).toEqual(stored);
+    await produce(topic, 7);
+    await sampleTopics();
+    expect(await totals(app.client, `topic=${topic.name}`)).toEqual([7, 0]);
+  });
+
   it('show each key only what it may see', async () => {
     const [one, two] = await Promise.all([app.createTopic(), app.createTopic()]);
     const blue = subscribe(app, one, { tenant: 'blue', status: 'paused' });

@@ -116,9 +116,9 @@ describe('the database of a module', () => {
       });
     });
 
-    it('sends one statement for the waiting polls of a table', async () => {
+    it('sends one statement for all waiting polls', async () => {
       const statements = jest.spyOn(poolOf(source('red'))!, 'ifFree');
-      await Promise.all(['none', 'none', 'none'].map(having));
+      await Promise.all(['none', 'none', 'other'].map(having));
       expect(statements).toHaveBeenCalledTimes(1);
     });
 

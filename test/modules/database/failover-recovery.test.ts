@@ -1,5 +1,6 @@
 import { jest } from '@jest/globals';
 
+import { TaskRunner } from '#common/async/task-runner.js';
 import { FailoverWatch } from '#common/database/failover/failover-watch.js';
 import { withSession } from '#common/database/session.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
@@ -39,6 +40,21 @@ describe('the modules after a failover', () => {
       (present) => present > epoch,
     );
   }
+
+  it('have no periodic task that causes a heartbeat at rest', async () => {
+    await millrace.client.createQueue(await millrace.client.createTopic());
+    const writes = jest.spyOn(watch, 'noteWrite');
+    // The start and the creations write for a while.
+    await untilPasses(async () => {
+      const writers: string[] = [];
+      for (const [task, { name }] of millrace.app.get(TaskRunner)['tasks']) {
+        writes.mockClear();
+        await task.run();
+        if (writes.mock.calls.length > 0) writers.push(name);
+      }
+      expect(writers).toEqual([]);
+    });
+  });
 
   it('refuse a change of a definition until it is compared with Kafka, each module for itself', async () => {
     const { client } = millrace;

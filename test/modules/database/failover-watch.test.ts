@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { ConsoleLogger } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
 import { getDataSourceToken } from '@nestjs/typeorm';
@@ -11,6 +12,7 @@ import {
   markCompared,
   raiseEpochsIn,
 } from '#common/database/failover/heartbeat-table.js';
+import { expendable } from '#common/database/failover/writes.js';
 import { withSession } from '#common/database/session.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
 
@@ -33,6 +35,7 @@ describe('a process whose database goes back', () => {
     apps = [];
   });
   afterEach(async () => {
+    jest.restoreAllMocks();
     for (const app of apps) await app.close();
     await database.drop();
   });
@@ -135,16 +138,68 @@ describe('a process whose database goes back', () => {
     expect((await start()).watch.standingOf('busy')).toBe(standing);
   });
 
-  it('stores a heartbeat after a write, but not after a read', async () => {
-    const { source, watch, addOwner } = await start();
-    const numberAfter = async (work: Promise<unknown>) => {
-      await work;
-      await watch.beat();
-      return watch.heartbeats.get('idle')!.number;
+  it('stores a heartbeat after each statement that may have changed rows, and after no other', async () => {
+    const { source, watch } = await start();
+    const insert = 'INSERT INTO owners DEFAULT VALUES';
+    const beats = {
+      [insert]: 1,
+      'SELECT * FROM owners': 0,
+      'UPDATE owners SET epoch = 2': 1,
+      'DELETE FROM owners WHERE false': 0,
+      [`WITH added AS (${insert}) DELETE FROM owners WHERE false`]: 1,
+      [`${insert}; DELETE FROM owners WHERE false`]: 1,
+      [`BEGIN; ${insert}; COMMIT; SELECT 1 / 0`]: 1,
+      [expendable(insert)]: 0,
     };
-    const first = await numberAfter(addOwner());
-    expect(await numberAfter(source().query('SELECT * FROM owners'))).toBe(first);
-    expect(await numberAfter(addOwner())).toBe(first + 1);
+    const counted: Record<string, number> = {};
+    for (const statement of Object.keys(beats)) {
+      const before = watch.heartbeats.get('idle')!.number;
+      await Promise.allSettled([source().query(statement)]);
+      await watch.beat();
+      counted[statement] = watch.heartbeats.get('idle')!.number - before;
+    }
+    expect(counted).toEqual(beats);
+  });
+
+  it('makes up for a heartbeat that has failed, or whose process has ended', async () => {
+    const { watch, addOwner } = await start();
+    const { number } = watch.heartbeats.get('idle')!;
+    await addOwner();
+    await database.query(`ALTER TABLE idle.heartbeat ADD CONSTRAINT fault CHECK (false) NOT VALID`);
+    await expect(watch.beat()).rejects.toThrow('fault');
+    await database.query('ALTER TABLE idle.heartbeat DROP CONSTRAINT fault');
+    await watch.beat();
+    expect(watch.heartbeats.get('idle')!.number).toBe(number + 1);
+    expect((await start()).watch.heartbeats.get('idle')!.number).toBe(number + 2);
+  });
+
+  it('at rest, checks the idle modules as soon as one connection has found a loss', async () => {
+    const [one, other] = [await start(), await start()];
+    await goBack();
+    // The other process has dealt with this schema, so the first finds nothing to compare in it.
+    await other.onNewConnection(other.addOwner);
+    const { stored, server } = other.watch.readingOf('busy');
+    await markCompared(other.source().manager, stored.epoch, server);
+    await database.query('UPDATE idle.heartbeat SET number = number - 1');
+    await one.onNewConnection(() => one.source().query('SELECT 1'));
+    await one.watch.beat();
+    expect(one.told).toEqual(MODULES);
+  });
+
+  it('at rest, checks all schemas each minute, and renews their time each hour', async () => {
+    const { watch, told } = await start();
+    const began = performance.now();
+    const timeAfter = async (minutes: number) => {
+      jest.spyOn(performance, 'now').mockReturnValue(began + minutes * 60_000 + 1);
+      await watch.beat();
+      return database.query('SELECT at::text FROM busy.heartbeat');
+    };
+    const first = await timeAfter(0);
+    expect(await timeAfter(59)).toEqual(first);
+    expect(await timeAfter(60)).not.toEqual(first);
+    await goBack();
+    await timeAfter(61.1);
+    expect(told).toEqual(MODULES);
   });
 
   it('asks for a restart if its migrations are lost too', async () => {

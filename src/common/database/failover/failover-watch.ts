@@ -20,8 +20,10 @@ import {
   type StoredHeartbeat,
 } from './heartbeat.js';
 
-/** Without writes, a heartbeat only keeps the window of a later failover short. */
-const IDLE_BEAT_MS = 60_000;
+/** Idle modules open no connection, so their schemas are checked this often. */
+const IDLE_CHECK_MS = 60_000;
+/** Without writes, a heartbeat only bounds the window of a later failover (ADR 306). */
+const IDLE_BEAT_MS = 3_600_000;
 
 /** A schema's row, and the server from which the process has last read it. */
 export interface Reading {
@@ -42,8 +44,10 @@ export class FailoverWatch {
   private readonly servers = new WeakMap<ClientBase, Server>();
   private readonly listeners: { readonly module: string | undefined; readonly call: () => void }[] =
     [];
-  private hasWritten = false;
+  /** At first, it stands for the last writes of a process that has ended before its heartbeat. */
+  private hasWritten = true;
   private beatenAt = -Infinity;
+  private checkedAt = -Infinity;
   private loggedFor: string | undefined;
 
   constructor(
@@ -109,24 +113,28 @@ export class FailoverWatch {
   }
 
   /**
-   * Stores a heartbeat in all schemas, if one is due. That also checks the schemas of idle modules,
+   * Stores a heartbeat in all schemas, if one is due, and checks the schemas of idle modules,
    * which open no connection. A busy or unavailable pool postpones it.
    * @throws the errors of `pg`
    */
   async beat(): Promise<void> {
     const modules = this.modules;
     const isWaiting = modules.some((module) => !this.isCompared(module));
-    if (!this.hasWritten && !isWaiting && performance.now() - this.beatenAt < IDLE_BEAT_MS) return;
+    const isDue = this.hasWritten || isWaiting || performance.now() - this.beatenAt >= IDLE_BEAT_MS;
+    if (!isDue && performance.now() - this.checkedAt < IDLE_CHECK_MS) return;
     await this.probe.borrow(async (client) => {
-      await this.check(client, modules);
-      const server = this.servers.get(client)!;
       const { hasWritten } = this;
       // A write that ends from now on may come after this heartbeat.
       this.hasWritten = false;
-      const rows = await storeHeartbeats(client, modules, server, hasWritten);
-      for (const [at, stored] of rows.entries())
-        if (stored) this.adopt(modules[at]!, stored, server);
-      this.beatenAt = performance.now();
+      this.checkedAt = performance.now();
+      try {
+        await this.check(client, modules);
+        if (isDue || hasWritten) await this.store(client, modules, hasWritten);
+      } catch (error) {
+        this.hasWritten ||= hasWritten;
+        this.checkedAt = -Infinity;
+        throw error;
+      }
     });
   }
 
@@ -142,7 +150,10 @@ export class FailoverWatch {
   adopt(module: string, stored: StoredHeartbeat, server: Server): void {
     const known = this.known.get(module);
     if (known !== undefined && isBefore(stored, known)) return;
-    const isNewEpoch = stored.epoch > (this.readings.get(module)?.stored.epoch ?? Infinity);
+    const former = this.readings.get(module);
+    const isNewEpoch = stored.epoch > (former?.stored.epoch ?? Infinity);
+    // The other schemas share this one's server, and their polls open no connection of their own.
+    if (isNewEpoch || former?.server.id !== server.id) this.checkedAt = -Infinity;
     this.known.set(module, { epoch: stored.epoch, number: stored.number });
     this.readings.set(module, { stored, server });
     if (isNewEpoch)
@@ -151,6 +162,13 @@ export class FailoverWatch {
 
   private get modules(): readonly string[] {
     return [...this.readings.keys()].sort();
+  }
+
+  private async store(client: ClientBase, modules: readonly string[], hasWritten: boolean) {
+    const server = this.servers.get(client)!;
+    const rows = await storeHeartbeats(client, modules, server, hasWritten);
+    for (const [at, stored] of rows.entries()) if (stored) this.adopt(modules[at]!, stored, server);
+    this.beatenAt = performance.now();
   }
 
   /** @param isReported whether a state topic has proved a loss */

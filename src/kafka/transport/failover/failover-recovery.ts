@@ -60,7 +60,13 @@ export class FailoverRecovery {
     private readonly reconciliation: Reconciliation,
     tasks: TaskRunner,
   ) {
-    tasks.add({ name: 'Storing heartbeats', everyMs: EVERY_MS, run: () => watch.beat() });
+    const beats = tasks.add({
+      name: 'Storing heartbeats',
+      everyMs: EVERY_MS,
+      run: () => watch.beat(),
+    });
+    // The schemas of idle modules have the same failover.
+    watch.onAnyFailover(() => beats.wake());
     tasks.add({
       name: 'Comparing the database with the state topics',
       everyMs: EVERY_MS,

@@ -3,6 +3,7 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
+import { expendable } from '#common/database/failover/writes.js';
 import { DURATION_BOUNDS_MS } from '#kafka/contracts/activity.contracts.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
@@ -101,7 +102,9 @@ export class CounterStore {
 
   /** Deletes earlier minutes, in parts so that no statement reaches its time limit. */
   async prune(beforeMinute: number): Promise<void> {
-    await this.dataSource.query(`DELETE FROM lag_samples WHERE minute < $1`, [beforeMinute]);
+    await this.dataSource.query(expendable(`DELETE FROM lag_samples WHERE minute < $1`), [
+      beforeMinute,
+    ]);
     for (let removed = PRUNED_AT_ONCE; removed === PRUNED_AT_ONCE;) {
       [, removed] = await this.dataSource.query<[unknown, number]>(
         `DELETE FROM counters WHERE ctid = ANY (ARRAY(

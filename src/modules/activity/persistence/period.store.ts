@@ -5,6 +5,9 @@ import type { DataSource, EntityManager } from 'typeorm';
 import type { AttemptSettings } from '#common/config/attempts.config.js';
 import { isFull, outdated, type Period } from '../domain/attempts/periods.js';
 
+/** Far longer than Kafka keeps their reports. */
+const GONE = `reporters WHERE seen_at < now() - interval '30 days'`;
+
 async function open(manager: EntityManager, number: number): Promise<void> {
   await manager.query(`
     CREATE TABLE attempts_${number} PARTITION OF attempts FOR VALUES IN (${number});
@@ -28,9 +31,12 @@ export class PeriodStore {
   /** Brings the log in line with the settings. No process stores reports meanwhile. */
   apply(settings: AttemptSettings, now: Date): Promise<void> {
     return this.dataSource.transaction(async (manager) => {
+      // Unlike a lock on its row, this writes nothing. Reads go on.
+      await manager.query(`LOCK TABLE attempt_log IN EXCLUSIVE MODE`);
       await manager.query(
         `UPDATE attempt_log
-         SET enabled = $1, complete_since = CASE WHEN enabled THEN complete_since ELSE now() END`,
+         SET enabled = $1, complete_since = CASE WHEN enabled THEN complete_since ELSE now() END
+         WHERE NOT (enabled AND $1)`,
         [settings.enabled],
       );
       // A backup locks the table for long, and all readers would queue up behind this transaction.
@@ -45,11 +51,12 @@ export class PeriodStore {
       if (opensNext) await open(manager, newest.number + 1);
       const closed = opensNext ? periods : periods.slice(0, -1);
       for (const period of outdated(closed, settings, now)) await drop(manager, period);
-      // Far longer than Kafka keeps their reports.
-      await manager.query(`WITH gone AS (
-           DELETE FROM reporters WHERE seen_at < now() - interval '30 days' RETURNING next_by)
-         UPDATE attempt_log
-         SET complete_since = greatest(complete_since, (SELECT max(next_by) FROM gone))`);
+      await manager.query(
+        `UPDATE attempt_log
+         SET complete_since = greatest(complete_since, (SELECT max(next_by) FROM ${GONE}))
+         WHERE EXISTS (SELECT FROM ${GONE})`,
+      );
+      await manager.query(`DELETE FROM ${GONE}`);
     });
   }
 }

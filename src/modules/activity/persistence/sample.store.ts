@@ -3,14 +3,16 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
+import { expendable } from '#common/database/failover/writes.js';
 import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Increments } from '../domain/counters/counts.js';
+import { MINUTE_MS } from '../domain/counters/minutes.js';
 import type { TopicEnds } from '../domain/counters/topic-growth.js';
 import { addCounts } from './add-counts.js';
 
 /** The ends of topics at one time. */
 export interface TopicSample {
-  /** Rises by 1 with each sample. */
+  /** Rises by 1 with each stored sample. */
   readonly number: number;
   /** Unix milliseconds. */
   readonly at: number;
@@ -22,13 +24,17 @@ export interface TopicSample {
 export class SampleStore {
   constructor(@InjectDataSource('activity') private readonly dataSource: DataSource) {}
 
-  /** The newest sample, with all topics. */
+  /**
+   * The newest sample, with all topics. One without a change is not stored, but each sample of
+   * backlog follows one of the topics, and so shows its time.
+   */
   async lastOfTopics(): Promise<TopicSample> {
     const [sample] = await this.dataSource.query<[TopicSample]>(
-      `SELECT number::float8, at::float8, (
+      `SELECT number::float8, greatest(at, (SELECT max(minute) FROM lag_samples) * $1::float8) AS at, (
          SELECT coalesce(json_agg(t), '[]')
          FROM (SELECT uid, topic_id AS "topicId", ends FROM topic_ends) AS t) AS topics
        FROM topic_sample`,
+      [MINUTE_MS],
     );
     return sample;
   }
@@ -39,6 +45,7 @@ export class SampleStore {
     deleted: readonly string[],
     events: Increments,
   ): Promise<void> {
+    if (topics.length === 0 && deleted.length === 0) return;
     await this.dataSource.transaction(async (manager) => {
       const [, won] = await manager.query<[unknown, number]>(
         `UPDATE topic_sample SET number = $1, at = $2 WHERE number + 1 = $1`,
@@ -78,7 +85,9 @@ export class SampleStore {
   ): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
       const won = await manager.query<unknown[]>(
-        `INSERT INTO lag_samples VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING minute`,
+        expendable(
+          `INSERT INTO lag_samples VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING minute`,
+        ),
         [minute, unavailable],
       );
       if (won.length > 0) await addCounts(manager, backlog);

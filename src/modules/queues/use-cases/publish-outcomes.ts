@@ -56,7 +56,7 @@ export class PublishOutcomes implements OnApplicationBootstrap {
   ) {
     tasks.add({
       name: 'Finding unsent outcomes',
-      everyMs: SEARCH_EVERY_MS,
+      pollEveryMs: SEARCH_EVERY_MS,
       run: () => this.search(),
     });
   }

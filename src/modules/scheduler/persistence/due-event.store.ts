@@ -4,6 +4,7 @@ import { DataSource, type EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import { isAhead } from '#common/database/deadlines.js';
+import { mayHaveRows } from '#common/database/row-probe.js';
 import { prepared } from '#common/database/session.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import {
@@ -123,6 +124,13 @@ export class DueEventStore {
     private readonly tenants: TenantDirectory,
   ) {}
 
+  /** False if no event is due within `ms`. */
+  mayBeDueWithin(ms: number): Promise<boolean> {
+    // With `min`, Postgres reads one entry of the index, whatever its statistics say.
+    const due = `due_lists HAVING min(due_at) <= now() + interval '${ms} ms'`;
+    return mayHaveRows(this.dataSource, due);
+  }
+
   /** The topic whose turn is next, and the time until then. It reads no event. */
   async next(except: readonly string[]): Promise<{ topic: string; inMs: number } | undefined> {
     const rows = await this.dataSource.query<{ topic: string; inMs: number }[]>(
@@ -217,9 +225,11 @@ export class DueEventStore {
 
   /** Ends the leases and pauses that a clock has set while it was ahead. @returns how many */
   async releaseAhead(): Promise<number> {
+    const ahead = `due_lists WHERE ${isAhead('held_until', LEASE_SECONDS)}`;
+    if (!(await mayHaveRows(this.dataSource, ahead))) return 0;
     const [, released] = await this.dataSource.query<[unknown, number]>(
       `UPDATE due_lists SET held_until = NULL WHERE list = ANY(ARRAY(
-         SELECT list FROM due_lists WHERE ${isAhead('held_until', LEASE_SECONDS)} FOR UPDATE SKIP LOCKED))`,
+         SELECT list FROM ${ahead} FOR UPDATE SKIP LOCKED))`,
     );
     return released;
   }

@@ -5,6 +5,7 @@ import { DataSource, In, type EntityManager } from 'typeorm';
 import { isAhead } from '#common/database/deadlines.js';
 import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { queryEntities } from '#common/database/entities.js';
+import { expendable } from '#common/database/failover/writes.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import type { DueListChange } from '../domain/round.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
@@ -219,7 +220,7 @@ export class ScheduleStore {
    */
   forgetFailedRuns(): Promise<number> {
     return this.dataSource.transaction(async (manager) => {
-      const changes = await manager.query<DueListChange[]>(FORGET_FAILED_RUNS);
+      const changes = await manager.query<DueListChange[]>(expendable(FORGET_FAILED_RUNS));
       if (changes.length === 0) return 0;
       await lockDueLists(
         manager,

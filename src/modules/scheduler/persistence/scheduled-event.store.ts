@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { expendable } from '#common/database/failover/writes.js';
 import { prepared } from '#common/database/session.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
@@ -392,7 +393,7 @@ export class ScheduledEventStore {
    * @returns whether more may be left
    */
   async sweep(): Promise<boolean> {
-    const [{ more }] = await this.dataSource.query<[{ more: boolean }]>(SWEEP);
+    const [{ more }] = await this.dataSource.query<[{ more: boolean }]>(expendable(SWEEP));
     return more;
   }
 

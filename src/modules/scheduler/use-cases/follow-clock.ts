@@ -21,15 +21,17 @@ export class FollowClock {
   ) {
     tasks.add({
       name: 'Checking the clock of Postgres',
-      pauseMs: () => EVERY_MS,
+      pollEveryMs: EVERY_MS,
       run: () => this.execute(),
     });
   }
 
   /** @throws DatabaseUnavailable */
   async execute(): Promise<void> {
-    const lists = await this.events.releaseAhead();
-    const schedules = await this.schedules.replanAhead(rewound);
+    const [lists, schedules] = await Promise.all([
+      this.events.releaseAhead(),
+      this.schedules.replanAhead(rewound),
+    ]);
     if (lists + schedules === 0) return;
     this.runner.wake();
     this.logger.warn(

@@ -1,6 +1,7 @@
 import { Injectable, Logger } from '@nestjs/common';
 
 import { TaskRunner } from '#common/async/task-runner.js';
+import { untilNextTick } from '#common/async/wait.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
@@ -43,8 +44,7 @@ export class RunSchedules {
   }
 
   private async execute(): Promise<void> {
-    this.pauseMs = IDLE_MS;
-    if (!(await this.store.mayHaveAny())) return;
+    if (!(await this.store.mayHaveAny())) return void (this.pauseMs = untilNextTick(IDLE_MS));
     const { steps, pauseMs } = await this.unitOfWork.runWithoutWaiting((transaction) =>
       this.startDueRuns(transaction),
     );

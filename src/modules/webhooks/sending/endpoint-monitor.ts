@@ -45,7 +45,7 @@ export class EndpointMonitor {
   ) {
     tasks.add({
       name: 'Watching failing endpoints',
-      everyMs: CHECK_EVERY_MS,
+      pollEveryMs: CHECK_EVERY_MS,
       run: () => this.check(),
       // The last success before a shutdown may be the one that keeps an endpoint enabled.
       lastSaveMs: LAST_CHECK_MS,

@@ -116,7 +116,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private group: PartitionGroup | undefined;
   private readonly tasks = [
     new PeriodicTask({ everyMs: COMMIT_EVERY_MS, run: () => this.mirrorFloors() }),
-    new PeriodicTask({ everyMs: POLL_EVERY_MS, run: () => this.pollRequests() }),
+    new PeriodicTask({ pollEveryMs: POLL_EVERY_MS, run: () => this.pollRequests() }),
     new PeriodicTask({ everyMs: CLOCK_EVERY_MS, run: async () => this.followClock() }),
     new PeriodicTask({ everyMs: LANES_SLEEP_EVERY_MS, run: () => this.sleepAndWake() }),
     new PeriodicTask({ everyMs: SUBSCRIBERS_SLEEP_EVERY_MS, run: async () => this.known.sleep() }),

@@ -133,7 +133,7 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   async hasRequests(): Promise<boolean> {
-    return this.unanswered.size > 0 || hasRequests(this.dataSource.manager);
+    return this.unanswered.size > 0 || hasRequests(this.dataSource);
   }
 
   /**

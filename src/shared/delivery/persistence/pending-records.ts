@@ -5,6 +5,7 @@ import { chunksOf } from '#common/collections/chunks-of.js';
 import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
 import { pagesOf } from '#common/database/pages-of.js';
+import { mayHaveRows } from '#common/database/row-probe.js';
 import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
   recordedAt,
@@ -100,11 +101,18 @@ export const taking = (ids: string): string => `
   UPDATE pending_records e SET taken = true WHERE id = ANY (ARRAY(
     SELECT id FROM pending_records WHERE id = ANY (${ids}) FOR UPDATE SKIP LOCKED))`;
 
+const REQUESTS = [
+  `pending_records WHERE state = 'redrive' AND NOT taken`,
+  'requested_retries',
+  'seeks',
+];
+
 /** Whether any redriven pending record waits to be taken, or any retry or seek is requested. */
-export async function hasRequests(manager: EntityManager): Promise<boolean> {
-  const [row] = await manager.query<{ found: boolean }[]>(
-    `SELECT EXISTS (SELECT FROM pending_records WHERE state = 'redrive' AND NOT taken)
-       OR EXISTS (SELECT FROM requested_retries) OR EXISTS (SELECT FROM seeks) AS found`,
+export async function hasRequests(source: DataSource): Promise<boolean> {
+  const possible = await Promise.all(REQUESTS.map((rows) => mayHaveRows(source, rows)));
+  if (!possible.includes(true)) return false;
+  const [row] = await source.query<{ found: boolean }[]>(
+    `SELECT ${REQUESTS.map((rows) => `EXISTS (SELECT FROM ${rows})`).join(' OR ')} AS found`,
   );
   return row?.found === true;
 }

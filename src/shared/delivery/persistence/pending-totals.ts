@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DataSource, EntityManager } from 'typeorm';
 
 import { lockKey, tryLock } from '#common/database/advisory-lock.js';
+import { expendable } from '#common/database/failover/writes.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
 import type { FailureShare, FailureShares, FailureUse } from '../core/failure-shares.js';
 
@@ -68,11 +69,13 @@ export class PendingTotals {
   ): Promise<FailureShares | undefined> {
     return this.dataSource.transaction(async (manager) => {
       if (!(await tryLock(manager, lockKey.schema('pending totals')))) return undefined;
-      for (const [table, key] of Object.entries(KEYS)) await manager.query(folding(table, key));
+      for (const [table, key] of Object.entries(KEYS))
+        await manager.query(expendable(folding(table, key)));
       const before = await sharesOf(manager, 'failure_shares');
       const isQuiet = (await bytesOf(manager)) < quietBytes;
       const shares = divide(isQuiet ? [] : await usesOf(manager), before);
       const changed = [...shares].filter(([uid, now]) => !isDeepStrictEqual(now, before.get(uid)));
+      if (before.size === 0 && changed.length === 0) return new Map();
       await manager.query(
         `WITH ended AS (DELETE FROM failure_shares WHERE subscription_uid = ANY ($1))
          INSERT INTO failure_shares SELECT * FROM unnest($2::uuid[], $3::text[], $4::text[])

@@ -19,7 +19,7 @@ export class AnnounceDeadLetters {
     tasks.add({
       name: `Announcing the dead letters of ${options.module}`,
       run: () => this.execute(),
-      pauseMs: () => LOOK_EVERY_MS,
+      pollEveryMs: LOOK_EVERY_MS,
     });
   }
 

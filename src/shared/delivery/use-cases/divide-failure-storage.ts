@@ -2,6 +2,7 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
 import { TaskRunner } from '#common/async/task-runner.js';
+import { untilNextTick } from '#common/async/wait.js';
 import { storageConfig } from '#common/config/storage.config.js';
 import { defineGauge, MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -47,7 +48,7 @@ export class DivideFailureStorage {
       name: `Measuring the failures of ${directory.kind} subscriptions`,
       runsAtStart: true,
       run: () => this.execute(),
-      pauseMs: () => Math.max(EVERY_MS, this.pauseMs),
+      pauseMs: () => Math.max(untilNextTick(EVERY_MS), this.pauseMs),
     });
   }
 
