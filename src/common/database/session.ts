@@ -26,7 +26,8 @@ export const STATEMENT_TIMEOUT_MS = 10_000;
 export const RESPONSE_TIMEOUT_MS = STATEMENT_TIMEOUT_MS + 2_000;
 
 const TIMEOUT_MESSAGE = 'Query read timeout';
-const READ_ONLY = '25006';
+/** The server has become a replica, or is ending the session. Its socket closes only a moment later. */
+const ENDS_SESSION = /^(?:25006|25P03|57P0\d)$/;
 /** PgBouncer reports all its errors as 08P01. These ones do not pass by waiting. */
 const poolerRejection =
   /unsupported startup parameter|authentication failed|no such (?:database|user)|does not exist|SSL required/;
@@ -113,7 +114,7 @@ export class TimelyClient extends Client {
     if (result instanceof Promise)
       result.catch((error: unknown) => {
         if (error instanceof Error && error.message === TIMEOUT_MESSAGE) this.timeout = error;
-        else if (!(error instanceof DatabaseError) || error.code !== READ_ONLY) return;
+        else if (!(error instanceof DatabaseError) || !ENDS_SESSION.test(error.code ?? '')) return;
         this.isSpent = true;
         void this.end();
       });

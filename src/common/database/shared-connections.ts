@@ -5,6 +5,8 @@ import { TimelyClient } from './session.js';
 import { Turns } from './turns.js';
 
 const IDLE_MS = 30_000;
+/** How long a full server is not asked again while a connection is idle. */
+const FULL_FOR_MS = 1_000;
 
 /** A module's pool, as the connections see it. If a hook rejects, the connection has failed. */
 export interface Borrower extends ClientConfig {
@@ -36,6 +38,8 @@ export class SharedConnections {
   private readonly open = new Set<TimelyClient>();
   /** The longest idle first. */
   private readonly idle = new Map<TimelyClient, Idle>();
+
+  private fullUntil = -Infinity;
 
   /** @param limit default: none, because the sizes of the pools add up to what Postgres allows */
   constructor(limit = Infinity) {
@@ -95,6 +99,7 @@ export class SharedConnections {
 
   /** @returns a new connection, or an idle one if other programs have filled the server */
   private async connect(borrower: Borrower): Promise<TimelyClient> {
+    if (performance.now() < this.fullUntil && this.idle.size > 0) return this.takeIdle()!;
     const client = new TimelyClient(borrower);
     this.open.add(client);
     client.on('error', (error) => {
@@ -108,6 +113,7 @@ export class SharedConnections {
       return client;
     } catch (error) {
       this.close(client);
+      if (isServerFull(error)) this.fullUntil = performance.now() + FULL_FOR_MS;
       if (isServerFull(error) && this.idle.size > 0) return this.takeIdle()!;
       // Each of them would wait for its own timeout, one after the other.
       if (!isServerFull(error)) this.turns.fail(error);

@@ -205,7 +205,7 @@ describe('a process whose database goes back', () => {
     expect(one.told).toEqual(MODULES);
   });
 
-  it('at rest, checks all schemas each minute, and renews their time each hour', async () => {
+  it('at rest, checks all schemas within seconds, and renews their time each hour', async () => {
     const { watch, told } = await start();
     const began = performance.now();
     const timeAfter = async (minutes: number) => {
@@ -217,7 +217,7 @@ describe('a process whose database goes back', () => {
     expect(await timeAfter(59)).toEqual(first);
     expect(await timeAfter(60)).not.toEqual(first);
     await goBack();
-    await timeAfter(61.1);
+    await timeAfter(60.1);
     expect(told).toEqual(MODULES);
   });
 

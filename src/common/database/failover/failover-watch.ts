@@ -20,8 +20,11 @@ import {
   type StoredHeartbeat,
 } from './heartbeat.js';
 
-/** Idle modules open no connection, so their schemas are checked this often. */
-const IDLE_CHECK_MS = 60_000;
+/**
+ * Idle modules open no connection, so their schemas are checked this often. That also keeps an idle
+ * process's numbers recent: with old ones, it could take a restored snapshot for complete.
+ */
+const IDLE_CHECK_MS = 5_000;
 /** Without writes, a heartbeat only bounds the window of a later failover (ADR 306). */
 const IDLE_BEAT_MS = 3_600_000;
 

@@ -127,7 +127,7 @@ export class OutboxRelay {
     await done;
   }
 
-  /** Sends the waiting rows once more, then stops. Unsent rows stay in the outbox. */
+  /** Sends the waiting rows once more, unless it is stuck, then stops. Unsent rows stay in the outbox. */
   async stop(): Promise<void> {
     this.stopping = true;
     this.wake();
@@ -185,7 +185,9 @@ export class OutboxRelay {
   }
 
   /** @returns whether more rows may be waiting */
-  private relayBatch(): Promise<boolean> {
+  private async relayBatch(): Promise<boolean> {
+    // Relays that share connections take turns, so their last attempts would outlast a shutdown.
+    if (this.stopping && this.isStuck) throw new Error(this.lastError);
     return this.parts.dataSource.transaction(async (manager) => {
       await lockOutboxForRelay(manager);
       const awaited = this.acknowledgements.awaited;

@@ -25,12 +25,13 @@ export class SampleStore {
   constructor(@InjectDataSource('activity') private readonly dataSource: DataSource) {}
 
   /**
-   * The newest sample, with all topics. One without a change is not stored, but each sample of
-   * backlog follows one of the topics, and so shows its time.
+   * The newest stored sample, with all topics. One without a change is not stored. But each sample of
+   * backlog follows an attempt at one, so `triedAt` shows the last attempt, in Unix milliseconds.
    */
-  async lastOfTopics(): Promise<TopicSample> {
-    const [sample] = await this.dataSource.query<[TopicSample]>(
-      `SELECT number::float8, greatest(at, (SELECT max(minute) FROM lag_samples) * $1::float8) AS at, (
+  async lastOfTopics(): Promise<TopicSample & { readonly triedAt: number }> {
+    const [sample] = await this.dataSource.query<[TopicSample & { triedAt: number }]>(
+      `SELECT number::float8, at::float8,
+         (SELECT coalesce(max(minute), 0) FROM lag_samples) * $1::float8 AS "triedAt", (
          SELECT coalesce(json_agg(t), '[]')
          FROM (SELECT uid, topic_id AS "topicId", ends FROM topic_ends) AS t) AS topics
        FROM topic_sample`,

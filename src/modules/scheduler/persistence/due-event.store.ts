@@ -226,7 +226,8 @@ export class DueEventStore {
   /** Ends the leases and pauses that a clock has set while it was ahead. @returns how many */
   async releaseAhead(): Promise<number> {
     const ahead = `due_lists WHERE ${isAhead('held_until', LEASE_SECONDS)}`;
-    if (!(await mayHaveRows(this.dataSource, ahead))) return 0;
+    // `held_until` has no index, and a scan would delay the polls of all modules.
+    if (!(await mayHaveRows(this.dataSource, 'due_lists'))) return 0;
     const [, released] = await this.dataSource.query<[unknown, number]>(
       `UPDATE due_lists SET held_until = NULL WHERE list = ANY(ARRAY(
          SELECT list FROM ${ahead} FOR UPDATE SKIP LOCKED))`,

@@ -6,5 +6,5 @@ const MIB = 1024 ** 2;
 /** With small memory, a lane holds fewer bytes of events, and reads the others again later. */
 export function withinMemory(limits: DeliveryLimits): DeliveryLimits {
   if (!HAS_SMALL_MEMORY) return limits;
-  return { ...limits, lane: { ...limits.lane, maxWaitingBytes: MIB, catchUpBytes: MIB } };
+  return { ...limits, lane: { ...limits.lane, maxWaitingBytes: 2 * MIB, catchUpBytes: MIB } };
 }

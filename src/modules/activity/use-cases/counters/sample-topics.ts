@@ -18,6 +18,8 @@ export class SampleTopics {
   /** Takes a sample. Its value is the sample's time in Unix milliseconds. */
   readonly reading: CachedReading<number>;
   private readonly logger = new Logger('Counters');
+  /** The time of this process's last successful sample. */
+  private sampledAt = Infinity;
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
@@ -45,13 +47,15 @@ export class SampleTopics {
       'latest',
     );
     const at = this.clock.now().getTime();
+    // Attempts during an outage of Kafka do not show that the topics were quiet.
+    const quietUntil = Math.max(last.at, Math.min(last.triedAt, this.sampledAt));
     const known = new Map(last.topics.map((ends) => [ends.uid, ends]));
     const increments = new Increments();
     const changed = topics.flatMap((topic) => {
       const [before, now] = [known.get(topic.uid), offsets.get(topic.name)];
       const growth = now && growthOf(topic, before, now);
       if (growth === undefined) return [];
-      const since = before === undefined ? Date.parse(topic.createdAt) : last.at;
+      const since = before === undefined ? Date.parse(topic.createdAt) : quietUntil;
       for (const [minute, published] of spread(growth.events, since, at))
         increments.toTopic(null, topic.uid, minute, { published });
       return [growth];
@@ -61,6 +65,6 @@ export class SampleTopics {
       deleted,
       increments,
     );
-    return at;
+    return (this.sampledAt = at);
   }
 }

@@ -15,6 +15,8 @@ export interface LaneLimits {
   /** Deliveries, and their bytes, that may wait in memory while the lane catches up. */
   readonly catchUpWaiting: number;
   readonly catchUpBytes: number;
+  /** The bytes that a lane may hold while it reads ahead for the duplicates of unique jobs. */
+  readonly searchBytes: number;
   /** Queues only: with this many ready deliveries, catching up waits unless workers want more. */
   readonly catchUpReady: number;
   /** How many deliveries a lane may read ahead. Beyond `catchUpBytes`, it may unload records. */
@@ -38,6 +40,7 @@ export const defaultLaneLimits: LaneLimits = {
   maxWaitingBytes: 4 * 1024 * 1024,
   catchUpWaiting: 256,
   catchUpBytes: 1024 * 1024,
+  searchBytes: 4 * 1024 * 1024,
   catchUpReady: 256,
   lookAhead: 10_000,
   floodWindow: 256,

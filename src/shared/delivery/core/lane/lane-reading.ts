@@ -54,7 +54,7 @@ export class LaneReading {
     if (this.contents.looksAhead) return size < limits.lookAhead;
     const { bytes } = this.order;
     return this.rules.readsAhead === 'records'
-      ? size < limits.lookAhead && bytes < limits.maxWaitingBytes
+      ? size < limits.lookAhead && bytes < limits.searchBytes
       : size < limits.catchUpWaiting && bytes < limits.catchUpBytes;
   }
 

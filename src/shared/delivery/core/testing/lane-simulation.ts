@@ -47,6 +47,7 @@ export const limits: LaneLimits = {
   maxWaitingBytes: 1_000,
   catchUpWaiting: 4,
   catchUpBytes: 1_000,
+  searchBytes: 1_000,
   catchUpReady: Infinity,
   lookAhead: 9,
   keptRetries: 0,
