@@ -13,6 +13,7 @@ describe('the connections of client certificates', () => {
       guard: new AddressGuard(),
       clock: systemClock,
       idle: new IdleConnections(1),
+      shortLived: new ExpiringSet(1, systemClock),
     };
     const connections = new Connections(() => () => undefined, services);
     const groupOf = (id: string) =>

@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 
 import { Quota } from '#common/quota/quota.js';
 import { HandshakePace, HANDSHAKES_AT_ONCE } from '../core/handshake-pace.js';
-import { FURTHER_GAP_MS, Handshakes, TURN_MS } from './handshakes.js';
+import { FIRST_PER_FURTHER, FURTHER_GAP_MS, Handshakes, TURN_MS } from './handshakes.js';
 import { SimulatedOrigin, SubscriberSimulation } from './testing/subscriber-simulation.js';
 
 /** The pace that each process begins with. */
@@ -108,14 +108,14 @@ describe('webhooks over TLS', () => {
   });
 
   it.each([
-    ['others have none', () => burst(100)],
-    ['the process is full', () => (utilization = 1)],
-  ])('get few further connections while %s', (_, crowd) => {
+    ['others have none', () => burst(100), (FIRST_PER_FURTHER + 1) * GAP_MS],
+    ['the process is full', () => (utilization = 1), FURTHER_GAP_MS],
+  ])('get few further connections while %s', (_, crowd, everyMs) => {
     const slow = webhook(16);
     crowd();
     pass(100);
     const before = slow.open.length;
-    pass(4 * FURTHER_GAP_MS);
+    pass(4 * everyMs);
     expect(slow.open.length - before).toBe(4);
   });
 

@@ -6,8 +6,10 @@ import type { TargetOrigin } from './ports.js';
 
 /** The longest time for which events wait for a busy connection, before they ask for another. */
 const LONGEST_PATIENCE_MS = 1_000;
-/** While the process is full or others have no connection, further ones open at this distance. */
+/** While the process is full, further connections open at this distance. */
 export const FURTHER_GAP_MS = 50;
+/** This many first connections go before each further one, however slowly handshakes start. */
+export const FIRST_PER_FURTHER = 15;
 /** How long a turn lasts while its subscriber waits for something else. Turns must not pile up. */
 export const TURN_MS = 500;
 
@@ -91,6 +93,7 @@ export class Handshakes {
   /** For further connections. */
   private readonly further = new Line();
   private furtherAt = -Infinity;
+  private firstSinceFurther = Infinity;
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -208,8 +211,11 @@ export class Handshakes {
     if (!this.hasLines || !this.pace.allows(now)) return undefined;
     const { operator, tenants } = this.first;
     // In a full process, requests wait for the processor. More connections would not help them.
-    const hasTime = operator.isEmpty && tenants.isEmpty && !this.pace.isProcessFull;
-    if (!this.further.isEmpty && (hasTime || now >= this.furtherAt)) return this.further;
+    const mayGoFurther =
+      operator.isEmpty && tenants.isEmpty
+        ? !this.pace.isProcessFull || now >= this.furtherAt
+        : this.firstSinceFurther >= FIRST_PER_FURTHER;
+    if (!this.further.isEmpty && mayGoFurther) return this.further;
     if (!operator.isEmpty && (this.isOperatorNext || tenants.isEmpty)) return operator;
     return tenants.isEmpty ? undefined : tenants;
   }
@@ -219,6 +225,7 @@ export class Handshakes {
   }
 
   private grant(line: Line, now: number): Waiter {
+    this.firstSinceFurther = line === this.further ? 0 : this.firstSinceFurther + 1;
     if (line === this.further) this.furtherAt = now + FURTHER_GAP_MS;
     else this.isOperatorNext = line !== this.first.operator;
     this.pace.take(now);
