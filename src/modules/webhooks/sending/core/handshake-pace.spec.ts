@@ -1,4 +1,4 @@
-import { HandshakePace, HANDSHAKES_AT_ONCE } from './handshake-pace.js';
+import { HandshakePace, HANDSHAKES_AT_ONCE, SHORT_LINE } from './handshake-pace.js';
 
 /**
  * Five seconds of a process in which handshakes always wait. Each costs its time when its answer
@@ -45,6 +45,18 @@ describe('the pace of handshakes', () => {
 
   it('does not stop in a process that other work fills', () => {
     expect(simulate({ otherShare: 1 }).perSecond).toBe(100);
+  });
+
+  it.each([
+    [SHORT_LINE, 4],
+    [5 * SHORT_LINE, 20],
+    [1_000 * SHORT_LINE, 64],
+  ])('with %d waiting, starts %d in each long turn of a full process', (waiting, wanted) => {
+    const pace = new HandshakePace(() => 1);
+    let started = 0;
+    for (let now = 0; now < 1_000; now += 100)
+      for (; pace.allows(now, waiting); started += 1) pace.take(now);
+    expect(started).toBe(10 * wanted);
   });
 
   it('does not speed up at rest, or save up starts', () => {

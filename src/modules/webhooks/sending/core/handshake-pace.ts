@@ -8,6 +8,12 @@ const SHORTEST_GAP_MS = 0.5;
 const LONGEST_GAP_MS = 10;
 /** This many handshakes may start together after a pause. */
 export const HANDSHAKES_AT_ONCE = 4;
+/**
+ * Each waiting subscriber costs the engine time in every checkpoint. Beyond this many, that would
+ * crowd out the handshakes that end the wait, so both limits above grow with the line.
+ */
+export const SHORT_LINE = 2_000;
+const LARGEST_URGENCY = 16;
 
 /**
  * Spaces the starts of TLS handshakes so that they fill only the time that the process has left.
@@ -23,12 +29,15 @@ export class HandshakePace {
   private nextAt = -Infinity;
   private measuredAt = -Infinity;
   private hasRefused = false;
+  private urgency = 1;
 
   /** @param utilization the busy part of the event loop's time since the last call, from 0 to 1 */
   constructor(private readonly utilization: () => number) {}
 
-  /** Whether a handshake may start now. Ask only for one that waits. */
-  allows(now: number): boolean {
+  /** Whether a handshake may start now. @param waiting how many wait for one, at least 1 */
+  allows(now: number, waiting = 1): boolean {
+    this.urgency = Math.min(LARGEST_URGENCY, Math.max(1, waiting / SHORT_LINE));
+    this.gapMs = Math.min(this.gapMs, LONGEST_GAP_MS / this.urgency);
     if (now - this.measuredAt >= MEASURED_MS) this.measure(now);
     if (now < this.nextAt) this.hasRefused = true;
     return now >= this.nextAt;
@@ -36,7 +45,7 @@ export class HandshakePace {
 
   /** Counts a handshake that starts. */
   take(now: number): void {
-    const earliest = now - (HANDSHAKES_AT_ONCE - 1) * this.gapMs;
+    const earliest = now - (HANDSHAKES_AT_ONCE * this.urgency - 1) * this.gapMs;
     this.nextAt = Math.max(this.nextAt, earliest) + this.gapMs;
   }
 
@@ -53,7 +62,7 @@ export class HandshakePace {
     if (wasLimit || utilization > TARGET_UTILIZATION) {
       // Small steps, because the answers to the last starts are still on their way.
       const gapMs = this.gapMs * Math.max(0.9, Math.cbrt(utilization / TARGET_UTILIZATION));
-      this.gapMs = Math.min(LONGEST_GAP_MS, Math.max(SHORTEST_GAP_MS, gapMs));
+      this.gapMs = Math.min(LONGEST_GAP_MS / this.urgency, Math.max(SHORTEST_GAP_MS, gapMs));
     }
     this.measuredAt = now;
     this.hasRefused = false;

@@ -208,7 +208,7 @@ export class Handshakes {
 
   /** The line whose turn it is. Undefined: nobody waits, or nobody may start yet. */
   private nextLine(now: number): Line | undefined {
-    if (!this.hasLines || !this.pace.allows(now)) return undefined;
+    if (!this.hasLines || !this.pace.allows(now, this.waiting)) return undefined;
     const { operator, tenants } = this.first;
     // In a full process, requests wait for the processor. More connections would not help them.
     const mayGoFurther =
