@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { connectionsOf, modulesWithSchema } from '#platform/database/pool-sizes.js';
 import { checkDatabase, prepareDatabase } from '#platform/database/prepare-database.js';
 import { freePort } from '#platform/free-port.js';
 import { eventually } from '../../support/eventually.js';
@@ -58,15 +59,16 @@ const behindPgpool = (settings: readonly string[], work: (url: string) => Promis
   );
 
   it.each([
-    [18, []],
-    [13, ['num_init_children = 16', 'reserved_connections = 1']],
-  ])('works without them, and the pools get %d of its sessions: %j', (expected, settings) =>
-    behindPgpool(['load_balance_mode = off', ...settings], async (url) => {
-      await checkDatabase(url, keptLog());
-      const keys = { adminKey: '', encryptionKey: Buffer.alloc(32) };
-      const use = { modules: ['catalog'], database: { url }, keys };
-      const sizes = Object.values(await prepareDatabase(use, keptLog()));
-      expect(sizes.reduce((sum, size) => sum + size)).toBe(expected);
-    }),
+    [10, undefined, []],
+    [15, 48, ['num_init_children = 16', 'reserved_connections = 1']],
+  ])(
+    'works without them, and takes %d sessions if told %s: %j',
+    (expected, connections, settings) =>
+      behindPgpool(['load_balance_mode = off', ...settings], async (url) => {
+        await checkDatabase(url, keptLog());
+        const keys = { adminKey: '', encryptionKey: Buffer.alloc(32) };
+        const use = { modules: modulesWithSchema, database: { url, connections }, keys };
+        expect(connectionsOf(await prepareDatabase(use, keptLog()))).toBe(expected);
+      }),
   );
 });
