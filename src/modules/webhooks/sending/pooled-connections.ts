@@ -18,7 +18,7 @@ import {
   responseHeaderBytes,
 } from './send-limits.js';
 
-/** What all pools of a sender use. */
+/** All pools of a sender share these services. */
 export interface PoolServices {
   readonly guard: AddressGuard;
   readonly clock: Clock;
