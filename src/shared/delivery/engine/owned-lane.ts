@@ -124,13 +124,13 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return this.subscriber.wakesLanes && this.lane.floods.isEmpty;
   }
 
-  /** Whether the lane only waits for a retry, a probe or a slice. Each of them reports a change. */
+  /** Whether the lane only waits for something that reports a change, such as a retry or a slice. */
   private get onlyWaits(): boolean {
     const { checkpoints, position } = this.lane;
     if (!this.mayIdle || this.inFlight > 0 || !this.mayDeliver) return false;
     if (!checkpoints.isReviewed) return false;
     if (position.followsLive) return position.liveBound === undefined;
-    return this.subscriber.rests || this.subscriber.isDown || this.catchUp.isReading;
+    return this.subscriber.rests || this.subscriber.isStalled || this.catchUp.isReading;
   }
 
   /** Whether checkpoints and slices may skip the lane until it reports a change. */

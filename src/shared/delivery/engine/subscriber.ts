@@ -249,9 +249,14 @@ export abstract class Subscriber {
     return false;
   }
 
-  /** Whether its receiver takes no events at present. Its lanes get `progressed` when that ends. */
+  /** Whether its receiver takes no events at present. */
   get isDown(): boolean {
     return false;
+  }
+
+  /** Whether it can send nothing for now. Its lanes may idle: they get `progressed` when that ends. */
+  get isStalled(): boolean {
+    return this.isDown;
   }
 
   /**

@@ -176,3 +176,35 @@ describe.each([
     expect(gaps).toMatchObject([{ gap: { from: events, to: events + 2 } }]);
   });
 });
+
+describe('a webhook that waits long for a handshake', () => {
+  let mayConnect: boolean;
+
+  beforeEach(async () => {
+    mayConnect = false;
+    hook.origin = { id: 'o', isSecure: true, connections: () => 0, handshakeMs: () => 30 };
+    jest
+      .spyOn(hook.handshakes, 'ask')
+      .mockImplementation((_, __, now) => (mayConnect ? now : Infinity));
+    await hook.change();
+    await hook.add(2, { tenant: 'own' });
+    await hook.pass(2_000, 2);
+  });
+
+  it('costs neither reads nor time in checkpoints', async () => {
+    const review = jest.spyOn(OwnedLane.prototype, 'review');
+    hook.reads = 0;
+    await hook.pass(2_000, 5);
+    expect([hook.reads, review.mock.calls.length]).toEqual([0, 0]);
+  });
+
+  it.each(['change', 'crash'] as const)('gets all its events at its turn: %s', async (step) => {
+    for (const tenant of ['other', 'own', 'other']) await hook.add(4, { tenant });
+    await hook.pass(2_000, 2);
+    await hook[step]();
+    mayConnect = true;
+    await hook.pass(0);
+    expect(hook.accepted).toEqual([0, 1, 6, 7, 8, 9]);
+    expect(hook.store.model.lane?.fromOffset).toBeNull();
+  });
+});

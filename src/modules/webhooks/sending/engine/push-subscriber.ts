@@ -48,6 +48,8 @@ export class PushSubscriber extends Subscriber {
   private waitsForShare = false;
   /** Whether the last `hasRoom` found no room in the whole process. */
   private waitsForAdmission = false;
+  /** Whether no attempt runs, and the next one waits for its turn in `Handshakes`. */
+  private waitsForHandshake = false;
   /** Undefined until it shares its `maxInFlight` with another process. */
   private places: SharedPlaces | undefined;
   private inFlight = 0;
@@ -103,9 +105,9 @@ export class PushSubscriber extends Subscriber {
     return !this.halted && !this.gone;
   }
 
-  /** The receiver or the rate limit may delay the next attempt. */
+  /** The receiver, the rate limit or a handshake may delay the next attempt. */
   get waitsUntil(): number {
-    return this.blockedUntil(this.services.clock.monotonicMs());
+    return this.waitsForHandshake ? Infinity : this.blockedUntil(this.services.clock.monotonicMs());
   }
 
   override get maySleep(): boolean {
@@ -128,6 +130,10 @@ export class PushSubscriber extends Subscriber {
 
   override get isDown(): boolean {
     return this.breaker.state !== 'closed' || this.holdUntil > this.services.clock.monotonicMs();
+  }
+
+  override get isStalled(): boolean {
+    return this.waitsForHandshake || this.isDown;
   }
 
   /** The next owner learns of an open breaker from the rows of its lanes. */
@@ -256,6 +262,9 @@ export class PushSubscriber extends Subscriber {
       if (!waitsForRoom) this.services.handshakes.leave(this);
       this.planWake(now, mono);
     }
+    const waited = this.waitsForHandshake;
+    this.waitsForHandshake = connectAt === Infinity && this.inFlight === 0;
+    if (waited && !this.waitsForHandshake) for (const owned of this.lanes) owned.progressed();
     return sends;
   }
 

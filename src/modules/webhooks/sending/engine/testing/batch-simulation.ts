@@ -14,7 +14,7 @@ import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js'
 import type { BatchLimits } from '../../core/batch-rules.js';
 import { BatchingSubscriber } from '../batching-subscriber.js';
 import { Handshakes } from '../handshakes.js';
-import type { AttemptOutcome, DeliveryTarget, PushPolicy } from '../ports.js';
+import type { AttemptOutcome, DeliveryTarget, PushPolicy, TargetOrigin } from '../ports.js';
 import { ShareQueues } from '../share-queues.js';
 import { Admission } from '../admission.js';
 import { MemoryPlaces } from './memory-places.js';
@@ -53,6 +53,9 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   readonly inWrongForm: number[] = [];
   /** Whether new targets have an access token. */
   hasToken = false;
+  /** The server of new targets. Undefined: they open no connections. */
+  origin: TargetOrigin | undefined;
+  handshakes = new Handshakes({ monotonicMs: () => 0 });
   private passes = 0;
   private readonly taken: number[] = [];
 
@@ -130,7 +133,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       attempts: new Quota(Infinity),
       shareQueues: new ShareQueues(),
       admission: new Admission(new Quota(Infinity)),
-      handshakes: new Handshakes({ monotonicMs: () => 0 }),
+      handshakes: this.handshakes,
       places: this.places,
       accepts: { pause: undefined },
       extraAttempts: new Quota(0),
@@ -141,6 +144,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
     return {
       policy: this.policy,
       hasToken: this.hasToken,
+      origin: this.origin,
       causeOf,
       deliver: async (event) => {
         const result = await this.receive([event]);
