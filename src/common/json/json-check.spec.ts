@@ -46,6 +46,14 @@ describe('the JSON check agrees with the parser', () => {
     expect(disagreements(texts)).toEqual([]);
   });
 
+  it('on any byte at each place of a string that is longer than two words', () => {
+    const bytes = Buffer.from('"a !#[]a !#["');
+    const texts = [...bytes.keys()].flatMap((at) =>
+      Array.from({ length: 256 }, (_, byte) => spliced(bytes, at, 1, [byte])),
+    );
+    expect(disagreements(texts)).toEqual([]);
+  });
+
   it('on any sequence of tokens and parts of tokens', () => {
     const parts = [...'{}[],:"\\-+.eE019 \t\r\n\f\0\ufeff\u2028', '"a"', '"a":', 'true', 'nul'];
     const text = fc.string({ unit: fc.constantFrom(...parts, '"\\u', '"\\ud800"'), maxLength: 7 });

@@ -30,7 +30,6 @@ const LOWER_T = 0x74;
 const LOWER_U = 0x75;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
-const FIRST_NON_ASCII = 0x80;
 const LOWER_CASE_BIT = 0x20;
 const WORD_BYTES = 4;
 const NON_ASCII_BITS = 0x8080_8080 | 0;
@@ -86,20 +85,26 @@ export function stringEnd(bytes: Uint8Array, from: number, end: number): number 
   if (byteAt(bytes, from, end) !== QUOTE) return INVALID;
   const words = wordsOf(bytes);
   let at = from + 1;
+  // A stop at each byte beyond ASCII would make text in other scripts twenty times as slow.
+  let allBits = 0;
   for (;;) {
     for (const lastWord = end - WORD_BYTES; at <= lastWord; at += WORD_BYTES) {
       const word = words.getInt32(at, true);
-      const marks = escapeMarks(word) | (word & NON_ASCII_BITS);
+      allBits |= word;
+      const marks = escapeMarks(word);
       if (marks === 0) continue;
       at += firstMarked(marks);
       break;
     }
     if (at >= end) return INVALID;
     const byte = bytes[at++]!;
-    if (byte === QUOTE) return at;
-    if (byte >= FIRST_NON_ASCII) seen.nonAscii = true;
-    else if (byte < SPACE) return INVALID;
-    else if (byte === BACKSLASH && (at = escapeEnd(bytes, at, end)) === INVALID) return INVALID;
+    allBits |= byte;
+    if (byte === QUOTE) {
+      if ((allBits & NON_ASCII_BITS) !== 0) seen.nonAscii = true;
+      return at;
+    }
+    if (byte < SPACE) return INVALID;
+    if (byte === BACKSLASH && (at = escapeEnd(bytes, at, end)) === INVALID) return INVALID;
   }
 }
 

@@ -7,8 +7,9 @@
 const HIGH_BITS = 0x8080_8080 | 0;
 
 const ONES = 0x0101_0101;
-const SPACES = 0x2020_2020;
-const QUOTES = 0x2222_2222;
+/** XOR with 2 swaps the quote and the space, so quote and control characters lie below 0x21. */
+const TWOS = 0x0202_0202;
+const AFTER_SPACES = 0x2121_2121;
 const BACKSLASHES = 0x5c5c_5c5c;
 
 /** A new DataView of all bytes. */
@@ -36,7 +37,7 @@ export function wordsOf(bytes: Uint8Array): DataView {
  * @returns 0 if there are none; else the highest bit of the first one, and maybe of later bytes
  */
 export const escapeMarks = (word: number): number =>
-  ((word - SPACES) | ((word ^ QUOTES) - ONES) | ((word ^ BACKSLASHES) - ONES)) & ~word & HIGH_BITS;
+  (((word ^ TWOS) - AFTER_SPACES) | ((word ^ BACKSLASHES) - ONES)) & ~word & HIGH_BITS;
 
 /** The index of the first marked byte in a word. @param marks not 0 */
 export const firstMarked = (marks: number): number => (31 - Math.clz32(marks & (~marks + 1))) >> 3;

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 
+import { collectGarbage } from '#common/health/garbage.js';
 import { ChunkCache, FRESH_MS, type Chunk } from './chunk-cache.js';
 
 const chunk = (from: number, next: number, bytes = 10): Chunk => ({
@@ -55,6 +56,24 @@ describe('the chunk cache', () => {
     expect(a.find(0)).toBeDefined();
     expect(b.find(0)).toBeUndefined();
     expect(cache.heldBytes).toBe(20);
+  });
+
+  it('lets a collection of the young generation free the chunks that have left', () => {
+    const [count, bytes] = [100, 100_000];
+    // V8 frees buffers in the background, and finishes that before its next collection.
+    const buffersAfter = (part: 'young' | 'all'): number => {
+      for (let round = 0; round < 2; round += 1) collectGarbage(part);
+      return process.memoryUsage().arrayBuffers;
+    };
+    const cache = new ChunkCache(Infinity);
+    const chunks = cache.partition();
+    const before = buffersAfter('all');
+    for (let from = 0; from < count; from += 1) {
+      const read = { ...chunk(from, from + 1, bytes), response: Buffer.alloc(bytes) };
+      chunks.add(read);
+      chunks.pass(read, () => false);
+    }
+    expect(buffersAfter('young') - before).toBeLessThan(cache.heldBytes + (count * bytes) / 4);
   });
 
   it('counts the bytes after an offset', () => {

@@ -25,6 +25,19 @@ export const FRESH_MS = 25_000;
 export const PASSED_BYTES = 1024 * 1024;
 
 /**
+ * A chunk's place in the cache, which is emptied when the chunk leaves. A Map often replaces its
+ * table, and V8 frees a former table only in a full collection. With chunks as keys, those tables
+ * would keep each of Kafka's responses until then (ADR 307).
+ */
+interface Slot {
+  chunk: Chunk;
+  readonly owner: PartitionChunks;
+  readonly addedAt: number;
+}
+
+const RELEASED: Chunk = { from: 0, next: 0, records: [], leaderEpoch: -1, bytes: 0 };
+
+/**
  * Caches chunks of all partitions up to a size and for `FRESH_MS`, and evicts the least recently
  * used first. Readers of one partition share them, so records are fetched once.
  *
@@ -33,10 +46,10 @@ export const PASSED_BYTES = 1024 * 1024;
  */
 export class ChunkCache {
   /** The least recently used chunk is first. */
-  private readonly owners = new Map<Chunk, PartitionChunks>();
+  private readonly slots = new Set<Slot>();
   heldBytes = 0;
   /** Chunks that a reader has read to their end, in that order. Each tells whether it is needed. */
-  private readonly passed = new Map<Chunk, (chunk: Chunk) => boolean>();
+  private readonly passed = new Map<Slot, (chunk: Chunk) => boolean>();
   private passedBytes = 0;
 
   /** @param now monotonic milliseconds */
@@ -50,87 +63,87 @@ export class ChunkCache {
   }
 
   /** @internal */
-  touch(chunk: Chunk, owner: PartitionChunks): void {
-    if (this.owners.delete(chunk)) this.heldBytes -= chunk.bytes;
-    this.owners.set(chunk, owner);
-    this.heldBytes += chunk.bytes;
-    for (const [oldest, holder] of this.owners) {
-      if (oldest === chunk) break;
+  isExpired({ addedAt }: Slot): boolean {
+    return this.now() - addedAt > FRESH_MS;
+  }
+
+  /** @internal */
+  touch(slot: Slot): void {
+    if (!this.slots.delete(slot)) this.heldBytes += slot.chunk.bytes;
+    this.slots.add(slot);
+    for (const oldest of this.slots) {
+      if (oldest === slot) break;
       // The reader for which an expired chunk was kept may never come for it.
-      if (this.heldBytes <= this.maxBytes && !holder.isExpired(oldest)) break;
-      holder.remove(oldest);
+      if (this.heldBytes <= this.maxBytes && !this.isExpired(oldest)) break;
+      oldest.owner.remove(oldest);
     }
   }
 
   /** @internal */
-  pass(chunk: Chunk, isNeeded: (chunk: Chunk) => boolean): void {
-    if (this.passed.has(chunk) || !this.owners.has(chunk)) return;
-    this.passed.set(chunk, isNeeded);
-    this.passedBytes += chunk.bytes;
+  pass(slot: Slot, isNeeded: (chunk: Chunk) => boolean): void {
+    if (this.passed.has(slot)) return;
+    this.passed.set(slot, isNeeded);
+    this.passedBytes += slot.chunk.bytes;
     for (const [oldest, isStillNeeded] of this.passed) {
       if (this.passedBytes <= PASSED_BYTES) break;
       this.passed.delete(oldest);
-      this.passedBytes -= oldest.bytes;
+      this.passedBytes -= oldest.chunk.bytes;
       // The reader that needs it will pass it again.
-      if (!isStillNeeded(oldest)) this.owners.get(oldest)?.remove(oldest);
+      if (!isStillNeeded(oldest.chunk)) oldest.owner.remove(oldest);
     }
   }
 
   /** @internal */
-  release(chunk: Chunk): void {
-    if (this.owners.delete(chunk)) this.heldBytes -= chunk.bytes;
-    if (this.passed.delete(chunk)) this.passedBytes -= chunk.bytes;
+  release(slot: Slot): void {
+    if (this.slots.delete(slot)) this.heldBytes -= slot.chunk.bytes;
+    if (this.passed.delete(slot)) this.passedBytes -= slot.chunk.bytes;
+    slot.chunk = RELEASED;
   }
 }
 
 /** The cached chunks of one partition. */
 export class PartitionChunks {
   /** Sorted by `from`. */
-  private chunks: Chunk[] = [];
-  private readonly addedAt = new WeakMap<Chunk, number>();
+  private slots: Slot[] = [];
 
   constructor(private readonly cache: ChunkCache) {}
 
   /** Returns the chunk that contains `offset`. */
   find(offset: number): Chunk | undefined {
-    const chunk = this.chunks[this.lastFrom(offset)];
-    if (chunk === undefined || chunk.next <= offset) return undefined;
-    if (this.isExpired(chunk)) {
-      this.remove(chunk);
+    const slot = this.slots[this.lastFrom(offset)];
+    if (slot === undefined || slot.chunk.next <= offset) return undefined;
+    if (this.cache.isExpired(slot)) {
+      this.remove(slot);
       return undefined;
     }
-    this.cache.touch(chunk, this);
-    return chunk;
-  }
-
-  /** Whether one of these chunks is too old to be used. */
-  isExpired(chunk: Chunk): boolean {
-    return this.cache.now() - this.addedAt.get(chunk)! > FRESH_MS;
+    this.cache.touch(slot);
+    return slot.chunk;
   }
 
   add(chunk: Chunk): void {
     if (chunk.next <= chunk.from) return;
     const at = this.lastFrom(chunk.from);
-    const known = this.chunks[at];
-    if (known?.from === chunk.from) {
-      if (known.next >= chunk.next) return;
+    const known = this.slots[at];
+    const slot = { chunk, owner: this, addedAt: this.cache.now() };
+    if (known?.chunk.from === chunk.from) {
+      if (known.chunk.next >= chunk.next) return;
       this.cache.release(known);
-      this.chunks[at] = chunk;
-    } else this.chunks.splice(at + 1, 0, chunk);
-    this.addedAt.set(chunk, this.cache.now());
-    this.cache.touch(chunk, this);
+      this.slots[at] = slot;
+    } else this.slots.splice(at + 1, 0, slot);
+    this.cache.touch(slot);
   }
 
   /** A reader has read the chunk to its end. @param isNeeded is asked later, before it leaves */
   pass(chunk: Chunk, isNeeded: (chunk: Chunk) => boolean): void {
-    this.cache.pass(chunk, isNeeded);
+    const slot = this.slots[this.lastFrom(chunk.from)];
+    if (slot?.chunk === chunk) this.cache.pass(slot, isNeeded);
   }
 
   /** Size of the chunks that begin at or after `offset`. */
   bytesAfter(offset: number): number {
     let bytes = 0;
-    for (let at = this.chunks.length - 1; at >= 0; at -= 1) {
-      const chunk = this.chunks[at];
+    for (let at = this.slots.length - 1; at >= 0; at -= 1) {
+      const chunk = this.slots[at]?.chunk;
       if (chunk === undefined || chunk.from < offset) break;
       bytes += chunk.bytes;
     }
@@ -138,23 +151,24 @@ export class PartitionChunks {
   }
 
   clear(): void {
-    for (const chunk of this.chunks) this.cache.release(chunk);
-    this.chunks = [];
+    for (const slot of this.slots) this.cache.release(slot);
+    this.slots = [];
   }
 
-  remove(chunk: Chunk): void {
-    this.cache.release(chunk);
-    const at = this.lastFrom(chunk.from);
-    if (this.chunks[at] === chunk) this.chunks.splice(at, 1);
+  /** @internal */
+  remove(slot: Slot): void {
+    const at = this.lastFrom(slot.chunk.from);
+    if (this.slots[at] === slot) this.slots.splice(at, 1);
+    this.cache.release(slot);
   }
 
   /** Index of the last chunk with `from` <= `offset`; -1: none. */
   private lastFrom(offset: number): number {
     let low = 0;
-    let high = this.chunks.length;
+    let high = this.slots.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.chunks[middle]?.from ?? Infinity) <= offset) low = middle + 1;
+      if ((this.slots[middle]?.chunk.from ?? Infinity) <= offset) low = middle + 1;
       else high = middle;
     }
     return low - 1;
