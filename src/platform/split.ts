@@ -46,7 +46,8 @@ async function start(
   stopping: AbortSignal,
   envFile?: EnvFile,
 ): Promise<void> {
-  running.platform = startPlatform(requested, logger, stopping);
+  const database = { ...requested.database, isSplit: true };
+  running.platform = startPlatform({ ...requested, database }, logger, stopping);
   const { settings } = await running.platform;
   await startModules(settings, logger);
   const modules = running.modules.toSorted((one, other) => one.module.localeCompare(other.module));

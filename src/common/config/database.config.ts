@@ -20,6 +20,8 @@ export interface DatabaseSettings {
   readonly url: string;
   /** The connections that all modules together may open; undefined: the platform chooses. */
   readonly connections?: number;
+  /** Set by `start:split`, whose modules cannot share connections. */
+  readonly isSplit?: boolean;
   /** The codes of refused starts, with which modules give up the rows of another database. */
   readonly abandoned?: readonly string[];
   /** The name under which the operator declares that the database was restored on purpose. */

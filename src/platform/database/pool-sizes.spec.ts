@@ -59,4 +59,11 @@ describe('the pools of a process', () => {
     expect(() => planOf({ allowedToUser: 2, ...queues })).toThrow('needs 3');
     expect(() => planOf({ wanted: 13, ...queues })).toThrow('at least 14 unless one process');
   });
+
+  it('refuse a process per module where only shared connections would fit', () => {
+    const isSplit = true;
+    expect(() => planOf({ allowed: 13, isSplit })).toThrow('needs 14 with a process per module');
+    expect(() => planOf({ wanted: 13, isSplit })).toThrow('at least 14 unless one process');
+    expect(() => planOf({ allowed: 14, isSplit })).not.toThrow();
+  });
 });

@@ -52,6 +52,8 @@ export interface ConnectionLimits {
   readonly allowedToUser: number | null;
   /** The modules of this process. */
   readonly modules: readonly string[];
+  /** Whether this process starts another one for each of them. */
+  readonly isSplit?: boolean | undefined;
   readonly isPooled: boolean;
 }
 
@@ -74,12 +76,17 @@ export const roomOf = ({ allowed, allowedToUser, isPooled, wanted }: ConnectionL
 
 /** @throws StartRefused */
 function requireEnough(limits: ConnectionLimits, modules: number): void {
-  const needed = Math.min(modules + SPARE_CONNECTIONS, MIN_DATABASE_CONNECTIONS);
+  const { isSplit = false, wanted = Infinity } = limits;
+  // Each process keeps a connection for its polls, and sees only its own needs.
+  const needed = Math.min(
+    modules + SPARE_CONNECTIONS,
+    isSplit ? Infinity : MIN_DATABASE_CONNECTIONS,
+  );
   if (roomOf(limits) < needed)
     throw new StartRefused(
-      `Postgres allows the user of DATABASE_URL ${roomOf(limits)} connections, and Millrace needs ${needed}. Raise max_connections, the CONNECTION LIMIT or Pgpool-II's num_init_children.`,
+      `Postgres allows the user of DATABASE_URL ${roomOf(limits)} connections, and Millrace needs ${needed}${isSplit ? ' with a process per module' : ''}. Raise max_connections, the CONNECTION LIMIT or Pgpool-II's num_init_children.`,
     );
-  if ((limits.wanted ?? Infinity) < LEAST_FOR_ALL && modules < modulesWithSchema.length)
+  if (wanted < LEAST_FOR_ALL && (isSplit || modules < modulesWithSchema.length))
     throw new StartRefused(
       `MILLRACE_DATABASE_CONNECTIONS must be at least ${LEAST_FOR_ALL} unless one process runs all modules, because processes cannot share a connection.`,
     );

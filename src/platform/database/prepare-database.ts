@@ -156,16 +156,17 @@ export function prepareDatabase(
   retired: readonly string[] = [],
 ): Promise<PoolPlan> {
   const { modules } = settings;
-  const { url: databaseUrl, connections: wanted } = settings.database;
+  const { url: databaseUrl, connections: wanted, isSplit } = settings.database;
   return whenAvailable(databaseUrl, log, async (session) => {
-    const limits = { ...(await allowedConnections(session)), wanted, modules };
+    const limits = { ...(await allowedConnections(session)), wanted, modules, isSplit };
     const pools = planPools(limits);
     const [allowed, used] = [roomOf(limits), connectionsOf(pools)];
     if (wanted !== undefined && wanted > allowed)
       log.warn(
         `MILLRACE_DATABASE_CONNECTIONS is ${wanted}, but Postgres allows ${allowed}. Millrace stays within ${allowed}.`,
       );
-    if (2 * used > allowed && modulesWithSchema.every((module) => modules.includes(module)))
+    const runsAll = !isSplit && modulesWithSchema.every((module) => modules.includes(module));
+    if (runsAll && 2 * used > allowed)
       log.warn(
         `Postgres allows ${allowed} connections, and this process opens up to ${used}. A second instance does not fit, so stop this one before an update starts the next: see docs/configuration.md#connections.`,
       );
