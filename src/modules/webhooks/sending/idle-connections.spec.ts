@@ -9,7 +9,7 @@ function reusedOf(capacity: number, origins: readonly string[]): readonly string
       idle.delete(connection);
       open.delete(origin);
     };
-    const connection = open.get(origin) ?? { carried: 0, slot: -1, retire };
+    const connection = open.get(origin) ?? { carried: 0, weight: 1, slot: -1, retire };
     open.set(origin, connection);
     idle.delete(connection);
     connection.carried += 1;

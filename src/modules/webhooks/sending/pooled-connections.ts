@@ -9,6 +9,7 @@ import type { Clock } from '#common/time/clock.js';
 import type { Post, SharedConnection } from './attempt.js';
 import type { IdleConnection, IdleConnections } from './idle-connections.js';
 import {
+  bodyBytesPerPlace,
   connectionLifetimeMs,
   idlePlainConnectionMs,
   keepAliveMarginMs,
@@ -33,6 +34,7 @@ export interface PoolServices {
  */
 class PooledConnection extends Client implements SharedConnection, IdleConnection {
   carried = 0;
+  weight = 1;
   slot = -1;
   hadLongBeenIdle = false;
   /** Undefined while it connects. */
@@ -67,6 +69,9 @@ class PooledConnection extends Client implements SharedConnection, IdleConnectio
     const { clock, idle } = this.pool.services;
     const now = clock.monotonicMs();
     idle.delete(this);
+    // A receiver may have answered earlier requests without reading them.
+    const bytes = post.body.length + (this.socket?.writableLength ?? 0);
+    this.weight = Math.max(this.weight, 1 + Math.floor(bytes / bodyBytesPerPlace));
     this.hadLongBeenIdle = now - this.idleSince >= longIdleMs;
     post.attempt.useConnection(this);
     const isLast = now - this.connectedAt >= connectionLifetimeMs;

@@ -22,6 +22,12 @@ export const longestIdleConnectionMs = 230_000;
  */
 export const idlePlainConnectionMs = 4_000;
 
+/**
+ * Until a TLS connection closes, Node keeps up to two buffers as large as its largest request. So
+ * each time this many bytes of that request take another 64 KiB place among the idle connections.
+ */
+export const bodyBytesPerPlace = 32 * 1_024;
+
 /** An idle connection is closed this long before the time that the receiver has announced. */
 export const keepAliveMarginMs = 1_000;
 

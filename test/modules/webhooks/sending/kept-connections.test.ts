@@ -1,6 +1,7 @@
 import { jest } from '@jest/globals';
 import { Socket } from 'node:net';
 
+import { EventData } from '#common/events/event-data.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { NameLookupTimedOut } from '#common/net/name-resolver.js';
 import { IdleConnections } from '#modules/webhooks/sending/idle-connections.js';
@@ -8,7 +9,7 @@ import { connectionLifetimeMs, longIdleMs } from '#modules/webhooks/sending/send
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { eventually } from '../../../support/eventually.js';
 import { misbehave, Receiver } from '../../../support/receiver.js';
-import { nameChecks, outgoing, targetAt } from './sending-harness.js';
+import { event, nameChecks, outgoing, targetAt } from './sending-harness.js';
 
 describe('a kept connection', () => {
   let nowMs: number;
@@ -70,6 +71,15 @@ describe('a kept connection', () => {
     await until(() => receiver.openConnections, 3);
     await send();
     expect(receiver.connections).toBe(6);
+  });
+
+  it('takes more of the budget after a large request, and is then the first to go', async () => {
+    const data = EventData.received(Buffer.from(`"${'x'.repeat(70_000)}"`), 'application/json');
+    await sender.send({ target: target(), event: outgoing({ ...event, data }) });
+    await send();
+    expect(receiver.connections).toBe(1);
+    for (const host of ['a', 'b', 'a', 'b']) await send(50, `${host}.test`);
+    expect([receiver.connections, sender.originOf(target()).connections()]).toEqual([3, 0]);
   });
 
   it('is known to the engine as soon as its attempt has ended, also if the receiver closes it', async () => {
