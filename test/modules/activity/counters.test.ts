@@ -111,6 +111,20 @@ describe('counters', () => {
     expect(await totals(app.client, `topic=${topic.name}`)).toEqual([7, 0]);
   });
 
+  it('spread the events of an outage of Kafka over its minutes', async () => {
+    const topic = await app.createTopic();
+    await sampleTopics();
+    // The backlog was sampled a moment ago, but the topics last ten minutes ago.
+    await sampleMinute();
+    await database.query(`UPDATE topic_sample SET at = at - 86400000`);
+    app.app.get(SampleTopics)['sampledAt'] -= 600_000;
+    await produce(topic, 100);
+    await sampleTopics();
+    const published = (await series(app.client, `topic=${topic.name}`)).map((at) => at.published);
+    expect(published.reduce((sum, each) => sum + each)).toBe(100);
+    expect(Math.max(...published)).toBeLessThanOrEqual(11);
+  });
+
   it('show each key only what it may see', async () => {
     const [one, two] = await Promise.all([app.createTopic(), app.createTopic()]);
     const blue = subscribe(app, one, { tenant: 'blue', status: 'paused' });

@@ -1,14 +1,16 @@
+import { jest } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, Socket, type AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
-import type { ClientBase } from 'pg';
+import { DatabaseError, type ClientBase } from 'pg';
 import { ConnectionPool, type ConnectionPoolConfig } from '#common/database/connection-pool.js';
 import {
   DatabaseBusy,
   DatabaseReadOnly,
   meansDatabaseUnavailable,
 } from '#common/database/database.errors.js';
-import { configureSession } from '#common/database/session.js';
+import { configureSession, TimelyClient } from '#common/database/session.js';
+import { SharedConnections } from '#common/database/shared-connections.js';
 import { eventually } from '../../support/eventually.js';
 
 const borrow = (pool: ConnectionPool) =>
@@ -103,5 +105,29 @@ describe('a pool of one connection', () => {
       () => borrow(pool).then((lent) => lent.release(), Boolean),
       (failed) => !failed,
     );
+  });
+});
+
+describe('shared connections', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  it('ask a full server only once a second, while one of them is idle', async () => {
+    const connectionString = process.env['MILLRACE_TEST_DATABASE_URL'];
+    const [red, blue] = [1, 2].map(() => ({ connectionString, onLost() {} }));
+    const connections = new SharedConnections();
+    const use = async (borrower = red!) =>
+      connections.release(await connections.take(borrower, Infinity), borrower);
+    await use();
+    const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+    const full = Object.assign(new DatabaseError('too many clients', 0, 'error'), {
+      code: '53300',
+    });
+    const connect = jest.spyOn(TimelyClient.prototype, 'connect').mockRejectedValue(full as never);
+    for (const borrower of [blue, red, blue]) await use(borrower);
+    const asked = connect.mock.calls.length;
+    now.mockReturnValue(1_000);
+    await use();
+    connections.retire();
+    expect([asked, connect.mock.calls.length]).toEqual([1, 2]);
   });
 });

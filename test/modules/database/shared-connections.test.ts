@@ -103,6 +103,14 @@ describe('three modules that share two connections', () => {
       expect(await ask('blue', 'SELECT text AS value FROM notes')).toBe('blue');
     }));
 
+  it('get no connection that Postgres is ending', () =>
+    onOneConnection(async () => {
+      const ending = source('red').query('SELECT pg_terminate_backend(pg_backend_pid())');
+      const next = ask('blue', 'SELECT text AS value FROM notes');
+      await expect(ending).rejects.toMatchObject({ code: '57P01' });
+      expect(await next).toBe('blue');
+    }));
+
   it("do not wait behind another one's backlog", async () => {
     const served: string[] = [];
     const callers = [...Array.from({ length: 20 }, () => 'red'), 'blue'];

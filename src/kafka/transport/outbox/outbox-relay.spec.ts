@@ -1,26 +1,23 @@
-import { Acknowledgements } from './outbox-relay.js';
+import { jest } from '@jest/globals';
+import { Logger } from '@nestjs/common';
+import { OutboxRelay, type RelayParts } from './outbox-relay.js';
 
-const NEVER_MS = 600_000;
+describe('a failing relay that stops', () => {
+  beforeAll(() => Logger.overrideLogger(false));
+  afterEach(() => jest.restoreAllMocks());
 
-describe('acknowledgements', () => {
-  it('reach all callers that wait for a row', async () => {
-    const acknowledgements = new Acknowledgements();
-    const waiting = [
-      acknowledgements.waitFor(['1', '2'], NEVER_MS),
-      acknowledgements.waitFor(['2'], NEVER_MS),
-    ];
-    expect(acknowledgements.awaited).toEqual(['1', '2']);
-    acknowledgements.settle(['1', '2', '3']);
-    await Promise.all(waiting);
-    expect(acknowledgements.awaited).toEqual([]);
-  });
-
-  it('reach a caller although another one has given up', async () => {
-    const acknowledgements = new Acknowledgements();
-    const patient = acknowledgements.waitFor(['1'], NEVER_MS);
-    await acknowledgements.waitFor(['1'], 1);
-    expect(acknowledgements.awaited).toEqual(['1']);
-    acknowledgements.settle(['1']);
-    await patient;
+  it.each([
+    ['tries once more after a short failure', 1_000, 1],
+    ['takes no turn at the connections if it is stuck', 6_000, 0],
+  ])('%s', async (_, failingMs, attempts) => {
+    jest.spyOn(performance, 'now').mockReturnValue(failingMs);
+    const transaction = jest.fn(() => Promise.reject(new Error('Kafka is away')));
+    const dataSource = { driver: {}, manager: { query: async () => [{}] }, transaction };
+    const parts: unknown = { dataSource, producer: { close() {} } };
+    const relay = new OutboxRelay(parts as RelayParts);
+    relay['failingSince'] = 0;
+    relay.start();
+    await relay.stop();
+    expect(transaction).toHaveBeenCalledTimes(attempts);
   });
 });
