@@ -1,6 +1,7 @@
 import { jest } from '@jest/globals';
 import { Socket } from 'node:net';
 
+import { plainEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { NameLookupTimedOut } from '#common/net/name-resolver.js';
@@ -75,7 +76,7 @@ describe('a kept connection', () => {
 
   it('takes more of the budget after a large request, and is then the first to go', async () => {
     const data = EventData.received(Buffer.from(`"${'x'.repeat(70_000)}"`), 'application/json');
-    await sender.send({ target: target(), event: outgoing({ ...event, data }) });
+    await sender.send({ target: target(), event: outgoing({ ...plainEvent(event), data }) });
     await send();
     expect(receiver.connections).toBe(1);
     for (const host of ['a', 'b', 'a', 'b']) await send(50, `${host}.test`);
