@@ -24,7 +24,7 @@ export interface CatchUpLane extends DecodingLane {
     readonly rests: boolean;
     /** The monotonic time before which no attempt may start. It may lie in the past. */
     readonly waitsUntil: number;
-    readonly isStalled: boolean;
+    readonly sendsNothing: boolean;
     pump(): void;
   };
   /** Whether its position may lag while its tenant has no events. */
@@ -89,7 +89,7 @@ export class CatchUp implements BehindLane {
       return this.ask((signal) => this.decoding.ask(signal));
     }
     this.leave();
-    if (offset > position.nextOffset && !(subscriber.isStalled && this.mayLag)) {
+    if (offset > position.nextOffset && !(subscriber.sendsNothing && this.mayLag)) {
       this.passTo(offset);
       // The caller may be in the middle of an outcome or a checkpoint.
       queueMicrotask(() => subscriber.pump());
@@ -97,7 +97,7 @@ export class CatchUp implements BehindLane {
     if (this.mayRejoin()) {
       lane.rejoin(owner.liveOffset);
       owner.laneChanged(lane.subscriptionUid);
-    } else if (subscriber.isStalled) {
+    } else if (subscriber.sendsNothing) {
       this.empty = { from: position.nextOffset, until: Infinity };
       this.reader.watch(this);
     }

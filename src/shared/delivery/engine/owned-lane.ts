@@ -130,7 +130,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (!this.mayIdle || this.inFlight > 0 || !this.mayDeliver) return false;
     if (!checkpoints.isReviewed) return false;
     if (position.followsLive) return position.liveBound === undefined;
-    return this.subscriber.rests || this.subscriber.isStalled || this.catchUp.isReading;
+    return this.subscriber.rests || this.subscriber.sendsNothing || this.catchUp.isReading;
   }
 
   /** Whether checkpoints and slices may skip the lane until it reports a change. */

@@ -255,7 +255,7 @@ export abstract class Subscriber {
   }
 
   /** Whether it can send nothing for now. Its lanes may idle: they get `progressed` when that ends. */
-  get isStalled(): boolean {
+  get sendsNothing(): boolean {
     return this.isDown;
   }
 

@@ -132,7 +132,7 @@ export class PushSubscriber extends Subscriber {
     return this.breaker.state !== 'closed' || this.holdUntil > this.services.clock.monotonicMs();
   }
 
-  override get isStalled(): boolean {
+  override get sendsNothing(): boolean {
     return this.waitsForHandshake || this.isDown;
   }
 
