@@ -59,9 +59,9 @@ class Trial {
     const done = new AbortController();
     const publishMs = this.unrelatedPublishes(done.signal);
     await times(count / 100, () => this.#publish('orders', 100, customerOf));
-    const { lastAt, connections } = await this.nginx.arrivalOf(count, PATIENCE_MS);
+    const { events, lastAt, connections } = await this.nginx.arrivalOf(count, PATIENCE_MS);
     done.abort();
-    return { rate: (count * 1000) / (lastAt - began), connections, publishMs: await publishMs };
+    return { rate: (events * 1000) / (lastAt - began), connections, publishMs: await publishMs };
   }
 
   /** @returns the application's processor time for an event, and the share that opened a connection */

@@ -52,19 +52,26 @@ export class Nginx {
     await this.#run();
   }
 
-  /** Waits for this many different events. @returns the last one's Unix ms, and the new connections */
+  /**
+   * Waits for this many different events. If some stay away, it says so and sets the exit code.
+   * @returns how many came, the last one's Unix ms, and the new connections
+   */
   async arrivalOf(count, patienceMs) {
     const arrived = { lastAt: 0, connections: 0 };
     const ids = new Set();
-    for (const end = Date.now() + patienceMs; ids.size < count; await pause(200)) {
-      if (Date.now() > end) throw new Error(`Only ${ids.size} of ${count} events have arrived.`);
+    const end = Date.now() + patienceMs;
+    for (; ids.size < count && Date.now() < end; await pause(200)) {
       for (const [seconds, nth, id] of await this.#newLines()) {
         if (nth === '1') arrived.connections += 1;
         if (!ids.has(id)) arrived.lastAt = seconds * 1000;
         ids.add(id);
       }
     }
-    return arrived;
+    if (ids.size < count) {
+      console.log(`STOPPED. Only ${ids.size} of ${count} events came in ${patienceMs / 1000} s.`);
+      process.exitCode = 1;
+    }
+    return { ...arrived, events: ids.size };
   }
 
   async remove() {
