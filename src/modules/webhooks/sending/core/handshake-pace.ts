@@ -9,8 +9,8 @@ const LONGEST_GAP_MS = 10;
 /** This many handshakes may start together after a pause. */
 export const HANDSHAKES_AT_ONCE = 4;
 /**
- * Each waiting subscriber costs the engine time in every checkpoint. Beyond this many, that would
- * crowd out the handshakes that end the wait, so both limits above grow with the line.
+ * Each waiting subscriber takes memory, and its events take time to read. Beyond this many, that work
+ * would crowd out the handshakes that end the wait, so both limits above grow with the line.
  */
 export const SHORT_LINE = 2_000;
 const LARGEST_URGENCY = 16;
