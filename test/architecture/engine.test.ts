@@ -13,10 +13,11 @@ const HALVES = [
   'src/modules/webhooks/sending',
 ];
 const page = readFileSync(resolve(root, 'docs/design/engine.md'), 'utf8');
+const isProduction = ({ path }: Source): boolean => !/\.spec\.ts$|\/testing\//.test(path);
 const sources = readSources(
   root,
   ...HALVES.flatMap((half) => [`${half}/core`, `${half}/engine`]),
-).filter(({ path }) => !/\.spec\.ts$|\/testing\//.test(path));
+).filter(isProduction);
 
 const found = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, match]) => match!);
@@ -80,6 +81,10 @@ function writersIn(among: readonly Source[]): Record<string, string[]> {
   return Object.fromEntries(writers.filter(([, files]) => files.length > 0));
 }
 
+/** The shared files that compare a subscription's kind with a name. */
+const namingKinds = (among: readonly Source[]): string[] =>
+  among.filter(({ text }) => /\bkind [!=]== '(queue|webhook)'/.test(text)).map(({ path }) => path);
+
 /** Each `Class.member` that the engine does not declare. */
 function unknownNames(text: string): string[] {
   const declares = (code: string, member: string): boolean =>
@@ -103,6 +108,12 @@ describe('the delivery engine', () => {
 
   it("writes a delivery's fields only in the listed files", () => {
     expect(writersIn(sources)).toEqual(WRITERS);
+  });
+
+  it('asks a kind what it does, and never for its name', () => {
+    const shared = readSources(root, HALVES[0]!).filter(isProduction);
+    expect(namingKinds(shared)).toEqual([]);
+    expect(namingKinds([{ path: 'a.ts', text: "state.kind !== 'queue'" }])).toEqual(['a.ts']);
   });
 
   it('is found out when a part uses a later one, or another file writes', () => {

@@ -5,12 +5,12 @@ import type { DeliveryRequests, KindRequests } from '#kafka/contracts/delivery-r
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Progress } from '#shared/subscriptions/domain/progress.js';
 import type { KindOptions } from '#shared/subscriptions/subscription-kit.module.js';
-import type { DeliveryLimits, CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
+import type { DeliveryLimits, DeliveryEngine } from './engine/delivery-engine.js';
 import type { DeliveryPolicies } from './engine/ports.js';
+import type { DeliveryKind } from './engine/subscriber.js';
 
 /** Runs the subscribers of a kind. */
-export interface DeliveryMode {
-  readonly createSubscriber: CreateSubscriber;
+export interface DeliveryMode extends DeliveryKind {
   /** Called once, before the engine starts. */
   watch(engine: DeliveryEngine): void;
   /** Called after the engine has stopped. */

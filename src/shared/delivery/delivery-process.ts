@@ -78,7 +78,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       delayedRows,
       buckets,
       subscriptions,
-      createSubscriber: mode.createSubscriber,
+      kind: mode,
       decoder,
       decodingListener,
       clock,

@@ -21,8 +21,6 @@ export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
   readonly maxOutstanding: number;
   /** How long the results of acks are kept; null or undefined: not at all. */
   readonly resultSeconds?: number | null;
-  /** Whether the queue has an `outcomeTopic`. */
-  readonly hasOutcomes?: boolean;
   /** Whether a tenant is deleted. Its events are still delivered, but their results are not kept. */
   readonly isDeleted?: (tenant: string) => boolean;
 }
@@ -61,6 +59,7 @@ export function queuePolicy(
     maxDeliveries: settings.maxDeliveries ?? Infinity,
     allowsPrefetch: !hasLimits(settings) && !settings.maxPerSecond,
     keepsDueTimes: true,
+    hasUniqueJobs: true,
     leaseMs: settings.leaseSeconds * 1_000,
     delayMsOf: (event) => delayMsOf(event, settings, retentionSeconds()),
     maxOutstanding: settings.maxOutstanding,

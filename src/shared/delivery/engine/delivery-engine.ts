@@ -36,7 +36,7 @@ import { partitionCounts } from './partition-counts.js';
 import { PartitionOwner, type Ownership } from './partition-owner.js';
 import type { Decoder, DecodingListener, DeliveryLog, SubscriptionSource } from './ports.js';
 import { RecordLoader } from './record-loader.js';
-import type { Subscriber, SubscriberServices } from './subscriber.js';
+import type { DeliveryKind, Subscriber, SubscriberServices } from './subscriber.js';
 import { TopicSubscribers } from './topic-subscribers.js';
 
 /** Limits of one engine. */
@@ -61,12 +61,6 @@ export const defaultDeliveryLimits: DeliveryLimits = {
   wakesPerSecond: 2_000,
 };
 
-/** Creates the `Subscriber` of a delivery kind for one subscription. */
-export type CreateSubscriber = (
-  state: SubscriptionState,
-  services: SubscriberServices,
-) => Subscriber;
-
 /** Dependencies of an engine. */
 export interface DeliveryEngineOptions {
   readonly groupId: string;
@@ -75,7 +69,7 @@ export interface DeliveryEngineOptions {
   readonly delayedRows: SubscriberServices['delayedRows'];
   readonly buckets: SubscriberServices['buckets'];
   readonly subscriptions: SubscriptionSource;
-  readonly createSubscriber: CreateSubscriber;
+  readonly kind: DeliveryKind;
   readonly decoder: Decoder;
   readonly decodingListener: DecodingListener;
   readonly clock: Clock;
@@ -141,7 +135,10 @@ export class DeliveryEngine implements PartitionGroupListener {
   constructor(private readonly options: DeliveryEngineOptions) {
     const { store, eventLog, log } = options;
     this.limits = options.limits ?? defaultDeliveryLimits;
-    this.known = new KnownSubscriptions((state) => options.createSubscriber(state, this.services));
+    const { kind } = options;
+    this.known = new KnownSubscriptions(kind.isPulled, (state) =>
+      kind.createSubscriber(state, this.services),
+    );
     this.checkpointers = new Checkpointers({
       ...options,
       onFenced: (owner) => this.onFenced(owner),

@@ -9,7 +9,12 @@ import { oneOwnerSetting } from '#shared/subscriptions/domain/one-owner.js';
 import { newestRevision } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Definition } from '../core/sleeping-lane.js';
 import type { LaneOwner } from './lane-owner.js';
-import type { Subscriber } from './subscriber.js';
+import type { DeliveryKind, Subscriber } from './subscriber.js';
+
+/** What a known subscription needs from the `DeliveryKind` that serves it. */
+export interface SubscriberSource extends Pick<DeliveryKind, 'isPulled'> {
+  wake(known: KnownSubscription): Subscriber;
+}
 
 /** A subscription's definition. It has a subscriber only while it needs one (ADR 262). */
 export class KnownSubscription {
@@ -22,22 +27,28 @@ export class KnownSubscription {
 
   constructor(
     public state: SubscriptionState,
-    private readonly wake: (known: KnownSubscription) => Subscriber,
+    readonly kind: SubscriberSource,
   ) {}
 
   /** Wakes the subscriber if it sleeps. */
   get subscriber(): Subscriber {
     this.isUsed = true;
-    return (this.awake ??= this.wake(this));
+    return (this.awake ??= this.kind.wake(this));
   }
 
   get filters(): SubscriptionState['filters'] {
     return this.state.filters;
   }
 
-  /** Whether it is a queue whose messages somebody asks for. Only then does a queue catch up. */
+  /** Whether workers ask for its events at present. Only then does a pulled subscription catch up. */
   get isAsked(): boolean {
-    return this.state.kind === 'queue' && this.awake?.readsOn === true;
+    return this.kind.isPulled && this.awake?.readsOn === true;
+  }
+
+  /** Whether it needs new events at once. */
+  get awaitsEvents(): boolean {
+    // A debounce ends a burst when it has read to the log's end, so it must know the true one.
+    return !this.kind.isPulled || this.isAsked || flowSettingsOf(this.state).debounce != null;
   }
 
   get topics(): readonly string[] {
@@ -63,13 +74,16 @@ export function startIn(
 }
 
 /** The subscriptions of one delivery kind that a process knows. No method visits the sleeping ones. */
-export class KnownSubscriptions {
+export class KnownSubscriptions implements SubscriberSource {
   private readonly all = new Map<string, KnownSubscription>();
   private readonly awake = new Set<KnownSubscription>();
   /** How many subscriptions need one owner for each list of topics. */
   private readonly together = new Map<string, number>();
 
-  constructor(private readonly create: (state: SubscriptionState) => Subscriber) {}
+  constructor(
+    readonly isPulled: boolean,
+    private readonly create: (state: SubscriptionState) => Subscriber,
+  ) {}
 
   /** The subscribers that are awake. */
   get subscribers(): readonly Subscriber[] {
@@ -89,13 +103,14 @@ export class KnownSubscriptions {
   put(state: SubscriptionState): KnownSubscription {
     let known = this.all.get(state.uid);
     if (known !== undefined) this.countTogether(known, -1);
-    else this.all.set(state.uid, (known = new KnownSubscription(state, this.wake)));
+    else this.all.set(state.uid, (known = new KnownSubscription(state, this)));
     known.state = state;
     this.countTogether(known, 1);
     known.awake?.update(state);
     // A queue's new subscriber has no tokens, so under a rate its first poll would get nothing.
-    const hasRate = state.kind === 'queue' && state.settings.maxPerSecond !== null;
-    if (known.awake === undefined && hasRate) known.subscriber.pump();
+    const settings = flowSettingsOf(state);
+    const hasRate = this.isPulled && 'maxPerSecond' in settings && settings.maxPerSecond !== null;
+    if (hasRate && known.awake === undefined) known.subscriber.pump();
     return known;
   }
 
@@ -116,18 +131,19 @@ export class KnownSubscriptions {
 
   /** Ends idle subscribers early while more than `most` are awake, the oldest first. */
   trim(most: number): void {
+    // A worker's request may hold a subscriber that it has not used yet.
+    if (this.isPulled) return;
     for (const known of this.awake) {
       if (this.awake.size <= most) return;
-      // A request may hold a queue's subscriber that it has not used yet.
-      if (known.state.kind !== 'queue' && known.awake!.maySleep) this.end(known);
+      if (known.awake!.maySleep) this.end(known);
     }
   }
 
-  private readonly wake = (known: KnownSubscription): Subscriber => {
+  wake(known: KnownSubscription): Subscriber {
     const subscriber = this.create(known.state);
     this.awake.add(known);
     return subscriber;
-  };
+  }
 
   private end(known: KnownSubscription): void {
     known.awake?.end();

@@ -313,10 +313,10 @@ export class PartitionLanes {
 
   private maySleep(row: LaneRow | undefined): boolean {
     if (row === undefined) return true;
-    const { state, isAsked } = this.subscribers.get(row.subscriptionUid)!;
+    const { kind, isAsked } = this.subscribers.get(row.subscriptionUid)!;
     // Even a paused queue reads, so that users can count its messages.
     if (isAsked && row.fromOffset !== null) return false;
-    return maySleep(row, this.owner.floor, state.kind === 'queue');
+    return maySleep(row, this.owner.floor, kind.isPulled);
   }
 
   /** @param isProven whether the store has the lane's proof, and no row */

@@ -124,7 +124,8 @@ describe('a partition with idle lanes', () => {
     const subscriber = new ManualSubscriber(state as unknown as SubscriptionState, services);
     subscriber.readsOn = readsOn;
     owner.lanes.expect(uid);
-    owner.services.subscribers.put(new KnownSubscription(subscriber.state, () => subscriber));
+    const kind = { isPulled: false, wake: () => subscriber };
+    owner.services.subscribers.put(new KnownSubscription(subscriber.state, kind));
     return subscriber;
   }
 

@@ -259,8 +259,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       putAt: offset,
       putEpoch: seek.leaderEpoch ?? undefined,
     };
-    const { state, passed } = owned;
-    const isAnnounced = state.kind === 'queue' && state.settings.outcomeTopic != null;
+    const { passed } = owned;
+    const isAnnounced = owned.subscriber.hasOutcomes;
     const kept = await store.seek({ seek, ownerEpoch: this.ownerEpoch, row, passed, isAnnounced });
     if (kept === undefined || this.lanes.ifAwake(subscriptionUid) !== owned) return true;
     this.remove(subscriptionUid);

@@ -20,6 +20,10 @@ export interface DeliveryPolicy extends ConcurrencySettings {
   readonly schedule: RetrySchedule;
   /** Whether a stored due time is final, whatever the schedule. See `LaneKind.keepsDueTimes`. */
   readonly keepsDueTimes?: boolean;
+  /** Whether a unique job waits for the one before it, even if the subscription is not `ordered`. */
+  readonly hasUniqueJobs?: boolean;
+  /** Whether the subscription has an `outcomeTopic`. */
+  readonly hasOutcomes?: boolean;
 }
 
 /** Provides the delivery policy of each subscription. */

@@ -81,6 +81,13 @@ export interface SubscriberLane extends LoadingLane {
   subscriptionChanged(): void;
 }
 
+/** Queues or webhooks, as the engine knows them. It never asks for a kind's name. */
+export interface DeliveryKind {
+  /** Whether workers ask for the events. Then lanes catch up, and stay awake, only while they do. */
+  readonly isPulled: boolean;
+  createSubscriber(state: SubscriptionState, services: SubscriberServices): Subscriber;
+}
+
 /** How soon to check again for a change that wakes no subscriber, such as regained ownership. */
 export const RECHECK_MS = 100;
 const LONGEST_SLEEP_MS = 60_000;
@@ -265,6 +272,11 @@ export abstract class Subscriber {
    */
   firstDue(_event: DeliverableEvent): number | AttemptFault | null {
     return null;
+  }
+
+  /** Whether the ends of its events are published. */
+  get hasOutcomes(): boolean {
+    return this.policy.hasOutcomes === true;
   }
 
   /** Describes the ends in a lane that is being built. Only a queue has outcomes. */

@@ -91,9 +91,7 @@ export class TopicSubscribers {
 
   /** Whether any of them needs new events at once. It may visit all. */
   get awaitsEvents(): boolean {
-    // A debounce ends a burst when it has read to the log's end, so it must know the true one.
-    for (const { state, isAsked } of this)
-      if (state.kind !== 'queue' || isAsked || state.settings.debounce) return true;
+    for (const known of this) if (known.awaitsEvents) return true;
     return false;
   }
 

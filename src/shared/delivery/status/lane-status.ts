@@ -13,6 +13,7 @@ import {
 import { rematchOffset } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { EarlyCause, LeaseId } from '../core/checkpoint.js';
 import { isIn } from '../core/stored-states.js';
+import type { DeliveryPolicy } from '../engine/ports.js';
 import { nextAttemptOf, type ScheduledRecord, type SchedulingPolicy } from './next-attempt.js';
 
 /** A pending record of the event in question. */
@@ -55,7 +56,9 @@ export interface LaneStatusRow extends StatusRow {
 /** Names the event, the subscription and the time for which `laneStatus` finds the status. */
 export interface LaneQuestion {
   readonly subscription: SubscriptionState;
-  readonly policy: SchedulingPolicy & FlowSettings;
+  readonly policy: SchedulingPolicy &
+    FlowSettings &
+    Partial<Pick<DeliveryPolicy, 'ordered' | 'hasUniqueJobs'>>;
   readonly position: EventPosition;
   /** Whether the event waits in a flood; default: no. */
   readonly isInFlood?: boolean;
@@ -104,12 +107,9 @@ function storedStatus(question: LaneQuestion, row: LaneStatusRow): DeliveryStatu
 const parsed = (json: string | null | undefined): unknown =>
   json ? parseKeepingDigits(json) : undefined;
 
-function waitingStatus(
-  { subscription: { kind, settings }, policy, now }: LaneQuestion,
-  waiting: EventPendingRecord,
-): DeliveryStatus {
+function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecord): DeliveryStatus {
   // Beside a flood, an event is parked although its key is free. So is a unique job's successor.
-  const isUnordered = kind === 'queue' && settings.ordering === 'none';
+  const isUnordered = policy.hasUniqueJobs && !policy.ordered;
   const isFree =
     waiting.waitsForOffset === null && (policy.perTenant ?? policy.perKey ?? isUnordered);
   if (waiting.state === 'parked' && !isFree)

@@ -1,16 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { defaultLaneLimits } from '#shared/delivery/core/lane/lane-options.js';
 import { DELIVERY_POLICIES, type DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import {
   defaultDeliveryLimits,
-  type CreateSubscriber,
   type DeliveryEngine,
   type DeliveryLimits,
 } from '#shared/delivery/engine/delivery-engine.js';
 import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
-import type { Subscriber } from '#shared/delivery/engine/subscriber.js';
+import type { Subscriber, SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { CountAttempts } from '#shared/delivery/use-cases/count-attempts.js';
@@ -40,6 +40,7 @@ export const pullLimits: DeliveryLimits = {
 /** Leases the events of subscriptions to workers, for the partitions that this process owns. */
 @Injectable()
 export class PullDelivery implements DeliveryMode {
+  readonly isPulled = true;
   /** See `PullServices.onDeadLetters`. The module may set it. */
   onDeadLetters: ((subscriptionUid: string) => void) | undefined;
   /** The same for `PullServices.onOutcomes`. */
@@ -65,7 +66,7 @@ export class PullDelivery implements DeliveryMode {
     });
   }
 
-  readonly createSubscriber: CreateSubscriber = (state, services) => {
+  createSubscriber(state: SubscriptionState, services: SubscriberServices): Subscriber {
     const { policies, store: deadLetters } = this;
     const counts = this.metrics.of(state.topic);
     const { recorder } = this.reporter;
@@ -81,7 +82,7 @@ export class PullDelivery implements DeliveryMode {
       storedLeases: (uid, now) => this.progress.leases(uid, now),
       admin: this.eventLog.admin,
     });
-  };
+  }
 
   watch(engine: DeliveryEngine): void {
     this.engine = engine;

@@ -6,7 +6,8 @@ import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { DeliveryMode } from '#shared/delivery/delivery-module.options.js';
-import type { CreateSubscriber, DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
+import type { DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
+import type { Subscriber, SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { CountAttempts } from '#shared/delivery/use-cases/count-attempts.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
@@ -23,6 +24,7 @@ import { ShareQueues } from './share-queues.js';
 /** Sends events to webhook receivers, and reports the receivers that fail or are gone. */
 @Injectable()
 export class PushDelivery implements DeliveryMode, DeliveryListener {
+  readonly isPulled = false;
   private readonly shareQueues = new ShareQueues();
   private readonly admission: Admission;
   private readonly handshakes: Handshakes;
@@ -45,7 +47,7 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
     this.admission = new Admission(quotas.of('webhook_requests'));
   }
 
-  readonly createSubscriber: CreateSubscriber = (state, services) => {
+  createSubscriber(state: SubscriptionState, services: SubscriberServices): Subscriber {
     const { targets, quotas, shareQueues } = this;
     return new BatchingSubscriber(state, {
       recorder: this.reporter.recorder,
@@ -63,7 +65,7 @@ export class PushDelivery implements DeliveryMode, DeliveryListener {
       places: this.places,
       accepts: this.accepts,
     });
-  };
+  }
 
   close(): Promise<void> {
     return this.targets.close();

@@ -219,7 +219,10 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
           return ignore;
         },
       },
-      createSubscriber: (state, shared) => this.createSubscriber(state, shared),
+      kind: {
+        isPulled: this.state.kind === 'queue',
+        createSubscriber: (state, shared) => this.createSubscriber(state, shared),
+      },
       decoder: this.registry,
       decodingListener: this.registry,
       clock: { now: () => new Date(this.now), monotonicMs: () => this.now + this.setBackMs },
