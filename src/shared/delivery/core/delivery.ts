@@ -81,10 +81,8 @@ export class Delivery extends ListLinks<Delivery> {
   place = 0;
   /** Failed attempts. */
   attempts = 0;
-  /** Time of the next attempt, or the end of its lease, in Unix milliseconds; null: none. */
-  due: number | null = null;
-  /** When the wait until `due` began, in Unix milliseconds; null: `due` is a fixed time. */
-  timedAt: number | null = null;
+  #due: number | null = null;
+  #timedAt: number | null = null;
   /**
    * When an early retry may start, in Unix milliseconds; `used`: one has failed in this pause. No
    * row stores this field. See `LaneOutcomes.retryEarly`.
@@ -123,6 +121,16 @@ export class Delivery extends ListLinks<Delivery> {
 
   get state(): DeliveryState {
     return this.#state;
+  }
+
+  /** The end of its delay, of its pause before a retry, or of its lease, in Unix milliseconds. */
+  get due(): number | null {
+    return this.#due;
+  }
+
+  /** When the wait until `due` began, in Unix milliseconds; null: `due` is a fixed time. */
+  get timedAt(): number | null {
+    return this.#timedAt;
   }
 
   get isWaiting(): boolean {
@@ -208,7 +216,7 @@ export class Delivery extends ListLinks<Delivery> {
   }
 
   waitUntil(due: number): void {
-    this.due = due;
+    this.#due = due;
     this.moveTo('retrying');
   }
 
@@ -222,7 +230,7 @@ export class Delivery extends ListLinks<Delivery> {
 
   deadLetter(error: AttemptFault): void {
     this.error = error;
-    this.due = null;
+    this.#due = null;
     this.moveTo('dead-lettering');
   }
 
@@ -243,6 +251,45 @@ export class Delivery extends ListLinks<Delivery> {
     this.#state = state;
   }
 
+  // These change `due` and `timedAt`. A heap sorts the `retrying` deliveries by `due`, so move one of
+  // those with `LaneOrder.wait`.
+
+  /** Sets the time of its first attempt: the end of a delay or of a debounce. Null: at once. */
+  delayUntil(due: number | null): void {
+    this.#due = due;
+  }
+
+  /** Begins the pause before a retry. `LaneOrder.wait` then sets its end. */
+  beginPause(pause: RetryPause, now: number | null): void {
+    this.pause = pause;
+    // A paused queue dates its retries back, and a message without a handler has `since` at its end.
+    this.#timedAt = Math.min(pause.since, now ?? Infinity);
+    this.earlyAt = null;
+  }
+
+  /** Moves its next attempt. @param timedAt when the new wait begins; default: the old one goes on */
+  reschedule(due: number | null, timedAt = this.#timedAt): void {
+    this.#due = due;
+    this.#timedAt = timedAt;
+  }
+
+  /** Makes it due since a past moment, so that it lines up among those that have waited for a time. */
+  makeDueSince(time: number): void {
+    this.#due = this.#timedAt = time;
+  }
+
+  /** Moves the pause before its retry, because the subscription was paused for that long. */
+  postponeRetry(byMs: number): void {
+    this.pause &&= postpone(this.pause, byMs);
+    this.#timedAt &&= this.#timedAt + byMs;
+    if (this.#state !== 'retrying' && this.#due !== null) this.#due += byMs;
+  }
+
+  /** It waits for no time any more. */
+  clearDue(): void {
+    this.#due = null;
+  }
+
   /** Copies the attempts and times from the delivery's pending record. */
   restore(stored: PendingRecord, rowHasRecord: boolean): void {
     this.rowState = 'stored';
@@ -250,8 +297,8 @@ export class Delivery extends ListLinks<Delivery> {
     this.attempts = stored.attempts;
     // A `redrive` row with attempts is a retry that a seek has kept.
     const hasTime = stored.state === 'redrive' ? stored.attempts > 0 : stored.state !== 'parked';
-    this.due = hasTime ? stored.due : null;
-    this.timedAt = hasTime ? (stored.timedAt ?? null) : null;
+    this.#due = hasTime ? stored.due : null;
+    this.#timedAt = hasTime ? (stored.timedAt ?? null) : null;
     this.pause = stored.pause;
     this.operationId = stored.operationId;
   }
@@ -264,8 +311,7 @@ export class Delivery extends ListLinks<Delivery> {
   restartIfAhead(now: number): boolean {
     if (this.due === null || !isAhead(this.timedAt, now)) return false;
     const byMs = now - this.timedAt!;
-    this.timedAt = now;
-    this.due = Math.max(0, this.due + byMs);
+    this.reschedule(Math.max(0, this.due + byMs), now);
     this.pause &&= postpone(this.pause, byMs);
     if (typeof this.earlyAt === 'number') this.earlyAt += byMs;
     return true;

@@ -352,7 +352,7 @@ export class Lane {
     this.add(mayLeave ? { ...offer, due: due ?? 0 } : offer, readAt);
     const delivery = mayLeave ? contents.deliveries.at(offset) : undefined;
     if (delivery?.isWaiting) {
-      if (delivery.state !== 'retrying') delivery.due = due;
+      if (delivery.state !== 'retrying') delivery.delayUntil(due);
       if (delays.follow(delivery)) return;
       delays.admit(delivery);
     }

@@ -166,8 +166,7 @@ export class LeasingLane extends Lane {
   /** Starts or extends the lease of a taken delivery. Times are Unix milliseconds. */
   lease(delivery: QueueDelivery, id: LeaseId, now: number, forMs: number): void {
     const until = now + forMs;
-    delivery.timedAt = now;
-    delivery.setLease(id, until);
+    delivery.setLease(id, until, now);
     this.leases.set(delivery, until);
     this.limits.occupy(delivery);
     this.young.started(delivery);
@@ -266,7 +265,7 @@ export class LeasingLane extends Lane {
    */
   putBack(delivery: QueueDelivery, due: number, pauseMs = 0): void {
     if (delivery.state !== 'in-flight') return;
-    delivery.due = null;
+    delivery.clearDue();
     delivery.pause = null;
     this.limits.stop(delivery, true);
     this.outcomes.putBack(delivery, due + pauseMs, pauseMs === 0 && !delivery.isRetry);
@@ -437,7 +436,7 @@ export class LeasingLane extends Lane {
     const delivery = this.find(position);
     if (delivery?.requestedRetry?.operationId === operationId) return;
     if (delivery?.state === 'in-flight') return this.journal.retryFailed(position, operationId);
-    if (delivery?.due != null) delivery.due = 0;
+    if (delivery?.due != null) delivery.reschedule(0);
     super.retryNow(position, operationId);
   }
 

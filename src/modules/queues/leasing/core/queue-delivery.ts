@@ -114,12 +114,12 @@ export class QueueDelivery extends Delivery {
   }
 
   /** Starts, extends or changes its lease. @param until Unix milliseconds */
-  setLease(id: LeaseId, until = this.due): void {
+  setLease(id: LeaseId, until = this.due, since = this.timedAt): void {
     this.lease = id;
     this.lastLease = id;
     this.endedLease = null;
     this.pause = null;
-    this.due = until;
+    this.reschedule(until, since);
   }
 
   setProgress(progress: string): void {

@@ -75,7 +75,7 @@ export class UniqueJobs implements LaneRule {
     // Jobs that have waited for a time go in the order of these times.
     const first = order.firstOf(newest);
     if (older.has(first) && first.state === 'retrying')
-      newest.due = newest.timedAt = Math.min(first.due!, now);
+      newest.makeDueSince(Math.min(first.due!, now));
     // With a row, the successor keeps its turn, and a changed filter cannot exclude it.
     rows.pin(newest);
     for (const each of line) if (each.isActive && !older.has(each)) rows.ensure(each);

@@ -303,7 +303,7 @@ export class LaneDebounce implements LaneRule {
     const { order, rows, journal } = this.parts;
     this.bursts.fresh.delete(delivery);
     if (order.held.has(delivery)) return;
-    delivery.due = this.dueOf(delivery)!;
+    delivery.delayUntil(this.dueOf(delivery)!);
     rows.keep(delivery);
     for (const each of this.lineOf(delivery.orderKey)) {
       this.bursts.fresh.delete(each);

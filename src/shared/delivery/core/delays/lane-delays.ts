@@ -228,7 +228,7 @@ export class LaneDelays implements LaneRule {
     this.keys.returned(delivery);
     rows.count(delivery);
     // It has waited only for its key. As a new event, it need not wait for all older retries.
-    if (!isRetry && orderKey !== null && due! <= this.keeper.now) delivery.due = null;
+    if (!isRetry && orderKey !== null && due! <= this.keeper.now) delivery.clearDue();
     if (burst) this.bursts.put(delivery, burst);
     order.enter(delivery);
     if (isHeld && delivery.keepsOrder) {
@@ -320,7 +320,7 @@ export class LaneDelays implements LaneRule {
     this.dismiss(delivery);
     this.moving.set(delivery, { burst: this.bursts.take(delivery) });
     this.parts.rows.uncount(delivery);
-    if (!delivery.due) delivery.due = delivery.timedAt = this.keeper.now;
+    if (!delivery.due) delivery.makeDueSince(this.keeper.now);
     delivery.defer();
     this.parts.journal.write(delivery);
   }

@@ -65,7 +65,7 @@ export class LaneContents {
     if (tenant !== undefined) this.hasTenants = true;
     if (this.order.bytes >= this.options.limits.catchUpBytes) this.limitBytes(delivery);
     delivery.holdsFloor = !isFed;
-    delivery.due = due;
+    delivery.delayUntil(due);
     this.deliveries.add(delivery);
     if (!isFed) this.withoutRow.add(delivery);
     this.enter(delivery, offer);
@@ -111,7 +111,7 @@ export class LaneContents {
     const hasRecord = stored.hasRecord ?? stored.state !== 'parked';
     delivery.restore(stored, this.kind.reliesOnLog ? redriven : hasRecord);
     this.rows.count(delivery);
-    delivery.due = this.dueOf(delivery);
+    delivery.reschedule(this.dueOf(delivery));
     if (!ofFormerTopic) this.skip.delete(offset);
     this.deliveries.add(delivery);
     return delivery;

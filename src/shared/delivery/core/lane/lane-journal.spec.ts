@@ -22,7 +22,9 @@ const deliveryOf = (
     value: state,
     writable: true,
   });
-  return Object.assign(delivery, change);
+  const { due = null, ...fields } = change;
+  delivery.delayUntil(due);
+  return Object.assign(delivery, fields);
 };
 
 const journal = (): LaneJournal =>

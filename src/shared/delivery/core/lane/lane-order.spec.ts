@@ -131,8 +131,11 @@ describe('the queue of a lane', () => {
     ['a retry every fourth', 1, [0, 2, 3, 4, 1, 5]],
   ])('gives %s turn', (_, attempts, expected) => {
     const queue = orderOf();
-    for (let offset = 0; offset < 6; offset += 1)
-      queue.enter(Object.assign(deliveryOf(offset, null), offset < 2 && { attempts, due: offset }));
+    for (let offset = 0; offset < 6; offset += 1) {
+      const delivery = deliveryOf(offset, null);
+      if (offset < 2) Object.assign(delivery, { attempts }).delayUntil(offset);
+      queue.enter(delivery);
+    }
     expect(expected.map(() => queue.next(10)?.offset)).toEqual(expected);
   });
 

@@ -196,7 +196,7 @@ export class LaneOrder {
   /** Schedules a delivery for `due`, or sooner for a requested or early retry. Its key waits. */
   wait(delivery: Delivery, due: number): void {
     this.limits.release(delivery);
-    delivery.due = due;
+    delivery.reschedule(due);
     if (this.held.has(delivery)) return this.giveWay(delivery);
     if (this.endOutOfTurn(delivery)) return this.block(delivery);
     delivery.waitUntil(due);
@@ -319,7 +319,7 @@ export class LaneOrder {
     delivery.start();
     this.givePlace(delivery);
     this.limits.start(delivery);
-    if (this.rules.schedules(delivery)) delivery.due = null;
+    if (this.rules.schedules(delivery)) delivery.clearDue();
     if (delivery.requestedRetry?.state === 'requested') delivery.setRetryState('running');
   }
 

@@ -1,7 +1,7 @@
 import type { AttemptFault, GapReason } from '#kafka/contracts/delivery-shapes.js';
 import { OF_LANE, type EarlyCause } from '../checkpoint.js';
 import { topicIdOf, type Delivery } from '../delivery.js';
-import { postpone, type PauseWithEnd } from '../retry-schedule.js';
+import type { PauseWithEnd } from '../retry-schedule.js';
 import type { LaneContents } from './lane-contents.js';
 import type { LaneJournal } from './lane-journal.js';
 import type { LaneOrder } from './lane-order.js';
@@ -54,10 +54,9 @@ export class LaneOutcomes {
     const waitsUntil = delivery.isRequestedAttempt || isEarly ? (delivery.due ?? due) : due;
     if (delivery.requestedRetry?.state === 'running') delivery.setRetryState('requested');
     if (!this.rows.has(delivery)) return this.order.putFirst(delivery);
-    if (waitsUntil !== delivery.due) delivery.timedAt = this.now();
+    if (waitsUntil !== delivery.due) delivery.reschedule(waitsUntil, this.now());
     // Rows that wait behind a delivery without one could never give their budget back.
     if (!keepsPlace || this.rows.full) return this.order.wait(delivery, waitsUntil);
-    delivery.due = waitsUntil;
     this.order.putFirst(delivery);
   }
 
@@ -66,10 +65,7 @@ export class LaneOutcomes {
     if (delivery.state === 'finished') return;
     this.fail(delivery, counts);
     delivery.error = error;
-    delivery.pause = pause;
-    // A paused queue dates its retries back, and a message without a handler has `since` at its end.
-    delivery.timedAt = Math.min(pause.since, this.now() ?? Infinity);
-    delivery.earlyAt = null;
+    delivery.beginPause(pause, this.now());
     const followers = this.order.followers(delivery);
     if (delivery.requestedRetry?.state === 'running')
       this.endRequestedRetries([delivery, ...followers]);
@@ -164,7 +160,7 @@ export class LaneOutcomes {
       const due = this.contents.dueOf(delivery);
       if (due === delivery.due || due === null) continue;
       if (delivery.state === 'retrying') this.order.wait(delivery, due);
-      else delivery.due = due;
+      else delivery.reschedule(due);
     }
   }
 
@@ -173,10 +169,8 @@ export class LaneOutcomes {
     this.journal.shift(byMs);
     for (const delivery of this.contents.deliveries) {
       if (delivery.pause === null || delivery.due === null) continue;
-      delivery.pause = postpone(delivery.pause, byMs);
-      delivery.timedAt &&= delivery.timedAt + byMs;
+      delivery.postponeRetry(byMs);
       if (delivery.state === 'retrying') this.order.wait(delivery, delivery.due + byMs);
-      else delivery.due += byMs;
     }
   }
 
