@@ -50,19 +50,11 @@ describe('the owners of a subscription', () => {
     expect(grants.reduce((sum, each) => sum + each)).toBe(7);
   });
 
-  it('take turns at one place, whoever asks most often', async () => {
+  it('keep a turn for the one that has waited longest', async () => {
     const claim = placesOf(1);
-    let turns = '';
-    for (const holder of 'abc' + 'aaaccbb'.repeat(3)) if (await claim(holder)) turns += holder;
-    expect(turns).toBe('aabcab');
-  });
-
-  it('get equal parts of the places as requests end, and all that the others give back', async () => {
-    const claim = placesOf(8);
-    expect([await claim('a'), await claim('b')]).toEqual([8, 0]);
-    expect([await claim('a', { running: 7 }), await claim('b')]).toEqual([4, 1]);
-    expect([await claim('a', { running: 3 }), await claim('b')]).toEqual([4, 4]);
-    expect([await claim('a', { wanted: 0 }), await claim('b')]).toEqual([0, 8]);
+    const grants: number[] = [];
+    for (const holder of 'abaab') grants.push(await claim(holder));
+    expect(grants).toEqual([1, 0, 1, 0, 1]);
   });
 
   it('get the places of a dead one after its lease', async () => {

@@ -2,20 +2,7 @@ import { randomUUID } from 'node:crypto';
 
 import type { Clock } from '#common/time/clock.js';
 import type { DeliveryLog } from '#shared/delivery/engine/ports.js';
-
-/** Replaces a holder's former claim to the places of a subscription. */
-export interface PlaceClaim {
-  readonly uid: string;
-  readonly holder: string;
-  /** The places of all holders together. */
-  readonly limit: number;
-  /** The holder keeps the places of its running requests in any case. */
-  readonly running: number;
-  /** Includes the running requests. 0: the holder starts no more. */
-  readonly wanted: number;
-  /** The places become free after this time, in case the holder has died. */
-  readonly leaseMs: number;
-}
+import { LONGEST_POLL_MS, type PlaceClaim } from '../core/place-shares.js';
 
 /** The places for requests that all processes share. */
 export interface PlaceLeases {
@@ -35,8 +22,6 @@ const TURN_MS = 200;
 /** A request may be sent for this long after a claim. The lease lasts one timeout longer. */
 const SEND_WITHIN_MS = 5_000;
 const SHORTEST_POLL_MS = 20;
-/** A holder that waits for a place claims at least this often. */
-export const LONGEST_POLL_MS = 1_000;
 
 /**
  * The `maxInFlight` of a webhook with several owners (ADR 252). Each leases places while it has

@@ -1,4 +1,5 @@
-import type { PlaceClaim, PlaceLeases } from '../shared-places.js';
+import type { PlaceClaim } from '../../core/place-shares.js';
+import type { PlaceLeases } from '../shared-places.js';
 
 /** The shared places of one subscription, without turns and expiry. */
 export class MemoryPlaces implements PlaceLeases {
