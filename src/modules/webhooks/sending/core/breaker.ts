@@ -100,12 +100,22 @@ export class Breaker {
     this.current = 'closed';
   }
 
+  /** Whether the breaker would be open after `failed`. */
+  opensAt(isRefusal: boolean): boolean {
+    if (this.current !== 'closed') return true;
+    return !this.tolerates(isRefusal) && this.failures + 1 >= this.options.failures;
+  }
+
+  private tolerates(isRefusal: boolean): boolean {
+    return isRefusal && this.current === 'closed' && this.refusals < this.mostRefusals;
+  }
+
   /** Records a failed attempt. @returns whether the breaker is open now */
   failed(now: number, isRefusal = false): boolean {
-    if (isRefusal && this.current === 'closed' && (this.refusals += 1) <= this.mostRefusals)
-      return false;
-    this.failures += 1;
-    if (this.current === 'closed' && this.failures < this.options.failures) return false;
+    const opens = this.opensAt(isRefusal);
+    if (this.tolerates(isRefusal)) this.refusals += 1;
+    else this.failures += 1;
+    if (!opens) return false;
     if (this.current === 'probing') {
       this.pauseMs = Math.min(this.pauseMs * 2, this.options.longestPauseMs);
     }

@@ -8,6 +8,12 @@ import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/en
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { Breaker, ProbeSearch, refusalStatuses } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
+import {
+  failureCaseOf,
+  failureCases,
+  type Consequences,
+  type Outage,
+} from '../core/failure-cases.js';
 import { OutageSuspects } from '../core/outage-suspects.js';
 import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
 import type { PushServices } from './push-services.js';
@@ -564,34 +570,43 @@ export class PushSubscriber extends Subscriber {
   }
 
   private onFailure(owned: SubscriberLane, delivery: Delivery, failed: FailedOutcome): void {
-    const mono = this.services.clock.monotonicMs();
     if (failed.slowDown) this.slowDown(failed.retryAfterMs ?? 0);
-    const wasClosed = this.breaker.state === 'closed';
-    // An attempt from before the breaker opened says nothing about the receiver's present state.
-    const isLate = !wasClosed && delivery !== this.probe;
-    const rejected = this.isRejection(failed);
-    const isRefusal = refusalStatuses.has(failed.error.status) && !this.isNewBatch(delivery);
-    const isBadEvent = this.probeSearch.failed(delivery) && rejected && wasClosed;
-    const isOpen = isLate || (!isBadEvent && this.breaker.failed(mono, isRefusal));
-    if (isOpen) this.makeRoom(owned, delivery, rejected && delivery === this.probe);
-    const endsRequestedRetries = delivery.isRequestedAttempt || delivery === this.probe;
-    this.waitAgain(owned, delivery, failed, wasClosed);
-    this.suspect(owned, delivery, isRefusal);
-    if (!isOpen) return;
-    if (isRefusal && rejected && delivery === this.probe && this.hasUntried) {
-      this.breaker.tolerate();
-      this.budget.reserveForOtherKeys();
-      return this.lanes.forEach((each) => this.recover(each));
-    }
+    const isRefused = refusalStatuses.has(failed.error.status) && !this.isNewBatch(delivery);
+    const name = failureCaseOf({
+      isBreakerClosed: this.breaker.state === 'closed',
+      opensBreaker: this.breaker.opensAt(isRefused),
+      isProbe: delivery === this.probe,
+      isRejected: this.isRejection(failed),
+      isRefused,
+      acceptsOthers: this.probeSearch.failed(delivery),
+    });
+    const { blamesReceiver, usesAttempt, outage }: Consequences = failureCases[name];
+    const wasRequested = delivery.isRequestedAttempt;
+    if (blamesReceiver) this.breaker.failed(this.services.clock.monotonicMs(), isRefused);
+    if (outage) this.makeRoom(owned, delivery, outage);
+    this.waitAgain(owned, delivery, failed, usesAttempt);
+    this.suspect(owned, delivery, isRefused);
+    if (outage?.yieldsToUntried && this.hasUntried) this.tolerateRefusals();
+    else if (outage) this.stopLanes(outage, wasRequested);
+  }
+
+  private tolerateRefusals(): void {
+    this.breaker.tolerate();
+    this.budget.reserveForOtherKeys();
+    for (const owned of this.lanes) this.recover(owned);
+  }
+
+  private stopLanes(outage: Outage, wasRequested: boolean): void {
     // Return to the initial concurrency, because a recovering receiver may bear less than before.
     this.limit.restrict(0);
     for (const each of this.lanes) {
       // Going behind at each probe would read the whole outage again.
-      if (wasClosed || each.lane.position.reason !== 'breaker') each.goBehind('breaker');
+      if (outage.isNew || each.lane.position.reason !== 'breaker') each.goBehind('breaker');
       else each.progressed();
     }
-    if (endsRequestedRetries) for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
-    if (!isLate) this.retryEarly(this.lanes);
+    if (outage.endsRequestedRetries ?? wasRequested)
+      for (const each of this.lanes) each.lane.outcomes.giveUpRetries();
+    if (outage.retriesEarly) this.retryEarly(this.lanes);
   }
 
   /** A refused new batch counts for the breaker, because each of its events then needs a row. */
@@ -607,7 +622,6 @@ export class PushSubscriber extends Subscriber {
     );
   }
 
-  /** Whether the receiver answered a single event with a status that the event may have caused. */
   private isRejection({ error }: FailedOutcome): boolean {
     if (this.target.batches !== undefined || error.status === undefined) return false;
     return this.target.causeOf(error) !== 'receiver';
@@ -617,8 +631,8 @@ export class PushSubscriber extends Subscriber {
    * While the breaker is open, waiting events normally get no rows. But rejected events can fill a
    * lane's memory, so that it never reads a good one. They may then use half of the row budget.
    */
-  private makeRoom(owned: SubscriberLane, delivery: Delivery, isRejectedProbe: boolean): void {
-    const mayHide = isRejectedProbe && [...this.lanes].some(({ lane }) => lane.overflows);
+  private makeRoom(owned: SubscriberLane, delivery: Delivery, outage: Outage): void {
+    const mayHide = outage.mayHideGoodEvents && [...this.lanes].some(({ lane }) => lane.overflows);
     this.budget.reserved = mayHide ? this.budget.maximum / 2 : Infinity;
     owned.lane.setAside(delivery);
   }

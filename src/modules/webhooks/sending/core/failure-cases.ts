@@ -1,0 +1,77 @@
+/** What a failed attempt of a webhook leads to (docs/design/engine.md, "The breaker"). Pure. */
+
+/** What is known about a failed attempt, before the breaker counts it. */
+export interface FailureFacts {
+  readonly isBreakerClosed: boolean;
+  /** Whether the breaker would open if it counted this failure. */
+  readonly opensBreaker: boolean;
+  readonly isProbe: boolean;
+  /** Whether the receiver answered a single event with a status that the event may have caused. */
+  readonly isRejected: boolean;
+  /** Whether that status is one of `refusalStatuses`. */
+  readonly isRefused: boolean;
+  /** Whether the receiver has accepted other events meanwhile. See `ProbeSearch.failed`. */
+  readonly acceptsOthers: boolean;
+}
+
+/** What the subscriber does about it. */
+export interface Consequences {
+  /** Whether the breaker counts the failure. */
+  readonly blamesReceiver: boolean;
+  /** Whether it counts against the event's attempts. */
+  readonly usesAttempt: boolean;
+  /** Set if the breaker is open afterwards, so that the lanes stop. */
+  readonly outage?: Outage;
+}
+
+/** What an open breaker means after this failure. */
+export interface Outage {
+  /** Whether the breaker has just opened. Then even lanes that are behind read their events again. */
+  readonly isNew?: true;
+  /** Whether all requested retries end. Otherwise they do only if the attempt was one of them. */
+  readonly endsRequestedRetries?: true;
+  /** Whether waiting retries of an ordered webhook may serve as probes. */
+  readonly retriesEarly?: true;
+  /** Whether rejected events may become rows, because good ones may wait behind them. */
+  readonly mayHideGoodEvents?: true;
+  /** Whether the breaker closes after all if there are events that were never sent. */
+  readonly yieldsToUntried?: true;
+}
+
+const PROBE: Outage = { endsRequestedRetries: true, retriesEarly: true };
+
+/** The cases, and their consequences. */
+export const failureCases = {
+  /** The receiver works, and rejects this event. */
+  'bad event': { blamesReceiver: false, usesAttempt: true },
+  failure: { blamesReceiver: true, usesAttempt: true },
+  'one failure too many': {
+    blamesReceiver: true,
+    usesAttempt: true,
+    outage: { isNew: true, retriesEarly: true },
+  },
+  /** It began before the breaker opened, so it says nothing about the receiver's present state. */
+  'late failure': { blamesReceiver: false, usesAttempt: false, outage: {} },
+  'failed probe': { blamesReceiver: true, usesAttempt: false, outage: PROBE },
+  'rejected probe': {
+    blamesReceiver: true,
+    usesAttempt: false,
+    outage: { ...PROBE, mayHideGoodEvents: true },
+  },
+  'refused probe': {
+    blamesReceiver: true,
+    usesAttempt: false,
+    outage: { ...PROBE, mayHideGoodEvents: true, yieldsToUntried: true },
+  },
+} as const satisfies Record<string, Consequences>;
+
+/** The case of a failure. A probe that ends after the breaker has closed is an ordinary attempt. */
+export function failureCaseOf(facts: FailureFacts): keyof typeof failureCases {
+  if (facts.isBreakerClosed) {
+    if (facts.isRejected && facts.acceptsOthers) return 'bad event';
+    return facts.opensBreaker ? 'one failure too many' : 'failure';
+  }
+  if (!facts.isProbe) return 'late failure';
+  if (!facts.isRejected) return 'failed probe';
+  return facts.isRefused ? 'refused probe' : 'rejected probe';
+}
