@@ -43,14 +43,13 @@ import {
   endPending,
   hasRequests,
   pendingOf,
-  pendingWithFloors,
   portionsOf,
   retireLost,
   shiftRetries,
-  storePending,
   takePending,
   takeRedriven,
 } from './pending-records.js';
+import { pendingWithFloors, storePending } from './pending-writes.js';
 import { FOLLOW_INDEXES } from './plans.js';
 import { requestedRetries, endRequestedRetries, retryOperations } from './requested-retries.js';
 import { resultsWithFloors, storeResults } from './results.js';

@@ -1,12 +1,10 @@
-/** Long because reading, storing and ending the rows share their columns and conditions. */
+/** Reads, takes and ends pending records. `pending-writes.ts` stores them. */
 import type { DataSource, EntityManager } from 'typeorm';
 
 import { chunksOf } from '#common/collections/chunks-of.js';
-import { columnsOf, lastOfEach } from '#common/database/columns-of.js';
-import { prepared } from '#common/database/session.js';
+import { columnsOf } from '#common/database/columns-of.js';
 import { pagesOf } from '#common/database/pages-of.js';
 import { mayHaveRows } from '#common/database/row-probe.js';
-import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import {
   recordedAt,
   recordOffsets,
@@ -20,11 +18,8 @@ import type {
   PendingWrite,
   RedriveRoom,
 } from '../core/checkpoint.js';
-import { causeOf } from '../core/failure-cause.js';
 import type { RetryPause } from '../core/retry-schedule.js';
 import { columnWithoutSeek, IS_LOADED } from '../core/stored-states.js';
-import { IS_OWNED, type Statement } from './floors.js';
-import { recordParameters, statementParts } from './kept-records.js';
 import {
   LANES_IN_RANGE,
   PENDING_IN_RANGE,
@@ -32,7 +27,6 @@ import {
   RANGES,
   type PageRange,
 } from './lane-pages.js';
-import { notingDeadLetters } from './new-dead-letters.js';
 import { filter, lanesAt, pendingAt, topicIdOf } from './plans.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { LOWEST_UID } from '#common/database/all-rows.js';
@@ -41,7 +35,7 @@ import { LOWEST_UID } from '#common/database/all-rows.js';
  * Condition of every change that an owner makes to rows `e`. The owner does not know a `redrive`
  * row that it has not taken, so its change is about the row's former state.
  */
-const NOT_TO_BE_TAKEN = `(e.state <> 'redrive' OR e.taken)`;
+export const NOT_TO_BE_TAKEN = `(e.state <> 'redrive' OR e.taken)`;
 
 /** The columns of rows `e` that `pendingRecordOf` needs. */
 export const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topic_id AS "topicId",
@@ -245,98 +239,12 @@ export const pendingRecordOf = ({
   pause: pauseOf({ waits_since, not_before }),
 });
 
-/** A pending record and its partition. */
-type PartitionWrite = PendingWrite & PartitionName;
-
-/**
- * Stores the pending records of all partitions together. A missing record, summary or error leaves
- * the stored one unchanged. So does a `redrive` row that its owner has not taken: the owner does
- * not know of the redrive yet.
- */
-export async function storePending(
-  manager: EntityManager,
-  checkpoints: readonly PartitionCheckpoint[],
-): Promise<void> {
-  for (const writes of statementParts(writesOf(checkpoints))) {
-    const hasDeadLetters = writes.some(({ state }) => state === 'dead');
-    const sql = hasDeadLetters ? notingDeadLetters(STORE) : prepared('pending', STORE);
-    await manager.query(sql, storeParameters(writes));
-  }
-}
-
-/** `storePending` as statements for `storeFloors`; undefined: the rows need statements of their own. */
-export function pendingWithFloors(
-  checkpoints: readonly PartitionCheckpoint[],
-): Statement[] | undefined {
-  if (checkpoints.every(({ writes }) => writes.length === 0)) return [];
-  const [writes = [], more] = statementParts(writesOf(checkpoints));
-  // Such rows also need `notingDeadLetters`, `endRequestedRetries` or `unblockFirstRows`.
-  if (more || writes.some(({ state, keySlot }) => state === 'dead' || keySlot !== undefined))
-    return undefined;
-  return [{ name: 'pending', sql: storeIf(IS_OWNED), parameters: storeParameters(writes) }];
-}
-
-function writesOf(checkpoints: readonly PartitionCheckpoint[]): readonly PartitionWrite[] {
-  return lastOfEach(
-    checkpoints.flatMap(({ topic, partition, writes: list }) =>
-      list.map((write) => ({ topic, partition, ...write })),
-    ),
-    ({ subscriptionUid, topicId, partition, offset }) =>
-      `${subscriptionUid}/${topicId}/${partition}/${offset}`,
-  );
-}
-
-function storeParameters(writes: readonly PartitionWrite[]): unknown[] {
-  return [
-    ...columnsOf(
-      writes,
-      'topic',
-      'partition',
-      'subscriptionUid',
-      'topicId',
-      'offset',
-      'state',
-      'orderKey',
-      'attempts',
-    ),
-    writes.map(({ due }) => dateOf(due)),
-    writes.map(({ summary }) => jsonOf(summary)),
-    writes.map(({ error }) => jsonOf(error)),
-    writes.map(({ operationId }) => operationId),
-    writes.map(({ pause }) => dateOf(pause?.since)),
-    writes.map(({ pause }) => dateOf(pause?.notBefore)),
-    ...recordParameters(writes.map(({ record }) => record)),
-    writes.map(({ lease }) => jsonOf(lease ?? null)),
-    writes.map(({ expiredLeases }) => expiredLeases ?? null),
-    writes.map(({ firstDeliveredAt }) => dateOf(firstDeliveredAt)),
-    writes.map(({ endedLease }) => jsonOf(endedLease ?? null)),
-    writes.map(({ keySlot }) => keySlot ?? null),
-    tenantsOf(writes),
-    writes.map(({ debug }) => jsonOf(debug ?? null)),
-    writes.map(({ burst }) => jsonOf(burst ?? null)),
-    writes.map(({ progress }) => progress ?? null),
-    writes.map(({ timedAt }) => dateOf(timedAt)),
-    writes.map(({ error, place }) => jsonOf(error && causeOf(error, place))),
-  ];
-}
-
 /** The values of the column `tenant`. */
 export const tenantsOf = (rows: readonly Pick<PendingWrite, 'tenant'>[]): (Buffer | null)[] =>
   rows.map(({ tenant }) => (tenant === undefined ? null : Buffer.from(tenant)));
 
-const dateOf = (ms: number | null | undefined): Date | null => (ms == null ? null : new Date(ms));
-
-const jsonOf = (value: object | null): string | null =>
-  value === null ? null : JSON.stringify(value);
-
-const KEPT_UNLESS_GIVEN = ['record_key', 'record_value', 'record_headers', 'record_timestamp']
-  .map(
-    (column) => `${column} = CASE WHEN excluded.record_headers IS NULL
-      THEN e.${column} ELSE excluded.${column} END`,
-  )
-  .join(', ');
-
-const pausedMsOfLane = (row: string): string =>
+/** SQL: the sum of the pauses of a row's lane. */
+export const pausedMsOfLane = (row: string): string =>
   `(SELECT paused_ms FROM ${lanesAt(row)} AS l WHERE l.topic = ${row}.topic)`;
 
 /** SQL: the milliseconds by which pauses have postponed the `delayed` row `e` since it was written. */
@@ -357,46 +265,6 @@ export const firstOfKey = (row: string): string => `
   SELECT first.* FROM (
     SELECT ${row}.subscription_uid AS uid, ${row}.topic, ${row}.partition, ${row}.order_key
     WHERE ${row}.blocked) AS k, LATERAL (${ROWS_OF_KEY} AND NOT blocked LIMIT 1) AS first`;
-
-/** A lane that gets its row in the same statement has had no pause. */
-const storeIf = (condition: string): string => `
-  INSERT INTO pending_records AS e
-    (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
-     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
-     record_timestamp, record_value, lease, expired_leases, first_delivered_at, ended_lease,
-     key_slot, tenant, debug, burst, progress, timed_at, cause, blocked, paused_ms, dead_at)
-  SELECT topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
-    summary, error, operation_id, waits_since, not_before, record_key, record_headers,
-    record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease, expired_leases,
-    first_delivered_at, ended_lease, key_slot, tenant, debug, burst, progress, timed_at, cause,
-    key_slot IS NOT NULL,
-    CASE WHEN state = 'delayed' AND waits_since IS NOT NULL THEN coalesce(${pausedMsOfLane('w')}, 0) END,
-    CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
-  FROM unnest($1::text[], $2::int[], $3::uuid[], $4::text[], $5::bigint[], $6::text[], $7::bytea[],
-      $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
-      $13::timestamptz[], $14::timestamptz[], $15::bytea[], $16::json[], $17::bigint[], $18::int[],
-      $19::int[], $21::json[], $22::int[], $23::timestamptz[], $24::json[], $25::int[],
-      $26::bytea[], $27::json[], $28::json[], $29::text[], $30::timestamptz[], $31::text[])
-    AS w (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
-      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
-      record_timestamp, value_start, value_size, lease, expired_leases, first_delivered_at,
-      ended_lease, key_slot, tenant, debug, burst, progress, timed_at, cause)
-  WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
-  ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
-  SET state = excluded.state, order_key = excluded.order_key, attempts = excluded.attempts,
-    due = excluded.due, summary = coalesce(excluded.summary, e.summary),
-    error = coalesce(excluded.error, e.error), cause = coalesce(excluded.cause, e.cause),
-    operation_id = excluded.operation_id,
-    waits_since = excluded.waits_since, not_before = excluded.not_before, taken = true,
-    lease = excluded.lease, expired_leases = excluded.expired_leases, updated_at = clock_timestamp(),
-    first_delivered_at = excluded.first_delivered_at, ended_lease = excluded.ended_lease,
-    key_slot = excluded.key_slot, blocked = excluded.blocked, move_error = NULL,
-    tenant = excluded.tenant, debug = excluded.debug, burst = excluded.burst,
-    paused_ms = excluded.paused_ms, progress = excluded.progress, timed_at = excluded.timed_at,
-    dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END,
-    ${KEPT_UNLESS_GIVEN}
-  WHERE ${NOT_TO_BE_TAKEN}`;
-const STORE = storeIf('true');
 
 /** Reduces a row to the information that its event is settled. */
 export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_since = NULL,

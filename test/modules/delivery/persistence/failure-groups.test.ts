@@ -5,7 +5,7 @@ import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint
 import { DELETED_AT_ONCE, DeletionStore } from '#shared/delivery/persistence/deletion.store.js';
 import { FailureGroupStore } from '#shared/delivery/persistence/failure-group.store.js';
 import { lockFloor } from '#shared/delivery/persistence/floors.js';
-import { storePending } from '#shared/delivery/persistence/pending-records.js';
+import { storePending } from '#shared/delivery/persistence/pending-writes.js';
 import { RedriveStore } from '#shared/delivery/persistence/redrive.store.js';
 import { RequestedRetryStore } from '#shared/delivery/persistence/requested-retries.js';
 import { findOperation, type NewOperation } from '#shared/subscriptions/persistence/operations.js';
