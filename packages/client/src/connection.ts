@@ -8,7 +8,6 @@ import {
 } from './errors.js';
 import { connectionFailed, errorOf, isShuttingDown, unexpectedResponse } from './request-errors.js';
 import { clockMs } from './runtime.js';
-import { explainAge } from './server-version.js';
 import { onAbort, sleep } from './signals.js';
 import { fetchOnce, transportFor, type Fetch, type Outgoing, type Reply } from './transport.js';
 
@@ -159,7 +158,7 @@ export class Connection {
       });
     } catch (error) {
       signal?.throwIfAborted();
-      throw explainAge(connectionFailed(this.url, error), call.path, call.method);
+      throw connectionFailed(this.url, error);
     } finally {
       clearTimeout(timer);
       stopListening?.();

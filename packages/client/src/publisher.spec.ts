@@ -383,3 +383,12 @@ describe('scheduling an id again', () => {
     expect(warn.mock.calls).toEqual([['Millrace: first']]);
   });
 });
+
+describe('a unique key', () => {
+  it('goes in the spelling that 0.1.0 refuses, also from an outbox', async () => {
+    const { millrace, sent } = setUp();
+    const events = [{ uniqueKey: 'a' }, { extensions: { uniquekey: 'b' } }];
+    await finish(events.map((event) => millrace.publish('t', event)));
+    expect(sent).toMatchObject([[{ uniqueKey: 'a' }, { uniqueKey: 'b' }]]);
+  });
+});

@@ -2,7 +2,6 @@ import type { Connection } from './connection.js';
 import { MillraceError } from './errors.js';
 import { TOPIC } from './paths.js';
 import { errorOfProblem, unexpectedResponse } from './request-errors.js';
-import { explainAge } from './server-version.js';
 import { nextTurn } from './signals.js';
 import { outsideContext } from './runtime.js';
 
@@ -155,7 +154,7 @@ export class TopicSender {
       const error = errorOfProblem(this.#connection.url, { status, problem, retryAfterMs });
       if (!error.mayBeStored) pending.doubts -= 1;
       if (status === 429 || status === 503) deferred.push([pending, error]);
-      else this.fail(pending, explainAge(error, this.#path, 'POST'));
+      else this.fail(pending, error);
     });
     return deferred;
   }

@@ -103,8 +103,6 @@ export const follows = s.optional(s.confirmed());
 const requestSchema = s.closed({
   ...positionFields,
   subscriptionUids: s.array(s.string(), { maxItems: MAX_STATUSES }),
-  /** Only 0.1.0 sends it, during a rolling upgrade. It repeats its request without a pause. */
-  waitMs: s.optional(s.integer({ minimum: 0, maximum: 1_000 })),
 });
 export type DeliveryStatusRequest = s.Infer<typeof requestSchema>;
 

@@ -73,8 +73,8 @@ export interface QueueCounts extends MessageCounts {
   readonly available: number;
   /** Ready messages that wait for `perTenant` or `perKey`; missing: the queue has neither. */
   readonly limited?: number;
-  /** The delayed messages that have failed. An owner of 0.1.0 does not count them. */
-  readonly retrying?: number;
+  /** The delayed messages that have failed. */
+  readonly retrying: number;
   /** Partitions whose unread messages workers cannot get at present. */
   readonly stopped: readonly number[];
   /** Since when the oldest message has been due, Unix milliseconds; null: none is due. */

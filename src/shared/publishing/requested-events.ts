@@ -95,7 +95,7 @@ class OptionReader {
     let time: Record<string, unknown> | undefined;
     for (const member of members) {
       if (!this.isOption(member)) attributes.push(member);
-      // Clients send this spelling, because 0.1.0 refuses it (ADR 284).
+      // Clients send this spelling, because 0.1.0 refuses it (ADR 308).
       else if (member.name === 'uniqueKey')
         attributes.push(...membersOf(Buffer.from(`{"${UNIQUE_KEY}":${member.bytes}}`))!);
       else if (member.name === 'idempotencyKey') key = member.value ?? undefined;

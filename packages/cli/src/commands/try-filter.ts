@@ -44,9 +44,8 @@ async function tryFilter(session: Session, topic: string, trial: Trial) {
   const samples = result.samples.map(({ partition, offset, type, effect, isTruncated, ...texts }) =>
     facts({ [effect]: `${partition}:${offset} ${type}`, ...texts, truncated: isTruncated || null }),
   );
-  // 0.1.0 has no `unmatched`.
   const parts = transform
-    ? [facts({ ...counts, unmatched: result.unmatched?.join(', ') || null }), ...samples]
+    ? [facts({ ...counts, unmatched: result.unmatched.join(', ') || null }), ...samples]
     : [facts({ tried: counts.tried, matched: counts.matched }, events)];
   await session.show(result, parts.join('\n\n'));
 }

@@ -3,7 +3,6 @@ import { MillraceError } from '../errors.js';
 import { QUEUE } from '../paths.js';
 import { unexpectedResponse } from '../request-errors.js';
 import { clockMs } from '../runtime.js';
-import { SERVER_TOO_OLD } from '../server-version.js';
 import { nextTurn } from '../signals.js';
 import type { ResultEntry } from './result.js';
 
@@ -123,14 +122,6 @@ export class Settler {
         await this.#attempt(joined(batch.map((each) => waiting.get(each)!)), batch);
         failures = 0;
       } catch (error) {
-        // 0.1.0 takes one reason in a request, so each failure goes by itself.
-        if (batch.length > 1 && (error as MillraceError | undefined)?.code === SERVER_TOO_OLD) {
-          for (const pending of batch) {
-            void this.#run(pending.receipt, new Map([[pending, waiting.get(pending)!]]));
-            waiting.delete(pending);
-          }
-          continue;
-        }
         await this.#connection
           .backOff(error, ++failures, this.#queue.signal)
           .catch((final) => batch.forEach((pending) => refuse(pending, final)));

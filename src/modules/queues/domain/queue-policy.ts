@@ -118,7 +118,7 @@ export function settlementOf({
 }: SettleRequest): Settlement {
   if (unhandledSeconds != null) {
     if (verb !== 'release') throw new RequestInvalid('Only `release` takes `unhandledSeconds`.');
-    // As a nack, it also pauses at an older owner, which ignores the new field.
+    // Like a nack, it makes the message wait.
     const unhandledMs = unhandledSeconds * 1_000;
     return { verb: 'nack', delayMs: null, reason: reason ?? undefined, unhandledMs };
   }

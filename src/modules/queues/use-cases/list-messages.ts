@@ -18,7 +18,6 @@ import { startOffsetOf } from '#shared/subscriptions/domain/delivery-status.js';
 import { provenStatus } from '#shared/subscriptions/domain/proven-status.js';
 import { KindStore } from '#shared/subscriptions/persistence/kind.store.js';
 import { boundsOf } from '#shared/subscriptions/positions/topic-ends.js';
-import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
 import { decodeListCursor, encodeListCursor, isNewestFirst } from '../domain/listed-message.js';
 import type { LaneListing } from '../leasing/core/lane-listing.js';
 import { isFlooded, selector, topicIdOf } from '../leasing/engine/list-candidates.js';
@@ -140,8 +139,6 @@ export class ListMessages {
       .withAll<LaneListing[]>((owner) =>
         'send' in owner ? owner.send({ name: 'list', question }) : owner.list(question),
       );
-    // During a rolling upgrade, an owner of 0.1.0 answers with nothing.
-    if (!lists.every(Array.isArray)) throw new OwnerUnavailable();
     return lists.flat();
   }
 

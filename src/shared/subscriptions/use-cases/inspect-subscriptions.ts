@@ -1,5 +1,4 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { setTimeout as pause } from 'node:timers/promises';
 
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
@@ -28,8 +27,6 @@ import { CountUndelivered } from './count-undelivered.js';
 import { PAGE_SIZE, partsOf, ReadBacklogs } from './read-backlogs.js';
 
 const RESULT_LEFT_OUT = 'The response has no room for this result. Ask for this queue alone.';
-/** Slows down the requests with `waitMs`. */
-const LONGEST_HOLD_MS = 250;
 
 /** Answers questions about the progress of one kind's subscriptions. */
 @Injectable()
@@ -72,8 +69,7 @@ export class InspectSubscriptions {
    * @throws DatabaseUnavailable
    */
   async deliveryStatuses(request: DeliveryStatusRequest): Promise<DeliveryStatuses> {
-    const { subscriptionUids, waitMs, ...position } = request;
-    if (waitMs) await pause(Math.min(waitMs, LONGEST_HOLD_MS));
+    const { subscriptionUids, ...position } = request;
     const addresses = subscriptionUids.map((subscriptionUid) => ({ subscriptionUid, ...position }));
     await this.adapter.saveResults?.(addresses);
     const statuses: Record<string, DeliveryStatus> = {};

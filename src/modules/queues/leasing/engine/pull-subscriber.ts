@@ -334,7 +334,7 @@ export class PullSubscriber extends Subscriber {
       ready: counts.ready + due,
       limited: counts.limited && counts.limited + due,
       delayed: counts.delayed + notDue,
-      retrying: (counts.retrying ?? 0) + retrying,
+      retrying: counts.retrying + retrying,
       blocked: counts.blocked + blocked,
       available,
     };
