@@ -15,7 +15,10 @@ interface LockedRow {
   readonly now: number;
 }
 
-/** Returns the rows, and creates missing ones. All processes lock them in the same order. */
+/**
+ * Returns the rows, and creates missing ones. All processes lock them in the same order. Only 0.2.0
+ * reads the column `granted`, so setting it just takes the lock.
+ */
 const LOCK = `
   INSERT INTO request_places AS p (subscription_uid, granted, holders)
   SELECT DISTINCT subscription_uid, 0, '{}'::jsonb FROM unnest($1::uuid[]) AS w (subscription_uid)

@@ -11,7 +11,7 @@ import type { Definition } from '../core/sleeping-lane.js';
 import type { LaneOwner } from './lane-owner.js';
 import type { DeliveryKind, Subscriber } from './subscriber.js';
 
-/** What a known subscription needs from the `DeliveryKind` that serves it. */
+/** Wakes the subscribers of one `DeliveryKind`. */
 export interface SubscriberSource extends Pick<DeliveryKind, 'isPulled'> {
   wake(known: KnownSubscription): Subscriber;
 }

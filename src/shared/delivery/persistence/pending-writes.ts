@@ -33,7 +33,7 @@ const TYPES = {
 interface Column {
   readonly type: keyof typeof TYPES;
   readonly of: (write: PartitionWrite) => unknown;
-  /** What a write does to an existing row. Default: it replaces the value. */
+  /** A write replaces the value in an existing row, unless this field limits that. */
   readonly change?: 'never' | 'if given';
 }
 

@@ -1,6 +1,6 @@
-/** What a failed attempt of a webhook leads to (docs/design/engine.md, "The breaker"). Pure. */
+/** Decides how a webhook reacts to a failed attempt (docs/design/engine.md, "The breaker"). Pure. */
 
-/** What is known about a failed attempt, before the breaker counts it. */
+/** The subscriber collects these facts before the breaker counts the failure. */
 export interface FailureFacts {
   readonly isBreakerClosed: boolean;
   /** Whether the breaker would open if it counted this failure. */
@@ -14,7 +14,7 @@ export interface FailureFacts {
   readonly acceptsOthers: boolean;
 }
 
-/** What the subscriber does about it. */
+/** Tells the subscriber how to react to a failure. */
 export interface Consequences {
   /** Whether the breaker counts the failure. */
   readonly blamesReceiver: boolean;
@@ -24,7 +24,7 @@ export interface Consequences {
   readonly outage?: Outage;
 }
 
-/** What an open breaker means after this failure. */
+/** Tells the subscriber how to go on if the failure leaves the breaker open. */
 export interface Outage {
   /** Whether the breaker has just opened. Then even lanes that are behind read their events again. */
   readonly isNew?: true;

@@ -19,7 +19,7 @@ export interface PlaceClaim {
   readonly leaseMs: number;
 }
 
-/** What a holder has, and wants. The names are those in the store. */
+/** The places that a holder has and wants. The store keeps these field names. */
 interface Holding {
   readonly held: number;
   readonly wanted: number;
