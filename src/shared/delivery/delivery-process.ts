@@ -131,10 +131,13 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   private reportLimits(now: number): Promise<void> {
-    const limited = [...this.engine.allSubscribers].filter(
-      (each) => each.hasFlowControl || this.limitReports.hasWaitsOf(each.state.uid),
+    const reports = [...this.engine.allSubscribers].flatMap(
+      ({ hasFlowControl, state, limitWatch }) =>
+        hasFlowControl || this.limitReports.hasWaitsOf(state.uid)
+          ? limitWatch.reports(now)
+          : limitWatch.heldReports(now),
     );
-    return this.limitReports.put(limited.flatMap(({ limitWatch }) => limitWatch.reports(now)));
+    return this.limitReports.put(reports);
   }
 
   private async begin(): Promise<void> {

@@ -59,7 +59,7 @@ export function queuePolicy(
     maxDeliveries: settings.maxDeliveries ?? Infinity,
     allowsPrefetch: !hasLimits(settings) && !settings.maxPerSecond,
     keepsDueTimes: true,
-    hasUniqueJobs: true,
+    allowsUniqueJobs: true,
     leaseMs: settings.leaseSeconds * 1_000,
     delayMsOf: (event) => delayMsOf(event, settings, retentionSeconds()),
     maxOutstanding: settings.maxOutstanding,

@@ -34,6 +34,8 @@ const WRITE = `
 /**
  * The leased places of webhooks with several owners. Concurrent calls share a transaction. It waits
  * for a lock, because with a compare-and-swap a busy process would always lose against a quick one.
+ * A process that freezes with the lock holds up the others' claims, until Postgres ends its session
+ * after `STATEMENT_TIMEOUT_MS`.
  */
 export class PlaceStore implements PlaceLeases {
   private readonly transactions = new GroupCommit((claims: readonly PlaceClaim[]) =>

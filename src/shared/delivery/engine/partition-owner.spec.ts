@@ -6,6 +6,7 @@ import { Quota } from '#common/quota/quota.js';
 import type { EventLog, LogRecord, LogSlice } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { Gate } from '../core/gate.js';
 import { OF_LANE, type PartitionCheckpoint } from '../core/checkpoint.js';
 import { defaultLaneLimits } from '../core/lane/lane-options.js';
 import { BulkPace } from './bulk-pace.js';
@@ -26,6 +27,7 @@ const ignore = (): void => undefined;
 class ManualSubscriber extends Subscriber {
   protected policy = { ordered: false, maxPerSecond: null, schedule: { pausesMs: [], jitter: 0 } };
   attemptTimeoutMs = 0;
+  gate = new Gate([], null);
   busy = 0;
   waitsUntil = -Infinity;
   readsOn = true;

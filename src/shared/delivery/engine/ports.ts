@@ -20,8 +20,8 @@ export interface DeliveryPolicy extends ConcurrencySettings {
   readonly schedule: RetrySchedule;
   /** Whether a stored due time is final, whatever the schedule. See `LaneKind.keepsDueTimes`. */
   readonly keepsDueTimes?: boolean;
-  /** Whether a unique job waits for the one before it, even if the subscription is not `ordered`. */
-  readonly hasUniqueJobs?: boolean;
+  /** Whether any event may be a unique job, which waits for the one before it even without `ordered`. */
+  readonly allowsUniqueJobs?: boolean;
   /** Whether the subscription has an `outcomeTopic`. */
   readonly hasOutcomes?: boolean;
 }

@@ -6,6 +6,7 @@ import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { PartitionName } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import type { FailureShare } from '../core/failure-shares.js';
+import type { Gate } from '../core/gate.js';
 import type { OutcomeOf } from '../core/lane/lane-journal.js';
 import { Lane, type LaneSetup } from '../core/lane.js';
 import { PendingBudget } from '../core/lane/pending-budget.js';
@@ -94,6 +95,8 @@ const LONGEST_SLEEP_MS = 60_000;
 
 /** One subscription in this process: its lanes, and the state that they share for delivering. */
 export abstract class Subscriber {
+  /** The conditions that stand before each attempt. */
+  abstract readonly gate: Pick<Gate<never>, 'why' | 'since' | 'keepsAwake'>;
   readonly budget: PendingBudget;
   readonly topics = new Map<string, SubscriberTopic>();
   readonly groups: GroupLimits;
@@ -102,7 +105,7 @@ export abstract class Subscriber {
   /** `PartitionLanes` counts them. Unlike `lanes`, this includes those that have stopped for a seek. */
   awakeLanes = 0;
   protected readonly lanes = new Set<SubscriberLane>();
-  protected readonly rate: RateLimit;
+  readonly rate: RateLimit;
   private readonly sharedRate: SharedRate;
   /** Whether this process has all partitions that the limits need. See `awaitsPartitions`. */
   private isGathered = false;
@@ -116,7 +119,7 @@ export abstract class Subscriber {
     burstMs?: number,
   ) {
     this.budget = new PendingBudget(services.maxPending);
-    this.limitWatch = new LimitWatch(this, this.lanes, services.log);
+    this.limitWatch = new LimitWatch(this, this.lanes, services);
     this.delayed = new DelayedEvents(this, this.lanes, services);
     this.useTopics();
     this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
@@ -167,12 +170,8 @@ export abstract class Subscriber {
 
   /** Whether a new subscriber would do as well as this one, so that this one may leave memory. */
   get maySleep(): boolean {
-    return this.awakeLanes === 0 && this.busy === 0 && !this.remembersLimits;
-  }
-
-  /** Whether a new subscriber could exceed a limit, or wait for one without need. */
-  protected get remembersLimits(): boolean {
-    return this.policy.maxPerSecond !== null || this.hasFlowControl;
+    if (this.awakeLanes > 0 || this.busy > 0) return false;
+    return !this.gate.keepsAwake(this.services.clock.monotonicMs());
   }
 
   /** Whether none of its lanes may fall asleep at present, not even an idle one. */
@@ -334,8 +333,14 @@ export abstract class Subscriber {
     clearTimeout(this.wakeTimer);
   }
 
-  /** Applies the policy's `perTenant` and `perKey`. */
+  /** Unix milliseconds. */
+  protected get now(): number {
+    return this.services.clock.now().getTime();
+  }
+
+  /** Applies the policy's `maxPerSecond`, `perTenant` and `perKey`. */
   protected useLimits(): void {
+    this.rate.setRate(this.policy.maxPerSecond, this.services.clock.monotonicMs());
     const { isOn } = this.groups;
     this.groups.configure(this.policy);
     if (this.groups.isOn && !isOn) for (const { lane } of this.lanes) lane.applyLimits();
@@ -377,13 +382,13 @@ export abstract class Subscriber {
    * Whether delivery must wait until this process has all partitions. Partitions that are added to
    * a topic later cause no new wait, because the same process gets them.
    */
-  protected get awaitsPartitions(): boolean {
+  get awaitsPartitions(): boolean {
     this.isGathered ||= !this.needsOneOwner || !this.isShared;
     return !this.isGathered;
   }
 
   /** When the rate limit allows the next attempt. The attempt must then pass `takeShared`. */
-  protected nextOfRate(now: number): number {
+  nextOfRate(now: number): number {
     const { maxPerSecond } = this.policy;
     this.rate.setRate(maxPerSecond, now);
     this.sharesRate = maxPerSecond !== null && this.isShared;
@@ -422,7 +427,8 @@ export abstract class Subscriber {
     }, inMs).unref();
   }
 
-  protected proceed(): void {
+  /** Starts what may start, and lets the lanes read on. */
+  proceed(): void {
     this.pump();
     for (const owned of this.lanes) owned.progressed();
   }

@@ -16,6 +16,7 @@ import { KeepProgress1798588800049 } from './migrations/1798588800049-keep-progr
 import { NoteStartsOfWaits1798588800070 } from './migrations/1798588800070-note-starts-of-waits.js';
 import { CreateFailureRates1798588800071 } from './migrations/1798588800071-create-failure-rates.js';
 import { StoreFailureCauses1798588800095 } from './migrations/1798588800095-store-failure-causes.js';
+import { ReportConditions1798588800099 } from './migrations/1798588800099-report-conditions.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -35,4 +36,5 @@ export const deliveryMigrations = [
   NoteStartsOfWaits1798588800070,
   CreateFailureRates1798588800071,
   StoreFailureCauses1798588800095,
+  ReportConditions1798588800099,
 ];

@@ -9,12 +9,14 @@ import {
   OF_KNOWN_SUBSCRIPTION,
 } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import type { PartitionName } from '../core/checkpoint.js';
-import type { LimitReport } from '../engine/limit-watch.js';
+import { RENEW_HELD_MS, type LimitReport } from '../engine/limit-watch.js';
 import { largestGroups } from '../status/limit-waits.js';
 import { containsOffset, packOffsets } from './packed-offsets.js';
 
 /** Waits that their owner does not renew have ended. */
 const GOES_ON = isRecent('r.seen_at', 10);
+/** A wait for a condition survives one failed renewal. */
+const STILL_HELD = isRecent('seen_at', (2 * RENEW_HELD_MS) / 1_000 + 5);
 const TIMES = ['limited_at', 'only_limited_at', 'without_tenant_at', 'without_key_at'];
 
 /** SQL: the column of a status row with the limit that the event waits for. */
@@ -27,7 +29,7 @@ export const AWAITED_LIMIT = `(
 /** SQL: the `BacklogFacts` about the limits of the subscriptions `$1`. */
 export const LIMIT_FACTS = `
   SELECT subscription_uid AS uid, topic, json_object_agg(partition, limited_at) AS "limitedAt",
-    max(only_limited_at) AS "onlyLimitedAt"
+    max(only_limited_at) AS "onlyLimitedAt", min(held_by) FILTER (WHERE ${STILL_HELD}) AS "heldBy"
   FROM limit_reports WHERE subscription_uid = ANY ($1) GROUP BY 1, 2`;
 
 function rowOf(report: LimitReport) {
@@ -55,7 +57,9 @@ export class LimitReportStore {
 
   /** Replaces the reports of these lanes, also those of a former owner. */
   async put(reports: readonly LimitReport[]): Promise<void> {
-    const idle = reports.map((each) => (each.limited > 0 ? '' : JSON.stringify(each)));
+    const idle = reports.map((each) =>
+      each.limited > 0 || each.heldBy ? '' : JSON.stringify(each),
+    );
     const rows = reports.filter((_, at) => !this.idle.has(idle[at]!)).map(rowOf);
     // After a failure, the table may have the old reports or the new ones.
     this.idle.clear();
@@ -96,22 +100,23 @@ export class LimitReportStore {
   }
 
   private upsert(rows: readonly ReturnType<typeof rowOf>[]): Promise<void> {
-    const columns = `subscription_uid, partition, limited, groups, offsets, ${TIMES}, topic`;
+    const columns = `subscription_uid, partition, limited, groups, offsets, ${TIMES}, topic, held_by`;
     return this.dataSource.transaction(async (manager) => {
       await keepSubscriptions(manager);
       await manager.query(
         `INSERT INTO limit_reports AS r (${columns})
          SELECT * FROM unnest($1::uuid[], $2::int[], $3::int[], $4::json[], $5::json[],
-           $6::float8[], $7::float8[], $8::float8[], $9::float8[], $10::text[]) AS w (${columns})
+           $6::float8[], $7::float8[], $8::float8[], $9::float8[], $10::text[], $11::text[])
+           AS w (${columns})
          WHERE ${OF_KNOWN_SUBSCRIPTION} ORDER BY subscription_uid, partition, topic
          ON CONFLICT (subscription_uid, partition, topic) DO UPDATE
          SET limited = excluded.limited, groups = excluded.groups, offsets = excluded.offsets,
-           seen_at = excluded.seen_at,
+           seen_at = excluded.seen_at, held_by = excluded.held_by,
            ${TIMES.map((time) => `${time} = greatest(excluded.${time}, r.${time})`)}`,
         [
           ...columnsOf(rows, 'uid', 'partition', 'limited', 'groups', 'offsets'),
           ...columnsOf(rows, 'limitedAt', 'onlyLimitedAt', 'withoutTenantAt', 'withoutKeyAt'),
-          ...columnsOf(rows, 'topic'),
+          ...columnsOf(rows, 'topic', 'heldBy'),
         ],
       );
     });

@@ -58,7 +58,7 @@ export interface LaneQuestion {
   readonly subscription: SubscriptionState;
   readonly policy: SchedulingPolicy &
     FlowSettings &
-    Partial<Pick<DeliveryPolicy, 'ordered' | 'hasUniqueJobs'>>;
+    Partial<Pick<DeliveryPolicy, 'ordered' | 'allowsUniqueJobs'>>;
   readonly position: EventPosition;
   /** Whether the event waits in a flood; default: no. */
   readonly isInFlood?: boolean;
@@ -109,7 +109,7 @@ const parsed = (json: string | null | undefined): unknown =>
 
 function waitingStatus({ policy, now }: LaneQuestion, waiting: EventPendingRecord): DeliveryStatus {
   // Beside a flood, an event is parked although its key is free. So is a unique job's successor.
-  const isUnordered = policy.hasUniqueJobs && !policy.ordered;
+  const isUnordered = policy.allowsUniqueJobs && !policy.ordered;
   const isFree =
     waiting.waitsForOffset === null && (policy.perTenant ?? policy.perKey ?? isUnordered);
   if (waiting.state === 'parked' && !isFree)

@@ -180,6 +180,14 @@ describe("a subscription's health", () => {
     expect(queue.at(1_100)).toBe('stalled no-progress');
   });
 
+  it('names the condition that events wait for, also when that wait becomes a stall', () => {
+    const held = new Checked({});
+    held.at(0);
+    held.facts = { heldBy: 'Closed.', limitedAt: { 0: START + 399_000 } };
+    expect([held.at(400), held.health.message]).toEqual(['behind limited', 'Closed.']);
+    expect([held.at(800), held.health.message]).toEqual(['stalled no-progress', 'Closed.']);
+  });
+
   it('names no loss while events wait for a limit, until half of the retention is over', () => {
     const queue = new Checked();
     queue.retention = { ms: 800_000, bytes: Infinity };

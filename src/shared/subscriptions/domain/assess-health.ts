@@ -232,17 +232,18 @@ function standstill(
   if (kind === 'stream' && !facts.hasReader && lasts('no-reader', limits.behindAfterMs))
     return verdict('stalled', 'no-reader', 'No reader is connected.');
   const pending = (facts.waiting ?? 0) - (facts.debounced ?? 0) - (facts.deferred ?? 0);
-  if (pending >= (seen.maxPending ?? Infinity) && lasts('too-many-pending', limits.failsAfterMs))
+  const lacksRoom = pending >= (seen.maxPending ?? Infinity) && !facts.heldBy;
+  if (lacksRoom && lasts('too-many-pending', limits.failsAfterMs))
     return verdict('stalled', 'too-many-pending', NO_ROOM);
   if (!lasts('no-progress', limits.stallsAfterMs + collectingMs(subscription))) return undefined;
-  return verdict('stalled', 'no-progress', STUCK[kind]);
+  return verdict('stalled', 'no-progress', facts.heldBy ?? STUCK[kind]);
 }
 
 function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
   const { subscription, facts, wait, now } = seen;
   if (now - (wait.oldestAt ?? now) >= limits.behindAfterMs + collectingMs(subscription))
-    return now - (facts.onlyLimitedAt ?? -Infinity) < limits.behindAfterMs
-      ? verdict('behind', 'limited', LIMITED)
+    return facts.heldBy || now - (facts.onlyLimitedAt ?? -Infinity) < limits.behindAfterMs
+      ? verdict('behind', 'limited', facts.heldBy ?? LIMITED)
       : verdict('behind', 'slow', SLOW[subscription.kind]);
   if (facts.failed)
     return verdict('behind', 'retrying', 'Events have failed, and wait for their next attempt.');

@@ -40,6 +40,8 @@ export interface BacklogFacts {
   readonly limitedAt?: Readonly<Record<string, number | null>> | null;
   /** When events last waited for a limit, and none for the consumer, Unix milliseconds. */
   readonly onlyLimitedAt?: number | null;
+  /** The message of a condition that has kept all attempts from starting for some seconds. */
+  readonly heldBy?: string | null;
   readonly hasReader?: boolean;
   /** Whether a stream has had only watchers. They hold no position, so nothing waits for them. */
   readonly isOnlyWatched?: boolean;
@@ -87,6 +89,7 @@ export function sumOfFacts(all: readonly BacklogFacts[]): Omit<BacklogFacts, 'ui
     failed: sum('failed'),
     deadLetters: sum('deadLetters'),
     onlyLimitedAt: Math.max(0, ...all.map(({ onlyLimitedAt }) => onlyLimitedAt ?? 0)) || null,
+    heldBy: all.find(({ heldBy }) => heldBy)?.heldBy,
     failingSince: all[0]?.failingSince,
     failure: all[0]?.failure,
     failureRate: all[0]?.failureRate,

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
 import { laneTables } from '#shared/delivery/persistence/lane-tables.js';
+import { LimitReportStore } from '#shared/delivery/persistence/limit-reports.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { RateBucketStore } from '#shared/delivery/persistence/rate-buckets.js';
 import { StallStore } from '../../../../src/modules/queues/persistence/stall.store.js';
@@ -71,6 +72,26 @@ describe('the owners of a subscription', () => {
     const writes = rows.map((row, offset) => retry(uid, offset, row));
     await store.write([checkpoint(partition, ownerEpoch, { lanes: [lane(uid)], writes })]);
     expect(await new ProgressQueries(schema.dataSource).leases(uid, new Date(5_000))).toEqual([1]);
+  });
+
+  it('let any process read the condition that they wait for, while they renew it', async () => {
+    const uid = randomUUID();
+    const store = new LimitReportStore(schema.dataSource);
+    const times = {
+      limitedAt: null,
+      onlyLimitedAt: null,
+      withoutTenantAt: null,
+      withoutKeyAt: null,
+    };
+    const report = { uid, topic: 't', partition: 0, limited: 0, groups: [], offsets: {}, ...times };
+    const heldBy = async () =>
+      (await laneTables.backlogs(schema.dataSource.manager, [uid]))[0]?.heldBy;
+    for (let round = 0; round < 2; round += 1) {
+      await store.put([{ ...report, heldBy: 'Closed.' }]);
+      expect(await heldBy()).toBe('Closed.');
+      await schema.dataSource.query(`UPDATE limit_reports SET seen_at = now() - interval '1 min'`);
+      expect(await heldBy()).toBeNull();
+    }
   });
 
   it('end only the stalls of their own partitions', async () => {

@@ -23,7 +23,8 @@ export interface QueueFacts {
   readonly hasBlocked: boolean;
   /** Whether messages wait for `perTenant` or `perKey`. */
   readonly hasLimited: boolean;
-  readonly isRateLimited: boolean;
+  /** The reason of the first unmet condition. */
+  readonly unmet: QueueHold | undefined;
   readonly waitsForRegistry: boolean;
   /** Set while the queue, or one of its tenants, has no room for further failures. */
   readonly storage: StorageLevel | undefined;
@@ -42,22 +43,23 @@ const stall = (reason: Hold['reason'], message: string): QueueHold => ({
   stalls: true,
 });
 
-function limitOf({ maxOutstanding, leased, brakedAfter, hasFullRows, isAtPart }: QueueFacts) {
+/** The stall at `maxOutstanding`. @param reached the start of its message */
+export const tooManyLeased = (reached: string, limit: number): QueueHold =>
+  stall(
+    'too-many-leased',
+    `${reached} maxOutstanding of ${limit} with leased messages. Settle them, or raise the limit.`,
+  );
+
+function limitOf({ maxOutstanding, unmet, brakedAfter, hasFullRows, isAtPart }: QueueFacts) {
   if (brakedAfter !== undefined) {
     return stall(
       'too-many-failures',
       `${brakedAfter} messages in a row have failed, so workers get only ${BRAKED_PER_SECOND} new ones a second. The next success ends that.`,
     );
   }
-  const reached = isAtPart
-    ? 'Some partitions have reached their part of the'
-    : 'The queue has reached its';
-  const limit = `${reached} maxOutstanding of ${maxOutstanding}`;
-  if (isAtPart || leased >= maxOutstanding)
-    return stall(
-      'too-many-leased',
-      `${limit} with leased messages. Settle them, or raise the limit.`,
-    );
+  if (isAtPart)
+    return tooManyLeased('Some partitions have reached their part of the', maxOutstanding);
+  if (unmet?.stalls) return unmet;
   if (!hasFullRows) return undefined;
   return stall(
     'too-many-waiting',
@@ -76,8 +78,7 @@ export function holdOf(facts: QueueFacts): QueueHold | undefined {
       'The next messages need a schema that the schema registry does not deliver. They come when it answers.',
     );
   }
-  if (hasWaiting && facts.isRateLimited)
-    return { reason: 'rate-limit', message: 'The queue keeps to its maxPerSecond.', stalls: false };
+  if (hasWaiting && facts.unmet) return facts.unmet;
   if (facts.storage) return stall('storage-full', storageMessages[facts.storage]);
   if (facts.cannotDebounce) {
     return stall(

@@ -1,4 +1,4 @@
-/** Long because reading ahead and taking share the lanes, their turns and one timer. */
+/** Long because taking, leasing and expiring share the lanes, their turns and one timer. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { WaitQueue } from '#common/async/wait-queue.js';
@@ -13,6 +13,7 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { Gate } from '#shared/delivery/core/gate.js';
 import type { Lane, LaneSetup } from '#shared/delivery/core/lane.js';
 import { isUnique } from '#shared/delivery/core/order-key.js';
 import type { OutcomeOf } from '#shared/delivery/core/lane/lane-journal.js';
@@ -26,18 +27,27 @@ import { FailureBrake } from '../core/failure-brake.js';
 import type { LaneListing } from '../core/lane-listing.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { QueueDelivery } from '../core/queue-delivery.js';
-import { holdOf } from '../core/queue-hold.js';
+import { holdOf, type QueueHold } from '../core/queue-hold.js';
 import { comesAlone, mayPrefetch } from '../core/redelivery.js';
 import { UnhandledPauses } from '../core/unhandled-pauses.js';
 import { Cancellations } from './cancellations.js';
 import { describeEnds } from './describe-ends.js';
 import { LaneLeases, momentOf, type LeasedRun } from './lane-leases.js';
 import { LeaseCap, type LeaseCapServices } from './lease-cap.js';
+import { leaseConditions, type LeasingQueue } from './lease-conditions.js';
 import { MissedEvents } from './missed-events.js';
-import { countsOf, listingsOf, readyEventsOf, laneFactsOf } from './queue-contents.js';
-import { QueueLanes, type Sleeper } from './queue-lanes.js';
+import {
+  countsOf,
+  listingsOf,
+  readyEventsOf,
+  laneFactsOf,
+  withDelayedRows,
+} from './queue-contents.js';
+import { QueueLanes } from './queue-lanes.js';
+import { CATCH_UP_MS, CHECK_AGAIN_MS, ReadDemand } from './read-demand.js';
 import { Settling, type SettlingServices } from './settling.js';
-import { TopicEnd, type TopicEndServices } from './topic-end.js';
+import { loadRecords, type Taken } from './taken.js';
+import type { TopicEndServices } from './topic-end.js';
 
 /** Services that all subscribers with workers share. */
 export interface PullServices extends SettlingServices, TopicEndServices, LeaseCapServices {
@@ -51,19 +61,8 @@ export interface PullServices extends SettlingServices, TopicEndServices, LeaseC
   readonly onOutcomes?: (subscriptionUid: string) => void;
 }
 
-/** Deliveries that were taken out of one lane for a worker. */
-interface Taken {
-  readonly leases: LaneLeases;
-  readonly deliveries: readonly QueueDelivery[];
-}
-
-/** Lanes keep events in memory for this long after the last request. */
-const READ_ON_MS = 10_000;
-/** A request waits this long for lanes to read events that the log already has. */
-const CATCH_UP_MS = 1_000;
 /** A response with at least this many events waits for `BulkPace`. */
 const BULK_EVENTS = 32;
-const CHECK_AGAIN_MS = 5;
 const LOAD_AGAIN_MS = 1_000;
 /** The rate limit saves tokens this long, so one poll a second gets nearly the whole rate. */
 const BURST_MS = 900;
@@ -77,7 +76,8 @@ export class PullSubscriber extends Subscriber {
   /** A lane rejoins the live reader only when the workers have taken all its events. */
   readonly waitsUntil = Infinity;
   readonly cancellations: Cancellations;
-  protected policy!: PullPolicy;
+  readonly gate = new Gate<LeasingQueue, QueueHold>(leaseConditions, this);
+  policy!: PullPolicy;
   private readonly all = new QueueLanes(this.state.uid, () =>
     this.services.ownedOf(this.state.topic),
   );
@@ -88,18 +88,10 @@ export class PullSubscriber extends Subscriber {
   private taken = 0;
   /** A lane whose next message needs a free place, or a response to itself. The next response starts there. */
   private passedOver: LaneLeases | undefined;
-  /** Monotonic: until when lanes read; undefined: they do not. */
-  private readsUntil: number | undefined;
-  /** Whether a poll has waited for the topic's end since lanes began to read. */
-  private hasReadToEnd = false;
-  /** The most events that a worker has asked for since lanes began to read. */
-  private largestDemand = 0;
-  /** Calls that wait until lanes have read as far ahead as they may. */
-  private readingAhead = 0;
   private readonly brake: FailureBrake;
   private readonly unhandled = new UnhandledPauses();
   private readonly settling: Settling;
-  private readonly topicEnd: TopicEnd;
+  private readonly reading: ReadDemand;
   /** Divides `maxOutstanding` among partitions; undefined: no division is needed at present. */
   private cap: LeaseCap | undefined;
   /** Since when the queue has held messages back and handed out none, in Unix milliseconds. */
@@ -119,7 +111,7 @@ export class PullSubscriber extends Subscriber {
     this.cancellations = new Cancellations(queue, this.delayed, services);
     const lacksLeases = (): boolean => this.lacksLeases;
     this.settling = new Settling({ ...queue, lacksLeases }, this.delayed, services);
-    this.topicEnd = new TopicEnd(state.topic, services);
+    this.reading = new ReadDemand(this, lanes, services);
   }
 
   /** Events that workers have. */
@@ -130,7 +122,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   get readsOn(): boolean {
-    return this.readsUntil !== undefined;
+    return this.reading.until !== undefined;
   }
 
   /** The lanes' readers stop while no worker asks. The next request starts them again. */
@@ -178,7 +170,8 @@ export class PullSubscriber extends Subscriber {
 
   /** Whether lanes are about to read events that the log already has. */
   get isReading(): boolean {
-    return this.catchesUp(Infinity);
+    if (!this.isComplete || this.delayed.isRecalling || this.cap?.isCounting) return true;
+    return this.all.missesEvents || [...this.awake.values()].some((leases) => leases.catchesUp);
   }
 
   override firstDue(event: DeliverableEvent): number | AttemptFault | null {
@@ -191,8 +184,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   override createLane(options: LaneSetup): Lane {
-    // The lane keeps enough for two responses, so that it can serve one while it reads again.
-    const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
+    const wantedReady = (): number => this.reading.wantedReady;
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
     const onOutcomes = (): void => this.services.onOutcomes?.(this.state.uid);
@@ -275,36 +267,30 @@ export class PullSubscriber extends Subscriber {
    * @returns none if none came in time, the signal was aborted, or the taken ones are gone
    */
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
-    this.largestDemand = Math.max(this.largestDemand, demand.maxEvents + (demand.prefetch ?? 0));
-    // Otherwise, the first poll after a quiet time would get the events of one partition only.
-    if (!this.readsOn) await this.readAhead();
-    // Or it would get a unique job whose duplicate is in the log already.
-    if (!this.hasReadToEnd) {
-      await this.readToEnd();
-      this.hasReadToEnd = true;
-    }
+    this.reading.expect(demand.maxEvents + (demand.prefetch ?? 0));
+    if (!this.reading.hasBegun) await this.reading.begin();
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
-    if (demand.isShortPoll) await this.readToEnd(demand.maxEvents);
+    if (demand.isShortPoll) await this.reading.readToEnd(demand.maxEvents);
     for (let { waitMs } = demand; ; waitMs = CHECK_AGAIN_MS) {
       const turn = this.polls.wait(demand, waitMs, signal);
-      this.readFor(waitMs);
+      this.reading.readFor(waitMs);
       const taken = await turn;
       if (taken !== undefined) return this.give(taken, demand, signal);
-      if (signal?.aborted || !this.catchesUp(until)) return [];
+      if (signal?.aborted || !this.reading.catchesUp(until)) return [];
     }
   }
 
   /** Waits until a worker could get an event. @returns false if the time ran out first */
   async whenReady(waitMs: number): Promise<boolean> {
     const ready = this.watchers.wait(null, waitMs);
-    this.readFor(waitMs);
+    this.reading.readFor(waitMs);
     return (await ready) ?? false;
   }
 
   /** See `Settling.settle`. */
   settle(runs: readonly LeasedOffsets[], settlement: Settlement): Promise<readonly SettleResult[]> {
-    // A new owner may hear of a busy worker only by its extensions. See `pump`.
-    if (settlement.verb === 'extend' && this.groups.isOn && this.rests) this.readFor(0);
+    // A new owner may hear of a busy worker only by its extensions. See `ReadDemand`.
+    if (settlement.verb === 'extend' && this.groups.isOn && this.rests) this.reading.readFor(0);
     return this.all.keepAwake(() => this.settling.settle(runs, settlement));
   }
 
@@ -316,35 +302,18 @@ export class PullSubscriber extends Subscriber {
 
   /** Counts the unfinished events. @throws LogUnavailable, or an error of the store */
   async counts(): Promise<QueueCounts> {
-    await this.readToEnd();
-    await this.readAhead();
+    await this.reading.readAll();
     const queue = { lanes: this.all, budget: this.budget, groups: this.groups };
-    const counting = countsOf(
-      queue,
-      this.services.records,
-      this.now,
-      this.isFull || this.brake.isOn,
-    );
-    const [counts, rows] = await Promise.all([counting, this.delayed.count()]);
-    const { due, notDue, blocked, retrying } = rows;
-    // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
-    const available = counts.available + (counts.limited ? 0 : due);
-    return {
-      ...counts,
-      ready: counts.ready + due,
-      limited: counts.limited && counts.limited + due,
-      delayed: counts.delayed + notDue,
-      retrying: counts.retrying + retrying,
-      blocked: counts.blocked + blocked,
-      available,
-    };
+    const mustWait = this.isFull || this.brake.isOn;
+    const counting = countsOf(queue, this.services.records, this.now, mustWait);
+    return withDelayedRows(...(await Promise.all([counting, this.delayed.count()])));
   }
 
   /** Why a worker would get nothing although messages wait; null: nothing is held back. */
   hold(): Hold | null {
     const { now } = this;
     const mono = this.services.clock.monotonicMs();
-    const isOpen = this.saves && !this.halted && (this.brake.isOn || !this.canTake(now, mono));
+    const isOpen = this.saves && !this.halted && (!this.canTake(now, mono) || this.brake.isOn);
     const facts = isOpen ? laneFactsOf(this.all, this.budget, now) : undefined;
     const hold =
       facts &&
@@ -355,7 +324,7 @@ export class PullSubscriber extends Subscriber {
         leased: this.busy,
         brakedAfter: this.brake.isOn ? this.brake.limit : undefined,
         isAtPart: this.isAtPart(now),
-        isRateLimited: mono < this.nextOfRate(mono),
+        unmet: this.gate.why,
         storage: this.failureShare?.level,
       });
     this.heldSince = hold?.stalls ? (this.heldSince ?? now) : undefined;
@@ -367,15 +336,13 @@ export class PullSubscriber extends Subscriber {
 
   /** Lists the events that wait for a worker, without leasing them. @throws like `counts` */
   async *peek(): AsyncGenerator<ReadEvent> {
-    await this.readToEnd();
-    await this.readAhead();
+    await this.reading.readAll();
     yield* readyEventsOf([...this.awake.values()], this.services.records, this.now);
   }
 
   /** The part of a list that the lanes know, with an entry for each partition. */
   async list(question: ListQuestion): Promise<LaneListing[]> {
-    await this.readToEnd();
-    await this.readAhead();
+    await this.reading.readAll();
     return listingsOf(this.all, question, this.now);
   }
 
@@ -384,11 +351,7 @@ export class PullSubscriber extends Subscriber {
     const moment = momentOf(this.services.clock);
     const { now, mono } = moment;
     for (const leases of this.awake.values()) leases.expire(moment);
-    if (mono >= (this.readsUntil ?? Infinity)) {
-      // A busy worker asks for nothing. Health must still learn which messages wait for a limit.
-      if (this.groups.isOn && this.busy > 0) this.readsUntil = mono + READ_ON_MS;
-      else this.stopReading();
-    }
+    this.reading.expire(mono);
     this.groups.refill(mono);
     this.useCap();
     this.polls.serve((demand) => this.take(demand, now, mono));
@@ -399,7 +362,7 @@ export class PullSubscriber extends Subscriber {
   }
 
   /** Skips the lanes that have nothing to do. Otherwise empty polls would keep them awake. */
-  protected override proceed(): void {
+  override proceed(): void {
     this.pump();
     for (const owned of this.lanes) {
       const { position, checkpoints, floods } = owned.lane;
@@ -413,76 +376,14 @@ export class PullSubscriber extends Subscriber {
     this.watchers.serve(() => false);
   }
 
-  private get now(): number {
-    return this.services.clock.now().getTime();
-  }
-
   private usePolicyOf(state: SubscriptionState): void {
     this.policy = this.services.policies.policyOf(state);
     this.budget.maximum = this.policy.maxOutstanding + this.services.maxPending;
     this.budget.reserved = this.policy.maxOutstanding;
   }
 
-  private readFor(waitMs: number): void {
-    const until = this.services.clock.monotonicMs() + waitMs + READ_ON_MS;
-    const { rests } = this;
-    this.readsUntil = Math.max(this.readsUntil ?? 0, until);
-    if (rests) this.all.wakeBehind();
-    this.proceed();
-  }
-
-  /** Without workers, waiting events stay in the log instead of in memory. */
-  private stopReading(): void {
-    this.readsUntil = undefined;
-    this.hasReadToEnd = false;
-    this.largestDemand = 0;
-    for (const owned of this.lanes) {
-      const { reason } = owned.lane.position;
-      if (reason !== null) owned.goBehind(reason);
-    }
-  }
-
-  private async readAhead(): Promise<void> {
-    this.readingAhead += 1;
-    try {
-      this.readFor(0);
-      const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
-      while (this.catchesUp(until)) await pause(CHECK_AGAIN_MS);
-    } finally {
-      this.readingAhead -= 1;
-    }
-  }
-
-  /**
-   * Waits until the lanes have read to the topic's end, unless `enough` events are ready. Otherwise
-   * a producer could miss its own event: it may get its response before the live reader reads.
-   */
-  private async readToEnd(enough = Infinity): Promise<void> {
-    const lanes = (): LaneLeases[] => [...this.awake.values()];
-    if (lanes().reduce((sum, { lane }) => sum + lane.readyCount, 0) >= enough) return;
-    const { clock } = this.services;
-    const until = clock.monotonicMs() + CATCH_UP_MS;
-    this.readFor(0);
-    const end = await this.topicEnd.find(CATCH_UP_MS);
-    if (end === undefined) return;
-    const lags = ({ owner: { name, topicId }, unreadFrom }: Sleeper): boolean =>
-      topicId === end.topicId && unreadFrom < (end.offsets.get(name.partition) ?? 0);
-    const isReading = (): boolean =>
-      !this.isComplete ||
-      lanes().some((each) => each.readsTowards(end)) ||
-      this.all.sleepers.some(lags);
-    while (isReading() && clock.monotonicMs() <= until) await pause(CHECK_AGAIN_MS);
-  }
-
-  /** Whether to wait for lanes that are still being acquired or read. @param until monotonic */
-  private catchesUp(until: number): boolean {
-    if (this.services.clock.monotonicMs() > until) return false;
-    if (!this.isComplete || this.delayed.isRecalling || this.cap?.isCounting) return true;
-    return this.all.missesEvents || [...this.awake.values()].some((leases) => leases.catchesUp);
-  }
-
   /** Whether a lane is still missing, so that unknown leases may count against the limits. */
-  private get lacksLeases(): boolean {
+  get lacksLeases(): boolean {
     return this.needsOneOwner
       ? this.all.partitions.length < this.totalPartitions
       : this.groups.isOn && !this.isComplete;
@@ -515,11 +416,6 @@ export class PullSubscriber extends Subscriber {
     return this.cap !== undefined && (this.isFull || [...this.awake.values()].some(waits));
   }
 
-  private mayGive(mono: number): boolean {
-    if (this.halted || !this.saves || this.lacksLeases) return false;
-    return this.busy < this.policy.maxOutstanding && mono >= this.nextOfRate(mono);
-  }
-
   private get isFull(): boolean {
     return this.busy >= this.ownPart;
   }
@@ -528,7 +424,7 @@ export class PullSubscriber extends Subscriber {
     const isBraked = mono < this.brake.nextAt;
     const has = (leases: LaneLeases): boolean =>
       leases.owned.mayDeliver && this.hasRoomIn(leases) && leases.lane.hasNext(now, isBraked);
-    return this.mayGive(mono) && [...this.awake.values()].some(has);
+    return this.gate.allows(mono, now) && [...this.awake.values()].some(has);
   }
 
   private take(
@@ -536,7 +432,7 @@ export class PullSubscriber extends Subscriber {
     now: number,
     mono: number,
   ): Taken[] | undefined {
-    if (!this.mayGive(mono)) return undefined;
+    if (!this.gate.allows(mono, now)) return undefined;
     const taken: Taken[] = [];
     let bytes = 0;
     const { busy, policy } = this;
@@ -612,7 +508,8 @@ export class PullSubscriber extends Subscriber {
     const tokens = this.takeShared(count);
     let allowed = tokens ? await tokens : count;
     const { now } = this;
-    const isWanted = !signal?.aborted && !this.halted;
+    const mono = this.services.clock.monotonicMs();
+    const isWanted = !signal?.aborted && this.gate.stillAllows(mono, now);
     const given = taken.flatMap(({ leases, deliveries }) => {
       const mayGrant = isWanted && leases.owned.mayDeliver;
       const granted = mayGrant ? deliveries.filter((each) => leases.mayGrant(each)) : [];
@@ -667,7 +564,7 @@ export class PullSubscriber extends Subscriber {
   /** Sets a timer if only time delays the next step. All other changes call `pump`. */
   private planWake(now: number, mono: number): void {
     const isAsked = this.polls.size + this.watchers.size > 0;
-    let inMs = (this.readsUntil ?? Infinity) - mono;
+    let inMs = (this.reading.until ?? Infinity) - mono;
     const consider = (ms: number): void => {
       if (ms > 0) inMs = Math.min(inMs, ms);
     };
@@ -675,30 +572,13 @@ export class PullSubscriber extends Subscriber {
     if (this.cap)
       consider(this.cap.partitionCount === Infinity ? RECHECK_MS : this.cap.countAt - mono);
     if (isAsked) consider(this.brake.nextAt - mono);
-    const rateMs = this.nextOfRate(mono) - mono;
-    if (isAsked) consider(!this.saves || this.lacksLeases ? RECHECK_MS : rateMs);
+    // Health reads the unmet condition, so it is checked again even if nobody asks.
+    if (isAsked || this.gate.unmet) this.gate.allows(mono, now);
+    if (isAsked && this.gate.unmet) consider(this.gate.until - mono);
     for (const { lane, owned } of this.awake.values()) {
       consider((lane.leases.next ?? Infinity) - now);
       if (isAsked) consider(owned.mayDeliver ? (lane.nextDue ?? Infinity) - now : RECHECK_MS);
     }
     this.wake(mono + inMs, mono);
   }
-}
-
-/** Loads missing records until there are enough bytes. @returns the lanes in which that failed */
-async function loadRecords(
-  taken: readonly Taken[],
-  maxBytes: number,
-): Promise<ReadonlySet<LaneLeases>> {
-  const failed = new Set<LaneLeases>();
-  let bytes = 0;
-  for (const { leases, deliveries } of taken) {
-    for (const delivery of deliveries) {
-      if (bytes >= maxBytes) return failed;
-      const mustLoad = !leases.owned.decoding.isLoaded(delivery) && !failed.has(leases);
-      if (mustLoad && !(await leases.load(delivery))) failed.add(leases);
-      bytes += delivery.bytes;
-    }
-  }
-  return failed;
 }

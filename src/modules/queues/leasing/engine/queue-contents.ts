@@ -76,6 +76,23 @@ export async function countsOf(
   };
 }
 
+/** Adds the messages that are only in `delayed` rows. */
+export function withDelayedRows(
+  counts: QueueCounts,
+  { due, notDue, blocked, retrying }: Record<'due' | 'notDue' | 'blocked' | 'retrying', number>,
+): QueueCounts {
+  return {
+    ...counts,
+    ready: counts.ready + due,
+    limited: counts.limited && counts.limited + due,
+    delayed: counts.delayed + notDue,
+    retrying: counts.retrying + retrying,
+    blocked: counts.blocked + blocked,
+    // Due rows stay in Postgres while their tenant or key has many messages that wait for a limit.
+    available: counts.available + (counts.limited ? 0 : due),
+  };
+}
+
 /** The listings of all lanes. A sleeping one has nothing in memory. */
 export const listingsOf = (
   { awake, sleepers }: QueueLanes,
@@ -136,7 +153,7 @@ async function eventOf(
 
 type LaneFacts = Omit<
   QueueFacts,
-  'maxOutstanding' | 'leased' | 'brakedAfter' | 'isAtPart' | 'isRateLimited' | 'storage'
+  'maxOutstanding' | 'leased' | 'brakedAfter' | 'isAtPart' | 'unmet' | 'storage'
 >;
 
 /** Facts about a queue's lanes that help to explain why it hands out nothing. */

@@ -53,7 +53,8 @@ describe('a breaker', () => {
             breaker.succeeded();
             naive.succeed();
           } else if (step === 'fail') {
-            expect(breaker.failed(now)).toBe(
+            breaker.failed(now);
+            expect(breaker.state === 'open').toBe(
               naive.inARow + 1 >= options.failures || naive.probeAt !== undefined,
             );
             naive.fail(now);
@@ -86,7 +87,7 @@ describe('a breaker', () => {
     const breaker = new Breaker(options);
     for (const now of [0, 1, 2]) breaker.failed(now);
     expect(breaker.nextProbeAt).toBe(102);
-    expect(breaker.failed(50)).toBe(true);
+    breaker.failed(50);
     expect(breaker.nextProbeAt).toBe(102);
   });
 

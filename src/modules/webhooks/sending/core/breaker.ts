@@ -110,19 +110,18 @@ export class Breaker {
     return isRefusal && this.current === 'closed' && this.refusals < this.mostRefusals;
   }
 
-  /** Records a failed attempt. @returns whether the breaker is open now */
-  failed(now: number, isRefusal = false): boolean {
+  /** Records a failed attempt. */
+  failed(now: number, isRefusal = false): void {
     const opens = this.opensAt(isRefusal);
     if (this.tolerates(isRefusal)) this.refusals += 1;
     else this.failures += 1;
-    if (!opens) return false;
+    if (!opens) return;
     if (this.current === 'probing') {
       this.pauseMs = Math.min(this.pauseMs * 2, this.options.longestPauseMs);
     }
     // A late failure of an attempt from before the breaker opened must not postpone the probe.
     if (this.current !== 'open') this.probeAt = now + this.pauseMs;
     this.current = 'open';
-    return true;
   }
 }
 
@@ -167,26 +166,27 @@ export class ProbeSearch {
     return run.accepted;
   }
 
-  /** Makes the next `choose` return undefined, so that the probe can be a retry. */
+  /** Makes the next `takeNewest` return undefined, so that the probe can be a retry. */
   passTurn(): void {
     this.newestTurn = false;
   }
 
   /**
-   * The lane whose newest event is the next probe; undefined: the lanes take turns as usual. At
+   * Takes a lane's newest event as the next probe; undefined: the lanes take turns as usual. At
    * most every second probe is a newest event, because the new events may be the bad ones.
    * @param random 0 to 1
    */
-  choose<Owned extends { readonly lane: Lane }>(
-    lanes: readonly Owned[],
+  takeNewest<Owned extends { readonly lane: Lane; readonly mayDeliver: boolean }>(
+    lanes: Iterable<Owned>,
     random: number,
-  ): Owned | undefined {
-    const untried = lanes.filter(
-      ({ lane }) => lane.newestOffset !== undefined && lane.newestOffset !== this.tried.get(lane),
+  ): { owned: Owned; delivery: Delivery } | undefined {
+    const untried = [...lanes].filter(
+      ({ lane, mayDeliver }) =>
+        mayDeliver && lane.newestOffset !== undefined && lane.newestOffset !== this.tried.get(lane),
     );
     const chosen = this.newestTurn ? untried[Math.floor(random * untried.length)] : undefined;
     if (chosen) this.tried.set(chosen.lane, chosen.lane.newestOffset!);
     this.newestTurn = chosen === undefined;
-    return chosen;
+    return chosen && { owned: chosen, delivery: chosen.lane.takeNewest()! };
   }
 }

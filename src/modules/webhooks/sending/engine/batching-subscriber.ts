@@ -286,14 +286,14 @@ export class BatchingSubscriber extends PushSubscriber {
   private get requestEnd(): RequestEnd {
     const { accepted, schedule } = this;
     const { isCrowded } = this.budget;
-    return { now: this.services.clock.now().getTime(), accepted, schedule, isCrowded };
+    return { now: this.now, accepted, schedule, isCrowded };
   }
 
   /** Loads a batch, and stores it unless Postgres is down, so that a crash keeps its members. */
   private async loadAndSave(owned: SubscriberLane, request: BatchRequest): Promise<void> {
     const now = this.services.clock.monotonicMs();
     for (const member of request.members) owned.dropStaleRecord(member, now);
-    await request.load(this.services.records, this.services.clock.now().getTime());
+    await request.load(this.services.records, this.now);
     const { batch } = request;
     if (batch === undefined || batch.saved || !this.services.saves()) return;
     owned.progressed();

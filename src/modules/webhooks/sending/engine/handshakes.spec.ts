@@ -66,6 +66,14 @@ describe('webhooks over TLS', () => {
     expect(attempts.used).toBe(HANDSHAKES_AT_ONCE + 5);
   });
 
+  it('report a long wait for their turn, which may still become a stall', () => {
+    const last = burst(20).at(-1)!;
+    last.nowMs += 10_000;
+    expect(last.subscriber.limitWatch.heldReports(last.nowMs)).toMatchObject([
+      { heldBy: expect.stringContaining('TLS connection'), limitedAt: null },
+    ]);
+  });
+
   it('start at once beside that line if they have a connection, or need no TLS', async () => {
     const warm = webhook(1);
     await warm.answer(1, 0);

@@ -107,7 +107,8 @@ export class Handshakes {
   }
 
   /** Whether one more attempt would have to open a connection, with or without TLS. */
-  lacksConnection(origin: TargetOrigin): boolean {
+  lacksConnection(origin: TargetOrigin | undefined): boolean {
+    if (origin === undefined) return false;
     return (this.origins.get(origin.id)?.running ?? 0) >= origin.connections();
   }
 

@@ -2,6 +2,7 @@
 import { ownedBy, type Holder } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
+import { Gate } from '#shared/delivery/core/gate.js';
 import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
 import { hasStaleRecord, RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import { RECHECK_MS, Subscriber, type SubscriberLane } from '#shared/delivery/engine/subscriber.js';
@@ -15,9 +16,12 @@ import {
   type Outage,
 } from '../core/failure-cases.js';
 import { OutageSuspects } from '../core/outage-suspects.js';
+import { isExcused, isRejection } from './blame.js';
 import type { AttemptOutcome, DeliveryTarget, FailedOutcome, PushPolicy } from './ports.js';
 import type { PushServices } from './push-services.js';
-import { countRequest, entriesOfRequest } from './request-entries.js';
+import { reportRequest } from './request-entries.js';
+import { keepHandshake, LONGEST_LOAD_MS, sendConditions, sharedPlace } from './send-conditions.js';
+import type { Sender } from './sender.js';
 import { SharedPlaces } from './shared-places.js';
 
 interface Taken {
@@ -27,8 +31,6 @@ interface Taken {
 
 /** The longest time for which one response of a receiver can stop the whole subscription. */
 const LONGEST_HOLD_MS = 300_000;
-/** An attempt that loads for longer is cancelled under a rate limit, or late ones would burst. */
-const LONGEST_LOAD_MS = 100;
 /** An attempt that fails or takes longer passes its place in the quota to another subscriber. */
 const LONGEST_TURN_MS = 1_000;
 const LOAD_AGAIN_MS = 1_000;
@@ -36,62 +38,51 @@ const MOVE_LANES_MS = 60_000;
 const WARN_EVERY_MS = 10_000;
 const REPORT_AGAIN_MS = 1_000;
 
-/** The deliveries whose last attempt did not count, because its connection may have been dead. */
-const excused = new WeakSet<Delivery>();
-
 /** A subscription whose events this process sends to its receiver. */
-export class PushSubscriber extends Subscriber {
-  protected readonly breaker = new Breaker(undefined, this.budget.maximum / 2);
+export class PushSubscriber extends Subscriber implements Sender {
+  readonly gate: Gate<Sender>;
+  readonly breaker = new Breaker(undefined, this.budget.maximum / 2);
   private readonly probeSearch = new ProbeSearch();
   /** Undefined until an ordered event fails, and again after the next success. */
   private suspects: OutageSuspects<SubscriberLane> | undefined;
-  private readonly limit: ConcurrencyLimit;
+  readonly limit: ConcurrencyLimit;
   protected running = new AbortController();
   private hasEnded = false;
-  protected target: DeliveryTarget;
-  private readonly holder: Holder;
-  /** Whether the last `hasRoom` found this subscriber's share of `webhook_requests` used up. */
-  private waitsForShare = false;
-  /** Whether the last `hasRoom` found no room in the whole process. */
-  private waitsForAdmission = false;
-  /** Whether no attempt runs, and the next one waits for its turn in `Handshakes`. */
-  private waitsForHandshake = false;
+  target: DeliveryTarget;
+  readonly holder: Holder;
+  /** Whether no attempt runs, and the next one waits for a condition that is not a limit. */
+  private isStopped = false;
   /** Undefined until it shares its `maxInFlight` with another process. */
-  private places: SharedPlaces | undefined;
-  private inFlight = 0;
+  places: SharedPlaces | undefined;
+  busy = 0;
   /** The number of running attempts above the initial concurrency limit. */
   private extra = 0;
   /** The delivery that tests the receiver while the breaker is open. */
-  private probe: Delivery | undefined;
+  probe: Delivery | undefined;
   /** Monotonic: the receiver wants no request before this time. */
-  private holdUntil = 0;
+  holdUntil = 0;
   /** Monotonic: no attempt starts before this time, because a record could not be loaded. */
-  private loadAgainAt = 0;
+  loadAgainAt = 0;
   /** Monotonic: failures to load a record are not logged before this time. */
   private quietUntil = 0;
   /** Whether the receiver said that it is gone. A change of status resets this. */
-  protected gone = false;
+  gone = false;
 
   constructor(
     state: SubscriptionState,
-    protected override readonly services: PushServices,
+    override readonly services: PushServices,
+    conditions = sendConditions,
   ) {
     super(state, services);
+    this.gate = new Gate<Sender>(conditions, this);
     this.budget.reserveForOtherKeys();
     this.holder = ownedBy(state.tenant, `subscription ${state.id}`);
     this.target = services.targets.prepare(state);
     this.limit = new ConcurrencyLimit(this.target.policy.inFlight);
     this.useLimits();
-    this.restoreTokens();
-  }
-
-  /** It sleeps only with a full bucket. Since then, only a partition's former owner can have sent. */
-  private restoreTokens(): void {
-    const times = [...this.topics.keys()].flatMap((each) => this.services.acquiredAt?.(each) ?? []);
-    if (times.length === 0) return;
-    const since = Math.max(...times);
-    this.rate.empty(since);
-    this.rate.setRate(this.policy.maxPerSecond, since);
+    // It sleeps only with a full bucket. Since then, only a partition's former owner can have sent.
+    const times = [...this.topics.keys()].flatMap((each) => services.acquiredAt?.(each) ?? []);
+    if (times.length > 0) this.rate.empty(Math.max(...times));
   }
 
   protected get policy(): PushPolicy {
@@ -102,31 +93,18 @@ export class PushSubscriber extends Subscriber {
     return this.policy.attemptTimeoutMs;
   }
 
-  get busy(): number {
-    return this.inFlight;
-  }
-
   /** Lanes read even while the breaker is open: a probe needs a whole batch, or untried events. */
   get readsOn(): boolean {
     return !this.halted && !this.gone;
   }
 
-  /** The receiver, the rate limit or a handshake may delay the next attempt. */
   get waitsUntil(): number {
-    return this.waitsForHandshake ? Infinity : this.blockedUntil(this.services.clock.monotonicMs());
+    return this.isStopped ? Infinity : this.nextOfRate(this.services.clock.monotonicMs());
   }
 
+  /** A new subscriber would ask for a new access token, and providers limit or bill those. */
   override get maySleep(): boolean {
-    if (this.places?.isIdle === false) return false;
-    const isHeld = this.gone || this.holdUntil > this.services.clock.monotonicMs();
-    // A new subscriber would ask for a new access token, and providers limit or bill those.
-    const hasToken = this.target.hasToken === true;
-    return super.maySleep && this.breaker.isClear && !isHeld && !hasToken;
-  }
-
-  protected override get remembersLimits(): boolean {
-    const mono = this.services.clock.monotonicMs();
-    return !this.rate.isFull(mono) || !this.groups.isAtRest(mono) || this.limitWatch.hasWarned;
+    return super.maySleep && !this.target.hasToken && !this.limitWatch.hasWarned;
   }
 
   /** Debounce and the limits of tenants and keys change lanes without reporting it. */
@@ -139,7 +117,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   override get sendsNothing(): boolean {
-    return this.waitsForHandshake || this.isDown;
+    return this.isStopped || this.isDown;
   }
 
   /** The next owner learns of an open breaker from the rows of its lanes. */
@@ -200,7 +178,7 @@ export class PushSubscriber extends Subscriber {
   /** Lets an ordered or debounced webhook probe with retries, because they may block all other events. */
   private retryEarly(lanes: Iterable<SubscriberLane>): void {
     if (!this.ordered) return;
-    const now = this.services.clock.now().getTime();
+    const { now } = this;
     for (const { lane } of lanes) lane.outcomes.retryEarly(now);
   }
 
@@ -232,21 +210,12 @@ export class PushSubscriber extends Subscriber {
 
   pump(): boolean {
     if (this.hasEnded) return false;
-    const now = this.services.clock.now().getTime();
+    const { now } = this;
     // The loop and `planWake` use the same time, so nothing becomes due unnoticed between them.
     const mono = this.services.clock.monotonicMs();
     this.groups.refill(mono);
     let sends = false;
-    let lacksPlace = false;
-    let connectAt = mono;
-    const places = this.sharedPlaces();
-    while (this.mayStart(mono)) {
-      connectAt = this.connectAt(now, mono);
-      if (connectAt > mono) break;
-      if (places?.allows(this.inFlight, mono) === false) {
-        lacksPlace = this.hasDue(now);
-        break;
-      }
+    while (this.gate.allows(mono, now)) {
       const found = this.nextOf(now);
       if (found === undefined) break;
       sends = true;
@@ -254,90 +223,44 @@ export class PushSubscriber extends Subscriber {
       this.rate.started(mono);
       void this.attempt(found.owned, found.delivery, mono);
     }
-    if (this.places !== undefined) this.wake(this.places.adjust(lacksPlace, mono), mono);
+    const { unmet } = this.gate;
+    if (this.places !== undefined) this.wake(this.places.adjust(unmet === sharedPlace, mono), mono);
+    if (!keepHandshake.has(unmet)) this.services.handshakes.leave(this);
     if (this.readsOn) {
       this.delayed.recall(now);
-      const inMs = this.delayed.recallAt - now;
-      if (inMs > 0) this.wake(mono + inMs, mono);
-    }
-    // Without a connection or a place, a timer for due deliveries would fire without pause.
-    if (connectAt > mono) this.wake(connectAt, mono);
-    else if (!lacksPlace) {
-      // It keeps its turn for a handshake while it waits for room, or it might never have both.
-      const waitsForRoom = this.readsOn && (this.waitsForAdmission || this.waitsForShare);
-      if (!waitsForRoom) this.services.handshakes.leave(this);
       this.planWake(now, mono);
     }
-    const waited = this.waitsForHandshake;
-    this.waitsForHandshake = connectAt === Infinity && this.inFlight === 0;
-    if (waited && !this.waitsForHandshake) for (const owned of this.lanes) owned.progressed();
+    const wasStopped = this.isStopped;
+    this.isStopped = unmet !== undefined && !unmet.isLimit && this.busy === 0;
+    if (wasStopped && !this.isStopped) for (const owned of this.lanes) owned.progressed();
     return sends;
   }
 
-  private hasDue(now: number): boolean {
+  /** Whether a lane has a delivery to send. */
+  hasDue(now: number): boolean {
     for (const each of this.lanes) if (each.mayDeliver && this.canTake(each, now)) return true;
     return false;
   }
 
-  /** When the next attempt can have a connection. See `Handshakes.ask`. */
-  private connectAt(now: number, mono: number): number {
-    const { origin } = this.target;
-    if (!origin?.isSecure || !this.needsConnection || !this.hasDue(now)) return mono;
-    return this.services.handshakes.ask(this, origin, mono);
+  /** When to look for a due delivery again: a monotonic time after `mono`, or Infinity. */
+  nextDueAt(mono: number, now: number): number {
+    let due = Infinity;
+    for (const { mayDeliver, lane } of this.lanes)
+      if (mayDeliver) due = Math.min(due, lane.nextDue ?? due);
+    return mono + Math.max(1, due - now);
   }
 
   /** Undefined: the subscription has no `maxInFlight`, or this process may use all of it. */
-  private sharedPlaces(): SharedPlaces | undefined {
+  sharedPlaces(): SharedPlaces | undefined {
     if (this.policy.maxInFlight == null || !this.isShared) return undefined;
-    return (this.places ??= new SharedPlaces(
-      {
-        uid: this.state.uid,
-        usage: () => ({
-          limit: this.policy.inFlight.to,
-          // A process that has become the sole owner gives all places back.
-          running: this.sharedPlaces() ? this.inFlight : 0,
-          timeoutMs: this.attemptTimeoutMs,
-        }),
-        answered: () => this.proceed(),
-      },
-      this.services,
-    ));
-  }
-
-  private mayStart(mono: number): boolean {
-    if (this.halted || this.gone || !this.hasRoom()) return false;
-    return mono >= this.blockedUntil(mono) && this.breaker.allows(mono);
-  }
-
-  private blockedUntil(now: number): number {
-    if (this.awaitsPartitions) return Infinity;
-    return Math.max(this.holdUntil, this.loadAgainAt, this.nextOfRate(now));
-  }
-
-  /** Whether the limits allow one more attempt. The end of each attempt makes room. */
-  private hasRoom(): boolean {
-    this.waitsForShare = this.waitsForAdmission = false;
-    if (this.inFlight >= this.limit.value) return false;
-    const { attempts, extraAttempts, admission } = this.services;
-    const isBeyond = this.inFlight >= this.policy.inFlight.from;
-    this.waitsForShare = !attempts.allows(this.holder);
-    this.waitsForAdmission = !admission.allows(this.needsConnection);
-    if (!this.waitsForShare && (!isBeyond || extraAttempts.allows(this.holder)))
-      return !this.waitsForAdmission;
-    // The quota is the real limit now. A trial of any higher limit would measure nothing.
-    this.limit.restrict(this.inFlight);
-    return false;
-  }
-
-  private get needsConnection(): boolean {
-    const { origin } = this.target;
-    return origin !== undefined && this.services.handshakes.lacksConnection(origin);
+    return (this.places ??= new SharedPlaces(this, this.services));
   }
 
   /** Lanes take turns: a lane that returned a delivery moves to the end. */
   private nextOf(now: number): Taken | undefined {
     const probe = this.breaker.state === 'closed' ? undefined : Math.random();
-    const newest = probe === undefined ? undefined : this.takeNewest(probe);
+    const searches = probe !== undefined && this.target.batches === undefined;
+    const newest = searches ? this.probeSearch.takeNewest(this.lanes, probe) : undefined;
     if (newest !== undefined) return newest;
     for (const owned of this.lanes) {
       if (!owned.mayDeliver) continue;
@@ -350,22 +273,14 @@ export class PushSubscriber extends Subscriber {
     return undefined;
   }
 
-  private takeNewest(random: number): Taken | undefined {
-    if (this.target.batches !== undefined) return undefined;
-    const lanes = [...this.lanes].filter(({ mayDeliver }) => mayDeliver);
-    const owned = this.probeSearch.choose(lanes, random);
-    const delivery = owned?.lane.takeNewest();
-    return owned && delivery && { owned, delivery };
-  }
-
   private async attempt(owned: SubscriberLane, delivery: Delivery, mono: number): Promise<void> {
     const { admission, handshakes } = this.services;
     const { origin } = this.target;
-    if (this.needsConnection) admission.countConnect();
+    if (handshakes.lacksConnection(origin)) admission.countConnect();
     if (origin) handshakes.started(this, origin, mono);
     owned.attemptStarted();
     this.count(1);
-    const among = this.inFlight;
+    const among = this.busy;
     let ended: Pick<EndedAttempt, 'delivered' | 'tookMs'> | undefined;
     if (this.breaker.state === 'open') this.probe = delivery;
     this.breaker.started();
@@ -388,10 +303,14 @@ export class PushSubscriber extends Subscriber {
         if (!this.maySendNow(owned, delivery)) return this.cancelAttempt(owned, delivery);
       }
       const outcome = await this.send(owned, delivery);
-      if (this.isExcused(delivery, outcome)) return this.cancelAttempt(owned, delivery);
+      if (isExcused(delivery, outcome)) return this.cancelAttempt(owned, delivery);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
-      this.applyAndLog(owned, delivery, outcome, tookMs);
+      const members = this.membersOf(delivery);
+      const isProbe = delivery === this.probe;
+      const entries = reportRequest(this.services, owned, members, outcome, tookMs, isProbe);
+      this.applyOutcome(owned, delivery, outcome);
+      for (const entry of entries) entry.record();
       const heldUntil = Math.max(this.holdUntil, this.breaker.nextProbeAt ?? 0);
       this.services.listener.attempted(this.state, outcome, heldUntil - startedAt - tookMs);
     } catch (error) {
@@ -399,7 +318,7 @@ export class PushSubscriber extends Subscriber {
       this.onAttemptError(owned, delivery, error);
     } finally {
       if (delivery === this.probe) this.probe = undefined;
-      const wasFull = this.inFlight >= this.limit.value;
+      const wasFull = this.busy >= this.limit.value;
       this.count(-1);
       owned.attemptEnded();
       if (origin) handshakes.ended(origin);
@@ -413,13 +332,6 @@ export class PushSubscriber extends Subscriber {
         this.limit.ended({ delivered, tookMs, timeoutMs: this.attemptTimeoutMs, among, heldBack });
       }
     }
-  }
-
-  /** A timeout on a connection that may have been dead earns one repeat that does not count (ADR 75). */
-  private isExcused(delivery: Delivery, outcome: AttemptOutcome): boolean {
-    if (outcome.outcome !== 'failed' || excused.delete(delivery)) return false;
-    if (outcome.isConnectionSuspect) excused.add(delivery);
-    return outcome.isConnectionSuspect === true;
   }
 
   /** Whether the lane works off a backlog that no rate limit paces. */
@@ -453,25 +365,18 @@ export class PushSubscriber extends Subscriber {
   }
 
   private count(change: 1 | -1): void {
-    this.inFlight += change;
-    const extra = Math.max(0, this.inFlight - this.policy.inFlight.from);
+    this.busy += change;
+    const extra = Math.max(0, this.busy - this.policy.inFlight.from);
     this.services.attempts.add(this.holder, change);
     if (extra !== this.extra) this.services.extraAttempts.add(this.holder, extra - this.extra);
     this.extra = extra;
   }
 
-  /**
-   * While an attempt waited, another process may have taken over, a user may have paused delivery
-   * or changed its decoding, or other attempts may have opened the breaker or got a Retry-After.
-   */
+  /** While an attempt waited, its lane may have moved, or its decoding or a condition changed. */
   protected maySendNow(owned: SubscriberLane, delivery: Delivery): boolean {
-    if (!owned.mayDeliver || this.halted || this.gone) return false;
-    if (this.breaker.state !== 'closed' && delivery !== this.probe) return false;
-    if (!this.membersOf(delivery).every((member) => owned.decoding.isLoaded(member))) return false;
-    const mono = this.services.clock.monotonicMs();
-    if (mono < this.holdUntil || this.sharedPlaces()?.covers(mono) === false) return false;
-    // Attempts that all waited for a slow database would otherwise exceed the rate together.
-    return this.policy.maxPerSecond === null || mono - delivery.startedAt <= LONGEST_LOAD_MS;
+    if (!owned.mayDeliver) return false;
+    for (const each of this.membersOf(delivery)) if (!owned.decoding.isLoaded(each)) return false;
+    return this.gate.stillAllows(this.services.clock.monotonicMs(), this.now, delivery);
   }
 
   /** The attempt ended without a result that says anything about the receiver. */
@@ -482,47 +387,7 @@ export class PushSubscriber extends Subscriber {
   private cancelAttempt(owned: SubscriberLane, delivery: Delivery): void {
     owned.lane.limits.stop(delivery, true);
     this.abandon(delivery);
-    this.putBack(owned, delivery, delivery.due ?? this.services.clock.now().getTime());
-  }
-
-  private applyAndLog(
-    owned: SubscriberLane,
-    delivery: Delivery,
-    outcome: AttemptOutcome,
-    tookMs: number,
-  ): void {
-    const { recorder, clock } = this.services;
-    const at = clock.now().getTime();
-    const members = this.membersOf(delivery);
-    countRequest(this.services.countsOf(owned.state.topic), { owned, at }, members, outcome);
-    this.countAttempt(delivery, members.length, outcome);
-    if (recorder === undefined) return this.applyOutcome(owned, delivery, outcome);
-    const isProbe = delivery === this.probe;
-    const end = {
-      recorder,
-      subscription: owned.state,
-      owned,
-      at,
-      tookMs,
-      isProbe,
-      namesSuccesses: true,
-    };
-    const entries = entriesOfRequest(end, members, outcome);
-    this.applyOutcome(owned, delivery, outcome);
-    for (const entry of entries) entry.record();
-  }
-
-  /** A request counts once. It has failed if the receiver has rejected most of its events. */
-  private countAttempt(first: Delivery, events: number, outcome: AttemptOutcome): void {
-    const { attemptCounter: counter } = this.services;
-    const { uid } = this.state;
-    // The failure of a batch uses up no attempt, but leaves a pause.
-    const isFirst = first.attempts === 0 && first.pause === null;
-    if (outcome.outcome !== 'delivered') return counter?.failed(uid, outcome.error, isFirst);
-    const { rejected } = outcome;
-    if (rejected && (rejected.all || 2 * rejected.indexes.size > events))
-      counter?.failed(uid, rejected.error, isFirst);
-    else counter?.succeeded(uid);
+    this.putBack(owned, delivery, delivery.due ?? this.now);
   }
 
   /** The deliveries that the request of a taken delivery contains. */
@@ -576,7 +441,7 @@ export class PushSubscriber extends Subscriber {
       isBreakerClosed: this.breaker.state === 'closed',
       opensBreaker: this.breaker.opensAt(isRefused),
       isProbe: delivery === this.probe,
-      isRejected: this.isRejection(failed),
+      isRejected: isRejection(this.target, failed),
       isRefused,
       acceptsOthers: this.probeSearch.failed(delivery),
     });
@@ -622,11 +487,6 @@ export class PushSubscriber extends Subscriber {
     );
   }
 
-  private isRejection({ error }: FailedOutcome): boolean {
-    if (this.target.batches !== undefined || error.status === undefined) return false;
-    return this.target.causeOf(error) !== 'receiver';
-  }
-
   /**
    * While the breaker is open, waiting events normally get no rows. But rejected events can fill a
    * lane's memory, so that it never reads a good one. They may then use half of the row budget.
@@ -644,7 +504,7 @@ export class PushSubscriber extends Subscriber {
     failed: FailedOutcome,
     counts: boolean,
   ): void {
-    const now = this.services.clock.now().getTime();
+    const { now } = this;
     const { error, retryAfterMs = 0 } = failed;
     if (delivery.isRequestedAttempt) return this.extraRetryFailed(owned, delivery, failed);
     if (!counts) return owned.lane.outcomes.putBack(delivery, now);
@@ -661,7 +521,7 @@ export class PushSubscriber extends Subscriber {
     delivery: Delivery,
     failed: FailedOutcome,
   ): void {
-    const notBefore = notBeforeOf(this.services.clock.now().getTime(), failed.retryAfterMs ?? 0);
+    const notBefore = notBeforeOf(this.now, failed.retryAfterMs ?? 0);
     owned.lane.outcomes.retryFailed(delivery, notBefore, failed.error);
   }
 
@@ -705,31 +565,18 @@ export class PushSubscriber extends Subscriber {
       });
     }
     owned.lane.limits.stop(delivery, true);
-    this.putBack(owned, delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
+    this.putBack(owned, delivery, this.now + LOAD_AGAIN_MS);
     this.loadAgainAt = mono + LOAD_AGAIN_MS / 10;
   }
 
   /** Sets a timer if only time delays the next delivery. All other changes call `pump`. */
   private planWake(now: number, mono: number): void {
-    if (this.halted || this.gone) return;
-    const blockedUntil = Math.max(this.blockedUntil(mono), this.breaker.nextProbeAt ?? 0);
-    let at = blockedUntil > mono ? blockedUntil : Infinity;
+    let at = this.gate.unmet ? this.gate.until : this.nextDueAt(mono, now);
+    const { recallAt } = this.delayed;
+    if (recallAt > now) at = Math.min(at, mono + recallAt - now);
     // Even without a probe, the lanes must pass other tenants' events before those expire.
     if (this.isDown) at = Math.min(at, mono + MOVE_LANES_MS);
-    if (this.waitsForAdmission) {
-      const hasPlace = this.places?.allows(this.inFlight, mono) === true;
-      this.services.admission.join(this, hasPlace || this.services.handshakes.hasTurn(this, mono));
-    } else if (this.waitsForShare) {
-      this.services.shareQueues.join(this);
-      // Poll too: fast attempts and other tenants free the quota without waking this subscriber.
-      at = Math.min(at, mono + RECHECK_MS);
-    }
-    for (const owned of this.lanes) {
-      if (!owned.mayDeliver || blockedUntil === Infinity) at = Math.min(at, mono + RECHECK_MS);
-      else if (owned.lane.nextDue !== undefined && this.hasRoom()) {
-        at = Math.min(at, Math.max(blockedUntil, mono + owned.lane.nextDue - now));
-      }
-    }
+    for (const owned of this.lanes) if (!owned.mayDeliver) at = Math.min(at, mono + RECHECK_MS);
     this.wake(at, mono);
   }
 }

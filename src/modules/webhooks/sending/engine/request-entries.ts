@@ -4,8 +4,34 @@ import {
   countDelivered,
   type AttemptEnd,
 } from '#shared/delivery/engine/attempt-entry.js';
+import type { AttemptCounter } from '#shared/delivery/engine/ports.js';
+import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { AttemptOutcome } from './ports.js';
+import type { PushServices } from './push-services.js';
+
+const NO_ENTRIES: readonly AttemptEntry[] = [];
+
+/**
+ * Counts a request for metrics and health. Call it before the outcome changes the deliveries.
+ * @returns the entries of the attempt log, to be recorded after that change
+ */
+export function reportRequest(
+  { recorder, clock, countsOf, attemptCounter }: PushServices,
+  owned: SubscriberLane,
+  members: readonly Delivery[],
+  outcome: AttemptOutcome,
+  tookMs: number,
+  isProbe: boolean,
+): readonly AttemptEntry[] {
+  const at = clock.now().getTime();
+  const subscription = owned.state;
+  countRequest(countsOf(subscription.topic), { owned, at }, members, outcome);
+  if (attemptCounter) countAttempt(attemptCounter, subscription.uid, members, outcome);
+  if (recorder === undefined) return NO_ENTRIES;
+  const end = { recorder, subscription, owned, at, tookMs, isProbe, namesSuccesses: true };
+  return entriesOfRequest(end, members, outcome);
+}
 
 /** The entries of the attempt log for the events of a request. */
 export function entriesOfRequest(
@@ -23,7 +49,7 @@ export function entriesOfRequest(
 }
 
 /** Counts a request and its delivered events for metrics. */
-export function countRequest(
+function countRequest(
   counts: DeliveryCounts,
   { owned, at }: Pick<AttemptEnd, 'owned' | 'at'>,
   members: readonly Delivery[],
@@ -39,4 +65,21 @@ export function countRequest(
     countDelivered(counts, members[index]!, at);
     owned.decoding.handedOut(members[index]!.record);
   }
+}
+
+/** A request counts once. It has failed if the receiver has rejected most of its events. */
+function countAttempt(
+  counter: AttemptCounter,
+  uid: string,
+  members: readonly Delivery[],
+  outcome: AttemptOutcome,
+): void {
+  const first = members[0]!;
+  // The failure of a batch uses up no attempt, but leaves a pause.
+  const isFirst = first.attempts === 0 && first.pause === null;
+  if (outcome.outcome !== 'delivered') return counter.failed(uid, outcome.error, isFirst);
+  const { rejected } = outcome;
+  if (rejected && (rejected.all || 2 * rejected.indexes.size > members.length))
+    counter.failed(uid, rejected.error, isFirst);
+  else counter.succeeded(uid);
 }

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '#common/time/clock.js';
 import type { DeliveryLog } from '#shared/delivery/engine/ports.js';
 import { LONGEST_POLL_MS, type PlaceClaim } from '../core/place-shares.js';
+import type { DeliveryTarget } from './ports.js';
 
 /** The places for requests that all processes share. */
 export interface PlaceLeases {
@@ -12,9 +13,11 @@ export interface PlaceLeases {
 
 /** The subscriber that uses the places. */
 interface PlaceUser {
-  readonly uid: string;
-  usage(): Pick<PlaceClaim, 'limit' | 'running'> & { readonly timeoutMs: number };
-  answered(): void;
+  readonly state: { readonly uid: string };
+  readonly target: DeliveryTarget;
+  readonly busy: number;
+  sharedPlaces(): SharedPlaces | undefined;
+  proceed(): void;
 }
 
 /** How long a grant lets attempts start. Then other processes get their turn. */
@@ -68,7 +71,7 @@ export class SharedPlaces {
    * @returns when to call again, unless something changes before
    */
   adjust(lacks: boolean, now: number): number {
-    const isExact = this.held === this.user.usage().running;
+    const isExact = this.held === this.running;
     if (this.claiming !== undefined || (isExact && !lacks)) return Infinity;
     const at = isExact ? this.askAt : this.turnEndsAt;
     if (now < at) return at;
@@ -79,8 +82,13 @@ export class SharedPlaces {
   /** Makes the store count the running requests, also those of a sole owner. Never rejects. */
   async report(): Promise<void> {
     await this.claiming;
-    if (this.claiming === undefined && this.held !== this.user.usage().running) this.claim(false);
+    if (this.claiming === undefined && this.held !== this.running) this.claim(false);
     await this.claiming;
+  }
+
+  /** A process that has become the sole owner gives all places back. */
+  private get running(): number {
+    return this.user.sharedPlaces() ? this.user.busy : 0;
   }
 
   private claim(lacks: boolean): void {
@@ -88,18 +96,20 @@ export class SharedPlaces {
     this.granted = 0;
     this.claiming = this.ask(lacks).finally(() => {
       this.claiming = undefined;
-      this.user.answered();
+      this.user.proceed();
     });
   }
 
   private async ask(lacks: boolean): Promise<void> {
     const { places, clock, log } = this.services;
-    const { uid } = this.user;
-    const { limit, running, timeoutMs } = this.user.usage();
+    const { running } = this;
+    const { uid } = this.user.state;
+    const { inFlight, attemptTimeoutMs } = this.user.target.policy;
+    const limit = inFlight.to;
     // One event takes one place, and a backlog reaches any limit with a few claims.
     const wanted = lacks ? Math.min(limit, 2 * running + 1) : 0;
     const sendBefore = clock.monotonicMs() + SEND_WITHIN_MS;
-    const leaseMs = SEND_WITHIN_MS + timeoutMs;
+    const leaseMs = SEND_WITHIN_MS + attemptTimeoutMs;
     try {
       this.granted = await places.claim({
         uid,

@@ -116,7 +116,7 @@ describe('a webhook without unfinished events', () => {
     ['a handover', () => hook.owner.engine.onRevoked([PARTITION])],
   ])('stores a breaker that another partition has opened at %s', async (_, step) => {
     const breaker = hook.owner.subscriber['breaker'];
-    while (!breaker.failed(hook.now));
+    while (breaker.state === 'closed') breaker.failed(hook.now);
     await step();
     expect(hook.store.model.lane).toMatchObject({ fromOffset: 1, reason: 'breaker' });
   });

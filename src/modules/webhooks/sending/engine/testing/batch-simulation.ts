@@ -15,6 +15,7 @@ import type { BatchLimits } from '../../core/batch-rules.js';
 import { BatchingSubscriber } from '../batching-subscriber.js';
 import { Handshakes } from '../handshakes.js';
 import type { AttemptOutcome, DeliveryTarget, PushPolicy, TargetOrigin } from '../ports.js';
+import { sendConditions } from '../send-conditions.js';
 import { ShareQueues } from '../share-queues.js';
 import { Admission } from '../admission.js';
 import { MemoryPlaces } from './memory-places.js';
@@ -56,6 +57,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   /** The server of new targets. Undefined: they open no connections. */
   origin: TargetOrigin | undefined;
   handshakes = new Handshakes({ monotonicMs: () => 0 });
+  /** The conditions of new subscribers. */
+  conditions = sendConditions;
   private passes = 0;
   private readonly taken: number[] = [];
 
@@ -122,7 +125,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   readonly places = new MemoryPlaces();
 
   protected createSubscriber(state: SubscriptionState, shared: SubscriberServices) {
-    return new BatchingSubscriber(state, {
+    const services = {
       ...shared,
       targets: {
         prepare: () => this.target,
@@ -137,7 +140,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       places: this.places,
       accepts: { pause: undefined },
       extraAttempts: new Quota(0),
-    });
+    };
+    return new BatchingSubscriber(state, services, this.conditions);
   }
 
   private get target(): DeliveryTarget {

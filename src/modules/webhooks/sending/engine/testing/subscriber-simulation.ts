@@ -21,6 +21,7 @@ import { Handshakes } from '../handshakes.js';
 import type { AttemptOutcome, PushPolicy, TargetOrigin } from '../ports.js';
 import type { PushServices } from '../push-services.js';
 import { PushSubscriber } from '../push-subscriber.js';
+import { sendConditions } from '../send-conditions.js';
 import { ShareQueues } from '../share-queues.js';
 import { MemoryPlaces } from './memory-places.js';
 import '#shared/delivery/core/testing/check-transitions.js';
@@ -104,6 +105,7 @@ export class SubscriberSimulation {
       liveOffset = 0,
       buckets = new MemoryBucket(Date.now),
       maxInFlight = null as number | null,
+      conditions = sendConditions,
     } = {},
   ) {
     const schedule = { pausesMs: [1_000], jitter: 0 };
@@ -165,7 +167,7 @@ export class SubscriberSimulation {
       bulk: this.bulk,
       accepts: this.accepts,
     };
-    this.subscriber = new PushSubscriber({ ...state, id, tenant }, services);
+    this.subscriber = new PushSubscriber({ ...state, id, tenant }, services, conditions);
     this.lane = new Lane({
       subscriptionUid: 'u',
       topicId: 't',

@@ -1,0 +1,79 @@
+import type { Delivery } from './delivery.js';
+
+/** The answer of a condition that is met. */
+export const AT_ONCE = 0;
+
+/** Why events wait. */
+export interface Why {
+  /** Health shows it, also to the subscription's tenant. */
+  readonly message: string;
+  /** False: the wait is intended, and raises no alarm however long it lasts. */
+  readonly stalls: boolean;
+}
+
+/**
+ * Something that must hold before a webhook's request or a queue's lease (ADR 310). All subscribers
+ * share the object, so it keeps no state. `mono` is monotonic, and `now` is Unix milliseconds.
+ */
+export interface Condition<Subject, Reason extends Why = Why> {
+  /**
+   * The monotonic time at which a timer asks again, or `AT_ONCE`. Infinity sets no timer, so
+   * something else must call `pump`. It runs for each attempt, and should allocate nothing.
+   */
+  notBefore(subject: Subject, mono: number, now: number): number;
+  /** Null: users learn the cause in another way. */
+  readonly why: ((subject: Subject) => Reason) | null;
+  /** Whether attempts use it up. Lanes then expect a short wait, and an attempt asks only once. */
+  readonly isLimit?: true;
+  /** Whether an attempt that has started, and then waited, may go on. Default: ask `notBefore`. */
+  stillAllows?(subject: Subject, mono: number, delivery?: Delivery): boolean;
+  /** Whether it relies on state that the subscriber would lose in its sleep. */
+  keepsAwake?(subject: Subject, mono: number): boolean;
+}
+
+/** Asks the conditions of one subscriber in their order, and remembers the first unmet one. Pure. */
+export class Gate<Subject, Reason extends Why = Why> {
+  /** The condition at which the last `allows` stopped. */
+  unmet: Condition<Subject, Reason> | undefined;
+  /** Since when that condition has been unmet, and when to ask it again. Both are monotonic. */
+  since = 0;
+  until = 0;
+
+  constructor(
+    private readonly conditions: readonly Condition<Subject, Reason>[],
+    private readonly subject: Subject,
+  ) {}
+
+  get why(): Reason | undefined {
+    return this.unmet?.why?.(this.subject);
+  }
+
+  /** Whether an attempt may start. */
+  allows(mono: number, now: number): boolean {
+    for (const condition of this.conditions) {
+      const until = condition.notBefore(this.subject, mono, now);
+      if (until <= mono) continue;
+      if (condition !== this.unmet) this.since = mono;
+      this.unmet = condition;
+      this.until = until;
+      return false;
+    }
+    this.unmet = undefined;
+    return true;
+  }
+
+  /** Whether an attempt that has started, and then waited, may go on. */
+  stillAllows(mono: number, now: number, delivery?: Delivery): boolean {
+    for (const condition of this.conditions) {
+      const allows =
+        condition.stillAllows?.(this.subject, mono, delivery) ??
+        (condition.isLimit || condition.notBefore(this.subject, mono, now) <= mono);
+      if (!allows) return false;
+    }
+    return true;
+  }
+
+  keepsAwake(mono: number): boolean {
+    return this.conditions.some((each) => each.keepsAwake?.(this.subject, mono));
+  }
+}
