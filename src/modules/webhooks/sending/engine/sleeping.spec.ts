@@ -187,3 +187,16 @@ describe('a webhook that has failed', () => {
     expect(await rest()).toEqual(ASLEEP);
   });
 });
+
+describe('the simulation', () => {
+  it('fails if code changes an idle lane and does not report it', async () => {
+    hook.reply = () => 500;
+    await hook.add(1);
+    await hook.pass(2_000);
+    const owned = hook.owner.subscriber.laneIn(PARTITION)!;
+    owned.lane.checkpoints.saveRow();
+    expect(() => hook.owner.save()).toThrow('An idle lane has changed');
+    owned.progressed();
+    expect(await hook.owner.save()).toBe(true);
+  });
+});

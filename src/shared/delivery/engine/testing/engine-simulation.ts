@@ -28,6 +28,14 @@ const SLICE_RECORDS = 3;
 const ignore = (): void => undefined;
 const offsetsAt = (offset: number) => ({ topicId: TOPIC_ID, offsets: new Map([[0, offset]]) });
 
+/** @throws if checkpoints skip a lane that has something to store, or that must hold the floor */
+function checkIdleLanes(engine: DeliveryEngine): void {
+  for (const { allLanes, lanes } of engine['owners'].values())
+    for (const { lane } of allLanes.filter((each) => !lanes.active.has(each)))
+      if (lane.checkpoints.hasChanges || lane.position.liveBound !== undefined)
+        throw new Error('An idle lane has changed. Call `progressed` or `laneChanged` after that.');
+}
+
 /** An event to publish. */
 export interface SimulatedEvent {
   /** Whether `key` is a unique key. */
@@ -166,6 +174,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   /** Lets the lane and the subscriber sleep if they may, however briefly they have been idle. */
   sleep(): void {
     const { engine } = this.owner;
+    checkIdleLanes(engine);
     for (const { lanes } of engine['owners'].values()) lanes.sleep(Infinity);
     for (let round = 0; round < 2; round += 1) engine['known'].sleep();
   }
@@ -237,7 +246,10 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       get subscriber() {
         return engine.subscriber(UID) as Kind;
       },
-      save: () => engine['services'].save([PARTITION]),
+      save: () => {
+        checkIdleLanes(engine);
+        return engine['services'].save([PARTITION]);
+      },
     };
   }
 
