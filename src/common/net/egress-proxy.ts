@@ -4,6 +4,7 @@ import { urlToHttpOptions } from 'node:url';
 import { buildConnector, errors } from 'undici';
 
 import { errorCode } from '#common/errors/error-code.js';
+import { throttledWarning } from '#common/logging/throttled-warning.js';
 import { systemClock, type Clock } from '#common/time/clock.js';
 import { AddressGuard, type CheckedAddress } from './address-guard.js';
 import { certificateAdvice } from './certificate-advice.js';
@@ -50,7 +51,6 @@ class TargetUnreachable extends Error {
 const unreachableStatuses: ReadonlySet<number> = new Set([500, 502, 503, 504]);
 /** A rule against one address or port says nothing about other tunnels. */
 const FORBIDDEN = 'HTTP 403';
-const WARN_EVERY_MS = 60_000;
 /** After this time without a new tunnel, nothing proves that the proxy works. */
 const PROVEN_FOR_MS = 600_000;
 /** Attempts that began during an outage have ended after this time. */
@@ -74,7 +74,7 @@ export class EgressProxy {
   private readonly startedAtMs: number;
   private openedAtMs = -Infinity;
   private worksSinceMs = Infinity;
-  private warnedAtMs = -Infinity;
+  private readonly warn = throttledWarning(this.log, this.clock);
   /** It shares neither a server name nor a client certificate with the TLS inside a tunnel. */
   private readonly connector: buildConnector.connector;
 
@@ -183,9 +183,7 @@ export class EgressProxy {
   private reported(error: ProxyFailed, authority: string): ProxyFailed {
     const { reason } = error;
     this.isFailing = reason !== FORBIDDEN;
-    if (this.clock.monotonicMs() - this.warnedAtMs < WARN_EVERY_MS) return error;
-    this.warnedAtMs = this.clock.monotonicMs();
-    this.log.warn(
+    this.warn(
       `The egress proxy ${this.settings.origin} opened no connection to ${authority} (${reason}).${adviceFor(reason)}`,
     );
     return error;

@@ -3,12 +3,12 @@ import type { Server } from 'node:http';
 import { Counter, Gauge, type Registry } from 'prom-client';
 
 import { errorClass } from '#common/errors/millrace-error.js';
+import { throttledWarning } from '#common/logging/throttled-warning.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { capacitiesOf, incomingConnectionsOf, processLimits, type Resource } from './capacities.js';
 import { limitConnections } from './connection-limit.js';
 import { Quota, type Holder } from './quota.js';
 
-const WARN_EVERY_MS = 60_000;
 /** A scan takes a few seconds at most, so a caller that waits this long sends too many. */
 const TURN_WITHIN_MS = 30_000;
 
@@ -86,13 +86,11 @@ export class Quotas {
 
   private reporterOf(resource: string): (holder: Holder) => void {
     const refusals = this.refusals.labels(resource);
-    let quietUntil = 0;
+    const warn = throttledWarning(this.logger);
     refusals.inc(0);
     return (holder) => {
       refusals.inc();
-      if (performance.now() < quietUntil) return;
-      quietUntil = performance.now() + WARN_EVERY_MS;
-      this.logger.warn(`The share of ${resource} is used up for ${holder.join(', ')}.`);
+      warn(`The share of ${resource} is used up for ${holder.join(', ')}.`);
     };
   }
 }

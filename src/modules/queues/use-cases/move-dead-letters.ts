@@ -9,6 +9,7 @@ import { deadLetterTopicProblem } from '#common/events/dead-letter.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { TransformFailed } from '#common/events/transform/transform.errors.js';
 import { transformFailureOf } from '#common/events/transform/transform.js';
+import { throttledWarning } from '#common/logging/throttled-warning.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import {
@@ -109,6 +110,7 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
     const { target: topic } = route;
     const principal = { keyUid: uid, tenant, publishTopics: [topic] };
     const windowSeconds = MAX_DEDUPLICATION_SECONDS;
+    const warn = throttledWarning(this.logger, this.clock);
     return {
       store: this.store,
       partitions: () => this.delivery.find(uid)?.assigned ?? [],
@@ -119,8 +121,7 @@ export class MoveDeadLetters implements OnApplicationBootstrap {
         this.ingest.publish({ topic, principal, event, deduplication: { key, windowSeconds } }),
       errorSeconds: () => this.directory.find(uid)?.settings.resultSeconds ?? ERROR_SECONDS,
       count: (moved, failed) => this.count(moved, failed),
-      warn: (reason) =>
-        this.logger.warn(`Dead letters of ${id} cannot be moved to ${topic} yet: ${reason}`),
+      warn: (reason) => warn(`Dead letters of ${id} cannot be moved to ${topic} yet: ${reason}`),
       monotonicMs: () => this.clock.monotonicMs(),
     };
   }

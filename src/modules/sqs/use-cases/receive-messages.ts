@@ -2,6 +2,7 @@ import { Injectable, Logger } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { MillraceError } from '#common/errors/millrace-error.js';
+import { throttledWarning } from '#common/logging/throttled-warning.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { queueLimits } from '#kafka/contracts/queue-settings.js';
 import { holderOf } from '#shared/auth/holder.js';
@@ -16,7 +17,6 @@ import { QueueDirectory } from '../front/queue-directory.js';
 import { QueuesClient } from '../front/queues-client.js';
 import { SqsMetrics } from '../front/sqs-metrics.js';
 
-const WARN_EVERY_MS = 60_000;
 /** A worker asks again at once after an empty response. */
 const PAUSE_AFTER_FAILURE_MS = 250;
 
@@ -31,8 +31,7 @@ export interface Worker {
 /** Leases messages to a worker. */
 @Injectable()
 export class ReceiveMessages {
-  private readonly logger = new Logger('SQS');
-  private quietUntil = 0;
+  private readonly warn = throttledWarning(new Logger('SQS'));
 
   constructor(
     private readonly directory: QueueDirectory,
@@ -96,10 +95,7 @@ export class ReceiveMessages {
 
   private async noteUnserved({ code, message }: MillraceError): Promise<void> {
     this.metrics.unserved.inc();
-    if (performance.now() >= this.quietUntil) {
-      this.quietUntil = performance.now() + WARN_EVERY_MS;
-      this.logger.warn(`Workers get empty responses in place of ${code}: ${message}`);
-    }
+    this.warn(`Workers get empty responses in place of ${code}: ${message}`);
     await pause(PAUSE_AFTER_FAILURE_MS);
   }
 }

@@ -1,6 +1,7 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
 import { messageOf } from '#common/errors/message-of.js';
+import { throttledWarning } from '#common/logging/throttled-warning.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { Undelivered } from '#kafka/contracts/delivery-shapes.js';
@@ -22,7 +23,6 @@ const PERIOD_MS = 2_000;
 const CALL_MS = 500;
 /** A working subscription soon passes a shorter lag, so that count is not worth a write. */
 const SAVED_LAG = 1_000;
-const WARN_EVERY_MS = 60_000;
 
 /** Whose budget pays for reading the log. No tenant can use up that of the others. */
 export type Payer = 'health' | 'lists' | 'operator' | `tenant ${string}`;
@@ -47,10 +47,9 @@ const lagIn = (reading: BacklogReading): number =>
 /** Counts the own undelivered events of subscriptions, from their stored state and the log (ADR 244). */
 @Injectable()
 export class CountUndelivered {
-  private readonly logger = new Logger('Health');
+  private readonly warn = throttledWarning(new Logger('Health'), this.clock);
   private readonly spent = new Map<Payer, number>();
   private periodEndsAt = 0;
-  private quietUntil = 0;
 
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
@@ -111,7 +110,8 @@ export class CountUndelivered {
     await this.doubtCompacted(counts);
     const counter = new LogCounter(this.log, this.decoder, this.budgetOf(payer));
     await counter.complete(lagging.map((each) => countOf.get(each)!));
-    if (counter.failures.length > 0) this.warn(counter.failures[0]);
+    if (counter.failures.length > 0)
+      this.warn(`Undelivered events cannot all be counted: ${messageOf(counter.failures[0])}`);
     await this.tallies.save(
       lagging
         .filter((each) => counter.advanced.has(countOf.get(each)!))
@@ -154,12 +154,6 @@ export class CountUndelivered {
       spend: (units) => void spent.set(payer, (spent.get(payer) ?? 0) + units),
       isUsedUp: () => (spent.get(payer) ?? 0) >= UNITS || clock.monotonicMs() - begun >= CALL_MS,
     };
-  }
-
-  private warn(error: unknown): void {
-    if (this.clock.monotonicMs() < this.quietUntil) return;
-    this.quietUntil = this.clock.monotonicMs() + WARN_EVERY_MS;
-    this.logger.warn(`Undelivered events cannot all be counted: ${messageOf(error)}`);
   }
 }
 

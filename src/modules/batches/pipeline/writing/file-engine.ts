@@ -4,6 +4,7 @@ import { coalesced } from '#common/async/coalesced.js';
 import { forEachYielding } from '#common/async/for-each-yielding.js';
 import { Semaphore } from '#common/async/semaphore.js';
 import { groupBy } from '#common/collections/group-by.js';
+import { throttledWarning } from '#common/logging/throttled-warning.js';
 import type {
   EventLog,
   PartitionGroup,
@@ -58,7 +59,6 @@ class SubscriptionWriters {
 /** With more, fetched records live long enough to reach the old generation: two cost 40 MB more. */
 const READERS_PER_SUBSCRIPTION = 1;
 const ACQUIRED_AT_ONCE = 16;
-const NEXT_WARNING_AFTER_MS = 60_000;
 
 /** Dependencies of the engine. */
 export interface FileEngineOptions extends Omit<
@@ -213,7 +213,7 @@ export class FileEngine implements PartitionGroupListener {
 
   private servicesOf(subscription: BatchSubscription): WriterServices {
     const { destinations, clock } = this.options;
-    let warnedAt = -Infinity;
+    const warn = throttledWarning(this.options, clock);
     return {
       ...this.options,
       subscription,
@@ -223,11 +223,7 @@ export class FileEngine implements PartitionGroupListener {
       acquiring: this.acquiring,
       isMember: () => isSurelyMember(this.group, clock.monotonicMs()),
       // All partitions usually fail together, and again at each retry.
-      warn: (message) => {
-        if (clock.monotonicMs() - warnedAt < NEXT_WARNING_AFTER_MS) return;
-        warnedAt = clock.monotonicMs();
-        this.options.warn(`Subscription ${subscription.id}: ${message}`);
-      },
+      warn: (message) => warn(`Subscription ${subscription.id}: ${message}`),
     };
   }
 }

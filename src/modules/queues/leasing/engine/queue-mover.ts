@@ -54,7 +54,6 @@ export class QueueMover {
   /** When to retry the failed letters, in monotonic milliseconds. */
   private retryAt = Infinity;
   private pauseMs = FIRST_PAUSE_MS;
-  private warnedAt = -Infinity;
 
   constructor(
     private readonly uid: string,
@@ -154,18 +153,11 @@ export class QueueMover {
       const { code, detail: message } = problemOf(outcome.reason).body;
       if (isDeepStrictEqual(summary.moveError, { code, message })) continue;
       errors.set(summary.id, { code, message });
-      this.warn(outcome.reason);
+      this.ports.warn(messageOf(outcome.reason));
     }
     await this.ports.store.removeMoved(this.uid, moved, this.ports.errorSeconds());
     this.ports.count(moved.length, letters.length - moved.length);
     await this.ports.store.setMoveErrors(errors);
     return moved.length;
-  }
-
-  private warn(error: unknown): void {
-    const now = this.ports.monotonicMs();
-    if (now < this.warnedAt + LONGEST_PAUSE_MS) return;
-    this.warnedAt = now;
-    this.ports.warn(messageOf(error));
   }
 }
