@@ -167,7 +167,7 @@ export class TopicSender {
     // A proxy takes less than Millrace does.
     if (error.status === 413 && batch.length > 1)
       this.#maxBytes = batch.reduce((sum, { bytes }) => sum + bytes, 0) / 2;
-    // An older Millrace refuses `partial`, and a firewall may refuse the content of one event.
+    // A firewall may refuse the content of one event.
     else if (error.status === 400 && batch.length > 1)
       for (const pending of batch) pending.isAlone = true;
     else for (const pending of batch) this.fail(pending, error);

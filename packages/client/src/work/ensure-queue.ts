@@ -166,9 +166,9 @@ export const ensureQueue = async (
     else if (ready) {
       const { perTenant, perKey, debounce, resultSeconds } = definition.queue ?? {};
       const { topic, filter } = definition;
-      // An older Millrace shows neither topic nor digest, and a page without HTTPS has no `subtle`.
+      // A page without HTTPS has no `subtle`.
       const differs = filter && crypto.subtle && (await digestOf(filter)) !== ready.filterDigest;
-      const shown = ready.topic && { topic, filter: differs ? filter : undefined };
+      const shown = { topic, filter: differs ? filter : undefined };
       const wanted = { ...shown, queue: { perTenant, perKey, debounce, resultSeconds } };
       const hidden = 'filterDigest' in ready ? '(hidden)' : null;
       compare(id, { ...ready, kind: 'queue', filter: hidden }, wanted, connection.logger);

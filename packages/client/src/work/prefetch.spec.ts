@@ -19,8 +19,7 @@ function start(
   queues: string | string[] = 'queue',
 ) {
   const queue = {
-    /** `refuses`: it is too old for the field. */
-    prefetch: 'allows' as 'allows' | 'forbids' | 'refuses',
+    prefetch: 'allows' as 'allows' | 'forbids',
     saves: true,
     leased: new Set<number>(),
     released: [] as number[],
@@ -32,8 +31,6 @@ function start(
   async function fetch(url: string, init: RequestInit) {
     const { max = 0, prefetch = 0, ack = [], receipts = ack } = JSON.parse(`${init.body}`);
     await sleep(ROUND_TRIP_MS);
-    if (prefetch > 0 && queue.prefetch === 'refuses')
-      return respond({ status: 400, code: 'REQUEST.UNKNOWN_FIELD' }, 400);
     if (receipts.length > 0 && !queue.saves) return respond({ status: 503, code: 'DOWN' }, 503);
     for (const receipt of receipts) queue.leased.delete(receipt);
     if (url.endsWith('release')) queue.released.push(...receipts);
@@ -104,10 +101,10 @@ describe('prefetch', () => {
     expect(queue.mostLeased).toBe(4);
   });
 
-  it.each(['forbids', 'refuses'] as const)('ends when Millrace %s it', async (change) => {
+  it('ends when Millrace forbids it', async () => {
     const queue = start(() => {});
     await pass(100);
-    queue.prefetch = change;
+    queue.prefetch = 'forbids';
     await pass(100);
     queue.mostLeased = 0;
     await pass(100);

@@ -48,7 +48,7 @@ export class Receiver<Data> {
   readonly #leaseSeconds: number | undefined;
   readonly #alarm = alarmFor(() => this.#endDelay());
   readonly #kept: Pending[] = [];
-  #workerName: string | undefined;
+  readonly #workerName: string | undefined;
   #keptSince = 0;
   /** Whether the next `receive` follows soon, so that acks can wait for it. */
   #isKeeping = false;
@@ -141,17 +141,8 @@ export class Receiver<Data> {
     } catch (error) {
       this.flush(acks);
       this.mayPrefetch = false;
-      if (
-        !prefetch &&
-        this.#workerName &&
-        (error as MillraceError).code === 'REQUEST.UNKNOWN_FIELD'
-      ) {
-        // An older Millrace refuses the name.
-        this.#workerName = undefined;
-        return { messages: [] };
-      }
-      // During an upgrade, an older Millrace may refuse these fields. The next request has none.
-      if ((carries || prefetch) && (error as MillraceError).status === 400) return { messages: [] };
+      // A firewall may refuse the acks. The next request has none.
+      if (carries && (error as MillraceError).status === 400) return { messages: [] };
       throw error;
     } finally {
       clearTimeout(patience);

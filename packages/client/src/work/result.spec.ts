@@ -74,7 +74,7 @@ describe("a handler's return value", () => {
     expect(bodies.map(({ receipts }) => receipts.length)).toEqual([4, 4, 4, 4, 4]);
   });
 
-  it('does not cost the ack if a proxy or an older Millrace refuses it', async () => {
+  it('does not cost the ack if a proxy refuses it', async () => {
     const { bodies, errors } = await work(
       1,
       () => 1,
@@ -99,14 +99,14 @@ describe('progress', () => {
     expect([sent.length, sent.at(-1)]).toEqual([4, 100]);
   });
 
-  it.each([false, true])("goes with each job's failure; Millrace is too old: %s", async (isOld) => {
+  it.each([false, true])("goes with each job's failure; refused: %s", async (refused) => {
     const handler: WorkHandler = ({ receipt }, { progress }) => {
       progress(receipt);
       throw new Error('No.');
     };
-    const { bodies } = await work(2, handler, undefined, (body) => isOld && 'progress' in body);
+    const { bodies } = await work(2, handler, undefined, (body) => refused && 'progress' in body);
     const sent = bodies.flatMap(({ receipts, progress }) => receipts.map(() => progress));
-    expect(sent).toEqual(isOld ? [undefined, undefined] : ['0', '1']);
+    expect(sent).toEqual(refused ? [undefined, undefined] : ['0', '1']);
     expect(bodies[0]).toHaveProperty('stack');
   });
 

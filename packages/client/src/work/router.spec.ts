@@ -1,20 +1,17 @@
 import { jest } from '@jest/globals';
 
-import { Millrace, type QueueMessage } from '../index.js';
+import { Millrace } from '../index.js';
 import { sleep } from '../signals.js';
 
-const respond = (body: object, status = 200) =>
-  Object.assign(Response.json(null, { status }), { json: async () => body });
+const respond = (body: object) => Object.assign(Response.json(null), { json: async () => body });
 
 /** A client whose queue has a message of each type. */
-function queueWith(types: string[], isOld = false) {
+function queueWith(types: string[]) {
   const [settled, warnings]: [string[], string[]] = [[], []];
   const requests: { max?: number; prefetch?: number }[] = [];
   async function fetch(url: string, init: RequestInit) {
     const { max, ack, receipts = ack, unhandledSeconds } = JSON.parse(init.body as string);
     requests.push(JSON.parse(init.body as string));
-    if (isOld && unhandledSeconds)
-      return respond({ code: 'REQUEST.UNKNOWN_FIELD', detail: '' }, 400);
     const verb = ack ? 'ack' : url.split('/').at(-1);
     const results = receipts?.map((receipt: string) => {
       settled.push([verb, receipt, unhandledSeconds].join(' ').trim());
@@ -53,13 +50,6 @@ describe('handlers by type', () => {
     const released = ['constructor', '__proto__', 'b', 'b'].map((type) => `release ${type} 3600`);
     expect(settled).toEqual([...released, 'ack a']);
     expect(warnings).toHaveLength(3);
-  });
-
-  it('return another type to an older Millrace with a nack', async () => {
-    const { client, settled } = queueWith(['b'], true);
-    void client.work('queue', { a: (_message: QueueMessage<number>) => {} }, { signal });
-    await jest.advanceTimersByTimeAsync(1_000);
-    expect(settled).toEqual(['nack b']);
   });
 
   it.each([[{}], [{ a: undefined }], [[() => {}]], [null]])('cannot be %j', async (handlers) => {

@@ -63,8 +63,6 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
     requests.push([verb, max, ack ?? receipts].filter(Boolean).join(' '));
     if (verb !== 'receive') bodies.push(body);
     if (body.delaySeconds > 604_800) return respond(problem(400), 400);
-    if (body.worker === 'too new')
-      return respond({ ...problem(400), code: 'REQUEST.UNKNOWN_FIELD' }, 400);
     if (statuses.has(verb)) return respond(problem(statuses.get(verb)!), statuses.get(verb));
     if (verb === 'receive') {
       const fault = ack && (statuses.get('carry') ?? statuses.get('ack'));
@@ -199,14 +197,6 @@ describe('a worker', () => {
     await worker.drain();
     tenant.disable();
     expect(inherited).toEqual(Array(4).fill(undefined));
-  });
-
-  it('works without its name if an older Millrace refuses that', async () => {
-    const worker = start(['a'], () => {}, { workerName: 'too new' });
-    await pass(1);
-    await worker.drain();
-    expect(worker.requests.slice(0, 2)).toEqual(['receive 2', 'receive 2']);
-    expect(worker.settlements).toEqual(['ack a']);
   });
 
   it("aborts a cancelled job's signal within seconds, and keeps its long lease while it cleans up", async () => {

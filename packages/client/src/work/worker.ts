@@ -236,7 +236,7 @@ export class Worker<Data> {
       onError: (error, message) => this.#notify(error, message),
     };
     return received.messages.map((message) => {
-      // During an upgrade, an older Millrace may respond, which does not name the length.
+      // A test's stub may not name the length, and the lease's timer needs one.
       (message as { leaseSeconds?: number }).leaseSeconds ??= this.#options.leaseSeconds ?? 30;
       const lease = new Lease(holder, message, askedAt, receivedAt);
       const job = {
@@ -396,14 +396,11 @@ export class Worker<Data> {
         const status = (error as MillraceError | undefined)?.status;
         if (status === 400 && 'stack' in settlement) {
           const { verb, reason, progress } = settlement;
-          // Millrace refuses this delay, or is too old for a stack. The lease must not just expire.
+          // Millrace refuses this delay, or a proxy the body. The lease must not just expire.
           if (progress === undefined) this.#settle(job, { verb, reason });
           else this.#settle(job, { ...settlement, progress: undefined });
         }
-        // An older Millrace can only pause a message with a nack, which counts.
-        else if (status === 400 && 'unhandledSeconds' in settlement)
-          this.#settle(job, { verb: 'nack', reason: settlement.reason });
-        // A proxy or an older Millrace refuses the body. The ack goes on with the reason, then alone.
+        // A proxy refuses the body. The ack goes on with the reason, then alone.
         else if (entry && [400, 403, 413].includes(status!))
           this.#settle(
             job,
