@@ -17,24 +17,38 @@ const side = (due: '<=' | '>'): string => `
     SELECT * FROM pending_records WHERE subscription_uid = $1 AND state = 'delayed'
       AND blocked = wanted AND due ${due} $2 ORDER BY due LIMIT ${FEW}) AS first LIMIT ${FEW}`;
 
-const stored = (condition: string): string =>
-  `pending_records WHERE subscription_uid = $1 AND ${condition}`;
+/** SQL: a table with a WHERE clause, and what its index has before the offset. */
+interface Source {
+  readonly rows: string;
+  readonly order?: string;
+}
 
-/** In the order of offsets, a few rows may lie behind a million on the other side of the time. */
-const deferred = (failed: boolean, due: '<=' | '>'): string[] => [
-  `side WHERE ${FAILED} = ${failed} AND (SELECT count(*) FROM side) < ${FEW}`,
-  stored(`state = 'delayed' AND ${FAILED} = ${failed} AND due ${due} $2
-    AND (SELECT count(*) FROM side) = ${FEW}`),
+const stored = (condition: string, order?: string): Source => ({
+  rows: `pending_records WHERE subscription_uid = $1 AND ${condition}`,
+  order,
+});
+
+/**
+ * In the order of offsets, a few rows may lie behind a million on the other side of the time. With
+ * BETWEEN, only `pending_records_listed` has the order, whatever the statistics say (ADR 288).
+ */
+const deferred = (failed: boolean, due: '<=' | '>'): Source[] => [
+  { rows: `side WHERE ${FAILED} = ${failed} AND (SELECT count(*) FROM side) < ${FEW}` },
+  stored(
+    `state = 'delayed' AND ${FAILED} BETWEEN ${failed} AND ${failed} AND due ${due} $2
+    AND (SELECT count(*) FROM side) = ${FEW}`,
+    FAILED,
+  ),
 ];
 
 /** The owner may have recalled a row since it has answered. */
-const loaded = (condition: string): string[] =>
+const loaded = (condition: string): Source[] =>
   ['retry', 'parked'].map((state) =>
     stored(`state = '${state}' AND lease IS NULL AND ${condition}`),
   );
 
 /** The rows of each list. An index has those of each stored source in the order of their offsets. */
-const SOURCES: Record<Exclude<ListState, 'running'>, readonly string[]> = {
+const SOURCES: Record<Exclude<ListState, 'running'>, readonly Source[]> = {
   waiting: [
     ...deferred(false, '<='),
     ...deferred(true, '<='),
@@ -54,11 +68,11 @@ export class ListingStore {
   /** At least the first `count` rows of each partition, in no order. Owners know all leases. */
   async rows(uid: string, { state, after, count }: ListQuestion, now: Date) {
     if (state === 'running') return [];
-    const [beyond, order] = isNewestFirst(state) ? ['<', 'DESC'] : ['>', 'ASC'];
+    const [beyond, direction] = isNewestFirst(state) ? ['<', 'DESC'] : ['>', 'ASC'];
     const parts = SOURCES[state].map(
-      (source) => `(SELECT * FROM ${source}
+      ({ rows, order }) => `(SELECT * FROM ${rows}
         AND partition = place::int - 1 AND "offset" ${beyond} last
-        ORDER BY "offset" ${order} FETCH FIRST $4 ROWS WITH TIES)`,
+        ORDER BY ${order ? `${order}, ` : ''}"offset" ${direction} FETCH FIRST $4 ROWS WITH TIES)`,
     );
     return this.byIndexes<KnownMessage & { partition: number }>(
       `WITH side AS MATERIALIZED (${side(state === 'waiting' ? '<=' : '>')})

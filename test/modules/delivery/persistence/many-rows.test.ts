@@ -172,6 +172,9 @@ describe('deferred retries', () => {
   ] as const)(
     'list one that is %s without passing those that are %s',
     async (rare, common, shift) => {
+      // Autovacuum may have seen only a few other rows. Such statistics must not change the plan.
+      await laneWith(3, { state: 'delayed' });
+      await schema.dataSource.query('VACUUM ANALYZE pending_records');
       const { uid, write } = await laneWith(2_500, { state: 'delayed' });
       await write({ writes: [retry(uid, 2_500, { state: 'delayed', due: DUE + shift })] });
       await schema.dataSource.transaction(async (manager) => {
@@ -182,11 +185,16 @@ describe('deferred retries', () => {
           );
         const walks = () =>
           manager.query(`SELECT pg_stat_get_xact_numscans('pending_records_listed'::regclass)`);
-        const before = await walks();
+        const passedByState = () =>
+          manager.query(
+            `SELECT pg_stat_get_xact_tuples_returned('pending_records_by_state'::regclass)`,
+          );
+        const [before, passedBefore] = [await walks(), await passedByState()];
         expect(await list(rare)).toEqual([2_500]);
         expect(await walks()).toEqual(before);
         expect(await list(common)).toEqual([5, 6]);
         expect(await walks()).not.toEqual(before);
+        expect(await passedByState()).toEqual(passedBefore);
       });
     },
   );
