@@ -1,6 +1,7 @@
 import type { EntityManager } from 'typeorm';
 
-import { columnsOf } from '#common/database/columns-of.js';
+import { binaryArray } from '#common/database/binary-array.js';
+import { arrayOf, columnsOf } from '#common/database/columns-of.js';
 import type { AttemptGroup } from '#kafka/contracts/activity.contracts.js';
 import { PACK_LIMITS, unpackRanges } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 
@@ -11,7 +12,8 @@ import { PACK_LIMITS, unpackRanges } from '#shared/telemetry/attempt-log/attempt
 export const WIDTHS: readonly number[] = [1, 16, 256, 4_096, PACK_LIMITS.offsets];
 
 function rowOf(group: AttemptGroup) {
-  const { subscriptionUid: uid, topicId, partition, status, ranges } = group;
+  const { subscriptionUid: uid, topicId, partition, status } = group;
+  const ranges = Buffer.from(group.ranges, 'base64');
   const { trigger, number, responseStatus, error, messageId, file, worker, stack } = group;
   const facts = JSON.stringify({
     trigger,
@@ -24,7 +26,7 @@ function rowOf(group: AttemptGroup) {
     stack,
   });
   let [first, last, firstAt, lastAt] = [Infinity, -Infinity, Infinity, -Infinity];
-  for (const { offset, count, at } of unpackRanges(Buffer.from(ranges, 'base64'))) {
+  for (const { offset, count, at } of unpackRanges(ranges)) {
     first = Math.min(first, offset);
     last = Math.max(last, offset + count - 1);
     firstAt = Math.min(firstAt, at);
@@ -62,12 +64,24 @@ export async function insertAttempts(
      INSERT INTO attempts (period, subscription_uid, topic_id, partition, status, facts, ranges,
        first_offset, last_offset, first_at, last_at, width, names)
      SELECT (SELECT number FROM newest), unnest($1::uuid[]), unnest($2::text[]), unnest($3::int[]),
-       unnest($4::text[]), unnest($5::text[]), decode(unnest($6::text[]), 'base64'),
+       unnest($4::text[]), unnest($5::text[]), unnest($6::bytea[]),
        unnest($7::bigint[]), unnest($8::bigint[]), unnest($9::bigint[]), unnest($10::bigint[]),
        unnest($11::int[]), unnest($12::text[])`,
     [
-      ...columnsOf(rows, 'uid', 'topicId', 'partition', 'status', 'facts', 'ranges'),
-      ...columnsOf(rows, 'first', 'last', 'firstAt', 'lastAt', 'width', 'names'),
+      ...columnsOf(rows, 'uid', 'topicId', 'partition', 'status').map(arrayOf),
+      binaryArray(
+        'text',
+        rows.map(({ facts }) => facts),
+      ),
+      binaryArray(
+        'bytea',
+        rows.map(({ ranges }) => ranges),
+      ),
+      ...columnsOf(rows, 'first', 'last', 'firstAt', 'lastAt', 'width').map(arrayOf),
+      binaryArray(
+        'text',
+        rows.map(({ names }) => names),
+      ),
     ],
   );
 }

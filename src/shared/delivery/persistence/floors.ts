@@ -18,10 +18,12 @@ export const namesOf = (partitions: readonly PartitionName[]): unknown[][] =>
 /**
  * SQL for the rows of array parameters of equal length. `FROM unnest(a, b)` gives the same rows, but
  * sets up a store for each array, which is a quarter of Postgres's work for a small checkpoint.
+ * The inner SELECT hides their length. Otherwise a plan for few rows looks so much cheaper than the
+ * prepared one that Postgres plans the statement again each time.
  * @param first the number of the first parameter
  */
 export const rowsOfArrays = (types: readonly string[], first = 1): string =>
-  `(SELECT ${types.map((type, index) => `unnest($${first + index}::${type}[])`).join()})`;
+  `(SELECT ${types.map((type, index) => `unnest((SELECT $${first + index}::${type}[]))`).join()})`;
 
 /** The sequence of each partition's previous checkpoint, by `nameOf`. */
 export type StoredBefore = ReadonlyMap<string, number>;

@@ -239,9 +239,9 @@ export const pendingRecordOf = ({
   pause: pauseOf({ waits_since, not_before }),
 });
 
-/** The values of the column `tenant`. */
-export const tenantsOf = (rows: readonly Pick<PendingWrite, 'tenant'>[]): (Buffer | null)[] =>
-  rows.map(({ tenant }) => (tenant === undefined ? null : Buffer.from(tenant)));
+/** The value of the column `tenant`. */
+export const storedTenant = ({ tenant }: Pick<PendingWrite, 'tenant'>): Buffer | null =>
+  tenant === undefined ? null : Buffer.from(tenant);
 
 /** SQL: the sum of the pauses of a row's lane. */
 export const pausedMsOfLane = (row: string): string =>

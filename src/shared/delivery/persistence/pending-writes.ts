@@ -1,7 +1,8 @@
 /** Stores the pending records of checkpoints. */
 import type { EntityManager } from 'typeorm';
 
-import { arrayOf, lastOfEach } from '#common/database/columns-of.js';
+import { binaryArray, type ArrayItems } from '#common/database/binary-array.js';
+import { lastOfEach } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
 import { OF_KNOWN_SUBSCRIPTION } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import type { PartitionCheckpoint, PartitionName, PendingWrite } from '../core/checkpoint.js';
@@ -9,68 +10,92 @@ import { causeOf } from '../core/failure-cause.js';
 import { IS_OWNED, type Statement } from './floors.js';
 import { recordParameters, statementParts } from './kept-records.js';
 import { notingDeadLetters } from './new-dead-letters.js';
-import { NOT_TO_BE_TAKEN, pausedMsOfLane } from './pending-records.js';
+import { NOT_TO_BE_TAKEN, pausedMsOfLane, storedTenant } from './pending-records.js';
 
 /** A pending record and its partition. */
 type PartitionWrite = PendingWrite & PartitionName;
 
-/** The types of columns: the type of their parameter, its items, and the SQL that converts those. */
-const TYPES = {
-  uuid: { sent: 'uuid' },
-  text: { sent: 'text' },
-  int: { sent: 'int' },
-  bigint: { sent: 'bigint' },
-  bytea: { sent: 'bytea' },
-  json: { sent: 'json', encode: (value: unknown) => JSON.stringify(value) },
-  // Unix milliseconds. Neither side then formats or parses a date.
-  time: {
-    sent: 'float8',
-    encode: (ms: unknown) => Math.trunc(ms as number),
-    decode: (name: string) => `to_timestamp(${name} / 1000)`,
-  },
-} as const;
-
+/** A column of `pending_records` whose values a statement gets as one array. */
 interface Column {
-  readonly type: keyof typeof TYPES;
-  readonly of: (write: PartitionWrite) => unknown;
+  /** The type of the array's items. */
+  readonly type: keyof ArrayItems;
+  readonly parameterOf: (writes: readonly PartitionWrite[]) => unknown;
+  /** SQL that converts an item, if Postgres does not do that by itself. */
+  readonly convert?: (item: string) => string;
   /** A write replaces the value in an existing row, unless this field limits that. */
   readonly change?: 'never' | 'if given';
 }
 
+type ValueOf<Value> = (write: PartitionWrite) => Value | null | undefined;
+
+const column = <Type extends keyof ArrayItems>(
+  type: Type,
+  valueOf: ValueOf<ArrayItems[Type]>,
+): Column => ({
+  type,
+  parameterOf(writes) {
+    const values = writes.map(valueOf);
+    // `unnest` fills an empty column with nulls.
+    return values.every((value) => value == null) ? '{}' : binaryArray(type, values);
+  },
+});
+
+const text = (valueOf: ValueOf<string>): Column => column('text', valueOf);
+const number = (valueOf: ValueOf<number>): Column => column('float8', valueOf);
+const json = (valueOf: ValueOf<object>): Column =>
+  column('json', (write) => {
+    const value = valueOf(write);
+    return value && JSON.stringify(value);
+  });
+/** Times travel as Unix milliseconds, so neither side formats or parses a date. */
+const time = (valueOf: ValueOf<number>): Column => ({
+  ...number(valueOf),
+  convert: (item) => `to_timestamp(trunc(${item}) / 1000)`,
+});
+const cast = (type: string, sent: Column): Column => ({
+  ...sent,
+  convert: (item) => `${item}::${type}`,
+});
+const fixed = (of: Column): Column => ({ ...of, change: 'never' });
+const ifGiven = (of: Column): Column => ({ ...of, change: 'if given' });
+
 /** The columns that a write gives, except those of its record. */
 const GIVEN: Readonly<Record<string, Column>> = {
-  topic: { type: 'text', of: (write) => write.topic, change: 'never' },
-  partition: { type: 'int', of: (write) => write.partition, change: 'never' },
-  subscription_uid: { type: 'uuid', of: (write) => write.subscriptionUid, change: 'never' },
-  topic_id: { type: 'text', of: (write) => write.topicId, change: 'never' },
-  '"offset"': { type: 'bigint', of: (write) => write.offset, change: 'never' },
-  state: { type: 'text', of: (write) => write.state },
-  order_key: { type: 'bytea', of: (write) => write.orderKey },
-  key_slot: { type: 'int', of: (write) => write.keySlot },
-  tenant: {
-    type: 'bytea',
-    of: ({ tenant }) => (tenant === undefined ? null : Buffer.from(tenant)),
-  },
-  summary: { type: 'json', of: (write) => write.summary, change: 'if given' },
-  attempts: { type: 'int', of: (write) => write.attempts },
-  due: { type: 'time', of: (write) => write.due },
-  timed_at: { type: 'time', of: (write) => write.timedAt },
-  waits_since: { type: 'time', of: (write) => write.pause?.since },
-  not_before: { type: 'time', of: (write) => write.pause?.notBefore },
-  error: { type: 'json', of: (write) => write.error, change: 'if given' },
-  cause: {
-    type: 'text',
-    of: ({ error, place }) => error && JSON.stringify(causeOf(error, place)),
-    change: 'if given',
-  },
-  debug: { type: 'json', of: (write) => write.debug },
-  operation_id: { type: 'text', of: (write) => write.operationId },
-  burst: { type: 'json', of: (write) => write.burst },
-  lease: { type: 'json', of: (write) => write.lease },
-  ended_lease: { type: 'json', of: (write) => write.endedLease },
-  expired_leases: { type: 'int', of: (write) => write.expiredLeases },
-  first_delivered_at: { type: 'time', of: (write) => write.firstDeliveredAt },
-  progress: { type: 'text', of: (write) => write.progress },
+  topic: fixed(text((write) => write.topic)),
+  partition: fixed(
+    cast(
+      'int',
+      number((write) => write.partition),
+    ),
+  ),
+  subscription_uid: fixed(
+    cast(
+      'uuid',
+      text((write) => write.subscriptionUid),
+    ),
+  ),
+  topic_id: fixed(text((write) => write.topicId)),
+  '"offset"': fixed(number((write) => write.offset)),
+  state: text((write) => write.state),
+  order_key: column('bytea', (write) => write.orderKey),
+  key_slot: number((write) => write.keySlot),
+  tenant: column('bytea', storedTenant),
+  summary: ifGiven(json((write) => write.summary)),
+  attempts: number((write) => write.attempts),
+  due: time((write) => write.due),
+  timed_at: time((write) => write.timedAt),
+  waits_since: time((write) => write.pause?.since),
+  not_before: time((write) => write.pause?.notBefore),
+  error: ifGiven(json((write) => write.error)),
+  cause: ifGiven(text(({ error, place }) => error && JSON.stringify(causeOf(error, place)))),
+  debug: json((write) => write.debug),
+  operation_id: text((write) => write.operationId),
+  burst: json((write) => write.burst),
+  lease: json((write) => write.lease),
+  ended_lease: json((write) => write.endedLease),
+  expired_leases: number((write) => write.expiredLeases),
+  first_delivered_at: time((write) => write.firstDeliveredAt),
+  progress: text((write) => write.progress),
 };
 const given = Object.entries(GIVEN);
 
@@ -82,18 +107,28 @@ const RECORD = {
   record_value: 'substring($6::bytea FROM value_start FOR value_size)',
 };
 
+/**
+ * A new row that comes with its failure group skips the trigger `group_new_failure`, which would take
+ * a fifth of the insert. The rule must match that of the trigger, which regroups changed rows.
+ */
+const FAILURE_GROUP = `left(encode(sha256(convert_to(
+  concat(cause, readable(summary) ->> 'type'), 'UTF8')), 'hex'), 16)`;
+const ifFailed = (value: string): string =>
+  `CASE WHEN cause IS NOT NULL AND summary IS NOT NULL THEN ${value} END`;
+
 /** The columns that follow from others. A lane that gets its row in the same statement had no pause. */
 const DERIVED = {
   blocked: 'key_slot IS NOT NULL',
   paused_ms: `CASE WHEN state = 'delayed' AND waits_since IS NOT NULL
     THEN coalesce(${pausedMsOfLane('w')}, 0) END`,
   dead_at: `CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END`,
+  failure_group: ifFailed(FAILURE_GROUP),
+  first_failed_at: ifFailed('now()'),
+  last_failed_at: ifFailed('now()'),
 };
 
 const inserted = Object.entries({
-  ...Object.fromEntries(
-    given.map(([name, { type }]) => [name, type === 'time' ? TYPES.time.decode(name) : name]),
-  ),
+  ...Object.fromEntries(given.map(([name]) => [name, name])),
   ...RECORD,
   ...DERIVED,
 });
@@ -112,11 +147,16 @@ const changes = [
   'taken = true, move_error = NULL, updated_at = clock_timestamp()',
 ];
 
+const items = given.map(([, { type, convert }], at) => {
+  const item = `unnest($${at + 7}::${type}[])`;
+  return convert?.(item) ?? item;
+});
+
 const storeIf = (condition: string): string => `
   INSERT INTO pending_records AS e (${inserted.map(([name]) => name).join(', ')})
   SELECT ${inserted.map(([, value]) => value).join(', ')}
-  FROM unnest($1::bytea[], $2::json[], $3::bigint[], $4::int[], $5::int[],
-      ${given.map(([, { type }], at) => `$${at + 7}::${TYPES[type].sent}[]`).join(', ')})
+  FROM (SELECT unnest($1::bytea[]), unnest($2::json[]), unnest($3::bigint[]), unnest($4::int[]),
+      unnest($5::int[]), ${items.join(', ')})
     AS w (record_key, record_headers, record_timestamp, value_start, value_size,
       ${given.map(([name]) => name).join(', ')})
   WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
@@ -125,19 +165,11 @@ const storeIf = (condition: string): string => `
 const STORE = storeIf('true');
 const STORE_IF_OWNED = storeIf(IS_OWNED);
 
-function parameterOf({ type, of }: Column, writes: readonly PartitionWrite[]): unknown {
-  const encoding = TYPES[type];
-  const values = writes.map((write) => {
-    const value = of(write) ?? null;
-    return value !== null && 'encode' in encoding ? encoding.encode(value) : value;
-  });
-  // `arrayOf` cannot write bytes, and would turn a time that is not finite into null.
-  return type === 'bytea' || type === 'time' ? values : arrayOf(values);
-}
-
 const parametersOf = (writes: readonly PartitionWrite[]): unknown[] => [
-  ...recordParameters(writes.map(({ record }) => record)),
-  ...given.map(([, column]) => parameterOf(column, writes)),
+  ...recordParameters(
+    writes.some(({ record }) => record) ? writes.map(({ record }) => record) : [],
+  ),
+  ...given.map(([, { parameterOf }]) => parameterOf(writes)),
 ];
 
 function writesOf(checkpoints: readonly PartitionCheckpoint[]): readonly PartitionWrite[] {

@@ -28,7 +28,7 @@ import {
   type ApplyPart,
   type PartOutcome,
 } from './operation-parts.js';
-import { tenantsOf } from './pending-records.js';
+import { storedTenant } from './pending-records.js';
 
 /** A subscription keeps the dead letters of this many dry runs. */
 export const KEPT_COUNTS = 16;
@@ -273,7 +273,7 @@ async function insertRedriven(
       ...recordParameters(records.map(({ record }) => record)),
       subscriptionUid,
       id,
-      tenantsOf(records),
+      records.map(storedTenant),
     ],
   );
   return rows.length;

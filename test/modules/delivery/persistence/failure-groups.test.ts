@@ -120,6 +120,16 @@ describe('a failure group', () => {
     });
   });
 
+  it.each(['order.placed', 'é\0'])(
+    'is the same for a new and a changed row of %j',
+    async (type) => {
+      const row = (message: string) => failed(message, { summary: { ...summaryAt(0), type } });
+      const { groups, write } = await stored(row('a'), row('b'));
+      await write(row('b'));
+      expect(await groups()).toMatchObject([{ pattern: 'b', deadLetters: 2 }]);
+    },
+  );
+
   it('keeps its first time until the cause changes', async () => {
     const { groups, write, age } = await stored(failed('a', { state: 'retry' }));
     await age('first_failed_at', 60);
