@@ -35,6 +35,8 @@ export interface LeasedOffsets {
   readonly marks: readonly string[];
   /** For acks: the result of each event; null: it has none. */
   readonly results?: readonly (AckResult | null)[];
+  /** For failures with different errors: the settlement of each event, in place of the call's. */
+  readonly settlements?: readonly Settlement[];
 }
 
 /** A leased message for another module, which presents it in its own format. */
@@ -121,6 +123,8 @@ export interface OwnerStatus {
   /** See `Turns`. */
   readonly turns: number;
   readonly hold: Hold | null;
+  /** Whether it reads `LeasedOffsets.settlements`. 0.2.0 does not. */
+  readonly readsSettlements?: boolean;
 }
 
 /** The partition that a receipt names, or 0. Only the owner checks the receipt. */

@@ -19,6 +19,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner.js';
+import type { RemoteOwner } from '#shared/subscriptions/queue-owners/remote-owner.js';
 import { pauseProblem, settlementOf, ownSettlementsOf } from '../domain/queue-policy.js';
 import {
   DelayInvalid,
@@ -31,6 +32,7 @@ import {
 } from '../domain/queues.errors.js';
 import { Receipts, type Receipt } from '../domain/receipt.js';
 import { bytesOf, keepsResults, resultsOf } from '../domain/results.js';
+import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { QueueOwners, settleAt } from '../leasing/owners/queue-owners.js';
 import { SweepResults } from './sweep-results.js';
@@ -47,7 +49,11 @@ export interface Settled {
   readonly ackResults?: readonly (AckResult | null)[];
 }
 
-type ReceiptWithResult = Receipt & { readonly result?: AckResult | null };
+/** A receipt with what the worker says about this one message. */
+interface DetailedReceipt extends Receipt {
+  readonly result?: AckResult | null;
+  readonly settlement?: Settlement;
+}
 
 const errorOfResult: Readonly<
   Record<Exclude<SettleResult, 'done' | 'cancelled'>, new () => MillraceError>
@@ -87,21 +93,20 @@ export class SettleMessages {
     const problem = delayProblem(delaySeconds, retentionSeconds);
     if (problem !== undefined) throw new DelayInvalid(`\`delaySeconds\` ${problem}`);
     const now = this.clock.now().getTime();
+    const own = ownSettlementsOf(request);
     const checked = this.receipts.read(uid, request.receipts).map((receipt, index) => {
       if (receipt === undefined) return new ReceiptInvalid();
       const ageMs = receipt.timestamp < 0 ? 0 : now - receipt.timestamp;
       const tooLong = pauseProblem(delaySeconds, ageMs, retentionSeconds);
       if (tooLong !== undefined) return new DelayInvalid(tooLong);
-      return kept ? { ...receipt, result: kept[index] } : receipt;
+      return kept || own
+        ? { ...receipt, result: kept?.[index], settlement: own?.[index] }
+        : receipt;
     });
-    const valid = checked.filter((each): each is Receipt => !(each instanceof Error));
-    const settlement = settlementOf(request);
-    const own = ownSettlementsOf(request)?.filter((_, at) => !(checked[at] instanceof Error));
-    const results = await (kept
-      ? this.ackInParts(uid, valid)
-      : own
-        ? this.settleEach(uid, valid, own)
-        : this.settle(uid, valid, settlement));
+    const valid = checked.filter((each): each is DetailedReceipt => !(each instanceof Error));
+    const results = await this.settle(uid, valid, settlementOf(request));
+    if (kept && results.includes('done'))
+      this.sweep.added(valid.reduce((sum, { result = null }) => sum + bytesOf(result), 0));
     let next = 0;
     const cancelled = new Set<number>();
     const errors = checked.map((each, index) => {
@@ -113,37 +118,13 @@ export class SettleMessages {
     return { errors, ackResults, cancelled };
   }
 
-  /** The settlements run side by side, so they share a checkpoint. */
-  private async settleEach(
-    uid: string,
-    receipts: readonly Receipt[],
-    settlements: readonly Settlement[],
-  ): Promise<readonly SettleResult[]> {
-    const settling = receipts.map((receipt, at) => this.settle(uid, [receipt], settlements[at]!));
-    return (await Promise.all(settling)).flat();
-  }
-
-  private async ackInParts(
-    uid: string,
-    receipts: readonly ReceiptWithResult[],
-  ): Promise<readonly SettleResult[]> {
-    let bytes = 0;
-    const parts = groupBy(receipts, ({ result = null }) =>
-      String(Math.floor((bytes += bytesOf(result)) / CALL_BYTES)),
-    );
-    const acking = [...parts.values()].map((part) => this.settle(uid, part, { verb: 'ack' }));
-    const results = (await Promise.all(acking)).flat();
-    if (results.includes('done')) this.sweep.added(bytes);
-    return results;
-  }
-
   /**
    * Follows each partition to its next owner.
    * @returns a result for each receipt; `elsewhere` if no owner has answered for it
    */
   private async settle(
     uid: string,
-    receipts: readonly ReceiptWithResult[],
+    receipts: readonly DetailedReceipt[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
     const results = receipts.map((): SettleResult => 'elsewhere');
@@ -152,9 +133,15 @@ export class SettleMessages {
       receipts.map((_, index) => index),
       (index) => receipts[index]!.lease.partition,
       async (owner, indexes) => {
-        const runs = runsOf(indexes.map((index) => receipts[index]!));
-        const answers = await settleAt(owner, runs, settlement);
-        indexes.forEach((index, at) => (results[index] = answers[at]!));
+        // The calls run side by side, so they share a checkpoint.
+        const calls = callsTo(owner, indexes, receipts).map(async (call) => {
+          const part = call.map((index) => receipts[index]!);
+          const answers = await settleAt(owner, runsOf(part), part[0]!.settlement ?? settlement);
+          call.forEach((index, at) => (results[index] = answers[at]!));
+        });
+        for (const ended of await Promise.allSettled(calls))
+          if (ended.status === 'rejected' && !(ended.reason instanceof OwnerUnavailable))
+            throw ended.reason;
         return indexes.filter((index) => results[index] === 'elsewhere');
       },
     );
@@ -162,17 +149,41 @@ export class SettleMessages {
   }
 }
 
+/** Divides an owner's receipts, given by their indexes, into calls. */
+function callsTo(
+  owner: LocalOwner | RemoteOwner,
+  indexes: readonly number[],
+  receipts: readonly DetailedReceipt[],
+): readonly (readonly number[])[] {
+  if (!('send' in owner)) return [indexes];
+  if (receipts[0]!.settlement && !owner.readsSettlements) return indexes.map((index) => [index]);
+  let bytes = 0;
+  const calls = groupBy(indexes, (index) => {
+    const { result = null, settlement } = receipts[index]!;
+    bytes += settlement ? Buffer.byteLength(JSON.stringify(settlement)) : bytesOf(result);
+    return Math.floor(bytes / CALL_BYTES);
+  });
+  return [...calls.values()];
+}
+
 /** Joins neighbours that have the same lease. Keeps their order, in which released messages return. */
-function runsOf(receipts: readonly ReceiptWithResult[]): LeasedOffsets[] {
+function runsOf(receipts: readonly DetailedReceipt[]): LeasedOffsets[] {
   const runs: LeasedOffsets[] = [];
   let run:
-    | { lease: LeaseName; offsets: number[]; marks: string[]; results?: (AckResult | null)[] }
+    | {
+        lease: LeaseName;
+        offsets: number[];
+        marks: string[];
+        results?: (AckResult | null)[];
+        settlements?: Settlement[];
+      }
     | undefined;
-  for (const { lease, offset, mark, result } of receipts) {
+  for (const { lease, offset, mark, result, settlement } of receipts) {
     if (run?.lease !== lease) runs.push((run = { lease, offsets: [], marks: [] }));
     run.offsets.push(offset);
     run.marks.push(mark);
     if (result !== undefined) (run.results ??= []).push(result);
+    if (settlement !== undefined) (run.settlements ??= []).push(settlement);
   }
   return runs;
 }

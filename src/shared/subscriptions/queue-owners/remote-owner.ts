@@ -37,6 +37,7 @@ export class RemoteOwner implements Owner {
   isReady = false;
   hold: Hold | null = null;
   turns = new Turns();
+  readsSettlements = false;
   private replies = 0;
   /** Checks instead of time, so that a blocked event loop here does not count against the owner. */
   private missedChecks = 0;
@@ -55,8 +56,10 @@ export class RemoteOwner implements Owner {
   }
 
   /** Takes the status from a reply. */
-  update({ partitions, partitionCount, isReady, hold, turns }: OwnerStatus): void {
+  update(status: OwnerStatus): void {
+    const { partitions, partitionCount, isReady, hold, turns } = status;
     Object.assign(this, { partitions, partitionCount, isReady, hold, turns: new Turns(turns) });
+    this.readsSettlements = status.readsSettlements === true;
     this.replies += 1;
     this.missedChecks = 0;
   }

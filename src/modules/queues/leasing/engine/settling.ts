@@ -36,6 +36,7 @@ interface Receipt extends EventPosition {
   readonly lease: LeaseName;
   /** The end of the message's id. It shows whether the offset still has the same event. */
   readonly mark?: string | undefined;
+  readonly settlement: Settlement;
   result?: AckResult | null | undefined;
   /** The lane of the receipt's partition; undefined: this process cannot settle the receipt. */
   leases: LaneLeases | undefined;
@@ -67,7 +68,8 @@ export class Settling {
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
     const receipts: Receipt[] = [];
-    for (const run of runs) receipts.push(...receiptsOf(run, this.laneOf(run, settlement)));
+    for (const run of runs)
+      receipts.push(...receiptsOf(run, settlement, this.laneOf(run, settlement)));
     // Any other verb can end a message, at least a cancelled one.
     const hasOutcomes =
       settlement.verb !== 'extend' && receipts.some(({ leases }) => leases?.policy().hasOutcomes);
@@ -76,7 +78,7 @@ export class Settling {
       : [];
     if (jobs.length > 0) await Promise.all(jobs);
     if (jobs.length > 0 || runs.some(({ results }) => results)) await this.addTenants(receipts);
-    const loading = applyAll(receipts, settlement, momentOf(this.services.clock));
+    const loading = applyAll(receipts, momentOf(this.services.clock));
     if (loading.length > 0) await Promise.all(loading);
     await this.save(receipts);
     const absent = receipts.filter(({ verdict }) => verdict === 'not-in-memory');
@@ -89,7 +91,7 @@ export class Settling {
   takeBack({ name, events }: LeasedRun, leases: LaneLeases | undefined, moment: Moment): void {
     const run = { lease: name, offsets: events.map(({ offset }) => offset), marks: [] };
     // A release loads nothing, so there is nothing to wait for.
-    void applyAll(receiptsOf(run, leases), { verb: 'release' }, moment);
+    void applyAll(receiptsOf(run, { verb: 'release' }, leases), moment);
     leases?.owned.deliveryEnded();
   }
 
@@ -142,7 +144,7 @@ export class Settling {
     const nameOf = ({ topicId, partition, offset }: Receipt) => `${topicId}/${partition}/${offset}`;
     await this.delayed.withRows(waiting, (receipt, row) => {
       if (verdicts.has(nameOf(receipt))) return;
-      const verdict = isAck ? this.ackRow(receipt, row) : this.changeRow(receipt, row, settlement);
+      const verdict = isAck ? this.ackRow(receipt, row) : this.changeRow(receipt, row);
       verdicts.set(nameOf(receipt), verdict);
     });
     if (verdicts.size === 0) return;
@@ -151,11 +153,7 @@ export class Settling {
   }
 
   /** Applies a late `nack` or `extend` to a retry that has left memory. */
-  private changeRow(
-    receipt: Receipt,
-    row: DelayedRow | undefined,
-    settlement: Settlement,
-  ): Verdict | Promise<Verdict> {
+  private changeRow(receipt: Receipt, row: DelayedRow | undefined): Verdict | Promise<Verdict> {
     const { leases } = receipt;
     if (!leases?.owned.mayDeliver) return 'elsewhere';
     const { lane, owned, moment } = leases;
@@ -164,7 +162,7 @@ export class Settling {
       if (!lane.delays.mayRecall(row, owned.owner.liveOffset)) return 'ended';
       if (lane.recall(row, moment.mono)) lane.delays.reenter(lane.find(row)!);
     }
-    const verdict = apply(leases, receipt, settlement, moment);
+    const verdict = apply(leases, receipt, moment);
     owned.deliveryEnded();
     return verdict;
   }
@@ -182,34 +180,33 @@ export class Settling {
 }
 
 function receiptsOf(
-  { lease, offsets, marks, results }: LeasedOffsets,
+  { lease, offsets, marks, results, settlements }: LeasedOffsets,
+  common: Settlement,
   leases: LaneLeases | undefined,
 ): Receipt[] {
   const { topicId, partition } = lease;
   return offsets.map((offset, index) => {
     const mark = marks[index];
     const result = results?.[index];
-    return { topicId, partition, offset, lease, mark, result, leases, verdict: 'elsewhere' };
+    const settlement = settlements?.[index] ?? common;
+    const verdict = 'elsewhere';
+    return { topicId, partition, offset, lease, mark, settlement, result, leases, verdict };
   });
 }
 
 /** Sets the verdicts. @returns a promise for each receipt that must load its event; none rejects */
-function applyAll(
-  receipts: readonly Receipt[],
-  settlement: Settlement,
-  moment: Moment,
-): Promise<unknown>[] {
+function applyAll(receipts: readonly Receipt[], moment: Moment): Promise<unknown>[] {
   const loading: Promise<unknown>[] = [];
   let checked: LeaseName | undefined;
   let refusal: Verdict | undefined;
   // Each released message goes to the front of its lane, so going backwards keeps their order.
-  for (const receipt of settlement.verb === 'release' ? receipts.toReversed() : receipts) {
+  const isRelease = receipts[0]?.settlement.verb === 'release';
+  for (const receipt of isRelease ? receipts.toReversed() : receipts) {
     // The check reads the clock, so the receipts of one lease share it.
     if (receipt.lease !== checked) refusal = refusalOf(receipt);
     checked = receipt.lease;
     const verdict =
-      refusal ??
-      (receipt.leases ? apply(receipt.leases, receipt, settlement, moment) : 'elsewhere');
+      refusal ?? (receipt.leases ? apply(receipt.leases, receipt, moment) : 'elsewhere');
     if (typeof verdict === 'string') receipt.verdict = verdict;
     else loading.push(verdict.then((known) => (receipt.verdict = known)));
   }
@@ -225,14 +222,9 @@ function refusalOf({ leases, lease }: Receipt): Verdict | undefined {
   return isCurrent ? undefined : 'outdated';
 }
 
-function apply(
-  leases: LaneLeases,
-  receipt: Receipt,
-  settlement: Settlement,
-  moment: Moment,
-): Verdict | Promise<Verdict> {
+function apply(leases: LaneLeases, receipt: Receipt, moment: Moment): Verdict | Promise<Verdict> {
   const { lane } = leases;
-  const { lease } = receipt;
+  const { lease, settlement } = receipt;
   const delivery = lane.find(receipt);
   if (delivery?.lease && compare(delivery.lease, lease) === 0) {
     if (settlement.verb === 'ack') return leases.ack(delivery, moment, receipt.result);

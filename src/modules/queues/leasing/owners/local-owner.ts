@@ -89,7 +89,8 @@ export class LocalOwner implements Owner {
     const { processId, partitions, partitionCount } = this;
     const isReady = performance.now() >= this.keepsUntil && this.isReady;
     const hold = withHold ? this.hold : null;
-    return { processId, partitions, partitionCount, isReady, hold, turns: this.turns.recent };
+    const turns = this.turns.recent;
+    return { processId, partitions, partitionCount, isReady, hold, turns, readsSettlements: true };
   }
 
   /** Like `receive`, for a worker of this process while the queue has further owners. */
