@@ -1,4 +1,4 @@
-/** A backlog in which every second job throws, in Millrace and in BullMQ. */
+/** A backlog in which every second or twentieth job throws, in Millrace and in BullMQ. */
 import { Client } from 'pg';
 import { startSyncedPostgres } from '../queues/servers.mjs';
 import { bullmq, loadBullmq } from '../queues/systems/bullmq.mjs';
@@ -53,7 +53,8 @@ async function measure(system, open, options) {
   try {
     console.log(`half: ${server.title}`);
     await run('warm-up', 10, Math.ceil(options.jobs / 5));
-    return { clean: await run('clean', 0), failing: await run('failing', 2) };
+    const clean = await run('clean', 0);
+    return { clean, few: await run('few', 20), failing: await run('failing', 2) };
   } finally {
     await server.stop();
   }
@@ -83,18 +84,23 @@ export async function half(options) {
   const ours = await measure(millrace, openMillrace, options);
   const openPeer = (server, id) => openBullmq(server, id, ours.clean.settings);
   const peer = await measure(bullmq, openPeer, options);
-  const againstClean = (name, { clean, failing }, figure, aim) =>
-    metric(name, '/s', failing[figure], { reference: against('no failures', clean.good), aim });
+  const againstClean = (name, { clean, failing }, figure) =>
+    metric(name, '/s', failing[figure], { reference: against('no failures', clean.good) });
+  const withFew = (name, { clean, few }, aim) =>
+    metric(name, '/s', few.good, { reference: against('no failures', clean.good), aim });
   return [
-    againstClean('good jobs', ours, 'good', atLeast(0.5, 'ratio')),
+    againstClean('good jobs', ours, 'good'),
     againstClean('all attempts', ours, 'calls'),
     metric('good jobs', '/s', ours.failing.good, {
       reference: against('BullMQ', peer.failing.good),
+      aim: atLeast(1, 'ratio'),
     }),
     metric('good jobs', '/s', ours.failing.good, {
       reference: against('only the rows', await floor(options)),
     }),
     againstClean('good jobs of BullMQ', peer, 'good'),
     againstClean('all attempts of BullMQ', peer, 'calls'),
+    withFew('a twentieth fails', ours, atLeast(0.85, 'ratio')),
+    withFew('a twentieth fails in BullMQ', peer),
   ];
 }

@@ -128,7 +128,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private get onlyWaits(): boolean {
     const { checkpoints, position } = this.lane;
     if (!this.mayIdle || this.inFlight > 0 || !this.mayDeliver) return false;
-    if (!checkpoints.isReviewed) return false;
+    if (!checkpoints.isReviewed || !this.lane.delays.isReviewed) return false;
     if (position.followsLive) return position.liveBound === undefined;
     return this.subscriber.rests || this.subscriber.sendsNothing || this.catchUp.isReading;
   }

@@ -153,6 +153,18 @@ export class LeasingLane extends Lane {
     return delivery && ofQueue(delivery);
   }
 
+  /**
+   * Whether the rest of a response should come from another lane, because this one has only retries
+   * that keep failing. @param wanted how many more messages the response takes
+   */
+  givesWay(taken: Delivery, others: Iterable<{ lane: LeasingLane }>, wanted: number): boolean {
+    if (this.readyCount > 0) return false;
+    for (const { lane } of others)
+      if (lane.readyCount >= wanted && this.order.retryTurns.givesWay(taken, lane.order))
+        return true;
+    return false;
+  }
+
   /** Whether a delivery that is due by this time waits for an earlier one of its key. */
   hasBlocked(dueBy: number): boolean {
     // A unique job behind its duplicate is worth a report only if the lane cannot read further.
@@ -166,12 +178,12 @@ export class LeasingLane extends Lane {
   /** Starts or extends the lease of a taken delivery. Times are Unix milliseconds. */
   lease(delivery: QueueDelivery, id: LeaseId, now: number, forMs: number): void {
     const until = now + forMs;
+    const isExtension = id === delivery.lastLease;
     delivery.setLease(id, until, now);
     this.leases.set(delivery, until);
     this.limits.occupy(delivery);
-    this.young.started(delivery);
+    this.young.started(delivery, isExtension);
     this.unloadLarge(delivery);
-    this.rows.update(delivery);
   }
 
   setProgress(delivery: QueueDelivery, progress: string): void {
@@ -181,6 +193,7 @@ export class LeasingLane extends Lane {
 
   /** Gives a row to each running lease, so that other processes can count it. */
   storeLeases(): void {
+    this.young.storeRetries(Infinity);
     for (const each of this.leases.filter(({ rowState }) => rowState === 'none'))
       this.rows.keep(each);
   }
@@ -382,6 +395,7 @@ export class LeasingLane extends Lane {
 
   override review(readBefore: number, liveOffset: number): void {
     this.unique.collapse();
+    this.young.storeRetries(readBefore);
     super.review(readBefore, liveOffset);
   }
 

@@ -27,12 +27,15 @@ function packLeases(deliveries: Iterable<QueueDelivery>): PackedLeases[] {
 }
 
 /**
- * Stores young leases, which have no pending record yet, in the lane's row. A queue with limits or
- * debounce needs this, so that a new owner knows every running lease. So does a unique job. Pure.
+ * Most leases end within a second, so a plain queue does not store them before that. A queue with
+ * limits or debounce must, so that a new owner knows every running lease, and so must a unique job.
+ * They store the leases without a pending record in the lane's row. Pure.
  */
 export class YoungLeases {
   /** The offsets of a former owner's young leases, whose new rows have no summary. */
   private readonly withoutSummary = new Set<number>();
+  /** The running retries whose rows do not show their lease yet, oldest first. */
+  private readonly retries = new Set<QueueDelivery>();
   private isOn: boolean;
   /** False spares a plain queue the search for leases to store. */
   private hasStored = false;
@@ -48,10 +51,22 @@ export class YoungLeases {
   applySettings(): void {
     if (this.isOn !== hasFlowControl(this.options)) this.parts.journal.rowMoved();
     this.isOn = hasFlowControl(this.options);
+    if (this.isOn) this.storeRetries(Infinity);
+  }
+
+  /** Stores the leases of the retries that have started by this time, in monotonic milliseconds. */
+  storeRetries(startedBy: number): void {
+    for (const delivery of this.retries) {
+      if (delivery.startedAt > startedBy) return;
+      this.retries.delete(delivery);
+      this.parts.rows.update(delivery);
+    }
   }
 
   /** A lease has begun, or was extended. */
-  started(delivery: QueueDelivery): void {
+  started(delivery: QueueDelivery, isExtension: boolean): void {
+    if (delivery.attempts > 0 && !isExtension && !this.stores(delivery)) this.retries.add(delivery);
+    else this.parts.rows.update(delivery);
     if (!this.stores(delivery)) return;
     this.hasStored = true;
     this.parts.journal.rowMoved();
@@ -60,6 +75,7 @@ export class YoungLeases {
   }
 
   ended(delivery: QueueDelivery): void {
+    if (this.retries.size > 0) this.retries.delete(delivery);
     if (this.stores(delivery)) this.parts.journal.rowMoved();
   }
 

@@ -468,6 +468,8 @@ export class PullSubscriber extends Subscriber {
         this.taken += 1;
         leases.taken += 1;
         deliveries.push(delivery);
+        const mayGiveWay = delivery.attempts > 0 && !this.brake.isOn;
+        if (mayGiveWay && leases.lane.givesWay(delivery, this.awake.values(), most - count)) break;
       }
       if (deliveries.length === 0) continue;
       taken.push({ leases, deliveries });

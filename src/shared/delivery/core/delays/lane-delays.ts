@@ -10,6 +10,9 @@ import { DeferredKeys } from './deferred-keys.js';
 /** A delivery that is due within this time is near. All others are distant. */
 export const NEAR_MS = 5_000;
 const READ_ON_MS = 60_000;
+/** With more retries in memory, most checkpoints look only at the new failures. */
+const MANY_RETRIES = 256;
+const REVIEW_MANY_EVERY_MS = 500;
 
 /** A subscription, as its lanes use it to defer deliveries. Times are Unix milliseconds. */
 export interface DelayKeeper {
@@ -51,10 +54,15 @@ export class LaneDelays implements LaneRule {
   readonly recalled = new Set<Delivery>();
   /** The lane must learn its `delayed` rows from this offset on, before it reads there again. */
   unknownFrom: number | undefined;
+  /** False if the last review has skipped retries, so that the lane needs another one. */
+  isReviewed = true;
+  private reviewedAt = -Infinity;
   /** Deliveries in memory that keep a key's order, and whose first due time is distant. */
   private readonly distant = new Set<Delivery>();
   /** Deliveries in memory that have failed. */
   private readonly retries = new Set<Delivery>();
+  /** Those of them that have failed since the last review. */
+  private readonly newFailures = new Set<Delivery>();
   /** The deliveries that are `deferring` or `recalling`, and what they need on their return. */
   private readonly moving = new Map<Delivery, { burst?: Burst | undefined; isHeld?: true }>();
   /** The newest deferred offset at the last `keepOvertaken`, and how many were deferred since. */
@@ -116,17 +124,34 @@ export class LaneDelays implements LaneRule {
 
   /**
    * Prepares a checkpoint. A few distant retries stay in memory, which spares most subscriptions the
-   * searches. When rows get scarce, even near ones leave.
+   * searches. When rows get scarce, even near ones leave. New failures go first, because this
+   * checkpoint writes their rows anyway.
    */
   reviewRetries(): void {
     const { budget, limits, keeper } = this.options;
+    this.isReviewed = true;
     if (keeper === undefined || this.retries.size === 0) return;
+    const hasMany = this.retries.size > MANY_RETRIES;
+    if (hasMany || budget.isFilling) this.deferRetries(this.newFailures, budget.isFilling, 0);
+    this.newFailures.clear();
+    const isCrowded = budget.isCrowded || this.parts.rows.pinned > limits.lookAhead;
+    if (hasMany && !isCrowded && Math.abs(keeper.now - this.reviewedAt) < REVIEW_MANY_EVERY_MS) {
+      this.isReviewed = false;
+      return;
+    }
+    this.reviewedAt = keeper.now;
+    this.deferRetries(this.retries, isCrowded, limits.keptRetries);
+  }
+
+  /** @param kept how many distant retries may stay, unless the lane is crowded */
+  private deferRetries(retries: Iterable<Delivery>, isCrowded: boolean, kept: number): void {
+    const { keeper } = this;
+    const { limits } = this.options;
     const { order, rows, rules } = this.parts;
     const { now, isDown } = keeper;
-    const isCrowded = budget.isCrowded || rows.pinned > limits.lookAhead;
     // Debounce collapses only events in memory, so its keys leave as late as possible.
-    let places = rules.readsAhead === 'records' ? Infinity : limits.keptRetries;
-    for (const delivery of this.retries) {
+    let places = rules.readsAhead === 'records' ? Infinity : kept;
+    for (const delivery of retries) {
       if (delivery.state !== 'retrying' || delivery.skipsSchedule) continue;
       const inMs = delivery.startsAt - now;
       if (inMs > NEAR_MS) this.recalled.delete(delivery);
@@ -268,12 +293,14 @@ export class LaneDelays implements LaneRule {
 
   failed(delivery: Delivery): void {
     this.dismiss(delivery);
-    if (delivery.isRetry) this.retries.add(delivery);
+    if (!delivery.isRetry) return;
+    this.retries.add(delivery);
+    this.newFailures.add(delivery);
   }
 
   left(delivery: Delivery): void {
     this.dismiss(delivery);
-    if (this.retries.size > 0) this.retries.delete(delivery);
+    if (this.retries.size > 0 && this.retries.delete(delivery)) this.newFailures.delete(delivery);
     if (this.moving.size > 0) this.moving.delete(delivery);
     this.keys.forget(delivery);
   }

@@ -6,12 +6,11 @@ import { HeldKeys } from './held-keys.js';
 import { KeyTable } from './key-table.js';
 import type { LanePosition } from './lane-position.js';
 import type { LaneRules } from './lane-rules.js';
+import { RetryTurns } from './retry-turns.js';
 import { TenantTurns } from './tenant-turns.js';
 
 /** Unix milliseconds: earlier than every scheduled time. */
 const AT_ONCE = 0;
-/** A retry is less likely to succeed than a new event, so it lets this many go first. */
-const NEW_PER_RETRY = 3;
 
 const hasRow = ({ rowState }: Delivery): boolean => rowState !== 'none';
 
@@ -32,13 +31,12 @@ export class LaneOrder {
   readonly limits: LaneLimiter;
   /** The first deliveries of their keys that wait for `LaneRule.dueOf`. They are `retrying`. */
   readonly keptBack = new DueHeap<Delivery>();
+  readonly retryTurns = new RetryTurns();
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
   private readonly dues = new DueHeap<Delivery>();
   /** Running deliveries that are not first in the line of their key. See `resume` and `lineUp`. */
   private readonly outOfTurn = new Set<Delivery>();
-  /** The turns since a scheduled delivery had the first choice. */
-  private passedTurns = Infinity;
   private blockedBytes = 0;
   private lastPlace = 0;
 
@@ -159,8 +157,7 @@ export class LaneOrder {
    * @param probe if set, any delivery will do; this number from 0 to 1 chooses it
    */
   next(now: number, probe?: number): Delivery | undefined {
-    // Probes are rare, so every second one may be a retry.
-    if (probe !== undefined && this.passedTurns > 0) this.passedTurns = Infinity;
+    if (probe !== undefined) this.retryTurns.beforeProbe();
     return this.takeTurn(now, () => {
       if (probe !== undefined) return this.takeAny(probe);
       return this.budget.exhausted ? this.ready.takeFirst(hasRow) : this.ready.take();
@@ -302,8 +299,7 @@ export class LaneOrder {
 
   /** Takes a due retry or a ready delivery, in turns. @param waiting takes the ready one */
   takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
-    const isDueFirst = this.passedTurns >= (this.dues.first?.attempts ? NEW_PER_RETRY : 1);
-    this.passedTurns = isDueFirst ? 0 : this.passedTurns + 1;
+    const isDueFirst = this.retryTurns.take(this.dues.first, this.ready);
     for (;;) {
       const delivery = isDueFirst
         ? (this.dues.take(now) ?? waiting())

@@ -27,6 +27,7 @@ export class LaneOutcomes {
     if (delivery.state === 'finished') return;
     const { operationId } = delivery;
     if (operationId !== null) this.journal.step({ operationId, delivered: 1, failed: 0 });
+    this.order.retryTurns.succeeded(delivery);
     this.contents.close(delivery);
   }
 
@@ -175,7 +176,10 @@ export class LaneOutcomes {
   }
 
   private fail(delivery: Delivery, counts: boolean): void {
-    if (counts) delivery.attempts += 1;
+    if (counts) {
+      this.order.retryTurns.failed(delivery);
+      delivery.attempts += 1;
+    }
     for (const rule of this.rules.all) rule.failed?.(delivery, counts);
   }
 

@@ -6,15 +6,21 @@ export class PendingBudget {
   /** Rows that parked events must leave free, so that one stuck key cannot stop all others. */
   reserved = 0;
 
-  private readonly half: number;
+  /** A queue raises `maximum` by its leases. This stays. */
+  private readonly maxPending: number;
 
   constructor(public maximum: number) {
-    this.half = maximum / 2;
+    this.maxPending = maximum;
   }
 
   /** Whether half of `maxPending` is used, so that deliveries should not wait in memory. */
   get isCrowded(): boolean {
-    return this.held > this.half && this.maximum - this.room > this.half;
+    return this.usesMoreThan(0.5 * this.maxPending);
+  }
+
+  /** Whether it will soon be crowded, so that no further retries should wait in memory. */
+  get isFilling(): boolean {
+    return this.usesMoreThan(0.4 * this.maxPending);
   }
 
   /** Rows of all lanes. */
@@ -47,6 +53,10 @@ export class PendingBudget {
     this.shares.add(share);
     return share;
   }
+
+  private usesMoreThan(rows: number): boolean {
+    return this.held > rows && this.maximum - this.room > rows;
+  }
 }
 
 /** One lane's share of a budget. */
@@ -70,6 +80,10 @@ export class PendingShare {
 
   get isCrowded(): boolean {
     return this.budget.isCrowded;
+  }
+
+  get isFilling(): boolean {
+    return this.budget.isFilling;
   }
 
   /** Whether there is room for an event that waits behind its key. */
