@@ -23,7 +23,10 @@ export interface Condition<Subject, Reason extends Why = Why> {
   notBefore(subject: Subject, mono: number, now: number): number;
   /** Null: users learn the cause in another way. */
   readonly why: ((subject: Subject) => Reason) | null;
-  /** Whether attempts use it up. Lanes then expect a short wait, and an attempt asks only once. */
+  /**
+   * Set for a capacity, such as a concurrency or a rate. Such waits are short, so lanes do not idle.
+   * A started attempt has its part of the capacity, and is not checked against it again.
+   */
   readonly isLimit?: true;
   /** Whether an attempt that has started, and then waited, may go on. Default: ask `notBefore`. */
   stillAllows?(subject: Subject, mono: number, delivery?: Delivery): boolean;

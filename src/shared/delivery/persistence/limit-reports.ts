@@ -32,6 +32,13 @@ export const LIMIT_FACTS = `
     max(only_limited_at) AS "onlyLimitedAt", min(held_by) FILTER (WHERE ${STILL_HELD}) AS "heldBy"
   FROM limit_reports WHERE subscription_uid = ANY ($1) GROUP BY 1, 2`;
 
+/** A report is not written while this text stays the same. Empty: it is always written. */
+function idleText(report: LimitReport): string {
+  if (report.limited > 0) return '';
+  const period = Math.floor(performance.now() / RENEW_HELD_MS);
+  return JSON.stringify(report.heldBy ? { ...report, limitedAt: period } : report);
+}
+
 function rowOf(report: LimitReport) {
   const packed = Object.entries(report.offsets).map(([limit, offsets]) => [
     limit,
@@ -57,9 +64,7 @@ export class LimitReportStore {
 
   /** Replaces the reports of these lanes, also those of a former owner. */
   async put(reports: readonly LimitReport[]): Promise<void> {
-    const idle = reports.map((each) =>
-      each.limited > 0 || each.heldBy ? '' : JSON.stringify(each),
-    );
+    const idle = reports.map(idleText);
     const rows = reports.filter((_, at) => !this.idle.has(idle[at]!)).map(rowOf);
     // After a failure, the table may have the old reports or the new ones.
     this.idle.clear();

@@ -53,6 +53,7 @@ class Queue implements DelayKeeper {
 
   nack(delivery: QueueDelivery, pauseMs = 0): void {
     this.lane.withdraw(delivery);
+    delivery.noteEnd('nack');
     this.lane.retryAfter(delivery, pauseMs, this.now, FAULT);
   }
 
@@ -125,6 +126,15 @@ describe('the lease of a retry', () => {
     expect([queue.save(), queue.save(Infinity)]).toEqual([['retry'], []]);
   });
 
+  it('is stored at once after an expiry, because the former worker may still run', () => {
+    queue.now += 30_000;
+    queue.lane.takeExpired(queue.now)!.noteEnd('expiry');
+    queue.lane.retryAfter(retry, 0, queue.now, FAULT);
+    queue.save();
+    queue.receive();
+    expect(queue.save()).toEqual(['leased']);
+  });
+
   it.each([
     ['after a second', () => void (queue.now += 1_000)],
     ['when it is extended', () => queue.lane.lease(retry, retry.lease!, queue.now, 60_000)],
@@ -171,6 +181,6 @@ describe('retries that keep failing', () => {
     const { lane, now } = failingQueue(given.failures);
     const other = new Queue();
     other.publish(given.ready, given.timestamp);
-    expect(lane.givesWay(lane.take(now, false)!, [other], 10)).toBe(given.givesWay);
+    expect(lane.givesWay(lane.take(now, false)!, other.lane, 10)).toBe(given.givesWay);
   });
 });

@@ -157,12 +157,9 @@ export class LeasingLane extends Lane {
    * Whether the rest of a response should come from another lane, because this one has only retries
    * that keep failing. @param wanted how many more messages the response takes
    */
-  givesWay(taken: Delivery, others: Iterable<{ lane: LeasingLane }>, wanted: number): boolean {
-    if (this.readyCount > 0) return false;
-    for (const { lane } of others)
-      if (lane.readyCount >= wanted && this.order.retryTurns.givesWay(taken, lane.order))
-        return true;
-    return false;
+  givesWay(retry: Delivery, other: LeasingLane, wanted: number): boolean {
+    if (other.readyCount < wanted || other.hasUnknownKeys || other.rows.full) return false;
+    return this.readyCount === 0 && this.order.retryTurns.givesWay(retry, other.order);
   }
 
   /** Whether a delivery that is due by this time waits for an earlier one of its key. */
@@ -178,11 +175,11 @@ export class LeasingLane extends Lane {
   /** Starts or extends the lease of a taken delivery. Times are Unix milliseconds. */
   lease(delivery: QueueDelivery, id: LeaseId, now: number, forMs: number): void {
     const until = now + forMs;
-    const isExtension = id === delivery.lastLease;
+    const followsNack = delivery.endedLease?.by === 'nack';
     delivery.setLease(id, until, now);
     this.leases.set(delivery, until);
     this.limits.occupy(delivery);
-    this.young.started(delivery, isExtension);
+    this.young.started(delivery, followsNack);
     this.unloadLarge(delivery);
   }
 

@@ -63,9 +63,13 @@ export class YoungLeases {
     }
   }
 
-  /** A lease has begun, or was extended. */
-  started(delivery: QueueDelivery, isExtension: boolean): void {
-    if (delivery.attempts > 0 && !isExtension && !this.stores(delivery)) this.retries.add(delivery);
+  /**
+   * A lease has begun, or was extended.
+   * @param followsNack after an expiry, the former worker may still run. The row must then show the
+   *   new lease at once, or a crash would make the old receipt valid again.
+   */
+  started(delivery: QueueDelivery, followsNack: boolean): void {
+    if (delivery.attempts > 0 && followsNack && !this.stores(delivery)) this.retries.add(delivery);
     else this.parts.rows.update(delivery);
     if (!this.stores(delivery)) return;
     this.hasStored = true;

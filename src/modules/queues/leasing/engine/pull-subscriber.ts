@@ -468,8 +468,7 @@ export class PullSubscriber extends Subscriber {
         this.taken += 1;
         leases.taken += 1;
         deliveries.push(delivery);
-        const mayGiveWay = delivery.attempts > 0 && !this.brake.isOn;
-        if (mayGiveWay && leases.lane.givesWay(delivery, this.awake.values(), most - count)) break;
+        if (delivery.attempts > 0 && this.givesWay(leases.lane, delivery, most - count)) break;
       }
       if (deliveries.length === 0) continue;
       taken.push({ leases, deliveries });
@@ -477,6 +476,15 @@ export class PullSubscriber extends Subscriber {
       this.awake.set(partition, leases);
     }
     return taken.length > 0 ? taken : undefined;
+  }
+
+  /** Whether another lane can fill the rest of the response. See `LeasingLane.givesWay`. */
+  private givesWay(lane: LeasingLane, retry: QueueDelivery, wanted: number): boolean {
+    for (const other of this.brake.isOn ? [] : this.awake.values()) {
+      if (!lane.givesWay(retry, other.lane, wanted)) continue;
+      if (other.owned.mayDeliver && this.hasRoomIn(other)) return true;
+    }
+    return false;
   }
 
   /** The lanes in the order in which a response takes from them. */

@@ -99,7 +99,9 @@ export class PushSubscriber extends Subscriber implements Sender {
   }
 
   get waitsUntil(): number {
-    return this.isStopped ? Infinity : this.nextOfRate(this.services.clock.monotonicMs());
+    if (this.isStopped) return Infinity;
+    const mono = this.services.clock.monotonicMs();
+    return Math.max(this.holdUntil, this.loadAgainAt, this.nextOfRate(mono));
   }
 
   /** A new subscriber would ask for a new access token, and providers limit or bill those. */
@@ -571,7 +573,7 @@ export class PushSubscriber extends Subscriber implements Sender {
 
   /** Sets a timer if only time delays the next delivery. All other changes call `pump`. */
   private planWake(now: number, mono: number): void {
-    let at = this.gate.unmet ? this.gate.until : this.nextDueAt(mono, now);
+    let at = this.gate.unmet && this.lanes.size > 0 ? this.gate.until : this.nextDueAt(mono, now);
     const { recallAt } = this.delayed;
     if (recallAt > now) at = Math.min(at, mono + recallAt - now);
     // Even without a probe, the lanes must pass other tenants' events before those expire.

@@ -2,6 +2,7 @@ import { jest } from '@jest/globals';
 
 import { AT_ONCE } from '#shared/delivery/core/gate.js';
 import { RENEW_HELD_MS } from '#shared/delivery/engine/limit-watch.js';
+import { LimitReportStore } from '#shared/delivery/persistence/limit-reports.js';
 import { sendConditions } from './send-conditions.js';
 import type { SendCondition } from './sender.js';
 import { BatchSimulation, range } from './testing/batch-simulation.js';
@@ -36,6 +37,27 @@ describe('a new condition', () => {
       jest.advanceTimersByTime(1_000);
     }
     expect(hook.starts).toEqual([HOUR_MS, HOUR_MS]);
+  });
+
+  it('sets no timer while the webhook has no lane', () => {
+    opensAt = HOUR_MS;
+    hook.subscriber.detach(hook.attached);
+    hook.subscriber.pump();
+    jest.runOnlyPendingTimers();
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('has its unchanged report written once in a period, also if limits report each second', async () => {
+    opensAt = HOUR_MS;
+    hook.fill(1);
+    hook.nowMs += RENEW_HELD_MS;
+    const transaction = jest.fn();
+    const store = new LimitReportStore({ transaction } as never);
+    for (let ms = 0; ms <= RENEW_HELD_MS; ms += 1_000) {
+      await store.put(hook.subscriber.limitWatch.reports((hook.nowMs += 1_000)));
+      jest.advanceTimersByTime(1_000);
+    }
+    expect(transaction).toHaveBeenCalledTimes(2);
   });
 
   it('stops an attempt that has waited for its record, and does not count it', async () => {

@@ -62,7 +62,7 @@ const room: SendCondition = {
     // Poll too: fast attempts and other tenants free the quota without waking this subscriber.
     return mono + RECHECK_MS;
   },
-  why: stall('Other webhooks use all the requests that the quota webhook_requests allows.'),
+  why: stall('Other webhooks use up the quota webhook_requests, or open many connections at once.'),
   isLimit: true,
 };
 
@@ -84,6 +84,7 @@ const maxPerSecond: SendCondition = {
   // Attempts that all waited for a slow database would otherwise exceed the rate together.
   stillAllows: ({ target }, mono, delivery) =>
     target.policy.maxPerSecond === null || mono - delivery!.startedAt <= LONGEST_LOAD_MS,
+  // Sleep would also refill the buckets of `perTenant` and `perKey`.
   keepsAwake: ({ rate, groups }, mono) => !rate.isFull(mono) || !groups.isAtRest(mono),
 };
 
@@ -118,7 +119,7 @@ export const sharedPlace: SendCondition = {
   keepsAwake: ({ places }) => places?.isIdle === false,
 };
 
-/** A webhook keeps its turn for a handshake while it waits for these, or it might never have all. */
+/** A webhook keeps its turn for a handshake while it waits for these. It needs all three at once. */
 export const keepHandshake: ReadonlySet<unknown> = new Set([room, handshake, sharedPlace]);
 
 /** Everything that must hold before a request. The first unmet one gives the timer and the reason. */
@@ -128,7 +129,7 @@ export const sendConditions: readonly SendCondition[] = [
   retryAfter,
   breakerAllows,
   recordsLoad,
-  // Add a new condition above this line. Those below take turns with other webhooks or processes.
+  // Add a new condition above this line. Those below claim resources, so they come last.
   concurrency,
   room,
   growth,

@@ -6,7 +6,7 @@ export class PendingBudget {
   /** Rows that parked events must leave free, so that one stuck key cannot stop all others. */
   reserved = 0;
 
-  /** A queue raises `maximum` by its leases. This stays. */
+  /** The first `maximum`, before a queue adds room for its leases. */
   private readonly maxPending: number;
 
   constructor(public maximum: number) {
