@@ -76,7 +76,6 @@ describe('the owners of a subscription', () => {
 
   it('let any process read the condition that they wait for, while they renew it', async () => {
     const uid = randomUUID();
-    const store = new LimitReportStore(schema.dataSource);
     const times = {
       limitedAt: null,
       onlyLimitedAt: null,
@@ -87,7 +86,8 @@ describe('the owners of a subscription', () => {
     const heldBy = async () =>
       (await laneTables.backlogs(schema.dataSource.manager, [uid]))[0]?.heldBy;
     for (let round = 0; round < 2; round += 1) {
-      await store.put([{ ...report, heldBy: 'Closed.' }]);
+      // One store would write the same report only once in 20 s.
+      await new LimitReportStore(schema.dataSource).put([{ ...report, heldBy: 'Closed.' }]);
       expect(await heldBy()).toBe('Closed.');
       await schema.dataSource.query(`UPDATE limit_reports SET seen_at = now() - interval '1 min'`);
       expect(await heldBy()).toBeNull();

@@ -69,7 +69,9 @@ export class YoungLeases {
    *   new lease at once, or a crash would make the old receipt valid again.
    */
   started(delivery: QueueDelivery, followsNack: boolean): void {
-    if (delivery.attempts > 0 && followsNack && !this.stores(delivery)) this.retries.add(delivery);
+    // Users follow a job that reports progress, so it must show as running at once.
+    const mayWait = followsNack && delivery.attempts > 0 && delivery.progress === undefined;
+    if (mayWait && !this.stores(delivery)) this.retries.add(delivery);
     else this.parts.rows.update(delivery);
     if (!this.stores(delivery)) return;
     this.hasStored = true;
