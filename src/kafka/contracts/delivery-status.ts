@@ -51,6 +51,10 @@ export interface DeliveryStatus {
   readonly progress?: unknown;
   /** For `delivered`: the result of its ack, if the queue keeps results. */
   readonly result?: unknown;
+  /** For `delivered`: the ack's result is stored, so without `result` it had no value. */
+  readonly resultKept?: true;
+  /** For `leased`: it is cancelled, and its worker has not stopped yet. */
+  readonly cancelling?: true;
   /** Why the result of its ack is missing. */
   readonly resultError?: string;
   /** A dead letter from before a seek can exist in any state. */
