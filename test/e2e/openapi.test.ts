@@ -82,6 +82,7 @@ const ROUTES = [
   ),
   'GET /v1/activity/overview',
   'GET /v1/activity/series',
+  'GET /v1/subscriptions/{id}/counts',
   'GET /v1/activity/subscriptions',
   'GET /v1/activity/topics',
   'GET /v1/activity/audit',

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 7896e41ca40a3bcaa8dd9f29259eeb3aed6b215bf1d3f8be14d6551e5034abb1
+ * Source: db416cd0ef99ded96f9c190394aacbca36236f72a6843eff1dafdb92c645dc27
  */
 export interface paths {
     "/livez": {
@@ -1707,6 +1707,26 @@ export interface paths {
          * @description Returns who has changed something or read a secret, newest first, within the key's limits. Entries about keys need the scope `admin`. An entry appears a moment after its change.
          */
         get: operations["AuditLogController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/counts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Count jobs or deliveries by state
+         * @description For a queue or a webhook. The scope `consume` is enough only for a queue.
+         */
+        get: operations["CountersController_counts"];
         put?: never;
         post?: never;
         delete?: never;
@@ -5333,6 +5353,19 @@ export interface components {
         AuditEntryPageView: {
             data: components["schemas"]["AuditEntryView"][];
             nextCursor: string | null;
+        };
+        CountsView: {
+            waiting: number;
+            delayed: number;
+            running: number;
+            retrying: number;
+            dead: number;
+            /** @description Since `completedSince`. It follows a few seconds late, and a crash can lose some. */
+            completed: number;
+            /** Format: date-time */
+            completedSince: string;
+            /** @description The counts that are not exact. `waiting` is estimated in a large backlog. */
+            approximate: ("waiting" | "completed")[];
         };
         PortalListedDeliveryView: {
             id: string;
@@ -13672,6 +13705,54 @@ export interface operations {
             };
         };
     };
+    CountersController_counts: {
+        parameters: {
+            query?: {
+                /** @description How far to look back, rounded up to whole minutes. */
+                rangeSeconds?: number;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "waiting": 12,
+                     *       "delayed": 0,
+                     *       "running": 4,
+                     *       "retrying": 1,
+                     *       "dead": 0,
+                     *       "completed": 95,
+                     *       "completedSince": "2026-03-01T12:00:00.000Z",
+                     *       "approximate": [
+                     *         "completed"
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["CountsView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     CountersController_overview: {
         parameters: {
             query?: never;
@@ -13902,12 +13983,12 @@ export interface operations {
     CountersController_series: {
         parameters: {
             query?: {
+                /** @description How far to look back, rounded up to whole minutes. */
+                rangeSeconds?: number;
                 /** @description Only this topic and its subscriptions. */
                 topic?: string;
                 /** @description Only this subscription. Then `published` is 0. */
                 subscription?: string;
-                /** @description How far to look back, rounded up to whole minutes. */
-                rangeSeconds?: number;
             };
             header?: never;
             path?: never;

@@ -59,6 +59,7 @@ import { BuildFilters } from './use-cases/blocks/build-filters.js';
 import { ExcludeBlocks } from './use-cases/blocks/exclude-blocks.js';
 import { FilterPartition } from './use-cases/blocks/filter-partition.js';
 import { AssessTenants } from './use-cases/counters/assess-tenants.js';
+import { GetCounts } from './use-cases/counters/get-counts.js';
 import { GetOverview } from './use-cases/counters/get-overview.js';
 import { GetSeries } from './use-cases/counters/get-series.js';
 import { ListSubscriptionFigures } from './use-cases/counters/list-subscription-figures.js';
@@ -144,6 +145,7 @@ import { SurveyChains } from './use-cases/timeline/survey-chains.js';
     CounterStore,
     AssessTenants,
     GetOverview,
+    GetCounts,
     GetSeries,
     LastDeliveryStore,
     ListSubscriptionFigures,

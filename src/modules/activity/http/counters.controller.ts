@@ -1,13 +1,20 @@
-import { Controller, Get, Query } from '@nestjs/common';
+import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
-import { Explain } from '#common/openapi/explain.decorator.js';
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { GetCounts, type Counts } from '../use-cases/counters/get-counts.js';
 import { GetOverview, type Overview } from '../use-cases/counters/get-overview.js';
 import { GetSeries, type Point } from '../use-cases/counters/get-series.js';
-import { overviewSchema, SeriesQuery, seriesSchema } from './counters.dto.js';
+import {
+  countsSchema,
+  overviewSchema,
+  RangeQuery,
+  SeriesQuery,
+  seriesSchema,
+} from './counters.dto.js';
 
 const at = '2026-03-01T12:00:00.000Z';
 const flow = { published: 120, delivered: 95, failed: 5, deadLettered: 0 };
@@ -34,14 +41,41 @@ const billing = {
 
 /** What flows, fails and lags: now, and over the last hours. */
 @ApiTags('activity')
-@Controller('activity')
+@PathExamples({ id: 'payments' })
+@Controller()
 export class CountersController {
   constructor(
     private readonly getOverview: GetOverview,
     private readonly getSeries: GetSeries,
+    private readonly getCounts: GetCounts,
   ) {}
 
-  @Get('overview')
+  @Get('subscriptions/:id/counts')
+  @RequireScope('manage', 'read', 'consume')
+  @Explain({
+    summary: 'Count jobs or deliveries by state',
+    description: 'For a queue or a webhook. The scope `consume` is enough only for a queue.',
+    response: {
+      waiting: 12,
+      delayed: 0,
+      running: 4,
+      retrying: 1,
+      dead: 0,
+      completed: 95,
+      completedSince: at,
+      approximate: ['completed'],
+    },
+  })
+  @ApiOkResponse({ schema: countsSchema })
+  counts(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Query() { rangeSeconds }: RangeQuery,
+  ): Promise<Counts> {
+    return this.getCounts.execute(principal, id, rangeSeconds);
+  }
+
+  @Get('activity/overview')
   @RequireScope('manage', 'read')
   @Explain({
     summary: 'Show what flows, fails and lags',
@@ -68,7 +102,7 @@ export class CountersController {
     return this.getOverview.execute(principal);
   }
 
-  @Get('series')
+  @Get('activity/series')
   @RequireScope('manage', 'read')
   @Explain({
     summary: 'Get rates, latency and backlog per minute',

@@ -2,6 +2,7 @@ import { OptionalText, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { undeliveredSchema } from '#kafka/contracts/delivery-shapes.js';
 import { healthSchema } from '#kafka/contracts/health.contracts.js';
+import { stateCountFields } from '#kafka/contracts/state-counts.js';
 import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
 import { LISTED } from '../domain/counters/attention.js';
 import { KEPT_MINUTES } from '../domain/counters/minutes.js';
@@ -105,14 +106,8 @@ export const seriesSchema = s.object({
 
 const DEFAULT_SECONDS = 3_600;
 
-/** The query of GET /v1/activity/series. */
-export class SeriesQuery {
-  @OptionalText(249, 'Only this topic and its subscriptions.')
-  readonly topic?: string;
-
-  @OptionalText(64, 'Only this subscription. Then `published` is 0.')
-  readonly subscription?: string;
-
+/** How far the counters look back. */
+export class RangeQuery {
   @QueryInteger({
     minimum: 60,
     maximum: KEPT_MINUTES * 60,
@@ -121,3 +116,25 @@ export class SeriesQuery {
   })
   readonly rangeSeconds: number = DEFAULT_SECONDS;
 }
+
+/** The query of GET /v1/activity/series. */
+export class SeriesQuery extends RangeQuery {
+  @OptionalText(249, 'Only this topic and its subscriptions.')
+  readonly topic?: string;
+
+  @OptionalText(64, 'Only this subscription. Then `published` is 0.')
+  readonly subscription?: string;
+}
+
+/** The response of GET /v1/subscriptions/{id}/counts. */
+export const countsSchema = s.named('CountsView', {
+  ...stateCountFields,
+  completed: s.integer(
+    'Since `completedSince`. It follows a few seconds late, and a crash can lose some.',
+  ),
+  completedSince: s.time(),
+  approximate: s.array(
+    s.choice(['waiting', 'completed']),
+    'The counts that are not exact. `waiting` is estimated in a large backlog.',
+  ),
+});
