@@ -321,7 +321,7 @@ export const routes: Readonly<Record<string, Route>> = {
 
   // Their limits: see test/modules/activity/counters.test.ts.
   'GET /v1/activity/overview': { scope: manage, orRead: true, limit: 'list' },
-  'GET /v1/subscriptions/{id}/counts': { scope: manage, orRead: true, limit: 'subscription' },
+  'GET /v1/subscriptions/{id}/counts': { scope: manage, limit: 'subscription' },
   'GET /v1/activity/series': { scope: manage, orRead: true, limit: 'list' },
   'GET /v1/activity/subscriptions': { scope: manage, limit: 'list' },
   'GET /v1/activity/topics': { scope: manage, orRead: true, limit: 'list' },

@@ -51,7 +51,7 @@ export class CountersController {
   ) {}
 
   @Get('subscriptions/:id/counts')
-  @RequireScope('manage', 'read', 'consume')
+  @RequireScope('manage', 'consume')
   @Explain({
     summary: 'Count jobs or deliveries by state',
     description: 'For a queue or a webhook. The scope `consume` is enough only for a queue.',
