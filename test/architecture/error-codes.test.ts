@@ -8,6 +8,7 @@ import {
   statusesIn,
   unnamedSettings,
 } from './support/error-codes.js';
+import { FROZEN_CODES, PREFIXES } from './support/error-names.js';
 import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -42,6 +43,15 @@ describe('docs/errors.md', () => {
     expect(unnamedSettings('### `A.B` Set MILLRACE_X.', silent)).toEqual(['A.B: MILLRACE_X']);
   });
 
+  it('names a resource in each code that is not frozen', () => {
+    const free = documented.filter((code) => !FROZEN_CODES.includes(code));
+    expect(free.filter((code) => !PREFIXES.includes(code.split('.')[0]!))).toEqual([]);
+  });
+
+  it('keeps the codes that older programs and stored data rely on', () => {
+    expect(FROZEN_CODES.filter((code) => !documented.includes(code))).toEqual([]);
+  });
+
   it('is sorted', () => {
     expect(documented).toEqual([...documented].sort());
   });
@@ -50,6 +60,7 @@ describe('docs/errors.md', () => {
     ["  readonly code = 'A.CODE_ONE';", ['A.CODE_ONE']],
     ["  readonly code: string = 'A.CODE_TWO';", ['A.CODE_TWO']],
     ["problem('A.CODE_THREE', 'why')", ['A.CODE_THREE']],
+    ["problem('TWO_WORDS.CODE', 'why')", ['TWO_WORDS.CODE']],
     ['const text = "not A.CODE in a sentence";', []],
     ["const file = 'README.MD';", ['README.MD']],
   ])('would miss nothing of %s', (text, codes) => {

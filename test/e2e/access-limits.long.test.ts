@@ -21,8 +21,8 @@ const SCOPES = ['publish', 'consume', 'manage'] as const;
 /** Errors for missing entities, or for entities that the key must not see. */
 const HIDDEN = [
   'SUBSCRIPTIONS.NOT_FOUND',
-  'JOBS.NOT_FOUND',
-  'SCHEDULER.SCHEDULE_NOT_FOUND',
+  'BATCH_JOBS.NOT_FOUND',
+  'SCHEDULES.NOT_FOUND',
   'SOURCES.NOT_FOUND',
   'SUBSCRIPTIONS.OPERATION_NOT_FOUND',
 ];
@@ -31,7 +31,7 @@ const CLOSED = [
   ...HIDDEN,
   'AUTH.TOPIC_FORBIDDEN',
   'AUTH.SUBSCRIPTION_FORBIDDEN',
-  'CATALOG.READ_ONLY_FOR_TENANTS',
+  'TOPICS.READ_ONLY_FOR_TENANTS',
 ];
 
 /** The number of another tenant's events. No setting or limit is a multiple of it. */

@@ -105,7 +105,7 @@ describe('the attempt log', () => {
         ]),
       },
     });
-    expect((await read(1)).body['code']).toBe('ACTIVITY.DELIVERY_NOT_FOUND');
+    expect((await read(1)).body['code']).toBe('DELIVERIES.NOT_FOUND');
     await expire(topic, 2);
     const gone = await eventually(
       () => read(0),

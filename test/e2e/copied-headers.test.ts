@@ -142,7 +142,7 @@ describe('a topic that ignores CloudEvents headers', () => {
     const job = await BatchJob.create(millrace(), { topic });
     expect(await put(topic, ignore)).toMatchObject({
       status: 409,
-      body: { code: 'CATALOG.HEADERS_IN_USE', subscriptions: [worker.id], jobs: [job.id] },
+      body: { code: 'TOPICS.HEADERS_IN_USE', subscriptions: [worker.id], jobs: [job.id] },
     });
     expect((await put(topic, { cloudEventsHeaders: 'trust' })).status).toBe(200);
 
@@ -159,7 +159,7 @@ describe('a topic that ignores CloudEvents headers', () => {
       queue: { deadLetterTopic: topic },
     });
     expect((await put(topic, { ...ignore, portal: false })).body).toMatchObject({
-      code: 'CATALOG.HEADERS_IN_USE',
+      code: 'TOPICS.HEADERS_IN_USE',
       subscriptions: [queue],
     });
   });

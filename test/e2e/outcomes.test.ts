@@ -161,7 +161,7 @@ describe('the outcomes of a queue', () => {
     const opened = await setUp();
     const { client } = opened;
     const open = () => client.topics.put(opened.target, { openToTenants: true });
-    await expect(open()).rejects.toMatchObject({ code: 'CATALOG.OUTCOMES_NOT_SHARED' });
+    await expect(open()).rejects.toMatchObject({ code: 'TOPICS.OUTCOMES_NOT_SHARED' });
     await client.topics.delete(opened.target, { data: 'delete' });
     await open();
 
@@ -240,7 +240,7 @@ describe('the outcomes of a queue', () => {
       ),
     );
     for (const target of [topic, ...targets])
-      expect(await codeFor(target)).toBe('SUBSCRIPTIONS.OUTCOME_TOPIC_INVALID');
+      expect(await codeFor(target)).toBe('QUEUES.OUTCOME_TOPIC_INVALID');
     const fit = await millrace().createTopic({ openToTenants: false, customerTransform });
     const manager = millrace().as(await millrace().createKey({ scopes: ['manage'] }));
     expect([await codeFor(fit, manager), await codeFor(fit)]).toEqual([

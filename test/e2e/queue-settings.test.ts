@@ -110,9 +110,9 @@ describe('the settings of a queue', () => {
       await call('PATCH', unchanged, { webhook: { ordering: 'key' } }),
     ];
     expect(answers.map(({ body }) => body['code'])).toEqual([
-      'SUBSCRIPTIONS.SETTINGS_UNEXPECTED',
-      'SUBSCRIPTIONS.SETTINGS_UNEXPECTED',
-      'SUBSCRIPTIONS.SETTINGS_UNEXPECTED',
+      'REQUEST.INVALID',
+      'REQUEST.INVALID',
+      'REQUEST.INVALID',
     ]);
   });
 });

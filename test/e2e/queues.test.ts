@@ -397,7 +397,7 @@ describe('a delay that cannot be obeyed', () => {
   it('is refused in the settings of the queue and of its topic, and in a nack', async () => {
     const topic = await createTopic();
     const id = await millrace().createQueue(topic, { queue: { delaySeconds: 3_600 } });
-    const refused = problem(400, 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID');
+    const refused = problem(400, 'QUEUES.DELAY_INVALID');
     for (const queue of [
       { delaySeconds: 3_601 },
       { backoffSeconds: [1, 3_601] },
@@ -420,7 +420,7 @@ describe('a delay that cannot be obeyed', () => {
       millrace().call('PUT', `/v1/topics/${topic}`, {
         json: { retentionSeconds: (retentionSeconds -= 1) },
       });
-    await eventually(shorten, ({ body }) => body['code'] === 'CATALOG.RETENTION_BELOW_DELAY');
+    await eventually(shorten, ({ body }) => body['code'] === 'TOPICS.RETENTION_BELOW_DELAY');
   });
 
   it('is refused in a nack if the event would expire first, and the lease goes on', async () => {

@@ -63,7 +63,7 @@ describe('a deleted tenant', () => {
       await untilPasses(() => expect(send(request)).rejects.toThrow('ACCESS.TENANT_DELETED'));
 
     const release = (json: object) => send(['POST', `${path}/release`, json]);
-    await untilPasses(() => expect(release({})).rejects.toThrow('ACCESS.TENANT_EVENTS_REMAIN'));
+    await untilPasses(() => expect(release({})).rejects.toThrow('TENANTS.EVENTS_REMAIN'));
     await release({ force: true });
     await untilPasses(() => send(publish));
 

@@ -23,7 +23,7 @@ describe('a tenant', () => {
     const id = `${uniqueName('cus')}/Ü ?%`;
     const json = { name: 'Acme', metadata: { plan: 'team' }, limits: { endpoints: 2 } };
     await millrace().must('PUT', `${pathOf(id)}?dryRun=true`, { json });
-    expect((await millrace().call('GET', pathOf(id))).body['code']).toBe('ACCESS.TENANT_NOT_FOUND');
+    expect((await millrace().call('GET', pathOf(id))).body['code']).toBe('TENANTS.NOT_FOUND');
 
     const created = await millrace().call('PUT', pathOf(id), { json });
     expect(created).toMatchObject({ status: 201, body: { id, status: 'active', ...json } });
@@ -92,7 +92,7 @@ describe('a tenant', () => {
       await team.call('GET', '/v1/tenants'),
     ];
     expect(answers.map(({ body }) => body['code'])).toEqual([
-      'ACCESS.TENANT_NOT_FOUND',
+      'TENANTS.NOT_FOUND',
       ...Array.from({ length: 4 }, () => 'AUTH.KEY_LIMITED'),
     ]);
   });

@@ -150,7 +150,7 @@ describe('topics', () => {
     const name = `..${uniqueName('Orders_V2')}`.padEnd(249, '-Z');
     const path = `/v1/topics/${name}`;
     const refused = await millrace().call('PUT', path, { json: {} });
-    expect(refused.body['code']).toBe('CATALOG.TOPIC_NAME_INVALID');
+    expect(refused.body['code']).toBe('TOPICS.NAME_INVALID');
     const admin = inKafka(millrace());
     await admin.connect();
     await createKafkaTopic(admin, { topic: name, numPartitions: 1 });
@@ -185,7 +185,7 @@ describe('topics', () => {
   it('are not deleted by accident if they have subscriptions or data', async () => {
     const name = await millrace().createTopic();
     const remove = (query = '') => millrace().call('DELETE', `/v1/topics/${name}${query}`);
-    expect((await remove()).body['code']).toBe('CATALOG.DATA_DELETE_REQUIRED');
+    expect((await remove()).body['code']).toBe('TOPICS.DATA_DELETE_REQUIRED');
     const stream = await millrace().createStream(name);
     const used = await remove('?data=delete');
     expect(used.status).toBe(409);
@@ -257,7 +257,7 @@ describe('topics', () => {
       (await millrace().call('PUT', `/v1/topics/${topic}`, { json: { requireTenant: true } })).body;
     await untilPasses(async () =>
       expect(await put()).toMatchObject({
-        code: 'CATALOG.TOPIC_USED_WITHOUT_TENANT',
+        code: 'TOPICS.USED_WITHOUT_TENANT',
         subscriptions: [stream],
         sources: [source],
       }),

@@ -223,10 +223,10 @@ describe('a webhook with batches', () => {
     });
     for (const bad of [{ maxEvents: 1.5 }, { maxBytes: 1_023 }, { maxSeconds: 301 }]) {
       expect(await patch({ batch: bad })).toMatchObject({
-        code: 'SUBSCRIPTIONS.WEBHOOK_BATCH_INVALID',
+        code: 'REQUEST.INVALID',
       });
     }
-    const conflict = { code: 'SUBSCRIPTIONS.WEBHOOK_BATCH_CONFLICT' };
+    const conflict = { code: 'REQUEST.INVALID' };
     expect(await patch({ ordering: 'key' })).toMatchObject(conflict);
     expect(await patch({}, { recordHeaders: ['x-a'] })).toMatchObject(conflict);
     expect(await patch({ ordering: 'key', batch: null })).toMatchObject({

@@ -74,7 +74,7 @@ describe('a webhook', () => {
 
       expect(await remove()).toMatchObject({
         status: 409,
-        body: { code: 'CATALOG.TOPIC_HAS_UNDELIVERED', subscriptions: [hook.id] },
+        body: { code: 'TOPICS.HAS_UNDELIVERED', subscriptions: [hook.id] },
       });
 
       const json = verb === 'seek' ? { topic, to: 'latest' } : undefined;

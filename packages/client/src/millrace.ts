@@ -241,7 +241,7 @@ export class Millrace<Events = AnyEvents> {
 
   /**
    * Returns a job's state in a queue, with its progress, and its result or last error.
-   * @throws MillraceError QUEUES.MESSAGE_NOT_FOUND, or the signal's reason
+   * @throws MillraceError JOBS.NOT_FOUND, or the signal's reason
    */
   job(queue: string, job: JobRef, options: Pick<FollowOptions, 'signal'> = {}): Promise<JobState> {
     return this.request('GET', JOB, { ...addressOf(queue, job), ...known(options, 'signal') });
@@ -289,7 +289,7 @@ export class Millrace<Events = AnyEvents> {
 
   /**
    * Cancels a job for good. `cancelling`: it is running, and its handler's signal aborts in seconds.
-   * @throws MillraceError QUEUES.MESSAGE_FINISHED, QUEUES.MESSAGE_NOT_FOUND, or the signal's reason
+   * @throws MillraceError JOBS.FINISHED, JOBS.NOT_FOUND, or the signal's reason
    */
   cancelJob(
     queue: string,
@@ -303,7 +303,7 @@ export class Millrace<Events = AnyEvents> {
   /**
    * Creates a token for `followJob` in a browser. It shows only this job's state, progress and
    * result, by default for 300 s.
-   * @throws MillraceError QUEUES.MESSAGE_NOT_FOUND, or the signal's reason
+   * @throws MillraceError JOBS.NOT_FOUND, or the signal's reason
    */
   async jobToken(
     queue: string,

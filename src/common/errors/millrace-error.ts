@@ -23,7 +23,7 @@ export type ErrorDetails = Readonly<Record<string, unknown>>;
 
 /**
  * Base of every error that a caller may see. Each subclass has a stable `code` of the form
- * `AREA.WHAT_HAPPENED`, which docs/errors.md explains. `message` is for people.
+ * `RESOURCE.WHAT_HAPPENED`, which docs/errors.md explains. `message` is for people.
  */
 export abstract class MillraceError extends Error {
   abstract readonly code: string;

@@ -83,4 +83,4 @@ export class ContentTypeUnsupported extends eventErrorClass(
 ) {}
 
 /** A JSON Schema is invalid, has an unsupported draft or refers to another schema. */
-export class SchemaInvalid extends errorClass('CATALOG.INVALID_SCHEMA', 'invalid') {}
+export class SchemaInvalid extends errorClass('SCHEMAS.INVALID', 'invalid') {}

@@ -91,6 +91,13 @@ export class RequestInvalid extends errorClass('REQUEST.INVALID', 'invalid') {
   }
 }
 
+/** One field of the request breaks a rule. */
+export class FieldInvalid extends RequestInvalid {
+  constructor(path: string, message: string) {
+    super(message, [{ path, message }]);
+  }
+}
+
 /** The process is shutting down. */
 export class ShuttingDown extends errorClass('REQUEST.SHUTTING_DOWN', 'unavailable') {
   constructor() {

@@ -54,7 +54,7 @@ export class DevTopics implements TopicCreator {
       body: '{}',
     });
     const { code, detail } = (await response.json()) as { code?: string; detail?: string };
-    if (!response.ok && code !== 'CATALOG.TOPIC_BUSY') throw new Error(detail);
+    if (!response.ok && code !== 'TOPICS.BUSY') throw new Error(detail);
     // If somebody else was first, the response has not waited for the topic's state.
     for (let left = SPREAD.attempts; left > 0 && !this.byName.get(name); left -= 1)
       await sleep(SPREAD.pauseMs);

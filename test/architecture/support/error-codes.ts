@@ -2,8 +2,8 @@ import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js'
 import { problemOf } from '#common/http/problem.js';
 import type { Source } from './sources.js';
 
-/** A whole string literal that looks like an error code: `AREA.WHAT_HAPPENED`. */
-const CODE = /(['"])([A-Z][A-Z0-9]*\.[A-Z][A-Z0-9_]+)\1/g;
+/** A whole string literal that looks like an error code: `RESOURCE.WHAT_HAPPENED`. */
+const CODE = /(['"])([A-Z][A-Z0-9_]*\.[A-Z][A-Z0-9_]+)\1/g;
 
 const HEADING = /^### `([^`]+)`/gm;
 

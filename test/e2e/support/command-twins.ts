@@ -114,9 +114,9 @@ export function describeCommandTwins(
       });
       expect(await read(`subscriptions/${id}/secret`)).toMatchObject({ secrets: [{ secret }] });
       const inUse = await send(deleteTopic, { name, data: 'delete' });
-      expect(inUse.error?.code).toBe('CATALOG.TOPIC_HAS_SUBSCRIPTIONS');
+      expect(inUse.error?.code).toBe('TOPICS.HAS_SUBSCRIPTIONS');
       expect(await send(deleteSubscription, { id })).toEqual({ value: {} });
-      expect((await send(deleteTopic, { name })).error?.code).toBe('CATALOG.DATA_DELETE_REQUIRED');
+      expect((await send(deleteTopic, { name })).error?.code).toBe('TOPICS.DATA_DELETE_REQUIRED');
       expect(await send(deleteTopic, { name, data: 'delete' })).toEqual({ value: {} });
       expect((await millrace().call('GET', `/v1/topics/${name}`)).status).toBe(404);
     });

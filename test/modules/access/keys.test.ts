@@ -142,7 +142,7 @@ describe('API keys', () => {
       access.call('POST', '/v1/keys', { key, json: { scopes: ['publish'], ...more } });
     expect(await mint({})).toMatchObject({
       status: 403,
-      body: { code: 'ACCESS.KEY_OUTLIVES_CREATOR', latestExpiresAt: expiresAt },
+      body: { code: 'KEYS.OUTLIVES_CREATOR', latestExpiresAt: expiresAt },
     });
     expect((await mint({ expiresAt })).status).toBe(201);
   });
@@ -152,7 +152,7 @@ describe('API keys', () => {
     const again = await access.call('POST', '/v1/keys', {
       json: { id: first.id, scopes: ['publish'] },
     });
-    expect(again).toMatchObject({ status: 409, body: { code: 'ACCESS.KEY_EXISTS' } });
+    expect(again).toMatchObject({ status: 409, body: { code: 'KEYS.ID_TAKEN' } });
     await access.must('DELETE', `/v1/keys/${first.id}`);
     const second = await create({ id: first.id });
     expect(second.uid).not.toBe(first.uid);
@@ -161,7 +161,7 @@ describe('API keys', () => {
   });
 
   it('cannot pose as the admin key', async () => {
-    await expect(create({ id: 'admin' })).rejects.toThrow('ACCESS.KEY_EXISTS');
+    await expect(create({ id: 'admin' })).rejects.toThrow('KEYS.ID_TAKEN');
   });
 
   it('are created once by concurrent requests with the same id', async () => {
@@ -197,11 +197,11 @@ describe('API keys', () => {
     ['a scope that does not exist', { scopes: ['root'] }, 'REQUEST.INVALID'],
     ['an invalid id', { id: 'Shop 1', scopes: ['publish'] }, 'REQUEST.INVALID'],
     ['a misspelt field', { scopes: ['publish'], topic: ['a'] }, 'REQUEST.UNKNOWN_FIELD'],
-    ['a tenant with admin', { scopes: ['admin'], tenant: 'acme' }, 'ACCESS.KEY_RIGHTS_INVALID'],
-    ['an invalid topic', { scopes: ['publish'], topics: ['a b'] }, 'ACCESS.KEY_RIGHTS_INVALID'],
-    ['a past expiry', { scopes: ['read'], expiresAt: inMinutes(-1) }, 'ACCESS.KEY_EXPIRY_INVALID'],
+    ['a tenant with admin', { scopes: ['admin'], tenant: 'acme' }, 'REQUEST.INVALID'],
+    ['an invalid topic', { scopes: ['publish'], topics: ['a b'] }, 'REQUEST.INVALID'],
+    ['a past expiry', { scopes: ['read'], expiresAt: inMinutes(-1) }, 'REQUEST.INVALID'],
     ['a number as expiry', { scopes: ['read'], expiresAt: 4e9 }, 'REQUEST.INVALID'],
-    ['a NUL in the tenant', { scopes: ['publish'], tenant: 'a\0' }, 'ACCESS.KEY_RIGHTS_INVALID'],
+    ['a NUL in the tenant', { scopes: ['publish'], tenant: 'a\0' }, 'REQUEST.INVALID'],
   ])('are rejected with %s', async (_, json, code) => {
     expect(await access.call('POST', '/v1/keys', { json })).toMatchObject({
       status: 400,
@@ -267,7 +267,7 @@ describe('API keys', () => {
     expect((await program.command(revokeKey, { id }, null)).error?.code).toBe('AUTH.KEY_MISSING');
     expect((await program.command(revokeKey, { id }, key)).error?.code).toBe('AUTH.SCOPE_MISSING');
     expect((await program.command(revokeKey, { id })).value).toEqual({ revoked: true });
-    expect((await program.command(revokeKey, { id })).error?.code).toBe('ACCESS.KEY_NOT_FOUND');
+    expect((await program.command(revokeKey, { id })).error?.code).toBe('KEYS.NOT_FOUND');
     await eventually(
       () => statusElsewhere(key),
       (status) => status === 401,

@@ -86,7 +86,7 @@ describe('the deletion of a tenant', () => {
     expect(waiting.modules).toContainEqual(
       expect.objectContaining({ module: 'subscriptions', status: 'running' }),
     );
-    expect((await release(tenant)).body['code']).toBe('ACCESS.DELETION_UNFINISHED');
+    expect((await release(tenant)).body['code']).toBe('TENANTS.DELETION_UNFINISHED');
     await untilPasses(async () =>
       expect((await access.client.must('GET', '/metrics'))['text']).toMatch(
         /^millrace_tenant_deletion_wait_seconds\{.*module="subscriptions".*\} (?!0$)/m,

@@ -40,7 +40,7 @@ describe('schemas', () => {
     expect((await call('GET', type)).body).toMatchObject({ version: 2, schema: true });
     const old = (await call('GET', `${type}/1`)).body;
     expect(JSON.stringify(old['schema'])).toBe(JSON.stringify(order));
-    expect((await call('GET', `${type}/3`)).body.code).toBe('CATALOG.SCHEMA_NOT_FOUND');
+    expect((await call('GET', `${type}/3`)).body.code).toBe('SCHEMAS.NOT_FOUND');
   });
 
   it('are published to every process', async () => {
@@ -59,12 +59,12 @@ describe('schemas', () => {
     const rejected = await call('PUT', type, { schema: stricter });
     expect(rejected.status).toBe(409);
     expect(rejected.body).toMatchObject({
-      code: 'CATALOG.INCOMPATIBLE_SCHEMA',
+      code: 'SCHEMAS.INCOMPATIBLE',
       faults: [{ direction: 'BACKWARD', path: '', keyword: 'required/sum' }],
     });
     const undecidable = await call('PUT', type, { schema: { anyOf: [order] } });
     expect(undecidable.body).toMatchObject({
-      code: 'CATALOG.COMPATIBILITY_UNDECIDABLE',
+      code: 'SCHEMAS.COMPATIBILITY_UNDECIDABLE',
       keyword: 'anyOf',
     });
     const looser = { ...order, required: [] };
@@ -86,8 +86,8 @@ describe('schemas', () => {
       const path = `/v1/topics/none/schemas/${type}?dryRun=true`;
       return (await catalog.client.call('PUT', path, { json: { ...json, schema } })).body['code'];
     };
-    expect(await codeOf({ type: 'objekt' })).toBe('CATALOG.INVALID_SCHEMA');
-    expect(await codeOf({ anyOf: [order] })).toBe('CATALOG.COMPATIBILITY_UNDECIDABLE');
+    expect(await codeOf({ type: 'objekt' })).toBe('SCHEMAS.INVALID');
+    expect(await codeOf({ anyOf: [order] })).toBe('SCHEMAS.COMPATIBILITY_UNDECIDABLE');
     expect(await codeOf(order)).toBe('CATALOG.TOPIC_NOT_FOUND');
   });
 
@@ -98,7 +98,7 @@ describe('schemas', () => {
     expect((await call('PUT', `${type}/2`, { schema: true })).status).toBe(201);
     expect((await call('PUT', `${type}/1`, { schema: order })).status).toBe(200);
     expect((await call('PUT', `${type}/1`, { schema: true })).body.code).toBe(
-      'CATALOG.SCHEMA_VERSION_CONFLICT',
+      'SCHEMAS.VERSION_CONFLICT',
     );
     expect((await call('PUT', `${type}/x`, { schema: true })).status).toBe(400);
   });
@@ -172,16 +172,16 @@ describe('schemas', () => {
     const type = uniqueName('type');
     await call('PUT', type, { schema: order, examples: [{ id: 'a' }] });
     expect((await call('PUT', type, { examples: [{ id: 'a' }, { id: 1 }] })).body).toMatchObject({
-      code: 'CATALOG.EXAMPLE_MISMATCH',
+      code: 'SCHEMAS.EXAMPLE_MISMATCH',
       eventType: type,
       detail: `examples[1] of "${type}" does not match the schema: /id must be string.`,
     });
     expect((await call('PUT', type, { schema: string })).body.code).toBe(
-      'CATALOG.EXAMPLE_MISMATCH',
+      'SCHEMAS.EXAMPLE_MISMATCH',
     );
     expect((await call('PUT', type, { schema: string, examples: ['a'] })).body.version).toBe(2);
     const earlier = await call('PUT', `${type}/1`, { schema: order, examples: [{ id: 'a' }] });
-    expect(earlier.body.code).toBe('CATALOG.SCHEMA_VERSION_CONFLICT');
+    expect(earlier.body.code).toBe('SCHEMAS.VERSION_CONFLICT');
   });
 
   it('of `*` apply to the examples of types without their own', async () => {
@@ -192,10 +192,10 @@ describe('schemas', () => {
       ];
     expect(await codeOf('own', { schema: true, examples: [1] })).toBeUndefined();
     expect(await codeOf('bare', { examples: ['a'] })).toBeUndefined();
-    expect(await codeOf('*', { schema: order })).toBe('CATALOG.EXAMPLE_MISMATCH');
+    expect(await codeOf('*', { schema: order })).toBe('SCHEMAS.EXAMPLE_MISMATCH');
     expect(await codeOf('*', { schema: string })).toBeUndefined();
-    expect(await codeOf('bare', { examples: [1] })).toBe('CATALOG.EXAMPLE_MISMATCH');
-    expect(await codeOf('*', { examples: ['a'] })).toBe('CATALOG.EVENT_TYPE_INVALID');
+    expect(await codeOf('bare', { examples: [1] })).toBe('SCHEMAS.EXAMPLE_MISMATCH');
+    expect(await codeOf('*', { examples: ['a'] })).toBe('REQUEST.INVALID');
   });
 
   it('are deleted with their type, which can then start anew', async () => {
@@ -205,7 +205,7 @@ describe('schemas', () => {
     expect((await call('DELETE', type, undefined, { 'if-match': '"stale"' })).status).toBe(412);
     expect((await call('DELETE', type)).status).toBe(204);
     await catalog.schemaKnown(uid, (state) => state === undefined);
-    expect((await call('DELETE', type)).body.code).toBe('CATALOG.SCHEMA_NOT_FOUND');
+    expect((await call('DELETE', type)).body.code).toBe('SCHEMAS.NOT_FOUND');
     expect((await call('DELETE', 'a%00')).status).toBeLessThan(500);
     expect((await call('PUT', type, {})).body).toMatchObject({ version: 0, description: '' });
   });
@@ -219,7 +219,7 @@ describe('schemas', () => {
     await catalog.schemaKnown(uid, (state) => state === undefined);
     expect((await catalog.client.call('GET', path)).body['code']).toBe('CATALOG.TOPIC_NOT_FOUND');
     await catalog.client.createTopic({ partitions: 1 }, own);
-    expect((await catalog.client.call('GET', path)).body['code']).toBe('CATALOG.SCHEMA_NOT_FOUND');
+    expect((await catalog.client.call('GET', path)).body['code']).toBe('SCHEMAS.NOT_FOUND');
   });
 
   const deep = (levels: number): unknown => (levels === 0 ? true : { not: deep(levels - 1) });
@@ -230,22 +230,22 @@ describe('schemas', () => {
     ['REQUEST.INVALID', 400, { description: 'x'.repeat(4_001) }],
     ['REQUEST.INVALID', 400, { examples: Array(11).fill(1) }],
     ['REQUEST.INVALID', 400, { examples: { id: 'a' } }],
-    ['CATALOG.EXAMPLES_TOO_LARGE', 413, { examples: Array(2).fill('x'.repeat(70_000)) }],
-    ['CATALOG.EXAMPLES_TOO_LARGE', 413, { examples: [deep(70)] }],
-    ['CATALOG.EXAMPLE_MISMATCH', 409, { schema: false, examples: [null] }],
+    ['SCHEMAS.EXAMPLES_TOO_LARGE', 413, { examples: Array(2).fill('x'.repeat(70_000)) }],
+    ['SCHEMAS.EXAMPLES_TOO_LARGE', 413, { examples: [deep(70)] }],
+    ['SCHEMAS.EXAMPLE_MISMATCH', 409, { schema: false, examples: [null] }],
     ['REQUEST.INVALID', 400, { schema: 'string' }],
     ['REQUEST.INVALID', 400, { schema: [] }],
     ['REQUEST.INVALID', 400, { schema: true, compatibility: 'SOME' }],
     ['REQUEST.UNKNOWN_FIELD', 400, { schema: true, mode: 'FULL' }],
-    ['CATALOG.INVALID_SCHEMA', 400, { schema: { type: 'strng' } }],
-    ['CATALOG.INVALID_SCHEMA', 400, { schema: { $ref: 'https://example.com/x' } }],
+    ['SCHEMAS.INVALID', 400, { schema: { type: 'strng' } }],
+    ['SCHEMAS.INVALID', 400, { schema: { $ref: 'https://example.com/x' } }],
     [
-      'CATALOG.INVALID_SCHEMA',
+      'SCHEMAS.INVALID',
       400,
       { schema: { $schema: 'https://json-schema.org/draft/2019-09/schema' } },
     ],
-    ['CATALOG.SCHEMA_TOO_LARGE', 413, { schema: { description: 'x'.repeat(600_000) } }],
-    ['CATALOG.SCHEMA_TOO_LARGE', 413, { schema: deep(70) }],
+    ['SCHEMAS.TOO_LARGE', 413, { schema: { description: 'x'.repeat(600_000) } }],
+    ['SCHEMAS.TOO_LARGE', 413, { schema: deep(70) }],
   ])('are rejected with %s', async (code, status, body) => {
     const answer = await call('PUT', 'rejected', body);
     expect(answer.body.code).toBe(code);

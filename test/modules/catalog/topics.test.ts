@@ -128,13 +128,13 @@ describe('topics', () => {
   it('get more partitions only if the request allows reordering', async () => {
     const { name } = await make({ partitions: 1 });
     expect((await call('PUT', name, { partitions: 3 })).body).toMatchObject({
-      code: 'CATALOG.REORDER_NOT_ALLOWED',
+      code: 'TOPICS.REORDER_NOT_ALLOWED',
     });
     const grown = await call('PUT', name, { partitions: 3, allowReorder: true });
     expect(grown.body['partitions']).toBe(3);
     expect((await catalog.log.admin.describeTopic(name))?.partitions).toHaveLength(3);
     expect((await call('PUT', name, { partitions: 2, allowReorder: true })).body).toMatchObject({
-      code: 'CATALOG.PARTITIONS_CANNOT_SHRINK',
+      code: 'TOPICS.PARTITIONS_CANNOT_SHRINK',
     });
   });
 
@@ -150,7 +150,7 @@ describe('topics', () => {
     expect({ ...tried.body, uid, kafkaTopicId, createdAt }).toEqual(made);
 
     const change = { partitions: 2, retentionSeconds: 60, checkSchemas: true };
-    expect((await dryRun(change)).body['code']).toBe('CATALOG.REORDER_NOT_ALLOWED');
+    expect((await dryRun(change)).body['code']).toBe('TOPICS.REORDER_NOT_ALLOWED');
     expect((await dryRun({ ...change, allowReorder: true })).body).toEqual({ ...made, ...change });
     expect((await call('GET', name)).body).toEqual(made);
   });
@@ -186,7 +186,7 @@ describe('topics', () => {
     await inKafka({ name, partitions: 3 });
     const before = await catalog.log.admin.topicConfigs(name);
     expect((await call('PUT', name, { partitions: 4 })).body).toMatchObject({
-      code: 'CATALOG.TOPIC_NOT_MANAGED',
+      code: 'TOPICS.NOT_MANAGED',
     });
     expect((await call('PUT', `${name}?adopt=false`)).body['code']).toBe('LOG.TOPIC_EXISTS');
     const adopted = await call('PUT', name, { maxEventBytes: 5_000_000 });
@@ -204,7 +204,7 @@ describe('topics', () => {
   it('are deleted with their data only after a confirmation', async () => {
     const { name, uid } = await make();
     expect((await call('DELETE', name)).body).toMatchObject({
-      code: 'CATALOG.DATA_DELETE_REQUIRED',
+      code: 'TOPICS.DATA_DELETE_REQUIRED',
     });
     expect((await call('DELETE', `${name}?data=delete`)).status).toBe(204);
     expect(await catalog.log.admin.describeTopic(name)).toBeUndefined();
@@ -220,7 +220,7 @@ describe('topics', () => {
     catalog.answerSubscriptions(2);
     const answer = await call('DELETE', `${name}?data=delete`);
     catalog.answerSubscriptions(0);
-    expect(answer.body).toMatchObject({ code: 'CATALOG.TOPIC_HAS_SUBSCRIPTIONS', count: 2 });
+    expect(answer.body).toMatchObject({ code: 'TOPICS.HAS_SUBSCRIPTIONS', count: 2 });
     expect((await call('GET', name)).status).toBe(200);
   });
 
@@ -244,9 +244,9 @@ describe('topics', () => {
   });
 
   it.each([
-    ['Upper', {}, 'CATALOG.TOPIC_NAME_INVALID'],
-    ['millrace.mine', {}, 'CATALOG.TOPIC_NAME_INVALID'],
-    ['__offsets', {}, 'CATALOG.TOPIC_NAME_INVALID'],
+    ['Upper', {}, 'TOPICS.NAME_INVALID'],
+    ['millrace.mine', {}, 'TOPICS.NAME_INVALID'],
+    ['__offsets', {}, 'TOPICS.NAME_INVALID'],
     ['fine', { partition: 1 }, 'REQUEST.UNKNOWN_FIELD'],
     ['fine', { partitions: 0 }, 'REQUEST.INVALID'],
     ['fine', { partitions: '4' }, 'REQUEST.INVALID'],
@@ -271,7 +271,7 @@ describe('topics', () => {
     const { name } = await make({ partitions: 2 });
     await catalog.log.admin.deleteTopic(name);
     const { id } = await inKafka({ name, partitions: 2 });
-    const refusal = { code: 'CATALOG.TOPIC_NOT_MANAGED' };
+    const refusal = { code: 'TOPICS.NOT_MANAGED' };
     expect((await call('PUT', name, { retentionSeconds: 60 })).body).toMatchObject(refusal);
     await catalog.reconcile();
     expect((await call('DELETE', `${name}?data=delete`)).body).toMatchObject(refusal);
@@ -298,7 +298,7 @@ describe('topics', () => {
     expect(known).toMatchObject({ name, kafkaTopicId: made.value!.kafkaTopicId });
     expect(made.value).toEqual((await call('GET', name)).body);
     const rejected = await program.command(putTopic, { name: 'NO', topic: {} });
-    expect(rejected.error?.code).toBe('CATALOG.TOPIC_NAME_INVALID');
+    expect(rejected.error?.code).toBe('TOPICS.NAME_INVALID');
     await call('DELETE', `${name}?data=delete`);
     expect(await program.event(topicDeleted, (topic) => topic.name === name)).toEqual({
       uid: made.value!.uid,

@@ -16,7 +16,7 @@ import { testBed, type TestBed } from '../../support/module-app.js';
 import { openTransaction } from '../../support/open-transaction.js';
 import { QueuesApp, type Queue } from './queues-app.js';
 
-const NOT_FOUND = { code: 'QUEUES.MESSAGE_NOT_FOUND' };
+const NOT_FOUND = { code: 'JOBS.NOT_FOUND' };
 const UNFINISHED = 'QUEUES.SEARCH_UNFINISHED';
 
 let bed: TestBed;
@@ -295,7 +295,7 @@ describe('cancelling, through a process that does not own the queue', () => {
     await other.settle(queue, verb, await other.receive(queue, 1));
     expect(await cancel('a')).toMatchObject({
       status: 409,
-      code: 'QUEUES.MESSAGE_FINISHED',
+      code: 'JOBS.FINISHED',
       state,
     });
     expect(await get('a')).toMatchObject({ state });

@@ -223,7 +223,7 @@ describe('schedules, in two processes', () => {
     const { id, json: plain } = await create();
     const json = { ...plain, cron: `0 ${next.getUTCHours()} */1 * MON` };
     for (const name of [id, 'ambiguous'])
-      expect((await call('PUT', name, { json })).body.code).toBe('SCHEDULER.SCHEDULE_INVALID');
+      expect((await call('PUT', name, { json })).body.code).toBe('REQUEST.INVALID');
   });
 
   it.each([
@@ -298,10 +298,8 @@ describe('schedules, in two processes', () => {
     expect(await codeOf({ event: { data: 'x'.repeat(1_024) } })).toBe('INGEST.EVENT_TOO_LARGE');
     expect(await codeOf({ event: { type: 'strict', data: 1 } })).toBe('INGEST.SCHEMA_MISMATCH');
     expect(await codeOf({ event: { type: 5 } })).toBe('EVENTS.ATTRIBUTE_INVALID');
-    expect(await codeOf({ event: { id: 'fixed' } })).toBe('SCHEDULER.SCHEDULE_INVALID');
-    expect(await codeOf({ cron: '* * * * * *' }, { tenant: 'acme' })).toBe(
-      'SCHEDULER.SCHEDULE_INVALID',
-    );
+    expect(await codeOf({ event: { id: 'fixed' } })).toBe('REQUEST.INVALID');
+    expect(await codeOf({ cron: '* * * * * *' }, { tenant: 'acme' })).toBe('REQUEST.INVALID');
     expect((await call('GET', 'refused')).status).toBe(404);
   });
 

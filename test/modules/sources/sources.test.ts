@@ -186,8 +186,8 @@ describe('the definition of a source', () => {
 
   it.each([
     [{ topic: 'missing' }, 'CATALOG.TOPIC_NOT_FOUND'],
-    [{ secrets: undefined }, 'SOURCES.DEFINITION_INVALID'],
-    [{ keepHeaders: ['Authorization'] }, 'SOURCES.DEFINITION_INVALID'],
+    [{ secrets: undefined }, 'REQUEST.INVALID'],
+    [{ keepHeaders: ['Authorization'] }, 'REQUEST.INVALID'],
     [{ provider: 'hmac', hmac: { header: 'x-sig', typo: 1 } }, 'REQUEST.UNKNOWN_FIELD'],
     [{ tenant: 'a\0b' }, 'REQUEST.INVALID'],
   ])('is refused with %j, and nothing is stored', async (wrong, code) => {

@@ -189,11 +189,11 @@ describe('the definition of a batch subscription', () => {
   });
 
   it.each([
-    [null, {}, 'SUBSCRIPTIONS.SETTINGS_MISSING'],
-    [{ files: directory }, { kind: 'queue' }, 'SUBSCRIPTIONS.SETTINGS_UNEXPECTED'],
-    [{ files: directory, maxEvents: 0 }, {}, 'SUBSCRIPTIONS.BATCH_LIMIT_INVALID'],
-    [{ files: directory, maxSeconds: 0 }, {}, 'SUBSCRIPTIONS.BATCH_LIMIT_INVALID'],
-    [{ files: directory, maxBytes: 2 ** 28 + 1 }, {}, 'SUBSCRIPTIONS.BATCH_LIMIT_INVALID'],
+    [null, {}, 'REQUEST.INVALID'],
+    [{ files: directory }, { kind: 'queue' }, 'REQUEST.INVALID'],
+    [{ files: directory, maxEvents: 0 }, {}, 'REQUEST.INVALID'],
+    [{ files: directory, maxSeconds: 0 }, {}, 'REQUEST.INVALID'],
+    [{ files: directory, maxBytes: 2 ** 28 + 1 }, {}, 'REQUEST.INVALID'],
     [null, { kind: 'webhook', webhook: { url: endpoint } }, 'WEBHOOKS.ADDRESS_FORBIDDEN'],
   ])('rejects the batch %j beside %j with %s', async (batch, more, code) => {
     expect((await put(batch, more)).body['code']).toBe(code);

@@ -61,7 +61,7 @@ describe('a webhook', () => {
   const bad = (code: string, ...webhooks: unknown[]) =>
     webhooks.map((webhook) => [code, webhook] as const);
   it.each([
-    ...bad('SUBSCRIPTIONS.SETTINGS_MISSING', undefined, null),
+    ...bad('REQUEST.INVALID', undefined, null),
     ...bad(
       'WEBHOOKS.URL_INVALID',
       {},

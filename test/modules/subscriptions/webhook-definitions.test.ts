@@ -188,11 +188,11 @@ describe('the definition of a webhook', () => {
 
   it('is rejected for another kind, where only null is allowed', async () => {
     const refused = await create({ url }, { kind: 'stream' });
-    expect(refused.body['code']).toBe('SUBSCRIPTIONS.SETTINGS_UNEXPECTED');
+    expect(refused.body['code']).toBe('REQUEST.INVALID');
     const stream = await create(null, { kind: 'stream' });
     expect([stream.status, stream.body['webhook']]).toEqual([201, null]);
     const patched = await call('PATCH', String(stream.body['id']), { webhook: { url } });
-    expect(patched.body['code']).toBe('SUBSCRIPTIONS.SETTINGS_UNEXPECTED');
+    expect(patched.body['code']).toBe('REQUEST.INVALID');
   });
 
   it('is created and changed by PUT, which can be repeated', async () => {
@@ -262,7 +262,7 @@ describe('the definition of a webhook', () => {
   });
 
   it.each([
-    [{ webhook: null }, 'SUBSCRIPTIONS.SETTINGS_MISSING'],
+    [{ webhook: null }, 'REQUEST.INVALID'],
     [{ webhook: { url: null } }, 'REQUEST.INVALID'],
     [{ webhook: { url: 'https://127.0.0.1/' } }, 'WEBHOOKS.ADDRESS_FORBIDDEN'],
     [{ webhook: { headers: { host: 'x' } } }, 'SUBSCRIPTIONS.WEBHOOK_HEADERS_INVALID'],

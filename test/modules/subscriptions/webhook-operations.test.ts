@@ -71,10 +71,10 @@ describe('the operations of a webhook subscription', () => {
   });
 
   it.each([
-    [{ confirmation: 'v1.a', ids: ['a'] }, 'SUBSCRIPTIONS.CONFIRMATION_NOT_ALONE'],
-    [{ confirmation: 'v1.a', dryRun: true }, 'SUBSCRIPTIONS.CONFIRMATION_NOT_ALONE'],
+    [{ confirmation: 'v1.a', ids: ['a'] }, 'REQUEST.INVALID'],
+    [{ confirmation: 'v1.a', dryRun: true }, 'REQUEST.INVALID'],
     [{ confirmation: null }, 'REQUEST.INVALID'],
-    [{ ids: ['a'], filter: { exact: { type: 't' } } }, 'SUBSCRIPTIONS.REDRIVE_CHOICE_INVALID'],
+    [{ ids: ['a'], filter: { exact: { type: 't' } } }, 'REQUEST.INVALID'],
     [{ filter: { sql: 'a = 1' } }, 'FILTER.UNKNOWN_DIALECT'],
     [{ ids: [] }, 'REQUEST.INVALID'],
     [{ ids: Array.from({ length: 1_001 }, String) }, 'REQUEST.INVALID'],

@@ -107,7 +107,7 @@ async function prepare(rule: Rule): Promise<Attempt> {
 
 /** Millrace's code in an error's message, or else the name of SQS's error. */
 const codeIn = ({ name, message }: Error): string =>
-  /\b[A-Z]+\.[A-Z_]+\b/.exec(message)?.[0] ?? name;
+  /\b[A-Z_]+\.[A-Z_]+\b/.exec(message)?.[0] ?? name;
 
 /** Sends an event, and waits until it is stored or refused. */
 async function observe(rule: Rule, way: WayName) {

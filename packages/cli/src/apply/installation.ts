@@ -24,7 +24,7 @@ const TENANT = '/v1/tenants/{id}';
 const SCHEMA = '/v1/topics/{topic}/schemas/{type}';
 const NOT_FOUND: Readonly<Record<DependentKind, string>> = {
   subscription: 'SUBSCRIPTIONS.NOT_FOUND',
-  schedule: 'SCHEDULER.SCHEDULE_NOT_FOUND',
+  schedule: 'SCHEDULES.NOT_FOUND',
   source: 'SOURCES.NOT_FOUND',
 };
 /** A change reaches all processes within a second. */
@@ -83,7 +83,7 @@ async function readSchemas(session: Session, topic: string) {
   );
   const schemas = await readEach(
     types.map(({ type }) => type),
-    'CATALOG.SCHEMA_NOT_FOUND',
+    'SCHEMAS.NOT_FOUND',
     (type) => session.tagged((request) => request('GET', SCHEMA, { params: { topic, type } })),
   );
   return schemas.values();
@@ -149,7 +149,7 @@ export async function readState(session: Session, file: Definitions): Promise<St
   const awaitedTopics: string[] = [];
   for (const topic of surplus)
     if (await hasWaitingEvents(session, topic)) awaitedTopics.push(topic);
-  const tenants = await readEach(Object.keys(file.tenants ?? {}), 'ACCESS.TENANT_NOT_FOUND', (id) =>
+  const tenants = await readEach(Object.keys(file.tenants ?? {}), 'TENANTS.NOT_FOUND', (id) =>
     session.tagged((request) => request('GET', TENANT, { params: { id } })),
   );
   const read = (kind: DependentKind) => readDependents(session, file, kind, surplus);

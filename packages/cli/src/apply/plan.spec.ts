@@ -148,9 +148,9 @@ describe('the plan', () => {
   });
 
   it.each([
-    ['topic', 'CATALOG.REORDER_NOT_ALLOWED', /^topics.orders: .*--allow-reorder/],
+    ['topic', 'TOPICS.REORDER_NOT_ALLOWED', /^topics.orders: .*--allow-reorder/],
     ['topic', 'LOG.REQUEST_INVALID', /^topics.orders: No. \(LOG/],
-    ['schema', 'CATALOG.INCOMPATIBLE_SCHEMA', /^topics.orders.schemas.a: No./],
+    ['schema', 'SCHEMAS.INCOMPATIBLE', /^topics.orders.schemas.a: No./],
     ['schema', 'CATALOG.TOPIC_NOT_FOUND', /^topics.orders.schemas.a: No./],
   ])('refuses a %s whose dry run gets %s', (kind, code, sentence) => {
     const file = { topics: { orders: { partitions: 8, schemas: { a: { schema: true } } } } };
@@ -171,7 +171,7 @@ describe('the plan', () => {
   ])(
     'assesses a shorter retention with a new delay of %i s, and the queues %j',
     (delaySeconds, queues, refused) => {
-      const code = 'CATALOG.RETENTION_BELOW_DELAY';
+      const code = 'TOPICS.RETENTION_BELOW_DELAY';
       const queue = { delaySeconds };
       const file = {
         topics: { orders: { retentionSeconds: 60 } },
@@ -193,7 +193,7 @@ describe('the plan', () => {
     [{ allTenants: true }, ['jobs'], ['stripe'], /USED_WITHOUT_TENANT/],
     [{ name: 'Jobs' }, ['jobs'], [], /^subscriptions.jobs: The topic orders requires a tenant/],
   ])('assesses requireTenant with %j and the users %j, %j', (more, ids, sources, refused) => {
-    const code = 'CATALOG.TOPIC_USED_WITHOUT_TENANT';
+    const code = 'TOPICS.USED_WITHOUT_TENANT';
     const file = {
       topics: { orders: { requireTenant: true } },
       subscriptions: { jobs: { ...jobs, ...more } },
@@ -279,8 +279,8 @@ describe('the plan', () => {
   it.each([
     ['SUBSCRIPTIONS.FIELD_IMMUTABLE', -1, false],
     ['CATALOG.TOPIC_NOT_FOUND', -1, false],
-    ['SUBSCRIPTIONS.QUEUE_DELAY_INVALID', 899, false],
-    ['SUBSCRIPTIONS.QUEUE_DELAY_INVALID', 900, true],
+    ['QUEUES.DELAY_INVALID', 899, false],
+    ['QUEUES.DELAY_INVALID', 900, true],
   ])(
     'after %s, with a new retention of %i, changes the subscription: %s',
     (code, retentionSeconds, changes) => {

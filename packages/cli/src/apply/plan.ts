@@ -226,7 +226,7 @@ function isCured(body: SubscriptionDefinition, code: string, ofTopic: Change | u
   // Such a change comes after the subscriptions.
   if (newRequireTenantOf(ofTopic) === true) return false;
   const seconds = newRetentionOf(ofTopic) ?? -Infinity;
-  return code === 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID' && seconds >= longestWaitOf(body);
+  return code === 'QUEUES.DELAY_INVALID' && seconds >= longestWaitOf(body);
 }
 
 /** A dry run knows only the present retention, so only the plan can compare with the new one. */
@@ -468,7 +468,7 @@ export function withRejections(planned: Plan, rejections: ReadonlyMap<Change, Re
       change.name,
       ...(change.kind === 'schema' ? ['schemas', change.type] : []),
     ];
-    const reason = code === 'CATALOG.REORDER_NOT_ALLOWED' ? REORDER_ADVICE : message;
+    const reason = code === 'TOPICS.REORDER_NOT_ALLOWED' ? REORDER_ADVICE : message;
     refusals.push({ path, message: `${path.join('.')}: ${reason} (${code})` });
     return change;
   });

@@ -22,7 +22,7 @@ interface ApplyOptions extends Permissions {
 
 const SIGNS = { create: '+', update: '~', resend: '~', delete: '-' };
 const HIDDEN = '[hidden]';
-const CONCURRENT_CHANGE = /PRECONDITION_FAILED|ID_TAKEN|SCHEMA_VERSION_CONFLICT/;
+const CONCURRENT_CHANGE = /PRECONDITION_FAILED|ID_TAKEN|VERSION_CONFLICT/;
 
 /** Adds `millrace apply`. */
 export function addApply(program: Command, session: () => Session): void {

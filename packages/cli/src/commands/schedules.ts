@@ -111,10 +111,7 @@ async function create(session: Session, target: Target, data: unknown, options: 
   const { topic, cron, everySeconds, timezone, missed, type, key, source, subject, dryRun } =
     options;
   const event = { type, source, subject, partitionkey: key, data };
-  const present = await unless(
-    'SCHEDULER.SCHEDULE_NOT_FOUND',
-    session.request('GET', PATH, target),
-  );
+  const present = await unless('SCHEDULES.NOT_FOUND', session.request('GET', PATH, target));
   const saved = await session.request('PUT', PATH, {
     ...target,
     query: { ...target.query, dryRun },

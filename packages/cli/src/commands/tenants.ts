@@ -92,7 +92,7 @@ const list = (session: Session, only: { prefix?: string }) =>
 async function set(session: Session, id: string, options: SetOptions) {
   const params = { id };
   const present = await unless(
-    'ACCESS.TENANT_NOT_FOUND',
+    'TENANTS.NOT_FOUND',
     session.tagged((request) => request('GET', PATH, { params })),
   );
   const { name = present?.name, metadata = present?.metadata } = options;

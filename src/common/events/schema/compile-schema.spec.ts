@@ -17,7 +17,7 @@ describe('compileSchema', () => {
     const tuple = { items: [{ type: 'string' }] };
     expect(compileSchema({ $schema: draft07, ...tuple })([1])).toHaveLength(1);
     expect(() => compileSchema(tuple)).toThrow(
-      expect.objectContaining({ code: 'CATALOG.INVALID_SCHEMA' }),
+      expect.objectContaining({ code: 'SCHEMAS.INVALID' }),
     );
     const unevaluated = { properties: { a: true }, unevaluatedProperties: false };
     expect(compileSchema(unevaluated)({ b: 1 })).toHaveLength(1);
@@ -53,7 +53,7 @@ describe('compileSchema', () => {
     [{ pattern: '(' }],
   ])('rejects %j', (schema) => {
     expect(() => compileSchema(schema)).toThrow(
-      expect.objectContaining({ code: 'CATALOG.INVALID_SCHEMA' }),
+      expect.objectContaining({ code: 'SCHEMAS.INVALID' }),
     );
   });
 });

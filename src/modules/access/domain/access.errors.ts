@@ -1,27 +1,21 @@
 import { errorClass } from '#common/errors/millrace-error.js';
 
 /** Another key has this id. */
-export class KeyExists extends errorClass('ACCESS.KEY_EXISTS', 'conflict') {
+export class KeyExists extends errorClass('KEYS.ID_TAKEN', 'conflict') {
   constructor(id: string) {
     super(`The key "${id}" already exists.`, { id });
   }
 }
 
 /** No key has this id. */
-export class KeyNotFound extends errorClass('ACCESS.KEY_NOT_FOUND', 'not-found') {
+export class KeyNotFound extends errorClass('KEYS.NOT_FOUND', 'not-found') {
   constructor(id: string) {
     super(`There is no key "${id}".`, { id });
   }
 }
 
-/** The scopes and limits contradict each other, or a limit contains an invalid name. */
-export class KeyRightsInvalid extends errorClass('ACCESS.KEY_RIGHTS_INVALID', 'invalid') {}
-
-/** `expiresAt` is no time, or not in the future. */
-export class KeyExpiryInvalid extends errorClass('ACCESS.KEY_EXPIRY_INVALID', 'invalid') {}
-
 /** A key that expires tries to create one that expires later, or never. */
-export class KeyOutlivesCreator extends errorClass('ACCESS.KEY_OUTLIVES_CREATOR', 'forbidden') {
+export class KeyOutlivesCreator extends errorClass('KEYS.OUTLIVES_CREATOR', 'forbidden') {
   constructor(latest: Date) {
     super(
       `Your key expires at ${latest.toISOString()}, so the new key needs an expiry that is not later.`,
@@ -34,7 +28,7 @@ export class KeyOutlivesCreator extends errorClass('ACCESS.KEY_OUTLIVES_CREATOR'
 export class RotationNotReady extends errorClass('ENCRYPTION.ROTATION_NOT_READY', 'conflict') {}
 
 /** No tenant with this id is registered, or the key belongs to another tenant. */
-export class TenantNotFound extends errorClass('ACCESS.TENANT_NOT_FOUND', 'not-found') {
+export class TenantNotFound extends errorClass('TENANTS.NOT_FOUND', 'not-found') {
   constructor(id: string) {
     super(
       `No tenant "${id}" is registered. Its events, keys and subscriptions work without that.`,
@@ -45,25 +39,22 @@ export class TenantNotFound extends errorClass('ACCESS.TENANT_NOT_FOUND', 'not-f
   }
 }
 
-/** The id or the metadata of a tenant breaks a rule. */
-export class TenantInvalid extends errorClass('ACCESS.TENANT_INVALID', 'invalid') {}
-
 /** The id belongs to no deleted tenant. */
-export class TenantNotDeleted extends errorClass('ACCESS.TENANT_NOT_DELETED', 'not-found') {
+export class TenantNotDeleted extends errorClass('TENANTS.NOT_DELETED', 'not-found') {
   constructor(id: string) {
     super(`The tenant "${id}" is not deleted, or its id is released already.`, { id });
   }
 }
 
 /** Some modules may still have things of the tenant. */
-export class DeletionUnfinished extends errorClass('ACCESS.DELETION_UNFINISHED', 'conflict') {
+export class DeletionUnfinished extends errorClass('TENANTS.DELETION_UNFINISHED', 'conflict') {
   constructor(modules: readonly string[]) {
     super(`The deletion still waits for ${modules.join(', ')}.`, { modules });
   }
 }
 
 /** The next owner of a tenant's id might read the events of the former one. */
-export class TenantEventsRemain extends errorClass('ACCESS.TENANT_EVENTS_REMAIN', 'conflict') {
+export class TenantEventsRemain extends errorClass('TENANTS.EVENTS_REMAIN', 'conflict') {
   constructor(topic: string) {
     super(
       `The topic "${topic}" may still have events of this tenant, which the id's next owner could read. Wait until they expire, or use force.`,

@@ -1,4 +1,5 @@
-import { KeyExpiryInvalid, KeyOutlivesCreator } from './access.errors.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
+import { KeyOutlivesCreator } from './access.errors.js';
 import { checkedExpiry, statusOf } from './key-expiry.js';
 
 const day = (number: number): Date => new Date(Date.UTC(2030, 0, 1) + number * 86_400_000);
@@ -17,7 +18,7 @@ describe('the expiry of a new key', () => {
     '9999-12-31T23:00:00-02:00',
     day(0).toISOString(),
   ])('must not be %j', (wanted) => {
-    expect(() => checkedExpiry(wanted, undefined, day(0))).toThrow(KeyExpiryInvalid);
+    expect(() => checkedExpiry(wanted, undefined, day(0))).toThrow(FieldInvalid);
   });
 
   it('is at most that of its creator', () => {

@@ -1,5 +1,6 @@
+import { FieldInvalid } from '#common/http/request-errors.js';
 import { parseTimestamp } from '#common/time/timestamp.js';
-import { KeyExpiryInvalid, KeyOutlivesCreator } from './access.errors.js';
+import { KeyOutlivesCreator } from './access.errors.js';
 import type { ApiKeyRecord } from './api-key-record.js';
 
 /** `expiring`: it still works, but should be replaced now. */
@@ -28,7 +29,7 @@ export function statusOf(
  * The expiry of a new key; null: never.
  * @param wanted an RFC 3339 time, or null
  * @param creatorExpiresAt the expiry of the key that creates it
- * @throws KeyExpiryInvalid, KeyOutlivesCreator
+ * @throws FieldInvalid, KeyOutlivesCreator
  */
 export function checkedExpiry(
   wanted: string | null,
@@ -44,8 +45,14 @@ export function checkedExpiry(
 function futureTime(text: string, now: Date): Date {
   const time = parseTimestamp(text);
   if (time === undefined || time >= YEAR_10000)
-    throw new KeyExpiryInvalid('expiresAt must be an RFC 3339 time, such as 2031-01-31T12:00:00Z.');
+    throw new FieldInvalid(
+      'expiresAt',
+      'expiresAt must be an RFC 3339 time, such as 2031-01-31T12:00:00Z.',
+    );
   if (time <= now.getTime())
-    throw new KeyExpiryInvalid(`expiresAt must be in the future. It is ${now.toISOString()} now.`);
+    throw new FieldInvalid(
+      'expiresAt',
+      `expiresAt must be in the future. It is ${now.toISOString()} now.`,
+    );
   return new Date(time);
 }

@@ -1,4 +1,4 @@
-import { KeyRightsInvalid } from './access.errors.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
 import { checkedRights, type KeyRights } from './key-rights.js';
 
 const rights = (more: Partial<KeyRights> = {}): KeyRights => ({
@@ -21,7 +21,7 @@ describe('the rights of a key', () => {
     expect(checkedRights(rights({ scopes: ['admin'] })).scopes).toEqual(['admin']);
     for (const limit of [{ topics: ['a'] }, { subscriptions: [] }, { tenant: 'acme' }]) {
       expect(() => checkedRights(rights({ scopes: ['admin', 'publish'], ...limit }))).toThrow(
-        KeyRightsInvalid,
+        FieldInvalid,
       );
     }
   });
@@ -36,7 +36,7 @@ describe('the rights of a key', () => {
     { tenant: 'a\nb' },
     { tenant: 'a\ufffe' },
   ])('must not be %j', (wrong) => {
-    expect(() => checkedRights(rights(wrong))).toThrow(KeyRightsInvalid);
+    expect(() => checkedRights(rights(wrong))).toThrow(FieldInvalid);
   });
 
   it('may contain any topic name that Kafka allows', () => {

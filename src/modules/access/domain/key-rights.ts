@@ -1,15 +1,20 @@
 import { ENTITY_ID } from '#common/entities/ids.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
-import { KeyRightsInvalid } from './access.errors.js';
 import { TENANT_ID } from './tenant.js';
 
 /** The scopes of a key and its limits (null: no limit). */
 export type KeyRights = Pick<KeyState, 'scopes' | 'topics' | 'subscriptions' | 'tenant'>;
 
-function requireNames(names: readonly string[] | null, rule: RegExp, what: string): void {
+function requireNames(
+  path: string,
+  names: readonly string[] | null,
+  rule: RegExp,
+  what: string,
+): void {
   const wrong = names?.find((name) => !rule.test(name));
-  if (wrong !== undefined) throw new KeyRightsInvalid(`"${wrong}" is not a ${what}.`);
+  if (wrong !== undefined) throw new FieldInvalid(path, `"${wrong}" is not a ${what}.`);
 }
 
 const isLimited = ({ topics, subscriptions, tenant }: KeyRights): boolean =>
@@ -17,18 +22,20 @@ const isLimited = ({ topics, subscriptions, tenant }: KeyRights): boolean =>
 
 /**
  * Checks rights and removes duplicates.
- * @throws KeyRightsInvalid
+ * @throws FieldInvalid
  */
 export function checkedRights(rights: KeyRights): KeyRights {
-  if (rights.scopes.length === 0) throw new KeyRightsInvalid('A key needs at least one scope.');
+  if (rights.scopes.length === 0)
+    throw new FieldInvalid('scopes', 'A key needs at least one scope.');
   if (rights.scopes.includes('admin') && isLimited(rights)) {
-    throw new KeyRightsInvalid(
+    throw new FieldInvalid(
+      'scopes',
       'A key with the scope "admin" cannot be limited to topics, subscriptions or a tenant.',
     );
   }
-  requireNames(rights.topics, TOPIC_NAME, 'topic name');
-  requireNames(rights.subscriptions, ENTITY_ID, 'subscription id');
-  requireNames(rights.tenant === null ? null : [rights.tenant], TENANT_ID, 'tenant');
+  requireNames('topics', rights.topics, TOPIC_NAME, 'topic name');
+  requireNames('subscriptions', rights.subscriptions, ENTITY_ID, 'subscription id');
+  requireNames('tenant', rights.tenant === null ? null : [rights.tenant], TENANT_ID, 'tenant');
   return {
     scopes: unique(rights.scopes),
     topics: rights.topics && unique(rights.topics),

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 
+import { FieldInvalid } from '#common/http/request-errors.js';
 import * as s from '#common/json/schema.js';
 import { healthStates, type HealthState } from '#kafka/contracts/health.contracts.js';
 import {
@@ -8,7 +9,6 @@ import {
   type TenantLimits,
   type TenantState,
 } from '#kafka/contracts/tenants.contracts.js';
-import { TenantInvalid } from './access.errors.js';
 
 /** Matches the valid values of an event's attribute `tenant`. */
 export const TENANT_ID = /^[^\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]{1,256}$/u;
@@ -47,23 +47,36 @@ export const newTenant = (uid: string, id: string, createdAt: Date): Tenant => (
   version: 1,
 });
 
-/** @throws TenantInvalid */
+/** @throws FieldInvalid */
 export function requireTenantId(id: string): void {
   if (!TENANT_ID.test(id))
-    throw new TenantInvalid("A tenant's id has 1 to 256 characters, and no control characters.");
+    throw new FieldInvalid(
+      'id',
+      "A tenant's id has 1 to 256 characters, and no control characters.",
+    );
 }
 
-/** @throws TenantInvalid */
+/** @throws FieldInvalid */
 export function requireMetadata(metadata: Readonly<Record<string, unknown>>): void {
   const entries = Object.entries(metadata);
   if (entries.length > metadataLimits.entries)
-    throw new TenantInvalid(`metadata may have at most ${metadataLimits.entries} entries.`);
+    throw new FieldInvalid(
+      'metadata',
+      `metadata may have at most ${metadataLimits.entries} entries.`,
+    );
   if (Buffer.byteLength(JSON.stringify(metadata)) > metadataLimits.bytes)
-    throw new TenantInvalid(`metadata may have at most ${metadataLimits.bytes} bytes as JSON.`);
+    throw new FieldInvalid(
+      'metadata',
+      `metadata may have at most ${metadataLimits.bytes} bytes as JSON.`,
+    );
   for (const [name, value] of entries) {
-    if (typeof value !== 'string') throw new TenantInvalid(`metadata.${name} must be a string.`);
+    if (typeof value !== 'string')
+      throw new FieldInvalid('metadata', `metadata.${name} must be a string.`);
     if (UNSTORABLE.test(name) || UNSTORABLE.test(value))
-      throw new TenantInvalid('metadata must be valid Unicode, without the character NUL.');
+      throw new FieldInvalid(
+        'metadata',
+        'metadata must be valid Unicode, without the character NUL.',
+      );
   }
 }
 

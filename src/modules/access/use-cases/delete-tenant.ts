@@ -32,7 +32,7 @@ export class DeleteTenant {
 
   /**
    * The tenant need not be registered. A repeat returns the same deletion.
-   * @throws TenantInvalid, PreconditionFailed
+   * @throws FieldInvalid, PreconditionFailed
    */
   execute(caller: Principal, id: string, ifMatch: string | undefined): Promise<TenantDeletion> {
     requireTenantId(id);
@@ -45,7 +45,7 @@ export class DeleteTenant {
     });
   }
 
-  /** The deletion of the tenant that has this id now. @throws TenantInvalid, TenantNotDeleted */
+  /** The deletion of the tenant that has this id now. @throws FieldInvalid, TenantNotDeleted */
   async find(id: string): Promise<TenantDeletion> {
     requireTenantId(id);
     const tenant = await this.tenants.find(id);

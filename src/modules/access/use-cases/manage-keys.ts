@@ -42,7 +42,7 @@ export class ManageKeys {
   /**
    * Creates an API key and stores only its hash. The secret for SQS is stored encrypted, because a
    * hash cannot verify a signature.
-   * @throws KeyRightsInvalid, KeyExpiryInvalid, KeyOutlivesCreator, KeyExists
+   * @throws FieldInvalid, KeyOutlivesCreator, KeyExists
    */
   async create(
     creator: Principal,

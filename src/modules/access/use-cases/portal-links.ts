@@ -61,7 +61,7 @@ export class PortalLinks {
    * Registers the tenant if it is only named. A link opens all topics of the portal, so a key with
    * any limit cannot have one.
    * @returns the link's code
-   * @throws KeyLimited, TenantInvalid, TenantDeleted
+   * @throws KeyLimited, FieldInvalid, TenantDeleted
    */
   async create(principal: Principal, id: string, request: LinkRequest): Promise<Issued> {
     requireUnlimited(principal);

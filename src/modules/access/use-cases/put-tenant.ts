@@ -49,7 +49,7 @@ export class PutTenant {
 
   /**
    * The limits hold on all topics, so a key with any limit cannot set them.
-   * @throws KeyLimited, TenantInvalid, TenantDeleted, MemoryFull, PreconditionFailed
+   * @throws KeyLimited, FieldInvalid, TenantDeleted, MemoryFull, PreconditionFailed
    */
   execute(principal: Principal, request: TenantWrite): Promise<PutResult> {
     requireUnlimited(principal);

@@ -1,5 +1,6 @@
+import { FieldInvalid } from '#common/http/request-errors.js';
 import type { CompatibilityMode, SchemaState } from '#kafka/contracts/catalog.contracts.js';
-import { EventTypeInvalid, SchemaTooLarge } from './catalog.errors.js';
+import { SchemaTooLarge } from './catalog.errors.js';
 
 /** A JSON Schema document. */
 export type SchemaDocument = Readonly<Record<string, unknown>> | boolean;
@@ -68,12 +69,13 @@ export const requireSchemaWithinLimits = (schema: SchemaDocument): void => {
 
 /**
  * Checks an event type: `*` or a valid `type` of CloudEvents.
- * @throws EventTypeInvalid
+ * @throws FieldInvalid
  */
 export const requireEventType = (type: string): void => {
   const plain = [...type].every((character) => character >= ' ' && character !== '\u007f');
   if (type === '' || type.length > schemaLimits.typeLength || !plain)
-    throw new EventTypeInvalid(
+    throw new FieldInvalid(
+      'type',
       `An event type must have 1 to ${schemaLimits.typeLength} characters and no control characters.`,
     );
 };

@@ -62,13 +62,13 @@ describe('schema revisions', () => {
   it('apply the mode in the request', () => {
     const schema = { type: 'number' };
     expect(() => next({ schema })).toThrow(
-      expect.objectContaining({ code: 'CATALOG.INCOMPATIBLE_SCHEMA' }),
+      expect.objectContaining({ code: 'SCHEMAS.INCOMPATIBLE' }),
     );
     expect(next({ schema, compatibility: 'NONE' })).toMatchObject({ newest: 2 });
   });
 
   it('never replace or skip a version', () => {
-    const conflict = expect.objectContaining({ code: 'CATALOG.SCHEMA_VERSION_CONFLICT' }) as Error;
+    const conflict = expect.objectContaining({ code: 'SCHEMAS.VERSION_CONFLICT' }) as Error;
     expect(() => next({ schema: true, version: 1 })).toThrow(conflict);
     expect(() => next({ schema: true, version: 3 })).toThrow(conflict);
     expect(() => next({ schema: string, version: 2 })).toThrow(conflict);
@@ -77,7 +77,7 @@ describe('schema revisions', () => {
 
   it('reject a mode that cannot check the schema', () => {
     const undecidable = expect.objectContaining({
-      code: 'CATALOG.COMPATIBILITY_UNDECIDABLE',
+      code: 'SCHEMAS.COMPATIBILITY_UNDECIDABLE',
     }) as Error;
     const schema = { oneOf: [string] };
     const subject = firstRevision({ schema });

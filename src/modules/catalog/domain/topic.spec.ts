@@ -36,7 +36,7 @@ const plan = (input: TopicInput, maxEventBytes = 1_000_000) =>
   planKafkaChange('orders', input, facts, maxEventBytes);
 
 describe('topic names', () => {
-  const invalid = code('CATALOG.TOPIC_NAME_INVALID');
+  const invalid = code('TOPICS.NAME_INVALID');
   const plain = ['a', '0', 'orders.v1', 'a_b-c', 'millrace', 'x'.repeat(64)];
   const foreign = ['Orders_V2', '.a', '-a', '...', '_a', 'x'.repeat(65), 'Z'.repeat(249)];
 
@@ -125,15 +125,15 @@ describe('a change of a managed topic', () => {
   });
 
   it('adds partitions only if the request allows reordering', () => {
-    expect(() => plan({ partitions: 8 })).toThrow(code('CATALOG.REORDER_NOT_ALLOWED'));
+    expect(() => plan({ partitions: 8 })).toThrow(code('TOPICS.REORDER_NOT_ALLOWED'));
     expect(() => plan({ partitions: 8 })).toThrow('a debounced key can end with its older event');
     expect(plan({ partitions: 8, allowReorder: true })).toEqual({ partitions: 8, configs: {} });
     const fewer = { partitions: 3, allowReorder: true };
-    expect(() => plan(fewer)).toThrow(code('CATALOG.PARTITIONS_CANNOT_SHRINK'));
+    expect(() => plan(fewer)).toThrow(code('TOPICS.PARTITIONS_CANNOT_SHRINK'));
   });
 
   it('cannot change the replication factor', () => {
-    expect(() => plan({ replicationFactor: 3 })).toThrow(code('CATALOG.REPLICATION_FIXED'));
+    expect(() => plan({ replicationFactor: 3 })).toThrow(code('TOPICS.REPLICATION_FIXED'));
   });
 });
 
@@ -142,7 +142,7 @@ describe('an adopted topic', () => {
     expect(() => requireSameInKafka('orders', { partitions: 4 }, facts)).not.toThrow();
     expect(() =>
       requireSameInKafka('orders', { partitions: 8, allowReorder: true }, facts),
-    ).toThrow(code('CATALOG.TOPIC_NOT_MANAGED'));
+    ).toThrow(code('TOPICS.NOT_MANAGED'));
   });
 });
 

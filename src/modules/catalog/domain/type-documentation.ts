@@ -1,5 +1,6 @@
 import type { SchemaValidator } from '#common/events/schema/compile-schema.js';
-import { EventTypeInvalid, ExampleMismatch, ExamplesTooLarge } from './catalog.errors.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
+import { ExampleMismatch, ExamplesTooLarge } from './catalog.errors.js';
 import { ANY_TYPE, depthOf, schemaLimits, type TypeDocumentation } from './event-schema.js';
 import { jsonEqual } from './json-equal.js';
 
@@ -18,10 +19,10 @@ export const changedDocumentation = (
 ): readonly (keyof TypeDocumentation)[] =>
   FIELDS.filter((name) => request[name] !== undefined && !jsonEqual(current[name], request[name]));
 
-/** @throws EventTypeInvalid, ExamplesTooLarge */
+/** @throws FieldInvalid, ExamplesTooLarge */
 export function requireUsableExamples(type: string, examples: readonly unknown[]): void {
   if (type === ANY_TYPE && examples.length > 0)
-    throw new EventTypeInvalid('`*` stands for other types, so it cannot have examples.');
+    throw new FieldInvalid('examples', '`*` stands for other types, so it cannot have examples.');
   const { depth } = schemaLimits;
   if (examples.some((example) => depthOf(example, depth) > depth))
     throw new ExamplesTooLarge(`An example may have at most ${depth} nested levels.`);

@@ -8,7 +8,7 @@ export class ReceiptInvalid extends errorClass('QUEUES.RECEIPT_INVALID', 'invali
 }
 
 /** The queue's topic has no such event, or the queue does not get it. */
-export class MessageNotFound extends errorClass('QUEUES.MESSAGE_NOT_FOUND', 'not-found') {
+export class MessageNotFound extends errorClass('JOBS.NOT_FOUND', 'not-found') {
   constructor(searched?: { readonly source?: string; readonly tenant?: string }) {
     const tenant = searched?.tenant ? `the tenant ${searched.tenant}` : 'no tenant';
     super(
@@ -85,7 +85,7 @@ export class DeadLetterLoop extends errorClass('QUEUES.DEAD_LETTER_LOOP', 'inval
 export class OutcomeTopicInvalid extends errorClass('QUEUES.OUTCOME_TOPIC_INVALID', 'invalid') {}
 
 /** A message has ended before the request to cancel it. */
-export class MessageFinished extends errorClass('QUEUES.MESSAGE_FINISHED', 'conflict') {
+export class MessageFinished extends errorClass('JOBS.FINISHED', 'conflict') {
   constructor(state: string) {
     super(`It is too late to cancel the message. Its state is "${state}".`, { state });
   }

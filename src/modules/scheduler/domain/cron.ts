@@ -1,8 +1,8 @@
 import { Cron, CronDate, CronPattern } from 'croner';
 
 import { messageOf } from '#common/errors/message-of.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
 import { dialectWarning } from './cron-dialects.js';
-import { ScheduleInvalid } from './scheduler.errors.js';
 
 /** When a schedule runs. */
 export interface Recurrence {
@@ -46,10 +46,10 @@ export class CronTimes {
     this.isFixedInLastHour = isFixedTime && hour[LAST_HOUR] === 1;
   }
 
-  /** The first time after `time`. @throws ScheduleInvalid if there is none */
+  /** The first time after `time`. @throws FieldInvalid if there is none */
   after(time: Date): Date {
     const next = this.cron.nextRun(time);
-    if (next === null) throw new ScheduleInvalid('cron', 'The cron expression matches no date.');
+    if (next === null) throw new FieldInvalid('cron', 'The cron expression matches no date.');
     return this.skippedToMidnight(time) ?? next;
   }
 
@@ -89,32 +89,32 @@ export function isTimezoneName(timeZone: string): boolean {
 
 /**
  * Checks the expression of a request.
- * @throws ScheduleInvalid if the dialects of cron disagree about it
+ * @throws FieldInvalid if the dialects of cron disagree about it
  */
 export function requireUnambiguous(cron: string): void {
   const warning = dialectWarning(cron);
-  if (warning !== null) throw new ScheduleInvalid('cron', warning);
+  if (warning !== null) throw new FieldInvalid('cron', warning);
 }
 
 /**
  * Checks the cron expression and the time zone of a request.
- * @throws ScheduleInvalid
+ * @throws FieldInvalid
  */
 export function requireRecurrence(recurrence: Recurrence, now: Date): void {
   if (ZONE_ABBREVIATION.test(recurrence.timezone))
-    throw new ScheduleInvalid(
+    throw new FieldInvalid(
       'timezone',
       `${recurrence.timezone} may mean another place than you expect, or lack daylight saving. Use UTC, or an IANA name with a city, such as America/New_York.`,
     );
   if (!isTimezoneName(recurrence.timezone)) {
     const message = 'The timezone must be an IANA name, such as Europe/Berlin.';
-    throw new ScheduleInvalid('timezone', message);
+    throw new FieldInvalid('timezone', message);
   }
   if (recurrence.cron.length > MAX_LENGTH)
-    throw new ScheduleInvalid('cron', `A cron expression has at most ${MAX_LENGTH} characters.`);
+    throw new FieldInvalid('cron', `A cron expression has at most ${MAX_LENGTH} characters.`);
   if (!EXPRESSION.test(recurrence.cron)) {
     requireUnambiguous(recurrence.cron);
-    throw new ScheduleInvalid(
+    throw new FieldInvalid(
       'cron',
       'A cron expression has five fields, such as "0 9 * * MON-FRI", or six with seconds first.',
     );
@@ -125,7 +125,7 @@ export function requireRecurrence(recurrence: Recurrence, now: Date): void {
   } catch (cause) {
     requireUnambiguous(recurrence.cron);
     const reason = messageOf(cause).replace(/^CronPattern: /, '');
-    throw new ScheduleInvalid('cron', `The cron expression is invalid: ${reason}`, { cause });
+    throw new FieldInvalid('cron', `The cron expression is invalid: ${reason}`);
   }
   times.after(now);
 }

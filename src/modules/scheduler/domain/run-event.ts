@@ -1,8 +1,8 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
 import type { EventData } from '#common/events/event-data.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
 import { membersOf } from '#common/json/json-members.js';
-import { ScheduleInvalid } from './scheduler.errors.js';
 import type { Schedule } from './schedule.js';
 
 /** Every run stores a copy, and a page of the list shows up to 500 events. */
@@ -18,14 +18,14 @@ const NOT_ALLOWED = new Map([
 /**
  * Checks what `eventOfRun` does not.
  * @param event the text of a JSON object
- * @throws ScheduleInvalid
+ * @throws FieldInvalid
  */
 export function requireTemplate(event: Buffer): void {
   if (event.length > MAX_EVENT_BYTES)
-    throw new ScheduleInvalid('event', `The event may take at most ${MAX_EVENT_BYTES} bytes.`);
+    throw new FieldInvalid('event', `The event may take at most ${MAX_EVENT_BYTES} bytes.`);
   for (const { name } of membersOf(event) ?? []) {
     const reason = NOT_ALLOWED.get(name);
-    if (reason) throw new ScheduleInvalid(`event.${name}`, `Omit "${name}". ${reason}`);
+    if (reason) throw new FieldInvalid(`event.${name}`, `Omit "${name}". ${reason}`);
   }
 }
 

@@ -1,5 +1,5 @@
+import { FieldInvalid } from '#common/http/request-errors.js';
 import { CronTimes, repeatsWithinMinute, requireRecurrence, type Recurrence } from './cron.js';
-import { ScheduleInvalid } from './scheduler.errors.js';
 
 /** A cron expression or an interval. With an interval, `cron` is empty. */
 export interface RunRule extends Recurrence {
@@ -20,16 +20,16 @@ export function timesOf(rule: RunRule): RunTimes {
 /**
  * Checks the times of a request.
  * @param isOfTenant whether a tenant's key has sent it
- * @throws ScheduleInvalid
+ * @throws FieldInvalid
  */
 export function requireRunRule(rule: RunRule, now: Date, isOfTenant = false): void {
   const { cron, everySeconds, timezone } = rule;
   const field = everySeconds === null ? 'cron' : 'everySeconds';
   if ((cron === '') === (everySeconds === null))
-    throw new ScheduleInvalid(field, 'Set either `cron` or `everySeconds`.');
+    throw new FieldInvalid(field, 'Set either `cron` or `everySeconds`.');
   if (everySeconds === null) requireRecurrence(rule, now);
   else if (timezone !== 'UTC')
-    throw new ScheduleInvalid('timezone', 'An interval follows no time zone. Use `cron` for that.');
+    throw new FieldInvalid('timezone', 'An interval follows no time zone. Use `cron` for that.');
   if (isOfTenant && (everySeconds === null ? repeatsWithinMinute(cron) : everySeconds < 60))
-    throw new ScheduleInvalid(field, "A tenant's key can schedule at most one run a minute.");
+    throw new FieldInvalid(field, "A tenant's key can schedule at most one run a minute.");
 }

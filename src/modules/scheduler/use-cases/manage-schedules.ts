@@ -134,7 +134,7 @@ export class ManageSchedules {
     return { ...page, data };
   }
 
-  /** Pauses or resumes a schedule. Idempotent. @throws ScheduleNotFound, ScheduleInvalid */
+  /** Pauses or resumes a schedule. Idempotent. @throws ScheduleNotFound, FieldInvalid */
   async setPaused(
     principal: Principal,
     requested: RequestedSchedule,

@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -16,7 +17,7 @@ import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { requireUnambiguous } from '../domain/cron.js';
 import { eventOfRun, requireTemplate, sourceOfRuns } from '../domain/run-event.js';
 import { requireRunRule } from '../domain/run-times.js';
-import { ScheduleInvalid, TooManySchedules } from '../domain/scheduler.errors.js';
+import { TooManySchedules } from '../domain/scheduler.errors.js';
 import {
   changedFields,
   redefine,
@@ -65,7 +66,7 @@ export class PutSchedule {
   ) {}
 
   /**
-   * @throws ScheduleInvalid, TooManySchedules, ScheduleNotFound, PreconditionFailed
+   * @throws FieldInvalid, TooManySchedules, ScheduleNotFound, PreconditionFailed
    * @throws the errors of the publish route, for the event of a run
    */
   async execute(
@@ -104,7 +105,7 @@ export class PutSchedule {
     // Otherwise a schedule would let a key publish that may only manage.
     requireScope(principal, 'publish');
     requireTopic(principal, topic);
-    if (!TOPIC_NAME.test(topic)) throw new ScheduleInvalid('topic', 'No topic can have this name.');
+    if (!TOPIC_NAME.test(topic)) throw new FieldInvalid('topic', 'No topic can have this name.');
     requireRunRule(definition, now, principal.tenant !== null);
     requireTemplate(definition.event);
     const event = eventOfRun({ ...name, ...definition }, now);

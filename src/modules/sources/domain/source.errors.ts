@@ -7,9 +7,6 @@ export class SourceNotFound extends errorClass('SOURCES.NOT_FOUND', 'not-found')
   }
 }
 
-/** The definition cannot verify or read a request. */
-export class SourceInvalid extends errorClass('SOURCES.DEFINITION_INVALID', 'invalid') {}
-
 /** Another source has this id. */
 export class SourceIdTaken extends errorClass('SOURCES.ID_TAKEN', 'conflict') {
   constructor(id: string) {

@@ -9,6 +9,7 @@ import { HeadersIgnored } from '#common/events/copied-headers.js';
 import { lacksTenant, TenantRequired } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { MemoryGuard } from '#common/health/memory-guard.js';
+import { FieldInvalid, RequestInvalid } from '#common/http/request-errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import {
   ignoresHeaders,
@@ -32,12 +33,7 @@ import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { settingsFault } from '../domain/check-settings.js';
 import { noActivity } from '../domain/source-activity.js';
-import {
-  SourceIdTaken,
-  SourceInvalid,
-  TenantImmutable,
-  TooManySources,
-} from '../domain/source.errors.js';
+import { SourceIdTaken, TenantImmutable, TooManySources } from '../domain/source.errors.js';
 import { changedFields, type Source, type SourceInput } from '../domain/source.js';
 import { SourceStore } from '../persistence/source.store.js';
 import { requireVisible } from './manage-sources.js';
@@ -80,7 +76,7 @@ export class PutSource {
 
   /**
    * @throws ScopeMissing, TopicForbidden, TenantForbidden, IdForbidden, TopicNotFound,
-   * SourceNotFound, SourceIdTaken, SourceInvalid, TenantImmutable, TooManySources, PreconditionFailed,
+   * SourceNotFound, SourceIdTaken, FieldInvalid, TenantImmutable, TooManySources, PreconditionFailed,
    * TenantRequired, TenantDeleted, MemoryFull
    */
   async execute(principal: Principal, input: SourceInput, options: PutOptions): Promise<PutResult> {
@@ -131,7 +127,7 @@ export class PutSource {
   ): Promise<Source> {
     const tenant = tenantFor(principal, input.tenant);
     if (input.secrets === undefined)
-      throw new SourceInvalid('A new source needs secrets. Send [] to add them later.');
+      throw new FieldInvalid('secrets', 'A new source needs secrets. Send [] to add them later.');
     requireValid(input, input.secrets);
     if (principal.tenant !== null) {
       const count = await this.store.lockAndCount(tx.manager, principal.tenant);
@@ -181,7 +177,10 @@ export class PutSource {
       : undefined;
     const secrets = input.secrets ?? present;
     if (secrets === undefined)
-      throw new SourceInvalid('The key of the stored secrets is lost. Send the secrets again.');
+      throw new FieldInvalid(
+        'secrets',
+        'The key of the stored secrets is lost. Send the secrets again.',
+      );
     requireValid(input, secrets);
     if (isDeepStrictEqual(secrets, present)) return encryptedSecrets;
     return secrets.map((secret) => this.cipher.encrypt(secret, uid));
@@ -190,5 +189,5 @@ export class PutSource {
 
 function requireValid({ definition }: SourceInput, secrets: readonly string[]): void {
   const fault = settingsFault({ ...definition.options, provider: definition.provider, secrets });
-  if (fault !== undefined) throw new SourceInvalid(fault);
+  if (fault !== undefined) throw new RequestInvalid(fault);
 }

@@ -128,7 +128,7 @@ export class ChangeQueue {
     if (deletesTopic)
       await this.commands
         .send(principal, deleteTopic, { name: subscription.topic, data: 'delete' })
-        .catch(expecting('CATALOG.TOPIC_HAS_SUBSCRIPTIONS', 'CATALOG.TOPIC_HAS_UNDELIVERED'));
+        .catch(expecting('TOPICS.HAS_SUBSCRIPTIONS', 'TOPICS.HAS_UNDELIVERED'));
     await this.directory.catchUp();
   }
 }

@@ -120,7 +120,7 @@ export class CreateQueue {
       .catch((error: unknown) => {
         throw errorCode(error) === 'LOG.TOPIC_EXISTS' ? foreignTopic(id) : error;
       })
-      .catch(expecting('CATALOG.TOPIC_BUSY'));
+      .catch(expecting('TOPICS.BUSY'));
     if (topic === undefined) return false;
     // Another program has created it after the catalog's check.
     if (!topic.managed) throw foreignTopic(id);

@@ -1,4 +1,5 @@
 import { errorClass } from '#common/errors/millrace-error.js';
+import { FieldInvalid, RequestInvalid } from '#common/http/request-errors.js';
 
 /** Another subscription already has this id. */
 export class SubscriptionIdTaken extends errorClass('SUBSCRIPTIONS.ID_TAKEN', 'conflict') {
@@ -41,17 +42,14 @@ export class UnsupportedByKind extends errorClass('SUBSCRIPTIONS.KIND_LACKS', 'c
 }
 
 /** A deletion or a retry does not say clearly which events it means. */
-export class ChoiceInvalid extends errorClass('SUBSCRIPTIONS.CHOICE_INVALID', 'invalid') {
+export class ChoiceInvalid extends RequestInvalid {
   constructor(fields: string) {
     super(`Select the events in one way: with ${fields}.`);
   }
 }
 
 /** A redrive selects dead letters in two ways. */
-export class RedriveChoiceInvalid extends errorClass(
-  'SUBSCRIPTIONS.REDRIVE_CHOICE_INVALID',
-  'invalid',
-) {
+export class RedriveChoiceInvalid extends RequestInvalid {
   constructor() {
     super(
       'A redrive accepts one of `ids`, `group` and `filter`. Omit them to redrive all dead letters.',
@@ -60,12 +58,12 @@ export class RedriveChoiceInvalid extends errorClass(
 }
 
 /** A request has a confirmation, and also a field that the dry run has already decided. */
-export class ConfirmationNotAlone extends errorClass(
-  'SUBSCRIPTIONS.CONFIRMATION_NOT_ALONE',
-  'invalid',
-) {
+export class ConfirmationNotAlone extends FieldInvalid {
   constructor() {
-    super('Send `confirmation` without other fields. Its dry run has decided what happens.');
+    super(
+      'confirmation',
+      'Send `confirmation` without other fields. Its dry run has decided what happens.',
+    );
   }
 }
 
@@ -103,20 +101,17 @@ export class RecordHeadersForbidden extends errorClass(
 }
 
 /** The subscription lacks the settings that its kind needs. */
-export class SettingsMissing extends errorClass('SUBSCRIPTIONS.SETTINGS_MISSING', 'invalid') {
+export class SettingsMissing extends FieldInvalid {
   /** @param field the path of the one setting without a default */
   constructor(kind: string, field: string) {
-    super(`A subscription of kind ${kind} needs at least \`${field}\`.`, { kind, field });
+    super(field, `A subscription of kind ${kind} needs at least \`${field}\`.`);
   }
 }
 
 /** The subscription has the settings of another kind. */
-export class SettingsUnexpected extends errorClass('SUBSCRIPTIONS.SETTINGS_UNEXPECTED', 'invalid') {
+export class SettingsUnexpected extends FieldInvalid {
   constructor(kind: string, field: string) {
-    super(`A subscription of kind ${kind} cannot have a field \`${field}\`. Remove it.`, {
-      kind,
-      field,
-    });
+    super(field, `A subscription of kind ${kind} cannot have a field \`${field}\`. Remove it.`);
   }
 }
 
@@ -131,7 +126,7 @@ export class QueueBackoffInvalid extends errorClass(
 }
 
 /** A queue's delay, or a pause of its backoff, outlasts the topic's retention. */
-export class QueueDelayInvalid extends errorClass('SUBSCRIPTIONS.QUEUE_DELAY_INVALID', 'invalid') {}
+export class QueueDelayInvalid extends errorClass('QUEUES.DELAY_INVALID', 'invalid') {}
 
 /** Limits or a debounce are incomplete, or contradict another setting. */
 export class FlowControlInvalid extends errorClass(
@@ -160,10 +155,7 @@ export class DeadLetterTopicMissing extends errorClass(
 }
 
 /** A queue's outcome topic is its own, could refuse outcomes, or would disclose them. */
-export class OutcomeTopicUnfit extends errorClass(
-  'SUBSCRIPTIONS.OUTCOME_TOPIC_INVALID',
-  'invalid',
-) {}
+export class OutcomeTopicUnfit extends errorClass('QUEUES.OUTCOME_TOPIC_INVALID', 'invalid') {}
 
 /** A queue's outcome topic does not exist. */
 export class OutcomeTopicMissing extends errorClass(
@@ -176,9 +168,9 @@ export class OutcomeTopicMissing extends errorClass(
 }
 
 /** A limit that closes batches is out of its range. */
-export class BatchLimitInvalid extends errorClass('SUBSCRIPTIONS.BATCH_LIMIT_INVALID', 'invalid') {
+export class BatchLimitInvalid extends FieldInvalid {
   constructor(field: string, minimum: number, maximum: number) {
-    super(`\`batch.${field}\` must be from ${minimum} to ${maximum}.`, { field, minimum, maximum });
+    super(`batch.${field}`, `\`batch.${field}\` must be from ${minimum} to ${maximum}.`);
   }
 }
 

@@ -53,9 +53,9 @@ const ABOUT_TOPICS = new Set(['AUTH.TOPIC_FORBIDDEN', 'CATALOG.TOPIC_NOT_FOUND']
 const HAS_CREDENTIALS = 'This endpoint has credentials, so only support can change its URL.';
 
 const SENTENCES: Readonly<Record<string, string>> = {
-  'ACTIVITY.DELIVERY_NOT_FOUND': 'This delivery does not exist, or is no longer kept.',
-  'CATALOG.EXAMPLE_NOT_FOUND': 'This event type has no example to send.',
-  'CATALOG.SCHEMA_NOT_FOUND': 'This event type does not exist.',
+  'DELIVERIES.NOT_FOUND': 'This delivery does not exist, or is no longer kept.',
+  'SCHEMAS.EXAMPLE_NOT_FOUND': 'This event type has no example to send.',
+  'SCHEMAS.NOT_FOUND': 'This event type does not exist.',
   'EVENTS.NOT_FOUND': 'This event is no longer kept.',
   'SUBSCRIPTIONS.NOT_FOUND': 'This endpoint does not exist.',
   'SUBSCRIPTIONS.PORTAL_EMPTY': 'No events are available yet.',

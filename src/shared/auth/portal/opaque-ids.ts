@@ -9,7 +9,7 @@ import { CursorInvalid } from '#common/http/request-errors.js';
 import type { EventInTopic } from '#kafka/contracts/delivery-shapes.js';
 
 /** The subscription has no attempt of this event. */
-export class DeliveryIdInvalid extends errorClass('ACTIVITY.DELIVERY_NOT_FOUND', 'not-found') {}
+export class DeliveryIdInvalid extends errorClass('DELIVERIES.NOT_FOUND', 'not-found') {}
 
 /** An event that was attempted. Its message id is null if the log no longer knows it. */
 export interface AttemptedEvent extends EventInTopic {

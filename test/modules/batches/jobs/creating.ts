@@ -43,7 +43,7 @@ export function creatingCases(app: () => JobsApp): void {
       const uid = newUid();
       app().apply(topicsState, state.uid, null);
       app().apply(topicsState, uid, { ...state, uid });
-      await expect(new BatchJob(limited, job.id).get()).rejects.toThrow('JOBS.NOT_FOUND');
+      await expect(new BatchJob(limited, job.id).get()).rejects.toThrow('BATCH_JOBS.NOT_FOUND');
       await job.get();
     });
 
@@ -80,7 +80,9 @@ export function creatingCases(app: () => JobsApp): void {
       );
       expect(answers.map(({ status }) => status).sort()).toEqual([200, 200, 201]);
       expect(new Set(answers.map(({ body }) => body['uid'])).size).toBe(1);
-      await expect(app().createJob({ ...json, sliceEvents: 1 })).rejects.toThrow('JOBS.ID_TAKEN');
+      await expect(app().createJob({ ...json, sliceEvents: 1 })).rejects.toThrow(
+        'BATCH_JOBS.ID_TAKEN',
+      );
     });
 
     it("belongs to its key's tenant, and sees only that tenant's events", async () => {
@@ -94,7 +96,7 @@ export function creatingCases(app: () => JobsApp): void {
       ]);
       for (const stranger of [other, as({ topics: ['else'] }), as({ subscriptions: [job.id] })]) {
         expect(await stranger.must('GET', '/v1/batch-jobs')).toMatchObject({ data: [] });
-        await expect(new BatchJob(stranger, job.id).get()).rejects.toThrow('JOBS.NOT_FOUND');
+        await expect(new BatchJob(stranger, job.id).get()).rejects.toThrow('BATCH_JOBS.NOT_FOUND');
       }
       await expect(BatchJob.create(other, { id: job.id, topic })).rejects.toThrow(
         'AUTH.ID_FORBIDDEN',

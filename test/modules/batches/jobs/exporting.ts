@@ -92,7 +92,7 @@ export function exportingCases(app: () => JobsApp): void {
         ({ sizeBytes, events }) => sizeBytes > 12_000 || events === 0,
       );
       expect(odd).toMatchObject([{ events: 1 }]);
-      await expect(job.claim()).rejects.toThrow('JOBS.IS_EXPORT');
+      await expect(job.claim()).rejects.toThrow('BATCH_JOBS.IS_EXPORT');
     });
 
     it('reads nothing until the process knows that the topic ignores its headers', async () => {

@@ -1,6 +1,6 @@
 import { idsOf, type JobsApp } from './jobs-app.js';
 
-const LOST = /409.*JOBS.LEASE_LOST/;
+const LOST = /409.*BATCH_JOBS.LEASE_LOST/;
 
 /** Leases, progress and pages. */
 export function workingCases(app: () => JobsApp): void {
@@ -98,8 +98,8 @@ export function workingCases(app: () => JobsApp): void {
         slices: { leased: 0 },
       });
       expect(await job.claim()).toMatchObject({ status: 'cancelled', slice: null });
-      await expect(job.post('complete', { lease })).rejects.toThrow('JOBS.CANCELLED');
-      await expect(job.post('retry')).rejects.toThrow('JOBS.CANCELLED');
+      await expect(job.post('complete', { lease })).rejects.toThrow('BATCH_JOBS.CANCELLED');
+      await expect(job.post('retry')).rejects.toThrow('BATCH_JOBS.CANCELLED');
       await app().client.must('DELETE', job.path);
       await leased({ id: job.id });
       await expect(job.post('complete', { lease })).rejects.toThrow(LOST);
@@ -107,13 +107,13 @@ export function workingCases(app: () => JobsApp): void {
 
     it('get a code for each bad request', async () => {
       const { job, lease } = await leased({ from: { offsets: { 0: 2 } } });
-      await expect(job.read(lease, '&from=1')).rejects.toThrow('JOBS.OFFSET_OUTSIDE_SLICE');
+      await expect(job.read(lease, '&from=1')).rejects.toThrow('BATCH_JOBS.OFFSET_OUTSIDE_SLICE');
       for (const [fault, code] of [
-        [{ lease: 'none' }, 'JOBS.LEASE_INVALID'],
-        [{ nextOffset: 7 }, 'JOBS.OFFSET_OUTSIDE_SLICE'],
+        [{ lease: 'none' }, 'REQUEST.INVALID'],
+        [{ nextOffset: 7 }, 'BATCH_JOBS.OFFSET_OUTSIDE_SLICE'],
         [{ offset: 3 }, 'REQUEST.UNKNOWN_FIELD'],
         [{ result: 0 }, 'REQUEST.INVALID'],
-        [{ nextOffset: 3, result: 'x'.repeat(17_000) }, 'JOBS.RESULT_TOO_LARGE'],
+        [{ nextOffset: 3, result: 'x'.repeat(17_000) }, 'BATCH_JOBS.RESULT_TOO_LARGE'],
       ] as const)
         await expect(job.post('progress', { lease, ...fault })).rejects.toThrow(code);
     });

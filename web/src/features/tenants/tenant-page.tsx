@@ -41,7 +41,7 @@ async function readTenant(id: string, signal: AbortSignal): Promise<Tenant | nul
   try {
     return await api('GET', '/v1/tenants/{id}', { params: { id }, signal });
   } catch (error) {
-    if (error instanceof MillraceError && error.code === 'ACCESS.TENANT_NOT_FOUND') return null;
+    if (error instanceof MillraceError && error.code === 'TENANTS.NOT_FOUND') return null;
     throw error;
   }
 }

@@ -4,7 +4,7 @@ import { messageId } from '#common/events/message-id.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 
 /** The attempt log has no attempt of this event for this subscription. */
-export class DeliveryNotFound extends errorClass('ACTIVITY.DELIVERY_NOT_FOUND', 'not-found') {
+export class DeliveryNotFound extends errorClass('DELIVERIES.NOT_FOUND', 'not-found') {
   constructor(id: string) {
     super(`The subscription ${id} has no attempt of the event at this position.`, { id });
   }

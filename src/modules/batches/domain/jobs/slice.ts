@@ -1,9 +1,9 @@
 import { PositionInvalid } from '#common/events/topic.errors.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
 import { stringifyKeepingDigits } from '#common/json/long-numbers.js';
 import type { Gap } from '#kafka/client/position.js';
 import {
   JobCancelled,
-  LeaseInvalid,
   LeaseLost,
   OffsetOutsideSlice,
   ResultTooLarge,
@@ -58,10 +58,10 @@ const FORMAT = /^([\da-f-]{36})\.(\d{1,9})\.(\d{1,9})$/;
 export const leaseText = ({ jobUid, number, epoch }: Lease): string =>
   `${jobUid}.${number}.${epoch}`;
 
-/** @throws LeaseInvalid */
+/** @throws FieldInvalid */
 export function parseLease(text: string): Lease {
   const [, jobUid, number, epoch] = FORMAT.exec(text) ?? [];
-  if (jobUid === undefined) throw new LeaseInvalid();
+  if (jobUid === undefined) throw new FieldInvalid('lease', 'Send `lease` as `claim` returned it.');
   return { jobUid, number: Number(number), epoch: Number(epoch) };
 }
 

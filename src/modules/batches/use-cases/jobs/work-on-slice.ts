@@ -23,7 +23,7 @@ type WithLease<Fields> = Readonly<{ lease: string } & Fields>;
 
 /**
  * The steps of a worker. Each throws JobNotFound and JobIsExport. Those with a lease also throw
- * LeaseInvalid, LeaseLost and JobCancelled.
+ * FieldInvalid, LeaseLost and JobCancelled.
  */
 @Injectable()
 export class WorkOnSlice {

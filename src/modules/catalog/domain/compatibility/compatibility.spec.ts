@@ -168,7 +168,7 @@ describe('compatibility', () => {
     const [before, after] = [closed({ a: string }), closed({ a: { type: 'number' } }, ['a'])];
     expect(() => requireCompatible('FULL', before, after, fits)).toThrow(
       expect.objectContaining({
-        code: 'CATALOG.INCOMPATIBLE_SCHEMA',
+        code: 'SCHEMAS.INCOMPATIBLE',
         details: {
           mode: 'FULL',
           faults: [
@@ -190,7 +190,7 @@ describe('compatibility', () => {
     for (const mode of ['BACKWARD', 'FORWARD', 'FULL'] as const)
       expect(() => requireCompatible(mode, true, schema, fits)).toThrow(
         expect.objectContaining({
-          code: 'CATALOG.COMPATIBILITY_UNDECIDABLE',
+          code: 'SCHEMAS.COMPATIBILITY_UNDECIDABLE',
           details: expect.objectContaining({ keyword, path }) as unknown,
         }),
       );

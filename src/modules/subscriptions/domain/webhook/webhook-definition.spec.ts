@@ -69,9 +69,7 @@ describe("a webhook's definition", () => {
   });
 
   it('cannot be missing', () => {
-    expect(() => designWebhook(null)).toThrow(
-      expect.objectContaining({ code: 'SUBSCRIPTIONS.SETTINGS_MISSING' }),
-    );
+    expect(() => designWebhook(null)).toThrow(expect.objectContaining({ code: 'REQUEST.INVALID' }));
   });
 
   it.each([[[-1]], [[604_801]], [[1.5]], [[Number.NaN]], [Array.from({ length: 33 }, () => 1)]])(

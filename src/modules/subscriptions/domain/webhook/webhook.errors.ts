@@ -1,4 +1,5 @@
 import { errorClass } from '#common/errors/millrace-error.js';
+import { FieldInvalid } from '#common/http/request-errors.js';
 
 /** The endpoint's URL is invalid or not allowed. */
 export class WebhookUrlInvalid extends errorClass('WEBHOOKS.URL_INVALID', 'invalid') {
@@ -78,21 +79,18 @@ export class WebhookScheduleInvalid extends errorClass(
 }
 
 /** A limit of `webhook.batch` is out of range. */
-export class WebhookBatchInvalid extends errorClass(
-  'SUBSCRIPTIONS.WEBHOOK_BATCH_INVALID',
-  'invalid',
-) {
+export class WebhookBatchInvalid extends FieldInvalid {
   constructor(field: string, rule: string) {
-    super(`webhook.batch.${field} must be ${rule}.`, { field });
+    super(`webhook.batch.${field}`, `webhook.batch.${field} must be ${rule}.`);
   }
 }
 
 /** A webhook has `batch` and a setting that needs one request per event. */
-export class WebhookBatchConflict extends errorClass(
-  'SUBSCRIPTIONS.WEBHOOK_BATCH_CONFLICT',
-  'invalid',
-) {
+export class WebhookBatchConflict extends FieldInvalid {
   constructor(setting: string) {
-    super(`A webhook cannot have both \`batch\` and \`${setting}\`. Remove one of them.`);
+    super(
+      'webhook.batch',
+      `A webhook cannot have both \`batch\` and \`${setting}\`. Remove one of them.`,
+    );
   }
 }

@@ -14,18 +14,15 @@ const PATHS: Record<string, string> = {
   'FILES.FIELD_INVALID': 'batch.files.',
   FILES: 'batch.files.url',
   FILTER: 'filter',
-  'SUBSCRIPTIONS.BATCH_LIMIT_INVALID': 'batch.',
   'SUBSCRIPTIONS.ID_TAKEN': 'id',
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID': 'queue.deadLetterTopic',
   'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING': 'queue.deadLetterTopic',
-  'SUBSCRIPTIONS.OUTCOME_TOPIC_INVALID': 'queue.outcomeTopic',
+  'QUEUES.OUTCOME_TOPIC_INVALID': 'queue.outcomeTopic',
   'SUBSCRIPTIONS.OUTCOME_TOPIC_MISSING': 'queue.outcomeTopic',
   'SUBSCRIPTIONS.PORTAL_EMPTY': 'topics',
   'SUBSCRIPTIONS.TOPICS_INVALID': 'topics',
   'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID': 'queue.backoffSeconds',
   'SUBSCRIPTIONS.RECORD_HEADERS_FORBIDDEN': 'recordHeaders',
-  'SUBSCRIPTIONS.WEBHOOK_BATCH_CONFLICT': 'webhook.batch',
-  'SUBSCRIPTIONS.WEBHOOK_BATCH_INVALID': 'webhook.batch.',
   'SUBSCRIPTIONS.WEBHOOK_CREDENTIALS_INVALID': 'webhook.',
   'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID': 'webhook.retry.scheduleSeconds',
   TRANSFORM: 'transform',
@@ -35,7 +32,6 @@ const PATHS: Record<string, string> = {
 
 function pathOf({ code, problem }: MillraceError, texts: Texts): string | undefined {
   if (code === 'EVENTS.POSITION_INVALID') return `start.${texts['start']}`;
-  if (code === 'SUBSCRIPTIONS.SETTINGS_MISSING') return String(problem['field']);
   if (code === 'SUBSCRIPTIONS.FLOW_CONTROL_INVALID') return `${texts['kind']}.${problem['field']}`;
   if (code === 'SUBSCRIPTIONS.WEBHOOK_HEADERS_INVALID') {
     const forwarded = valueOf(RECORD_HEADERS, texts['recordHeaders']) as unknown[] | null;
