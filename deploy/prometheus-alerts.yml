@@ -55,7 +55,7 @@ groups:
           description: >-
             Its events wait for more than a minute. If its backlog falls, it is catching up, for
             example after a replay. Otherwise add workers or readers, or raise a webhook's
-            `maxInFlight` and `maxPerSecond`. Its attempts show whether an endpoint fails now and then.
+            `concurrency` and `maxPerSecond`. Its attempts show whether an endpoint fails now and then.
 
       - alert: MillraceSubscriptionDisabled
         expr: |

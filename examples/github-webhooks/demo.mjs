@@ -47,7 +47,11 @@ async function subscribe({ topics, subscriptions }) {
   const server = app.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${server.address().port}`;
-  const webhook = { url, payload: 'cloudevents-structured', retry: { scheduleSeconds: [1, 5] } };
+  const webhook = {
+    url,
+    payload: 'cloudevents-structured',
+    retry: { maxAttempts: 3, backoffSeconds: [1, 5] },
+  };
   await topics.put(topic, { partitions: 3 });
   await subscriptions.put('dashboard', { topic, kind: 'stream' });
   await subscriptions.put('builds', { topic, kind: 'queue' });

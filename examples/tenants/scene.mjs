@@ -40,7 +40,7 @@ async function seedOwnServices({ call }, hook) {
   const subscriptions = {
     'audit-log': hook('/audit'),
     'issue-tracker': {
-      ...hook('/tracker', { retry: { scheduleSeconds: [2] } }),
+      ...hook('/tracker', { retry: { maxAttempts: 2, backoffSeconds: [2] } }),
       filter: { prefix: { type: 'issue' } },
     },
     'ci-builds': { kind: 'queue', filter: { exact: { type: 'push' } } },

@@ -8,7 +8,7 @@ import {
   TOPIC_NAME,
   topicInputSchema,
 } from '#kafka/contracts/catalog.contracts.js';
-import { definitionSchema } from '#kafka/contracts/subscription-shapes.js';
+import { commandDefinitionSchema } from '#kafka/contracts/subscription-command-shapes.js';
 import { tenantLimitsSchema } from '#kafka/contracts/tenants.contracts.js';
 import { TENANT_ID } from '#modules/access/domain/tenant.js';
 import { documentationFields } from '#modules/catalog/http/schema.dto.js';
@@ -38,7 +38,7 @@ const byId = (values: object) =>
   );
 
 const topic = bare(topicInputSchema);
-const subscription = bare(definitionSchema);
+const subscription = bare(commandDefinitionSchema);
 const { allowReorder: _, ...topicFields } = topic.properties;
 const { id: __, start, ...subscriptionFields } = subscription.properties;
 

@@ -55,9 +55,14 @@ async function publish(count: number): Promise<void> {
 }
 
 /** Sets the schedule, and waits until the module that sends knows it. */
-async function retryAfter(...scheduleSeconds: number[]): Promise<void> {
-  const version = `v${scheduleSeconds.length}`;
-  const json = { webhook: { url: `${receiver.url}/${version}`, retry: { scheduleSeconds } } };
+async function retryAfter(...backoffSeconds: number[]): Promise<void> {
+  const version = `v${backoffSeconds.length}`;
+  const json = {
+    webhook: {
+      url: `${receiver.url}/${version}`,
+      retry: { maxAttempts: backoffSeconds.length + 1, backoffSeconds },
+    },
+  };
   await harness.millrace.must('PATCH', `/v1/subscriptions/${id}`, { json });
   receiver.respond(({ path }) => ({ status: path === `/${version}` ? 204 : 404 }));
   await untilMatches(() => harness.millrace.must('POST', `/v1/subscriptions/${id}/test`), {

@@ -242,7 +242,7 @@ describe('the portal, in a frame of another site', () => {
     const { millrace } = harness;
     const tenant = uniqueName('customer');
     const receiver = await receiverThatAnswers(500, HOSTILE);
-    const webhook = { url: receiver.url, retry: { scheduleSeconds: [] } };
+    const webhook = { url: receiver.url, retry: { maxAttempts: 1 } };
     const id = await millrace.createWebhook(TOPIC, webhook, { tenant, name: 'Billing' });
     const path = `/v1/subscriptions/${id}`;
     const { data } = githubEvents('star.')[0]!;
@@ -349,7 +349,7 @@ describe('the portal, on its own', () => {
     const { millrace } = harness;
     const tenant = uniqueName('customer');
     const { url } = await receiverThatAnswers(500);
-    const webhook = { url, retry: { scheduleSeconds: [] } };
+    const webhook = { url, retry: { maxAttempts: 1 } };
     await millrace.createWebhook(TOPIC, webhook, { tenant, name: 'Quiet' });
     await publishAll(millrace, TOPIC, [{ type: 'parcel.sent', tenant, data: { parcel: 1 } }]);
     const portal = (await harness.visit(await linkFor(tenant), { allowErrors: BUSY })).mainFrame();

@@ -84,7 +84,7 @@ describe('the overview', () => {
         topic,
         {
           url: receiver.url,
-          retry: { scheduleSeconds: [] },
+          retry: { maxAttempts: 1 },
         },
         own,
       );

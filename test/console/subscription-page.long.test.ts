@@ -33,7 +33,7 @@ describe('subscription page: deliveries', () => {
   const hostile = { type: 'hostile', key: 'hostile', data: { note: HOSTILE } };
 
   /** A tenant's webhook whose receiver rejects four events. The pages use the tenant's key. */
-  async function failing(scheduleSeconds: number[]) {
+  async function failing(backoffSeconds: number[]) {
     const { millrace } = harness;
     const topic = await millrace.createTopic({ partitions: 1 });
     const key = await millrace.createKey({
@@ -42,14 +42,18 @@ describe('subscription page: deliveries', () => {
     });
     const hook = await subscribe(
       topic,
-      { ordering: 'none', timeoutSeconds: 60, retry: { scheduleSeconds } },
+      {
+        ordering: 'none',
+        timeoutSeconds: 60,
+        retry: { maxAttempts: backoffSeconds.length + 1, backoffSeconds },
+      },
       { tenant: 'blue' },
     );
     hook.respond(() => ({ status: 500, body: HOSTILE }));
     const publish = (events: Parameters<typeof publishAll>[2]) =>
       publishAll(millrace.as(key), topic, events);
     await publish([hostile, ...issues]);
-    if (scheduleSeconds.length === 0) await hook.waitForDeadLetters(4);
+    if (backoffSeconds.length === 0) await hook.waitForDeadLetters(4);
     else
       await eventually(
         () => hook.waiting(),

@@ -299,7 +299,7 @@ describe('subscription list', () => {
     const stream = await millrace.createStream(topic, { tenant: HOSTILE });
     const webhook = await millrace.createWebhook(topic, {
       url: 'http://127.0.0.1:1/closed',
-      retry: { scheduleSeconds: [] },
+      retry: { maxAttempts: 1 },
     });
     await untilListed(`topic=${topic}`, 2);
     const page = await harness.open(`/subscriptions?topic=${topic}`);

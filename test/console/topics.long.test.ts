@@ -264,9 +264,9 @@ describe('an event', () => {
     const good = await subscribe(topic, {}, { filter: { prefix: { type: 'issues.' } } });
     const failing = await subscribe(topic, {
       ordering: 'key',
-      retry: { scheduleSeconds: [1, 1800] },
+      retry: { maxAttempts: 3, backoffSeconds: [1, 1800] },
     });
-    const dead = await subscribe(topic, { retry: { scheduleSeconds: [] } });
+    const dead = await subscribe(topic, { retry: { maxAttempts: 1 } });
     const filtered = await subscribe(
       topic,
       {},
@@ -305,7 +305,7 @@ describe('an event', () => {
 
   it('is found by an order number alone, and says why it has not arrived', async () => {
     const { millrace } = harness;
-    const failing = await subscribe(topic, { retry: { scheduleSeconds: [1800] } });
+    const failing = await subscribe(topic, { retry: { maxAttempts: 2, backoffSeconds: [1800] } });
     const filtered = await subscribe(topic, {}, { filter: { exact: { type: 'order.sent' } } });
     failing.respond(() => ({ status: 500, body: 'The database is down.' }));
     const orders = [1042, 1043].map((order) => ({

@@ -49,7 +49,7 @@ describe('the attempt log', () => {
   }
 
   async function ofWebhook(topic: string): Promise<void> {
-    const hook = await subscribe(topic, { retry: { scheduleSeconds: [0] } });
+    const hook = await subscribe(topic, { retry: { maxAttempts: 2, backoffSeconds: [0] } });
     hook.respond((label) => (label === 'b1' ? { status: 500, body: 'no stock' } : { status: 204 }));
     const [, bad] = await publishLabels(millrace(), topic, 'a1', 'b1');
     await hook.waitForDeadLetters(1);
@@ -115,7 +115,7 @@ describe('the attempt log', () => {
   }
 
   async function ofProbe(topic: string): Promise<void> {
-    const hook = await subscribe(topic, { maxInFlight: 1 });
+    const hook = await subscribe(topic, { concurrency: 1 });
     hook.respond(() => ({ status: 503 }));
     await publishLabels(millrace(), topic, ...Array.from('abcdefghijklmnop', (key) => `${key}1`));
     await hook.shows(({ partitions }) => partitions[0]?.behind?.reason === 'breaker');
@@ -126,7 +126,10 @@ describe('the attempt log', () => {
 
   async function ofBatchedWebhook(topic: string): Promise<void> {
     const batch = { maxEvents: 3, maxSeconds: 300 };
-    const hook = await subscribe(topic, { batch, retry: { scheduleSeconds: [3_600] } });
+    const hook = await subscribe(topic, {
+      batch,
+      retry: { maxAttempts: 2, backoffSeconds: [3_600] },
+    });
     const body = JSON.stringify({ batchItemFailures: [{ itemIdentifier: 1 }] });
     hook.receiver.respond(() => ({ status: 200, body }));
     await publishLabels(millrace(), topic, 'a1', 'b1', 'c1');
@@ -144,27 +147,30 @@ describe('the attempt log', () => {
   }
 
   const ofQueue = (topic: string) =>
-    withSubscription({ topic, kind: 'queue', queue: { backoffSeconds: [0] } }, async (id) => {
-      const worker = new QueueWorker(millrace(), id);
-      const answer = async (verb: string, more?: object) =>
-        worker.settle(verb, await worker.lease(1), more);
-      await publishLabels(millrace(), topic, 'a1');
-      await answer('release');
-      await answer('nack', { reason: 'The bank is closed.' });
-      await answer('extend', { leaseSeconds: 1 });
-      await answer('ack');
-      await publishLabels(millrace(), topic, 'b1');
-      await answer('reject');
-      const attempts = await logged(id, 5);
-      expect(attempts.map(({ error }) => error?.message)).toContain('The bank is closed.');
-      expect(brief(attempts)).toEqual([
-        '0 #1 failed QUEUES.RETURNED',
-        '0 #1 released',
-        '0 #2 failed QUEUES.LEASE_EXPIRED',
-        '0 #3 delivered',
-        '1 #1 dead-lettered QUEUES.REJECTED',
-      ]);
-    });
+    withSubscription(
+      { topic, kind: 'queue', queue: { retry: { backoffSeconds: [0] } } },
+      async (id) => {
+        const worker = new QueueWorker(millrace(), id);
+        const answer = async (verb: string, more?: object) =>
+          worker.settle(verb, await worker.lease(1), more);
+        await publishLabels(millrace(), topic, 'a1');
+        await answer('release');
+        await answer('nack', { reason: 'The bank is closed.' });
+        await answer('extend', { leaseSeconds: 1 });
+        await answer('ack');
+        await publishLabels(millrace(), topic, 'b1');
+        await answer('reject');
+        const attempts = await logged(id, 5);
+        expect(attempts.map(({ error }) => error?.message)).toContain('The bank is closed.');
+        expect(brief(attempts)).toEqual([
+          '0 #1 failed QUEUES.RETURNED',
+          '0 #1 released',
+          '0 #2 failed QUEUES.LEASE_EXPIRED',
+          '0 #3 delivered',
+          '1 #1 dead-lettered QUEUES.REJECTED',
+        ]);
+      },
+    );
 
   async function ofFile(topic: string): Promise<void> {
     const s3 = await S3StandIn.start();
@@ -396,7 +402,7 @@ describe('the overview of a tenant', () => {
       as(uniqueName('tenant')),
     ]);
     const alerts = await alertsTopic();
-    const refusing = await subscribe(topic, { retry: { scheduleSeconds: [] } }, { tenant });
+    const refusing = await subscribe(topic, { retry: { maxAttempts: 1 } }, { tenant });
     const gone = await subscribe(topic, {}, { tenant });
     refusing.respond(() => ({ status: 500 }));
     gone.respond(() => ({ status: 410 }));

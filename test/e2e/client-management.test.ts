@@ -56,13 +56,13 @@ describe("the client's management", () => {
     const first = {
       topic,
       filter: { exact: { subject: 'b', type: 'a' } },
-      queue: { maxDeliveries: 2 },
+      queue: { retry: { maxAttempts: 2 } },
     };
     await client.subscriptions.ensureQueue(id, { ...first, start: 'latest' });
-    await client.subscriptions.ensureQueue(id, { ...first, queue: { maxDeliveries: 3 } });
+    await client.subscriptions.ensureQueue(id, { ...first, queue: { retry: { maxAttempts: 3 } } });
     expect(await client.subscriptions.get(id)).toMatchObject({ ...first, start: 'latest' });
     expect(warn.mock.calls.flat().filter((text) => text.includes('keeps'))).toEqual([
-      expect.stringContaining('keeps maxDeliveries 2, not 3.'),
+      expect.stringContaining('keeps retry.maxAttempts 2, not 3.'),
     ]);
   });
 
@@ -151,7 +151,7 @@ describe("the client's management", () => {
       await client.subscriptions.ensureQueue(id, {
         topic: id,
         tenant,
-        queue: { backoffSeconds: [1] },
+        queue: { retry: { backoffSeconds: [1] } },
       });
       const [empty, filter] = [`${id}-empty`, { exact: { type: 'none' } }];
       await client.subscriptions.ensureQueue(empty, { topic: id, tenant, filter });

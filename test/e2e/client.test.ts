@@ -316,7 +316,7 @@ describe("the client's worker with a failing handler", () => {
   });
 
   it('says in the dead letters why they failed', async () => {
-    const settings = { maxDeliveries: 2, backoffSeconds: [0] };
+    const settings = { retry: { maxAttempts: 2, backoffSeconds: [0] } };
     const queue = await workOn(['throws', 'hangs', 'asks'], settings, ({ event, leaseSeconds }) => {
       if (event.data === 'throws') throw new Error(`No database within ${leaseSeconds} s.`);
       if (event.data === 'asks') throw new RetryMessage(1, 'Too many requests.');
@@ -432,7 +432,7 @@ describe.each([
     async (batch) => {
       const topic = await millrace().createTopic({ partitions: 1 });
       await publishLabels(millrace(), topic, 'first', 'bad', 'last');
-      const id = await subscribe(topic, { batch, retry: { scheduleSeconds: [] } });
+      const id = await subscribe(topic, { batch, retry: { maxAttempts: 1 } });
       const dead = await eventually(
         () => millrace().must<{ data: object[] }>('GET', `/v1/subscriptions/${id}/dead-letters`),
         ({ data }) => data.length > 0 && handled.length >= 2,

@@ -461,7 +461,7 @@ sources:
 
   it('lists and redrives dead letters, and shows their deliveries', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const hook = await subscribe(topic, { retry: { scheduleSeconds: [] } });
+    const hook = await subscribe(topic, { retry: { maxAttempts: 1 } });
     hook.respond(() => ({ status: 500 }));
     await publishLabels(millrace(), topic, 'a1');
     await hook.waitForDeadLetters(1);
@@ -486,7 +486,7 @@ sources:
 
   it('lists waiting events, and tries them at once', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const hook = await subscribe(topic, { retry: { scheduleSeconds: [3_600] } });
+    const hook = await subscribe(topic, { retry: { maxAttempts: 2, backoffSeconds: [3_600] } });
     hook.respond(() => ({ status: 500 }));
     await publishLabels(millrace(), topic, 'a1');
     await eventually(

@@ -107,7 +107,7 @@ describe('a topic that ignores CloudEvents headers', () => {
     const webhook = await millrace().createWebhook(topic, {
       url: receiver.url,
       payload: 'cloudevents-structured',
-      retry: { scheduleSeconds: [] },
+      retry: { maxAttempts: 1 },
     });
     const path = `/v1/subscriptions/${webhook}`;
     const untilDead = (count: number) =>

@@ -130,7 +130,7 @@ describe('a topic that decodes', () => {
 
   it('shows, selects and sends its events as JSON again', async () => {
     const topic = await decodingTopic();
-    const hook = await subscribe(topic, { retry: { scheduleSeconds: [] } });
+    const hook = await subscribe(topic, { retry: { maxAttempts: 1 } });
     hook.receiver.respond(() => ({ status: 400 }));
     const { frame } = registry().avro();
     await write(topic, { value: frame(order(1)) }, { value: frame(order(20)) });

@@ -16,7 +16,7 @@ describe('failure groups', () => {
 
   it('of a webhook come in pages, and select the events of a retry', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const hook = await subscribe(topic, { retry: { scheduleSeconds: [3_600] } });
+    const hook = await subscribe(topic, { retry: { maxAttempts: 2, backoffSeconds: [3_600] } });
     hook.respond((label) => ({ status: label === 'c1' ? 400 : 422 }));
     await publishLabels(millrace(), topic, 'a1', 'b1', 'c1');
     await untilMatches(() => groupsOf(hook.path), {

@@ -20,7 +20,7 @@ describe("the states of an event's fate", () => {
   const reaches = (offset: number, id: string, expected: object) =>
     reachesFate(millrace, { topic, partition: 0, offset }, id, expected);
   const post = (path: string, json?: object) => millrace.must('POST', path, { json });
-  const retry = { scheduleSeconds: [3_600], jitter: 0 };
+  const retry = { maxAttempts: 2, backoffSeconds: [3_600], jitter: 0 };
 
   async function withDatabase(
     module: ModuleName,
@@ -52,7 +52,7 @@ describe("the states of an event's fate", () => {
   });
 
   it('names a dead letter, also after a replay, and takes its deletion for no delivery', async () => {
-    const hook = await subscribe(topic, { retry: { scheduleSeconds: [] } });
+    const hook = await subscribe(topic, { retry: { maxAttempts: 1 } });
     hook.respond(failing('a1', 'b1'));
     await publish('a1', 'b1');
     const dead = await hook.waitForDeadLetters(2);
@@ -73,7 +73,7 @@ describe("the states of an event's fate", () => {
   });
 
   it('takes an expired dead letter for no delivery, and the audit log has the expiry', async () => {
-    const once = { retry: { scheduleSeconds: [] } };
+    const once = { retry: { maxAttempts: 1 } };
     const [hook, keeping] = [await subscribe(topic, once), await subscribe(topic, once)];
     for (const each of [hook, keeping]) each.respond(failing('a1'));
     await publish('a1');
@@ -129,7 +129,7 @@ describe("the states of an event's fate", () => {
   });
 
   it('shows an open breaker', async () => {
-    const hook = await subscribe(topic, { retry, maxInFlight: 1 });
+    const hook = await subscribe(topic, { retry, concurrency: 1 });
     hook.respond(() => ({ status: 500 }));
     await publish(...labels('k', 40));
     const { next } = await reaches(30, hook.id, { heldBy: 'breaker' });

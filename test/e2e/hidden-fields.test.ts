@@ -57,7 +57,7 @@ describe("a topic's hidden fields", () => {
     const schema = { properties: { margin: { const: HIDDEN } } };
     await operator.must('PUT', `${path}/schemas/asked`, { json: { schema, examples: [data] } });
     ({ messageId } = await operator.publish(topic, data, { tenant, type: 'asked', id: 'none' }));
-    const endpoint = { url: receiver.url, retry: { scheduleSeconds: [] } };
+    const endpoint = { url: receiver.url, retry: { maxAttempts: 1 } };
     const webhook = await operator.createWebhook(topic, endpoint, own);
     const letters = `/v1/subscriptions/${webhook}/dead-letters`;
     letter = `${letters}/${(await firstOf<{ id: string }>(operator, letters)).id}`;

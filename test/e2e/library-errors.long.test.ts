@@ -60,7 +60,8 @@ describe('the errors of real libraries', () => {
       options,
     );
     const topic = await millrace().createTopic();
-    const createQueue = () => millrace().createQueue(topic, { queue: { maxDeliveries: 1 } });
+    const createQueue = () =>
+      millrace().createQueue(topic, { queue: { retry: { maxAttempts: 1 } } });
     queues = [await createQueue(), await createQueue()];
     worker = spawn(process.execPath, ['worker.mjs', topic, ...queues], {
       ...options,

@@ -5,11 +5,10 @@ const millrace = useMillrace();
 
 const defaults = {
   leaseSeconds: 30,
-  maxDeliveries: 10,
+  retry: { maxAttempts: 10, backoffSeconds: [1, 5, 15, 30, 60, 120, 300] },
   delaySeconds: 0,
-  backoffSeconds: [1, 5, 15, 30, 60, 120, 300],
   ordering: 'none',
-  maxOutstanding: 20_000,
+  concurrency: 20_000,
   maxPerSecond: null,
   deadLetterTopic: null,
   outcomeTopic: null,
@@ -21,11 +20,10 @@ const defaults = {
 };
 const utmost = {
   leaseSeconds: 43_200,
-  maxDeliveries: 1_000,
+  retry: { maxAttempts: 1_000, backoffSeconds: [0, 604_800] },
   delaySeconds: 604_800,
-  backoffSeconds: [0, 604_800],
   ordering: 'key',
-  maxOutstanding: 100_000,
+  concurrency: 100_000,
   maxPerSecond: 0.01,
   deadLetterTopic: null,
   outcomeTopic: null,
@@ -60,42 +58,64 @@ describe('the settings of a queue', () => {
     ];
     expect([created.status, repeated.body['queue']]).toEqual([201, utmost]);
     expect(repeated.headers.get('etag')).toBe(created.headers.get('etag'));
-    const { body } = await put(id, { queue: { maxDeliveries: 1 } });
-    expect(body['queue']).toEqual({ ...defaults, maxDeliveries: 1 });
+    const { body } = await put(id, { queue: { retry: { maxAttempts: 1 } } });
+    expect(body['queue']).toEqual({ ...defaults, retry: { ...defaults.retry, maxAttempts: 1 } });
   });
 
   it('are merged with a PATCH, in which null means the default', async () => {
     const id = await millrace().createQueue(topic, { queue: utmost });
     const patched = async (json: object) => (await call('PATCH', id, json)).body['queue'];
     expect(await patched({ recordHeaders: ['x-a'] })).toEqual(utmost);
-    const queue = { backoffSeconds: [3], leaseSeconds: null, maxPerSecond: null };
-    expect(await patched({ queue })).toEqual({ ...utmost, ...queue, leaseSeconds: 30 });
+    const queue = { retry: { backoffSeconds: [3] }, leaseSeconds: null, maxPerSecond: null };
+    expect(await patched({ queue })).toEqual({
+      ...utmost,
+      ...queue,
+      retry: { maxAttempts: 1_000, backoffSeconds: [3] },
+      leaseSeconds: 30,
+    });
     expect(await patched({ queue: null })).toEqual(defaults);
   });
 
   it('have no limit of deliveries with null, until a request names one', async () => {
     const id = uniqueName('queue');
-    const limitOf = ({ body }: { body: object }) => Reflect.get(body, 'queue').maxDeliveries;
+    const limitOf = ({ body }: { body: object }) => Reflect.get(body, 'queue').retry.maxAttempts;
     const patched = async (queue: object) => limitOf(await call('PATCH', id, { queue }));
-    expect(limitOf(await put(id, { queue: { maxDeliveries: null } }))).toBeNull();
+    expect(limitOf(await put(id, { queue: { retry: { maxAttempts: null } } }))).toBeNull();
     expect(await patched({ leaseSeconds: 5 })).toBeNull();
-    expect(await patched({ maxDeliveries: 3 })).toBe(3);
-    expect(await patched({ maxDeliveries: null })).toBeNull();
+    expect(await patched({ retry: { maxAttempts: 3 } })).toBe(3);
+    expect(await patched({ retry: { maxAttempts: null } })).toBeNull();
     expect(limitOf(await put(id, {}))).toBe(10);
   });
 
+  it('may have their names of 0.2.0 in a POST, a PATCH and a PUT', async () => {
+    const queue = { maxDeliveries: 3, backoffSeconds: [2], maxOutstanding: 4 };
+    const id = uniqueName('queue');
+    await millrace().must('POST', '/v1/subscriptions', {
+      json: { id, topic, kind: 'queue', queue },
+    });
+    const shown = (maxAttempts: number | null) => ({
+      ...defaults,
+      retry: { maxAttempts, backoffSeconds: [2] },
+      concurrency: 4,
+    });
+    const patched = await call('PATCH', id, { queue: { maxDeliveries: null } });
+    expect(patched.body['queue']).toEqual(shown(null));
+    expect((await put(id, { queue })).body['queue']).toEqual(shown(3));
+  });
+
   it.each([
+    [{ maxOutstanding: 1, concurrency: 1 }, 'REQUEST.INVALID'],
     [[], 'REQUEST.INVALID'],
     [{ leaseSeconds: 0 }, 'REQUEST.INVALID'],
-    [{ maxDeliveries: 1.5 }, 'REQUEST.INVALID'],
+    [{ retry: { maxAttempts: 1.5 } }, 'REQUEST.INVALID'],
     [{ delaySeconds: '1' }, 'REQUEST.INVALID'],
     [{ ordering: 'fifo' }, 'REQUEST.INVALID'],
-    [{ maxOutstanding: 100_001 }, 'REQUEST.INVALID'],
+    [{ concurrency: 100_001 }, 'REQUEST.INVALID'],
     [{ maxPerSecond: 0 }, 'REQUEST.INVALID'],
-    [{ backoffSeconds: [null] }, 'REQUEST.INVALID'],
-    [{ backoffSeconds: [-1] }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
-    [{ backoffSeconds: [0.5] }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
-    [{ backoffSeconds: Array(33).fill(1) }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
+    [{ retry: { backoffSeconds: [null] } }, 'REQUEST.INVALID'],
+    [{ retry: { backoffSeconds: [-1] } }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
+    [{ retry: { backoffSeconds: [0.5] } }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
+    [{ retry: { backoffSeconds: Array(33).fill(1) } }, 'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID'],
     [{ visibilityTimeout: 1 }, 'REQUEST.UNKNOWN_FIELD'],
   ])('cannot be %j', async (queue, code) => {
     const rejected = { status: 400, body: { code } };

@@ -35,7 +35,7 @@ const outdated = problem(409, 'QUEUES.RECEIPT_OUTDATED');
 // What workers and operators do with a queue beyond the contract of every kind.
 describe('a queue', () => {
   it('keeps rejected and used up messages as dead letters, and a redrive resets their count', async () => {
-    const { worker, leased } = await leasedQueue(2, { maxDeliveries: 2 });
+    const { worker, leased } = await leasedQueue(2, { retry: { maxAttempts: 2 } });
     await worker.settle('reject', leased.slice(0, 1), { reason: 'No such customer.' });
     await worker.settle('nack', leased.slice(1));
     const second = await worker.lease(1);
@@ -56,7 +56,7 @@ describe('a queue', () => {
   });
 
   it('gives each delivery its own earlier progress, also after a redrive, and marks the last', async () => {
-    const { worker, leased } = await leasedQueue(2, { maxDeliveries: 2 });
+    const { worker, leased } = await leasedQueue(2, { retry: { maxAttempts: 2 } });
     expect(leased[0]).not.toHaveProperty('lastDelivery');
     await worker.settle('extend', leased.slice(0, 1), { progress: { row: 7 } });
     await worker.settle('nack', leased, { delaySeconds: 0 });
@@ -74,7 +74,10 @@ describe('a queue', () => {
   it('shows the worker and the stack of each attempt to the operator, and not to a tenant', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const tenant = uniqueName('tenant');
-    const id = await millrace().createQueue(topic, { tenant, queue: { backoffSeconds: [] } });
+    const id = await millrace().createQueue(topic, {
+      tenant,
+      queue: { retry: { backoffSeconds: [] } },
+    });
     const scopes = ['publish', 'consume', 'manage', 'read'];
     const customer = millrace().as(await millrace().createKey({ tenant, topics: [topic], scopes }));
     await publishLabels(customer, topic, 'k1');
@@ -400,7 +403,7 @@ describe('a delay that cannot be obeyed', () => {
     const refused = problem(400, 'QUEUES.DELAY_INVALID');
     for (const queue of [
       { delaySeconds: 3_601 },
-      { backoffSeconds: [1, 3_601] },
+      { retry: { backoffSeconds: [1, 3_601] } },
       { debounce: { seconds: 3_601 } },
     ]) {
       const json = { topic, kind: 'queue', queue };

@@ -135,7 +135,7 @@ describe('a tenant', () => {
     const [a, b, c, tenant] = [`${prefix}a`, `${prefix}b`, `${prefix}c`, `${prefix}d`];
     for (const id of [a, b, c, tenant]) await put(id);
     const paused = await subscribe(topic, {}, { tenant: c });
-    const dead = await subscribe(topic, { retry: { scheduleSeconds: [] } }, { tenant });
+    const dead = await subscribe(topic, { retry: { maxAttempts: 1 } }, { tenant });
     dead.respond(() => ({ status: 500 }));
     await millrace().publish(topic, 'a', { tenant });
     await dead.waitForDeadLetters(1);

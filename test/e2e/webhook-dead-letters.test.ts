@@ -14,7 +14,7 @@ const allWork: LabelScript = () => ({ status: 200 });
 // Dead letters of webhooks: listed, shown, redriven, deleted.
 describe('a dead letter of a webhook', () => {
   const subscribe = webhooksOf(millrace);
-  const once = { scheduleSeconds: [], jitter: 0 };
+  const once = { maxAttempts: 1, jitter: 0 };
   const deadLettered = async (webhook: Record<string, unknown>, ...events: readonly string[]) => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const subscription = await subscribe(topic, webhook);
@@ -25,7 +25,7 @@ describe('a dead letter of a webhook', () => {
   };
 
   it('is listed without its payload, and shown with its event', async () => {
-    const retry = { scheduleSeconds: [0, 0], jitter: 0 };
+    const retry = { maxAttempts: 3, backoffSeconds: [0, 0], jitter: 0 };
     const { subscription, published, deadLetters } = await deadLettered({ retry }, 'secret-data1');
     expect(subscription.arrived).toHaveLength(3);
     const [deadLetter] = deadLetters;
@@ -77,7 +77,7 @@ describe('a dead letter of a webhook', () => {
   });
 
   it('is redriven with all its attempts, under its message id', async () => {
-    const retry = { scheduleSeconds: [0], jitter: 0 };
+    const retry = { maxAttempts: 2, backoffSeconds: [0], jitter: 0 };
     const { subscription, published, deadLetters } = await deadLettered({ retry }, 'a1', 'b1');
     const [one] = deadLetters.filter(({ eventId }) => eventId === 'a1');
     subscription.respond((label) => ({
@@ -268,7 +268,9 @@ describe('a webhook', () => {
 
   it('can be tested with a receiver that fails, without a retry or a dead letter', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const subscription = await subscribe(topic, { retry: { scheduleSeconds: [0], jitter: 0 } });
+    const subscription = await subscribe(topic, {
+      retry: { maxAttempts: 2, backoffSeconds: [0], jitter: 0 },
+    });
     const { receiver, path } = subscription;
     receiver.respond(() => ({ status: 418, body: 'short and stout' }));
     const tested = await millrace().must<TestDelivery>('POST', `${path}/test`);

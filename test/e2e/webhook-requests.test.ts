@@ -101,7 +101,7 @@ describe('a webhook', () => {
     const tenant = 'acme';
     const key = await millrace().createKey({ scopes: ['consume', 'manage'], tenant });
     const recordHeaders = ['X-Request-Id', 'city'];
-    const webhook = { retry: { scheduleSeconds: [] } };
+    const webhook = { retry: { maxAttempts: 1 } };
     const subscription = await subscribe(topic, webhook, { recordHeaders, tenant });
     const stream = await millrace().createStream(topic, { recordHeaders: ['city'] });
     subscription.receiver.respond(() => ({ status: 500 }));
@@ -235,7 +235,11 @@ describe('a webhook with batches', () => {
   });
 
   it('signs a batch, and sends the same one again after an oversized response', async () => {
-    const hook = await subscribe(topic, { batch, secret, retry: { scheduleSeconds: [3_600] } });
+    const hook = await subscribe(topic, {
+      batch,
+      secret,
+      retry: { maxAttempts: 2, backoffSeconds: [3_600] },
+    });
     hook.receiver.respond(() => ({ status: 200, body: ' '.repeat(65_537) }));
     const published = await publishLabels(millrace(), topic, ...labels('a', 3));
     const { data } = await eventually(
@@ -262,7 +266,7 @@ describe('a webhook with batches', () => {
   });
 
   it('makes dead letters of rejected events, and redrives them together', async () => {
-    const hook = await subscribe(topic, { batch, retry: { scheduleSeconds: [] } });
+    const hook = await subscribe(topic, { batch, retry: { maxAttempts: 1 } });
     hook.receiver.respond(() => rejecting(0, 2));
     await publishLabels(millrace(), topic, 'b1', 'c1', 'd1');
     const [letter] = await hook.waitForDeadLetters(2);
@@ -287,7 +291,7 @@ describe('a webhook with batches', () => {
     const json = { text: '.'.repeat(5_000) };
     await millrace().must('POST', `/v1/topics/${own}/events?type=large`, { json });
     const requestsWith = async (limits: object, count: number) => {
-      const settings = { maxInFlight: 1, batch: { maxSeconds: 300, ...limits } };
+      const settings = { concurrency: 1, batch: { maxSeconds: 300, ...limits } };
       return (await subscribe(own, settings, { start: 'earliest' })).receiver.received(count);
     };
     const bytes = (await requestsWith({ maxEvents: 3 }, 1))[0]!.body.length;
@@ -315,7 +319,7 @@ describe('a webhook', () => {
 
   it('follows no redirect, which counts as a failed attempt', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const subscription = await subscribe(topic, { retry: { scheduleSeconds: [], jitter: 0 } });
+    const subscription = await subscribe(topic, { retry: { maxAttempts: 1, jitter: 0 } });
     const { receiver } = subscription;
     const location = `${receiver.url}/elsewhere`;
     subscription.respond(() => ({ status: 307, headers: { location } }));
@@ -328,7 +332,9 @@ describe('a webhook', () => {
 
   it('to an address without a server is retried', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const subscription = await subscribe(topic, { retry: { scheduleSeconds: [0], jitter: 0 } });
+    const subscription = await subscribe(topic, {
+      retry: { maxAttempts: 2, backoffSeconds: [0], jitter: 0 },
+    });
     await subscription.receiver.close();
     await publishLabels(millrace(), topic, 'a1');
     expect(await subscription.waitForDeadLetters(1)).toMatchObject([
@@ -411,7 +417,7 @@ describe('a key that is not text', () => {
   });
 
   it('reaches dead letters', async () => {
-    const retry = { scheduleSeconds: [] };
+    const retry = { maxAttempts: 1 };
     const hook = await subscribe(topic, { retry });
     hook.receiver.respond(() => ({ status: 400 }));
     await hook.operate('resend', { events: [{ partition: 0, offset: 0 }] });

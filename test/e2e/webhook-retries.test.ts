@@ -25,7 +25,7 @@ describe('a webhook that fails', () => {
 
   it('is retried by its schedule, with the same id and a new timestamp', async () => {
     const topic = await topicOfOne();
-    const retry = { scheduleSeconds: [0, 0, 1, 600], jitter: 0 };
+    const retry = { maxAttempts: 5, backoffSeconds: [0, 0, 1, 600], jitter: 0 };
     const subscription = await subscribe(topic, { retry });
     const { receiver } = subscription;
     subscription.respond(() => ({ status: receiver.requests.length < 4 ? 500 : 200 }));
@@ -44,7 +44,9 @@ describe('a webhook that fails', () => {
 
   it('waits for the seconds in Retry-After', async () => {
     const topic = await topicOfOne();
-    const subscription = await subscribe(topic, { retry: { scheduleSeconds: [0], jitter: 0 } });
+    const subscription = await subscribe(topic, {
+      retry: { maxAttempts: 2, backoffSeconds: [0], jitter: 0 },
+    });
     const { requests } = subscription.receiver;
     const later = { status: 503, headers: { 'retry-after': '2' } };
     subscription.respond(() => (requests.length === 1 ? later : { status: 200 }));
@@ -55,7 +57,9 @@ describe('a webhook that fails', () => {
 
   it('waits until the date in Retry-After', async () => {
     const topic = await topicOfOne();
-    const subscription = await subscribe(topic, { retry: { scheduleSeconds: [0], jitter: 0 } });
+    const subscription = await subscribe(topic, {
+      retry: { maxAttempts: 2, backoffSeconds: [0], jitter: 0 },
+    });
     const { requests } = subscription.receiver;
     let date = '';
     subscription.respond(() => {
@@ -70,7 +74,9 @@ describe('a webhook that fails', () => {
 
   it('also delays its other events if the receiver asks for a pause', async () => {
     const topic = await topicOfOne();
-    const subscription = await subscribe(topic, { retry: { scheduleSeconds: [0], jitter: 0 } });
+    const subscription = await subscribe(topic, {
+      retry: { maxAttempts: 2, backoffSeconds: [0], jitter: 0 },
+    });
     const witness = await subscribe(topic);
     const { requests } = subscription.receiver;
     const later = { status: 503, headers: { 'retry-after': '2' } };
@@ -88,7 +94,7 @@ describe('a webhook that fails', () => {
 
   it('makes only one attempt without a schedule', async () => {
     const topic = await topicOfOne();
-    const subscription = await subscribe(topic, { retry: { scheduleSeconds: [] } });
+    const subscription = await subscribe(topic, { retry: { maxAttempts: 1 } });
     const witness = await subscribe(topic);
     subscription.respond(failing('a1'));
     await publishLabels(millrace(), topic, 'a1', 'b1');
@@ -102,10 +108,12 @@ describe('a webhook that fails', () => {
 
   it('applies a changed schedule to waiting events, and makes at least one more attempt', async () => {
     const topic = await topicOfOne();
-    const subscription = await subscribe(topic, { retry: { scheduleSeconds: [3_600, 3_600] } });
-    const turnTo = (scheduleSeconds: readonly number[]) =>
+    const subscription = await subscribe(topic, {
+      retry: { maxAttempts: 3, backoffSeconds: [3_600, 3_600] },
+    });
+    const turnTo = (backoffSeconds: readonly number[]) =>
       millrace().must('PATCH', subscription.path, {
-        json: { webhook: { retry: { scheduleSeconds } } },
+        json: { webhook: { retry: { maxAttempts: backoffSeconds.length + 1, backoffSeconds } } },
       });
     subscription.respond(failing('a1'));
     await publishLabels(millrace(), topic, 'a1');
@@ -145,7 +153,7 @@ describe('a webhook whose receiver rejects everything', () => {
       const topic = await millrace().createTopic({ partitions: 2 });
       // One at a time: when the breaker opens, no other request is running. The default schedule
       // of these tests outlasts the 20 failures before, even if a single event has them all.
-      const broken = await subscribe(topic, { ordering, maxInFlight: 1, timeoutSeconds: 60 });
+      const broken = await subscribe(topic, { ordering, concurrency: 1, timeoutSeconds: 60 });
       const other = await subscribe(topic);
       broken.respond(() => ({ status: 503 }));
       const keys = Array.from('abcdefghijklmnopqrstuvwxyz');
@@ -190,7 +198,7 @@ describe('a webhook whose receiver hangs', () => {
     'delays no other, and catches up once it responds (ordering %s)',
     async (ordering) => {
       const topic = await millrace().createTopic({ partitions: 2 });
-      const slow = await subscribe(topic, { ordering, timeoutSeconds: 60, maxInFlight: 4 });
+      const slow = await subscribe(topic, { ordering, timeoutSeconds: 60, concurrency: 4 });
       const other = await subscribe(topic, { ordering });
       const gate = latch();
       slow.respond(async () => {
@@ -223,7 +231,7 @@ describe('a webhook whose receiver hangs', () => {
 
   it('counts as failed after its timeout', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const retry = { scheduleSeconds: [], jitter: 0 };
+    const retry = { maxAttempts: 1, jitter: 0 };
     const subscription = await subscribe(topic, { timeoutSeconds: 1, retry });
     subscription.respond(() => misbehave.hang());
     await publishLabels(millrace(), topic, 'a1');
@@ -249,7 +257,7 @@ describe('a webhook whose receiver hangs', () => {
   });
 });
 
-const LATER = { scheduleSeconds: [3_600], jitter: 0 };
+const LATER = { maxAttempts: 2, backoffSeconds: [3_600], jitter: 0 };
 
 /** Rejects the events of key `a`, like a receiver that has lost its secret. */
 const refusesA: LabelScript = (label) =>

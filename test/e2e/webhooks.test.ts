@@ -195,7 +195,7 @@ describe('a webhook', () => {
 
   it('with order by key continues a key after its event became a dead letter', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const retry = { scheduleSeconds: [0, 1], jitter: 0 };
+    const retry = { maxAttempts: 3, backoffSeconds: [0, 1], jitter: 0 };
     const subscription = await subscribe(topic, { ordering: 'key', retry });
     subscription.respond(failing('a1'));
     await publishLabels(millrace(), topic, ...labels('a', 3));
@@ -206,8 +206,8 @@ describe('a webhook', () => {
 
   it('with order by key sends many events of many keys in order, though some fail', async () => {
     const topic = await millrace().createTopic({ partitions: 3 });
-    const retry = { scheduleSeconds: [0, 0, 0, 0], jitter: 0 };
-    const subscription = await subscribe(topic, { ordering: 'key', retry, maxInFlight: 8 });
+    const retry = { maxAttempts: 5, backoffSeconds: [0, 0, 0, 0], jitter: 0 };
+    const subscription = await subscribe(topic, { ordering: 'key', retry, concurrency: 8 });
     const failed = new Set<string>();
     subscription.respond((label) => {
       const fails = Number(/\d+$/.exec(label)?.[0]) % 3 === 0 && !failed.has(label);
@@ -261,7 +261,7 @@ describe('a paused webhook', () => {
 
   it('stops its retry clocks', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const retry = { scheduleSeconds: [3_600], jitter: 0 };
+    const retry = { maxAttempts: 2, backoffSeconds: [3_600], jitter: 0 };
     const subscription = await subscribe(topic, { retry });
     const clock = await subscribe(topic);
     subscription.respond(failing('a1'));
@@ -270,7 +270,7 @@ describe('a paused webhook', () => {
     await subscription.shows(({ pending }) => pending.retrying === 1);
     const paused = await subscription.turn('pause');
     // Only now, or a slow machine would retry before the pause.
-    const webhook = { retry: { scheduleSeconds: [1] } };
+    const webhook = { retry: { maxAttempts: 2, backoffSeconds: [1] } };
     await millrace().must('PATCH', subscription.path, { json: { webhook } });
     // Each further attempt is a second later there.
     await clock.tried('a1', 3);
@@ -290,7 +290,7 @@ describe('a webhook', () => {
 
   it('reports its progress and its pending records', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const retry = { scheduleSeconds: [600], jitter: 0 };
+    const retry = { maxAttempts: 2, backoffSeconds: [600], jitter: 0 };
     const subscription = await subscribe(topic, { ordering: 'key', retry });
     subscription.respond(failing('a1'));
     await publishLabels(millrace(), topic, ...labels('a', 3), ...labels('b', 2));
@@ -306,7 +306,7 @@ describe('a webhook', () => {
 
   it('starts clean after it was deleted and created again with the same id', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const retry = { scheduleSeconds: [], jitter: 0 };
+    const retry = { maxAttempts: 1, jitter: 0 };
     const subscription = await subscribe(topic, { retry });
     subscription.respond(failing('a1', 'a2'));
     await publishLabels(millrace(), topic, 'a1', 'a2');

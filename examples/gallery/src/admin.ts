@@ -21,6 +21,6 @@ export class Admin {
 
   async setConcurrency(inThisProcess: number, overall: number) {
     this.workers.setConcurrency('photos', inThisProcess);
-    await this.millrace.subscriptions.update('photos', { queue: { maxOutstanding: overall } });
+    await this.millrace.subscriptions.update('photos', { queue: { concurrency: overall } });
   }
 }

@@ -5,7 +5,7 @@ import { Injectable } from '@nestjs/common';
 import { Backend } from './backend.js';
 import type { Job } from './jobs.js';
 
-const queue = { maxDeliveries: 2, resultSeconds: 600, outcomeTopic: 'photo-ends' };
+const queue = { retry: { maxAttempts: 2 }, resultSeconds: 600, outcomeTopic: 'photo-ends' };
 
 @Injectable()
 export class PhotosWorker {

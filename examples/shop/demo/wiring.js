@@ -6,7 +6,10 @@ const subscriptions = (mailUrl) => ({
   mail: {
     kind: 'webhook',
     filter: only('order.paid'),
-    webhook: { url: mailUrl, retry: { scheduleSeconds: [1, 1, 2, 2, 5, 5, 10, 10, 30, 30] } },
+    webhook: {
+      url: mailUrl,
+      retry: { maxAttempts: 11, backoffSeconds: [1, 1, 2, 2, 5, 5, 10, 10, 30, 30] },
+    },
   },
   reports: {
     kind: 'batch',

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: db416cd0ef99ded96f9c190394aacbca36236f72a6843eff1dafdb92c645dc27
+ * Source: 7814f69c991244bb05e35a94f1d0c02ea346ad7004a6e53e658d1b8452c918a9
  */
 export interface paths {
     "/livez": {
@@ -2206,7 +2206,7 @@ export interface paths {
         put?: never;
         /**
          * Return failed messages
-         * @description The messages return after `delaySeconds` or the queue's back-off. The delivery counts towards `maxDeliveries`.
+         * @description The messages return after `delaySeconds` or the queue's back-off. The delivery counts towards `retry.maxAttempts`.
          */
         post: operations["QueuesController_nack"];
         delete?: never;
@@ -2992,24 +2992,14 @@ export interface components {
             /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
             maxSeconds?: number | null;
         };
-        QueueBody: {
+        QueueRetryBody: {
             /**
-             * @description How long a worker has a message, unless it asks for another time.
-             * @default 30
-             */
-            leaseSeconds?: number | null;
-            /**
-             * @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch.
+             * @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch.
              * @default 10
              */
-            maxDeliveries?: number | null;
+            maxAttempts?: number | null;
             /**
-             * @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it.
-             * @default 0
-             */
-            delaySeconds?: number | null;
-            /**
-             * @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random.
+             * @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random.
              * @default [
              *       1,
              *       5,
@@ -3021,16 +3011,28 @@ export interface components {
              *     ]
              */
             backoffSeconds?: number[] | null;
+        };
+        QueueBody: {
+            /**
+             * @description How long a worker has a message, unless it asks for another time.
+             * @default 30
+             */
+            leaseSeconds?: number | null;
+            /**
+             * @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it.
+             * @default 0
+             */
+            delaySeconds?: number | null;
             /**
              * @default none
              * @enum {string|null}
              */
             ordering?: "none" | "key" | null;
             /**
-             * @description Messages that all workers together may have leased.
+             * @description Jobs that all workers together may run at a time.
              * @default 20000
              */
-            maxOutstanding?: number | null;
+            concurrency?: number | null;
             /**
              * @description Messages that workers receive per second. Null: no limit.
              * @default null
@@ -3062,10 +3064,16 @@ export interface components {
             perKey?: components["schemas"]["GroupLimitBody"] | null;
             /** @description Delivers only the newest event of a key, and implies order by key. It does not apply to events without a key. Null: off. */
             debounce?: components["schemas"]["DebounceBody"] | null;
+            retry?: components["schemas"]["QueueRetryBody"] | null;
         };
         RetryBody: {
             /**
-             * @description Pause before each further attempt. After the last attempt, the event is a dead letter.
+             * @description After this many failed attempts, a delivery is dead. 1: no retry.
+             * @default 10
+             */
+            maxAttempts?: number;
+            /**
+             * @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause.
              * @default [
              *       5,
              *       300,
@@ -3078,7 +3086,7 @@ export interface components {
              *       86400
              *     ]
              */
-            scheduleSeconds?: number[] | null;
+            backoffSeconds?: number[] | null;
             /**
              * @description Share of a pause that is added at random.
              * @default 0.1
@@ -3154,7 +3162,7 @@ export interface components {
              * @description The maximum number of concurrent requests. Null: Millrace finds the limit.
              * @default null
              */
-            maxInFlight?: number | null;
+            concurrency?: number | null;
             /**
              * @description The maximum number of requests per second, retries included. Null: no limit.
              * @default null
@@ -3409,7 +3417,7 @@ export interface components {
              * @description The maximum number of concurrent requests. Null: Millrace finds the limit.
              * @default null
              */
-            maxInFlight?: number | null;
+            concurrency?: number | null;
             /**
              * @description The maximum number of requests per second, retries included. Null: no limit.
              * @default null
@@ -3717,7 +3725,7 @@ export interface components {
         };
         NackBody: {
             receipts: string[];
-            /** @description For `nack`: how long the messages wait. Default: the queue's `backoffSeconds`. */
+            /** @description For `nack`: how long the messages wait. Default: the queue's `retry.backoffSeconds`. */
             delaySeconds?: number;
             /** @description For `nack`, `reject` and `unhandledSeconds`: why the messages failed. Attempts, fate and dead letters show it. */
             reason?: string;
@@ -4510,6 +4518,12 @@ export interface components {
             data: components["schemas"]["RefusalView"][];
             nextCursor: string | null;
         };
+        QueueRetryView: {
+            /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
+            maxAttempts: number | null;
+            /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+            backoffSeconds: number[];
+        };
         GroupLimitView: {
             /** @description Deliveries that run at the same time. Null: no limit. */
             concurrency: number | null;
@@ -4525,16 +4539,12 @@ export interface components {
         QueueView: {
             /** @description How long a worker has a message, unless it asks for another time. */
             leaseSeconds: number;
-            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
-            maxDeliveries: number | null;
             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
             delaySeconds: number;
-            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
-            backoffSeconds: number[];
             /** @enum {string} */
             ordering: "none" | "key";
-            /** @description Messages that all workers together may have leased. */
-            maxOutstanding: number;
+            /** @description Jobs that all workers together may run at a time. */
+            concurrency: number;
             /** @description Messages that workers receive per second. Null: no limit. */
             maxPerSecond: number | null;
             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
@@ -4545,6 +4555,7 @@ export interface components {
             shareOutcomes?: boolean;
             /** @description How long the result of an acknowledged message is kept. Null: results are not kept. */
             resultSeconds?: number | null;
+            retry: components["schemas"]["QueueRetryView"];
             /** @description Limits for each tenant. They do not apply to events without a tenant. Null: none. */
             perTenant?: components["schemas"]["GroupLimitView"] | null;
             /** @description Limits for each key of a tenant. They do not apply to events without a key. Null: none. */
@@ -4553,8 +4564,10 @@ export interface components {
             debounce?: components["schemas"]["DebounceView"] | null;
         };
         RetryView: {
-            /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
-            scheduleSeconds: number[];
+            /** @description After this many failed attempts, a delivery is dead. 1: no retry. */
+            maxAttempts: number;
+            /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. */
+            backoffSeconds: number[];
             /** @description Share of a pause that is added at random. */
             jitter: number;
         };
@@ -4609,7 +4622,7 @@ export interface components {
             /** @enum {string} */
             ordering: "none" | "key";
             /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
-            maxInFlight: number | null;
+            concurrency: number | null;
             /** @description The maximum number of requests per second, retries included. Null: no limit. */
             maxPerSecond: number | null;
             timeoutSeconds: number;
@@ -9628,14 +9641,15 @@ export interface operations {
                      *             "ordering": "key",
                      *             "timeoutSeconds": 10,
                      *             "retry": {
-                     *               "scheduleSeconds": [
+                     *               "maxAttempts": 4,
+                     *               "backoffSeconds": [
                      *                 5,
                      *                 60,
                      *                 3600
                      *               ],
                      *               "jitter": 0.1
                      *             },
-                     *             "maxInFlight": null,
+                     *             "concurrency": null,
                      *             "maxPerSecond": null,
                      *             "payload": "standard",
                      *             "traceHeaders": null,
@@ -9717,7 +9731,8 @@ export interface operations {
                  *         "ordering": "key",
                  *         "timeoutSeconds": 10,
                  *         "retry": {
-                 *           "scheduleSeconds": [
+                 *           "maxAttempts": 4,
+                 *           "backoffSeconds": [
                  *             5,
                  *             60,
                  *             3600
@@ -9755,14 +9770,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -9825,14 +9841,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -9918,14 +9935,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -10006,7 +10024,8 @@ export interface operations {
                  *         "ordering": "key",
                  *         "timeoutSeconds": 10,
                  *         "retry": {
-                 *           "scheduleSeconds": [
+                 *           "maxAttempts": 4,
+                 *           "backoffSeconds": [
                  *             5,
                  *             60,
                  *             3600
@@ -10043,14 +10062,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -10114,14 +10134,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -10258,14 +10279,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -10351,14 +10373,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -10444,14 +10467,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -10537,14 +10561,15 @@ export interface operations {
                      *         "ordering": "key",
                      *         "timeoutSeconds": 10,
                      *         "retry": {
-                     *           "scheduleSeconds": [
+                     *           "maxAttempts": 4,
+                     *           "backoffSeconds": [
                      *             5,
                      *             60,
                      *             3600
                      *           ],
                      *           "jitter": 0.1
                      *         },
-                     *         "maxInFlight": null,
+                     *         "concurrency": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
                      *         "traceHeaders": null,
@@ -10797,7 +10822,7 @@ export interface operations {
                             /** @description This subscription, or another of its kind. Its limit keeps their topic in one process. */
                             subscription: string;
                             /** @enum {string} */
-                            setting: "perTenant" | "perKey" | "maxInFlight" | "maxOutstanding";
+                            setting: "perTenant" | "perKey" | "concurrency" | "maxInFlight" | "maxOutstanding";
                         };
                         undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */
@@ -10837,7 +10862,7 @@ export interface operations {
                             /** @description This subscription, or another of its kind. Its limit keeps their topic in one process. */
                             subscription: string;
                             /** @enum {string} */
-                            setting: "perTenant" | "perKey" | "maxInFlight" | "maxOutstanding";
+                            setting: "perTenant" | "perKey" | "concurrency" | "maxInFlight" | "maxOutstanding";
                         };
                         partitions?: {
                             /** @description Only for a webhook with `topics`. */
@@ -16817,7 +16842,7 @@ export interface operations {
                             /** @description This subscription, or another of its kind. Its limit keeps their topic in one process. */
                             subscription: string;
                             /** @enum {string} */
-                            setting: "perTenant" | "perKey" | "maxInFlight" | "maxOutstanding";
+                            setting: "perTenant" | "perKey" | "concurrency" | "maxInFlight" | "maxOutstanding";
                         };
                         undelivered: components["schemas"]["UndeliveredView"];
                         /** @description Records that their schema could not decode. Repeats count again. Absent if there are none. */

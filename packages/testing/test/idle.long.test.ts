@@ -20,7 +20,7 @@ const definitions: Definitions = {
     jobs: {
       ...only('job'),
       kind: 'queue',
-      queue: { backoffSeconds: [3600], maxDeliveries: 3, deadLetterTopic: 'dead' },
+      queue: { retry: { backoffSeconds: [3600], maxAttempts: 3 }, deadLetterTopic: 'dead' },
     },
     lake: {
       ...only('row'),
@@ -36,7 +36,7 @@ const definitions: Definitions = {
         ordering: 'key',
         perTenant: { concurrency: 1 },
         headers: { 'x-team': 'shop' },
-        retry: { scheduleSeconds: [3600] },
+        retry: { maxAttempts: 2, backoffSeconds: [3600] },
       },
     },
   },

@@ -10,8 +10,14 @@ export const limitSettings = [
 ] as const;
 export type LimitSetting = (typeof limitSettings)[number];
 
-/** The limits that only a process with all partitions can keep. Only 0.1.0 reports `maxInFlight`. */
-export const oneOwnerSettings = ['perTenant', 'perKey', 'maxInFlight', 'maxOutstanding'] as const;
+/** The limits that only a process with all partitions can keep. Only 0.2.0 and older report the last two. */
+export const oneOwnerSettings = [
+  'perTenant',
+  'perKey',
+  'concurrency',
+  'maxInFlight',
+  'maxOutstanding',
+] as const;
 
 const limitedGroupSchema = s.object({
   limit: s.choice(limitSettings),

@@ -3,7 +3,7 @@ import * as s from '#common/json/schema.js';
 import { TOPIC_NAME } from './catalog.contracts.js';
 import { flowFields } from './flow-settings.js';
 
-/** The default of `maxOutstanding`. */
+/** The default of `concurrency`. */
 export const DEFAULT_OUTSTANDING = 20_000;
 
 /** `key`: only one message of each key is out at a time, in the order of the topic. */
@@ -15,10 +15,10 @@ const SEVEN_DAYS = 604_800;
 /** Limits of a queue's settings and its workers' requests, the same for REST and Kafka. */
 export const queueLimits = {
   leaseSeconds: { minimum: 1, maximum: TWELVE_HOURS },
-  maxDeliveries: { minimum: 1, maximum: 1_000 },
+  maxAttempts: { minimum: 1, maximum: 1_000 },
   delaySeconds: { minimum: 0, maximum: SEVEN_DAYS },
   backoffEntries: { minimum: 0, maximum: 32 },
-  maxOutstanding: { minimum: 1, maximum: 100_000 },
+  concurrency: { minimum: 1, maximum: 100_000 },
   maxPerSecond: { minimum: 0.01, maximum: 10_000 },
   resultSeconds: { minimum: 1, maximum: SEVEN_DAYS },
   messages: { minimum: 1, maximum: 1_000 },
@@ -33,7 +33,26 @@ export const queueLimits = {
 /** What a worker gets if it asks for nothing else. */
 export const receiveDefaults = { max: 1, waitSeconds: 1 } as const;
 
-/** A queue's plain settings. With the defaults, a message outlasts an outage of about 19 minutes. */
+/** When failed attempts are repeated. With the defaults, a job outlasts an outage of about 19 minutes. */
+export const queueRetrySchema = s.named('QueueRetryView', {
+  maxAttempts: s.defaulted(
+    s.nullable(
+      s.integer(queueLimits.maxAttempts),
+      'After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch.',
+    ),
+    10,
+  ),
+  backoffSeconds: s.defaulted(
+    s.array(s.integer(queueLimits.delaySeconds), {
+      maxItems: queueLimits.backoffEntries.maximum,
+      description:
+        'The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random.',
+    }),
+    [1, 5, 15, 30, 60, 120, 300],
+  ),
+});
+
+/** A queue's plain settings. */
 export const queueFields = {
   leaseSeconds: s.defaulted(
     s.integer({
@@ -41,13 +60,6 @@ export const queueFields = {
       description: 'How long a worker has a message, unless it asks for another time.',
     }),
     30,
-  ),
-  maxDeliveries: s.defaulted(
-    s.nullable(
-      s.integer(queueLimits.maxDeliveries),
-      'After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch.',
-    ),
-    10,
   ),
   delaySeconds: s.defaulted(
     s.integer({
@@ -57,19 +69,11 @@ export const queueFields = {
     }),
     0,
   ),
-  backoffSeconds: s.defaulted(
-    s.array(s.integer(queueLimits.delaySeconds), {
-      maxItems: queueLimits.backoffEntries.maximum,
-      description:
-        'The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random.',
-    }),
-    [1, 5, 15, 30, 60, 120, 300],
-  ),
   ordering: s.defaulted(s.choice(queueOrderings), 'none'),
-  maxOutstanding: s.defaulted(
+  concurrency: s.defaulted(
     s.integer({
-      ...queueLimits.maxOutstanding,
-      description: 'Messages that all workers together may have leased.',
+      ...queueLimits.concurrency,
+      description: 'Jobs that all workers together may run at a time.',
     }),
     DEFAULT_OUTSTANDING,
   ),
@@ -109,14 +113,28 @@ export const queueFields = {
   ),
 };
 
-/** The settings of a queue. An older state record lacks the optional ones, which means off. */
-export const queueSettingsSchema = s.named('QueueView', {
+/** The settings of a queue. An older one lacks the optional ones, which means off. */
+export const queueViewSchema = s.named('QueueView', {
   ...queueFields,
+  retry: queueRetrySchema,
   resultSeconds: s.optional(queueFields.resultSeconds),
   outcomeTopic: s.optional(queueFields.outcomeTopic),
   shareOutcomes: s.optional(queueFields.shareOutcomes),
   ...flowFields,
 });
+export type QueueView = s.Infer<typeof queueViewSchema>;
+
+const { retry, concurrency, ...sameInStorage } = queueViewSchema.properties;
+
+/** The names of 0.2.0 for `retry` and `concurrency`. */
+export const formerQueueFields = {
+  maxDeliveries: retry.properties.maxAttempts,
+  backoffSeconds: retry.properties.backoffSeconds,
+  maxOutstanding: concurrency,
+};
+
+/** A queue's settings in rows, state records and replies, which keep their names (ADR 314). */
+export const queueSettingsSchema = s.named('QueueView', { ...sameInStorage, ...formerQueueFields });
 export type QueueSettings = s.Infer<typeof queueSettingsSchema>;
 
 /**

@@ -249,7 +249,7 @@ export const settleFields = {
   ),
   delaySeconds: optionalInteger(
     queueLimits.delaySeconds,
-    "For `nack`: how long the messages wait. Default: the queue's `backoffSeconds`.",
+    "For `nack`: how long the messages wait. Default: the queue's `retry.backoffSeconds`.",
   ),
   leaseSeconds: optionalInteger(
     queueLimits.leaseSeconds,

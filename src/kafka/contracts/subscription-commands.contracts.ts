@@ -10,15 +10,12 @@ import {
 } from './request-schemas.js';
 import * as sample from './samples.js';
 import {
-  definitionExample,
-  definitionSchema,
-  MAX_NAME,
-  patchSchema,
-  searchChoices,
-  searchTexts,
-  subscriptionExample,
-  subscriptionSchema,
-} from './subscription-shapes.js';
+  commandDefinitionSchema,
+  commandPatchSchema,
+  replyExample,
+  subscriptionReplySchema,
+} from './subscription-command-shapes.js';
+import { definitionExample, MAX_NAME, searchChoices, searchTexts } from './subscription-shapes.js';
 import type { SubscriptionStatus } from './subscriptions.contracts.js';
 
 const base = { owner: 'subscriptions', scopes: ['manage'] } as const;
@@ -80,15 +77,15 @@ export const createSubscription = defineChange({
   ...base,
   name: 'subscriptions.subscription.create.v1',
   description: 'Creates a subscription. Without `id`, Millrace generates one.',
-  schema: s.closed({ subscription: definitionSchema, dryRun }),
+  schema: s.closed({ subscription: commandDefinitionSchema, dryRun }),
   checkedSchema: s.closed({ subscription: s.anyObject(), dryRun }),
   exactNumbers: true,
-  replySchema: subscriptionSchema,
+  replySchema: subscriptionReplySchema,
   twin: ['POST /v1/subscriptions'],
   errors: [...definitionErrors, ...creationErrors, 'AUTH.ID_FORBIDDEN', 'SUBSCRIPTIONS.ID_TAKEN'],
   example: {
     request: { subscription: { id: 'mail', ...definitionExample } },
-    reply: subscriptionExample,
+    reply: replyExample,
   },
 });
 
@@ -97,28 +94,28 @@ export const putSubscription = defineChange({
   name: 'subscriptions.subscription.put.v1',
   description:
     'Creates or replaces a subscription. It never moves a position, rotates a secret or ends a pause.',
-  schema: s.closed({ id, subscription: definitionSchema, dryRun, ifMatch }),
+  schema: s.closed({ id, subscription: commandDefinitionSchema, dryRun, ifMatch }),
   checkedSchema: s.closed({ id, subscription: s.anyObject(), dryRun, ifMatch }),
   exactNumbers: true,
-  replySchema: subscriptionSchema,
+  replySchema: subscriptionReplySchema,
   twin: ['PUT /v1/subscriptions/{id}'],
   errors: [...definitionErrors, ...creationErrors, ...changeErrors],
-  example: { request: { id: 'mail', subscription: definitionExample }, reply: subscriptionExample },
+  example: { request: { id: 'mail', subscription: definitionExample }, reply: replyExample },
 });
 
 export const updateSubscription = defineChange({
   ...base,
   name: 'subscriptions.subscription.update.v1',
   description: 'Applies a JSON merge patch to a subscription. Omitted fields keep their values.',
-  schema: s.closed({ id, patch: patchSchema, dryRun, ifMatch }),
+  schema: s.closed({ id, patch: commandPatchSchema, dryRun, ifMatch }),
   checkedSchema: s.closed({ id, patch: s.anyObject(), dryRun, ifMatch }),
   exactNumbers: true,
-  replySchema: subscriptionSchema,
+  replySchema: subscriptionReplySchema,
   twin: ['PATCH /v1/subscriptions/{id}'],
   errors: [...definitionErrors, ...changeErrors, 'AUTH.TOPIC_FORBIDDEN'],
   example: {
     request: { id: 'mail', patch: { webhook: { timeoutSeconds: 10 } } },
-    reply: subscriptionExample,
+    reply: replyExample,
   },
 });
 
@@ -127,10 +124,10 @@ export const getSubscription = defineQuery({
   name: 'subscriptions.subscription.get.v1',
   description: "Returns a subscription's definition, status and health, without its secrets.",
   schema: s.closed({ id }),
-  replySchema: subscriptionSchema,
+  replySchema: subscriptionReplySchema,
   twin: ['GET /v1/subscriptions/{id}'],
   errors: subscriptionErrors,
-  example: { request: { id: 'mail' }, reply: subscriptionExample },
+  example: { request: { id: 'mail' }, reply: replyExample },
 });
 
 const search = (name: keyof typeof searchTexts) => s.optional(urlText(searchTexts[name], MAX_NAME));
@@ -147,10 +144,10 @@ export const listSubscriptions = defineQuery({
     tenant: search('tenant'),
     ...searchChoices,
   }),
-  replySchema: s.page(subscriptionSchema),
+  replySchema: s.page(subscriptionReplySchema),
   twin: ['GET /v1/subscriptions'],
   errors: ['REQUEST.CURSOR_INVALID'],
-  example: { request: { topic: 'orders' }, reply: sample.page(subscriptionExample) },
+  example: { request: { topic: 'orders' }, reply: sample.page(replyExample) },
 });
 
 const transition = (verb: string, description: string, status: SubscriptionStatus) =>
@@ -159,10 +156,10 @@ const transition = (verb: string, description: string, status: SubscriptionStatu
     name: `subscriptions.subscription.${verb}.v1`,
     description,
     schema: s.closed({ id }),
-    replySchema: subscriptionSchema,
+    replySchema: subscriptionReplySchema,
     twin: [`POST /v1/subscriptions/{id}/${verb}`],
     errors: [...subscriptionErrors, 'SUBSCRIPTIONS.TRANSITION_REFUSED'],
-    example: { request: { id: 'mail' }, reply: { ...subscriptionExample, status } },
+    example: { request: { id: 'mail' }, reply: { ...replyExample, status } },
   });
 
 export const pauseSubscription = transition('pause', 'Pauses a subscription.', 'paused');

@@ -4,7 +4,7 @@ import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from '.
 import { filterSchema, startSchema } from './event-shapes.js';
 import { flowInputFields, flowOf } from './flow-settings.js';
 import { healthSchema, healthStates } from './health.contracts.js';
-import { queueFields, queueSettingsSchema } from './queue-settings.js';
+import { queueFields, queueRetrySchema, queueViewSchema } from './queue-settings.js';
 import * as sample from './samples.js';
 import { optionFields, optionInputFields } from './subscription-options.js';
 import { MAX_TOPICS } from './subscription-topics.js';
@@ -15,7 +15,7 @@ import {
   webhookDefinitionSchema,
   webhookFields,
   webhookInputFields,
-  webhookRetrySchema,
+  webhookRetryInputFields,
 } from './webhook-settings.js';
 
 /** The maximum length of the name of a topic or a tenant. */
@@ -48,25 +48,33 @@ export const commonFields = {
   ),
 };
 
-const group = <Of extends s.Fields>(fields: Of, description?: string) =>
+/** A group of settings in a request; null: the defaults. */
+export const group = <Of extends s.Fields>(fields: Of, description?: string) =>
   s.optional(s.nullable(s.closed(fields), description));
 
+/** The fields of `queue` in a request. */
+export const queueRequestFields = {
+  ...s.settings(queueFields),
+  ...flowInputFields,
+  retry: group(s.settings(queueRetrySchema.properties)),
+};
+
+/** The fields of `webhook` in a request. */
+export const webhookRequestFields = {
+  url: s.optional(s.string({ format: 'uri', description: 'Required, except in a patch.' })),
+  ...s.settings(webhookFields),
+  ...flowInputFields,
+  retry: group(webhookRetryInputFields),
+  batch: group(s.settings(webhookBatchSchema.properties), 'Null: one by one.'),
+  headers: s.optional(webhookInputFields.headers),
+  oauth2: group(s.settings(oauth2Schema.properties), 'Null: no bearer token.'),
+  clientCertificate: group(s.settings(clientCertificateSchema.properties), 'Null: none.'),
+  secret: s.optional(webhookInputFields.secret),
+};
+
 const kindFields = {
-  queue: group({ ...s.settings(queueFields), ...flowInputFields }, 'For kind `queue`.'),
-  webhook: group(
-    {
-      url: s.optional(s.string({ format: 'uri', description: 'Required, except in a patch.' })),
-      ...s.settings(webhookFields),
-      ...flowInputFields,
-      retry: group(s.settings(webhookRetrySchema.properties)),
-      batch: group(s.settings(webhookBatchSchema.properties), 'Null: one by one.'),
-      headers: s.optional(webhookInputFields.headers),
-      oauth2: group(s.settings(oauth2Schema.properties), 'Null: no bearer token.'),
-      clientCertificate: group(s.settings(clientCertificateSchema.properties), 'Null: none.'),
-      secret: s.optional(webhookInputFields.secret),
-    },
-    'For kind `webhook`.',
-  ),
+  queue: group(queueRequestFields, 'For kind `queue`.'),
+  webhook: group(webhookRequestFields, 'For kind `webhook`.'),
   batch: group(
     {
       ...s.settings(batchFields),
@@ -140,7 +148,7 @@ export const subscriptionSchema = s.named('SubscriptionView', {
   start: s.annotated<unknown>(startSchema, 'As requested.'),
   startOffsets: s.record(s.integer(), 'The start as offsets by partition.'),
   recordHeaders: s.array(s.string(), 'Kafka headers that events are delivered with.'),
-  queue: s.nullable(queueSettingsSchema, 'Only for kind `queue`.'),
+  queue: s.nullable(queueViewSchema, 'Only for kind `queue`.'),
   webhook: s.nullable(webhookDefinitionSchema, 'Only for kind `webhook`.'),
   batch: s.nullable(batchViewSchema, 'Only for kind `batch`.'),
   status: s.choice(subscriptionStatuses),
@@ -157,7 +165,7 @@ const webhook = {
   url: 'https://mail.example/hooks/orders',
   ordering: 'key',
   timeoutSeconds: 10,
-  retry: { scheduleSeconds: [5, 60, 3600], jitter: 0.1 },
+  retry: { maxAttempts: 4, backoffSeconds: [5, 60, 3600], jitter: 0.1 },
 } as const;
 
 /** For the examples of routes and commands. */

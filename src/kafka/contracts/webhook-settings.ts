@@ -21,22 +21,29 @@ export const HIDDEN_VALUE = '[hidden]';
 
 /** Limits of a webhook's settings, the same for REST and Kafka. */
 export const webhookLimits = {
-  maxInFlight: { minimum: 1, maximum: 256 },
+  concurrency: { minimum: 1, maximum: 256 },
   maxPerSecond: { minimum: 0.01, maximum: 10_000 },
   timeoutSeconds: { minimum: 1, maximum: 60 },
-  scheduleEntries: { minimum: 0, maximum: 32 },
-  scheduleSeconds: { minimum: 0, maximum: 604_800 },
+  maxAttempts: { minimum: 1, maximum: 33 },
+  backoffEntries: { minimum: 0, maximum: 32 },
+  backoffSeconds: { minimum: 0, maximum: 604_800 },
   jitter: { minimum: 0, maximum: 1 },
 } as const;
 
-/** When failed attempts are repeated. */
+/** When failed attempts are repeated. The defaults are the schedule that Standard Webhooks proposes. */
 export const webhookRetrySchema = s.named('RetryView', {
-  // The default is the schedule that Standard Webhooks proposes.
-  scheduleSeconds: s.defaulted(
-    s.array(s.integer(webhookLimits.scheduleSeconds), {
-      maxItems: webhookLimits.scheduleEntries.maximum,
+  maxAttempts: s.defaulted(
+    s.integer({
+      ...webhookLimits.maxAttempts,
+      description: 'After this many failed attempts, a delivery is dead. 1: no retry.',
+    }),
+    10,
+  ),
+  backoffSeconds: s.defaulted(
+    s.array(s.integer(webhookLimits.backoffSeconds), {
+      maxItems: webhookLimits.backoffEntries.maximum,
       description:
-        'Pause before each further attempt. After the last attempt, the event is a dead letter.',
+        'The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause.',
     }),
     [5, 300, 1_800, 7_200, 18_000, 36_000, 50_400, 72_000, 86_400],
   ),
@@ -83,9 +90,9 @@ export type WebhookBatch = s.Infer<typeof webhookBatchSchema>;
 /** The plain values among a webhook's settings. */
 export const webhookFields = {
   ordering: s.defaulted(s.choice(webhookOrderings), 'none'),
-  maxInFlight: s.defaulted(
+  concurrency: s.defaulted(
     s.nullable(
-      s.integer(webhookLimits.maxInFlight),
+      s.integer(webhookLimits.concurrency),
       'The maximum number of concurrent requests. Null: Millrace finds the limit.',
     ),
     null,
@@ -108,12 +115,32 @@ export const webhookFields = {
   ),
 };
 
-/** The settings that responses show as they are stored. */
-export const openWebhookFields = {
+/** The settings that are no secret. */
+const openWebhookFields = {
   ...webhookFields,
   ...flowFields,
   retry: webhookRetrySchema,
   batch: s.nullable(webhookBatchSchema, 'Null: one by one.'),
+};
+
+/** `retry` in a request. `maxAttempts` refuses null, which in a queue means "no limit". */
+export const webhookRetryInputFields = {
+  ...s.settings(webhookRetrySchema.properties),
+  maxAttempts: s.optional(webhookRetrySchema.properties.maxAttempts),
+};
+
+const { retry, concurrency, ...sameInStorage } = openWebhookFields;
+
+/** The names of 0.2.0 for `retry` and `concurrency`. */
+export const formerWebhookFields = {
+  maxInFlight: concurrency,
+  retry: s.named('RetryView', {
+    scheduleSeconds: s.annotated(
+      retry.properties.backoffSeconds,
+      'One pause before each further attempt. After the last attempt, the delivery is dead.',
+    ),
+    jitter: retry.properties.jitter,
+  }),
 };
 
 /** A signing secret, encrypted with the installation's encryption key for the subscription's uid. */
@@ -122,10 +149,14 @@ const secretSchema = s.object({
   expiresAt: s.nullable(s.time('Set: a former secret, which also signs until then.')),
 });
 
-/** The delivery settings of a webhook subscription. */
+/** A webhook's settings in rows and state records, which keep their names (ADR 314). */
 export const webhookSettingsSchema = s.object({
   url: storedUrlSchema,
-  ...openWebhookFields,
+  ...sameInStorage,
+  ...formerWebhookFields,
+  backoffSeconds: s.optional(
+    s.array(s.integer(), 'As requested, if that differs from `retry.scheduleSeconds`.'),
+  ),
   encryptedHeaders: s.nullable(
     s.string(),
     'Extra request headers as a JSON object, encrypted like the secrets; null: none.',

@@ -25,7 +25,7 @@ export function describeAuditLog(millrace: () => MillraceClient): void {
     it("records a webhook's life, without its secrets, dry runs and repeats", async () => {
       const { client, entries } = await actor();
       const topic = await millrace().createTopic({ partitions: 1 });
-      const webhook = { url: 'http://127.0.0.1:9/?token=hush', retry: { scheduleSeconds: [] } };
+      const webhook = { url: 'http://127.0.0.1:9/?token=hush', retry: { maxAttempts: 1 } };
       const id = await client.createWebhook(topic, webhook, { tenant: 'acme' });
       const path = `/v1/subscriptions/${id}`;
       await client.must('GET', `${path}/secret`);

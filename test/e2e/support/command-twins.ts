@@ -11,7 +11,12 @@ import {
   putSubscription,
   updateSubscription,
 } from '#kafka/contracts/subscription-commands.contracts.js';
-import { definitionSchema, patchSchema } from '#kafka/contracts/subscription-shapes.js';
+import {
+  definitionSchema,
+  patchSchema,
+  type SubscriptionView,
+} from '#kafka/contracts/subscription-shapes.js';
+import { withSchedule } from '#modules/subscriptions/domain/webhook/stored-names.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import type { ForeignProgram } from '../../support/foreign-program.js';
 import { untilMatches } from '../../support/until-passes.js';
@@ -46,7 +51,7 @@ export function describeCommandTwins(
 
     it('reaches the receiver and REST, but no reply, table or topic', async () => {
       const [token, topic] = [uniqueName('T0ken'), await millrace().createTopic({ partitions: 1 })];
-      const hook = await subscribe(topic, { retry: { scheduleSeconds: [] } });
+      const hook = await subscribe(topic, { retry: { maxAttempts: 1 } });
       const { id, path, receiver } = hook;
       const target = `/services/${token}?sig=${token}`;
       const webhook = { url: receiver.url + target };
@@ -104,7 +109,9 @@ export function describeCommandTwins(
       ];
       for (const [contract, request] of commands) {
         const reply = await send(contract, request);
-        expect(reply).toEqual({ value: { ...(await read(`subscriptions/${id}`)), ...anyHealth } });
+        const twin = (await read(`subscriptions/${id}`)) as SubscriptionView;
+        const formerNames = { webhook: withSchedule(twin.webhook!) };
+        expect(reply).toEqual({ value: { ...twin, ...formerNames, ...anyHealth } });
         expect(JSON.stringify(reply)).not.toMatch(/hunter2|whsec_|encrypted/);
       }
       await send(updateSubscription, { id, patch: { name: 'rehearsed' }, dryRun: true });
@@ -139,7 +146,7 @@ export function describeCommandTwins(
         create({ start: 'soon' }),
         create(JSON.parse('{"filter":{"__proto__":{}}}') as object),
         create({ kind: 'queue', queue: { leaseSeconds: 0 } }),
-        create({ kind: 'queue', queue: { backoffSeconds: [0.5] } }),
+        create({ kind: 'queue', queue: { retry: { backoffSeconds: [0.5] } } }),
         create({ kind: 'webhook', webhook: { url, retry: { jiter: 0 } } }),
         create({ kind: 'webhook', webhook: { url: 'ftp://x' } }),
         create({ kind: 'batch', batch: { maxEvents: 0, files: { url: 'ftp://x' } } }),

@@ -240,7 +240,7 @@ export function describePortal(millrace: () => MillraceClient): void {
     it('shows deliveries, resends one, and recovers those that failed since a time', async () => {
       const tenant = uniqueName('cus');
       const { call } = await openPortal(millrace(), tenant);
-      const hook = await subscribe(group, { retry: { scheduleSeconds: [] } }, { tenant });
+      const hook = await subscribe(group, { retry: { maxAttempts: 1 } }, { tenant });
       const path = `endpoints/${hook.id}`;
       hook.respond(() => ({ status: 500, body: 'not today' }));
       await publish(tenant, 'early1');
@@ -330,7 +330,11 @@ export function describePortal(millrace: () => MillraceClient): void {
     it('resends an event that waits for its retry', async () => {
       const tenant = uniqueName('cus');
       const { call } = await openPortal(millrace(), tenant);
-      const hook = await subscribe(group, { retry: { scheduleSeconds: [86_400] } }, { tenant });
+      const hook = await subscribe(
+        group,
+        { retry: { maxAttempts: 2, backoffSeconds: [86_400] } },
+        { tenant },
+      );
       hook.respond(failing('waits1'));
       await publish(tenant, 'waits1');
       await eventually(

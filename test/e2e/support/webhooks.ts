@@ -127,7 +127,7 @@ export function webhooksOf(millrace: () => MillraceClient) {
     more: Readonly<Record<string, unknown>> = {},
   ): Promise<WebhookSubscription> => {
     const receiver = await Receiver.listen();
-    const retry = { scheduleSeconds: Array.from({ length: 30 }, () => 1), jitter: 0 };
+    const retry = { maxAttempts: 31, backoffSeconds: [1], jitter: 0 };
     const settings = { url: `${receiver.url}/hook`, retry, ...webhook };
     const id = await millrace().createWebhook(topic, settings, more);
     const subscription = new WebhookSubscription(millrace(), id, receiver);

@@ -366,7 +366,7 @@ describe('a queue', () => {
     await owner.publish(queue, 'a');
     await owner.receive(queue, 1, { leaseSeconds: 3_600 });
     await owner.publish(queue, 'b', { partitionkey: 'other' });
-    const why = { reason: 'too-many-leased', message: expect.stringContaining('maxOutstanding') };
+    const why = { reason: 'too-many-leased', message: expect.stringContaining('concurrency') };
     const { body } = await eventually(
       () => other.ask(queue, 'receive', { waitSeconds: 1 }),
       (response) => response.body['status'] === 'stalled',

@@ -71,7 +71,7 @@ describe('concurrent patches', () => {
     const patches = [
       { raw: true },
       { name: 'Mail' },
-      { queue: { maxDeliveries: null } },
+      { queue: { retry: { maxAttempts: null } } },
       { queue: { leaseSeconds: 5 } },
     ];
     await Promise.all(patches.map((patch) => call('PATCH', id, patch)));

@@ -100,12 +100,12 @@ describe('a dry run', () => {
     ['PATCH', '/failing', 'failing'],
   ])('of %s %s returns the result, and stores nothing', async (method, path, id) => {
     const before = await stored();
-    const json = definition({ id, tenant: 'acme', webhook: { ...webhook, maxInFlight: 3 } });
+    const json = definition({ id, tenant: 'acme', webhook: { ...webhook, concurrency: 3 } });
     const { status, headers, body } = await app.client.call(method, `${LIST}${path}?dryRun=true`, {
       json,
     });
     expect([status, headers.get('etag')]).toEqual([200, null]);
-    expect(body).toMatchObject({ id, webhook: { maxInFlight: 3, timeoutSeconds: 15 } });
+    expect(body).toMatchObject({ id, webhook: { concurrency: 3, timeoutSeconds: 15 } });
     expect(JSON.stringify(body)).not.toMatch(/whsec_|secret/i);
     expect(await stored()).toEqual(before);
   });

@@ -123,12 +123,13 @@ describe('the definition of a webhook', () => {
     expect(webhook).toEqual({
       url,
       ordering: 'none',
-      maxInFlight: null,
+      concurrency: null,
       maxPerSecond: null,
       batch: null,
       timeoutSeconds: 15,
       retry: {
-        scheduleSeconds: [5, 300, 1800, 7200, 18000, 36000, 50400, 72000, 86400],
+        maxAttempts: 10,
+        backoffSeconds: [5, 300, 1800, 7200, 18000, 36000, 50400, 72000, 86400],
         jitter: 0.1,
       },
       payload: 'standard',
@@ -149,10 +150,10 @@ describe('the definition of a webhook', () => {
     const said = {
       url: 'http://93.184.216.34:8080/a?b=c',
       ordering: 'key',
-      maxInFlight: 256,
+      concurrency: 256,
       maxPerSecond: 0.01,
       timeoutSeconds: 1,
-      retry: { scheduleSeconds: [], jitter: 1 },
+      retry: { maxAttempts: 1, backoffSeconds: [], jitter: 1 },
       payload: 'cloudevents-structured',
       batch: null,
       headers: { 'x-a': 'b' },
@@ -167,14 +168,14 @@ describe('the definition of a webhook', () => {
   });
 
   it('has the limit of requests that was set, until a patch makes it automatic', async () => {
-    const { id, webhook } = await created({ maxInFlight: 16 });
-    expect(webhook['maxInFlight']).toBe(16);
+    const { id, webhook } = await created({ concurrency: 16 });
+    expect(webhook['concurrency']).toBe(16);
     const kept = await call('PATCH', id, { webhook: { timeoutSeconds: 30 } });
-    expect(kept.body['webhook']).toMatchObject({ maxInFlight: 16 });
-    const automatic = await call('PATCH', id, { webhook: { maxInFlight: null } });
-    expect(automatic.body['webhook']).toMatchObject({ maxInFlight: null, timeoutSeconds: 30 });
+    expect(kept.body['webhook']).toMatchObject({ concurrency: 16 });
+    const automatic = await call('PATCH', id, { webhook: { concurrency: null } });
+    expect(automatic.body['webhook']).toMatchObject({ concurrency: null, timeoutSeconds: 30 });
     expect((await call('GET', id)).body['webhook']).toEqual(automatic.body['webhook']);
-    const again = await call('PATCH', id, { webhook: { maxInFlight: null } });
+    const again = await call('PATCH', id, { webhook: { concurrency: null } });
     expect(again.headers.get('etag')).toBe(automatic.headers.get('etag'));
   });
 
@@ -206,10 +207,10 @@ describe('the definition of a webhook', () => {
     expect([made.status, repeated.status, withoutSecret.status]).toEqual([201, 200, 200]);
     for (const { headers } of [repeated, withoutSecret])
       expect(headers.get('etag')).toBe(made.headers.get('etag'));
-    const changed = await call('PUT', id, { ...definition, webhook: { url, maxInFlight: 2 } });
+    const changed = await call('PUT', id, { ...definition, webhook: { url, concurrency: 2 } });
     expect(changed.body['webhook']).toMatchObject({
       ordering: 'none',
-      maxInFlight: 2,
+      concurrency: 2,
       headers: {},
     });
     expect(changed.headers.get('etag')).not.toBe(made.headers.get('etag'));
@@ -220,12 +221,12 @@ describe('the definition of a webhook', () => {
   it('publishes no event if a repeated request changes nothing', async () => {
     const { id } = await created();
     const updates = `${app.bed.prefix}${subscriptionUpdated.name}`;
-    await call('PATCH', id, { webhook: { maxInFlight: 1 } });
+    await call('PATCH', id, { webhook: { concurrency: 1 } });
     const published = await kafka.count(updates);
-    await call('PUT', id, { topic, kind: 'webhook', webhook: { url, maxInFlight: 1 } });
+    await call('PUT', id, { topic, kind: 'webhook', webhook: { url, concurrency: 1 } });
     await call('PATCH', id, { webhook: { url, headers: {} } });
     expect(await kafka.count(updates)).toBe(published);
-    await call('PATCH', id, { webhook: { maxInFlight: 2 } });
+    await call('PATCH', id, { webhook: { concurrency: 2 } });
     expect(await kafka.count(updates)).toBe(published + 1);
   });
 
@@ -240,13 +241,13 @@ describe('the definition of a webhook', () => {
 
   it('is patched by merging, down to single headers', async () => {
     const { id, webhook } = await created({
-      maxInFlight: 3,
-      retry: { scheduleSeconds: [1, 2], jitter: 0 },
+      concurrency: 3,
+      retry: { maxAttempts: 3, backoffSeconds: [1, 2], jitter: 0 },
       headers: { 'x-a': '1', 'x-b': '2' },
     });
     const patch = {
       timeoutSeconds: 30,
-      maxInFlight: null,
+      concurrency: null,
       retry: { jitter: 0.5 },
       headers: { 'X-A': null, 'x-c': '3' },
     };
@@ -254,8 +255,8 @@ describe('the definition of a webhook', () => {
     expect(patched.body['webhook']).toEqual({
       ...webhook,
       timeoutSeconds: 30,
-      maxInFlight: null,
-      retry: { scheduleSeconds: [1, 2], jitter: 0.5 },
+      concurrency: null,
+      retry: { maxAttempts: 3, backoffSeconds: [1, 2], jitter: 0.5 },
       headers: { 'x-b': '[hidden]', 'x-c': '[hidden]' },
     });
     expect(await storedHeaders(id)).toEqual({ 'x-b': '2', 'x-c': '3' });
@@ -266,7 +267,7 @@ describe('the definition of a webhook', () => {
     [{ webhook: { url: null } }, 'REQUEST.INVALID'],
     [{ webhook: { url: 'https://127.0.0.1/' } }, 'WEBHOOKS.ADDRESS_FORBIDDEN'],
     [{ webhook: { headers: { host: 'x' } } }, 'SUBSCRIPTIONS.WEBHOOK_HEADERS_INVALID'],
-    [{ webhook: { maxInFlight: 0 } }, 'REQUEST.INVALID'],
+    [{ webhook: { concurrency: 0 } }, 'REQUEST.INVALID'],
     [{ webhook: { colour: 'blue' } }, 'REQUEST.UNKNOWN_FIELD'],
   ])('does not change if a patch is %j', async (patch, code) => {
     const { id, webhook } = await created();
@@ -279,8 +280,8 @@ describe('the definition of a webhook', () => {
     const { id } = await created();
     const before = (await call('GET', id)).headers.get('etag')!;
     const filter = { exact: { type: 'paid' } };
-    const patched = await call('PATCH', id, { filter, webhook: { maxInFlight: 1 } });
-    expect(patched.body).toMatchObject({ filter, webhook: { maxInFlight: 1 } });
+    const patched = await call('PATCH', id, { filter, webhook: { concurrency: 1 } });
+    expect(patched.body).toMatchObject({ filter, webhook: { concurrency: 1 } });
     expect(patched.headers.get('etag')).toBe(before.replace('-1"', '-2"'));
   });
 });

@@ -61,7 +61,7 @@ async function webhookOn(topic: string, settings: object = {}, more = {}) {
 describe('with a collector', () => {
   it("each attempt is a span of the publisher's trace, and the receiver's parent", async () => {
     const topic = await millrace.createTopic({ partitions: 1 });
-    const retry = { scheduleSeconds: [0] };
+    const retry = { maxAttempts: 2, backoffSeconds: [0] };
     const requests = await webhookOn(topic, { retry, headers: { authorization: 'hush' } });
     let attempts = 0;
     endpoint.respond(() => (attempts++ === 0 ? { status: 500, body: 'hush' } : { status: 204 }));
@@ -98,7 +98,7 @@ describe('with a collector', () => {
 
   it("workers and readers run in the event's trace, beside receive and settle", async () => {
     const topic = await millrace.createTopic({ partitions: 1 });
-    const queue = await millrace.createQueue(topic, { queue: { backoffSeconds: [0] } });
+    const queue = await millrace.createQueue(topic, { queue: { retry: { backoffSeconds: [0] } } });
     const stream = await millrace.createStream(topic);
     const { traceId, within } = newTrace();
     await within(() => millrace.publish(topic, 'traced'));

@@ -338,14 +338,6 @@ export const fileSchema: object = {
                 "minimum": 1,
                 "maximum": 43200
               },
-              "maxDeliveries": {
-                "type": [
-                  "integer",
-                  "null"
-                ],
-                "minimum": 1,
-                "maximum": 1000
-              },
               "delaySeconds": {
                 "type": [
                   "integer",
@@ -353,18 +345,6 @@ export const fileSchema: object = {
                 ],
                 "minimum": 0,
                 "maximum": 604800
-              },
-              "backoffSeconds": {
-                "type": [
-                  "array",
-                  "null"
-                ],
-                "items": {
-                  "type": "integer",
-                  "minimum": 0,
-                  "maximum": 604800
-                },
-                "maxItems": 32
               },
               "ordering": {
                 "type": [
@@ -377,7 +357,7 @@ export const fileSchema: object = {
                   null
                 ]
               },
-              "maxOutstanding": {
+              "concurrency": {
                 "type": [
                   "integer",
                   "null"
@@ -495,6 +475,66 @@ export const fileSchema: object = {
                     "maximum": 604800
                   }
                 }
+              },
+              "retry": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "maxAttempts": {
+                    "type": [
+                      "integer",
+                      "null"
+                    ],
+                    "minimum": 1,
+                    "maximum": 1000
+                  },
+                  "backoffSeconds": {
+                    "type": [
+                      "array",
+                      "null"
+                    ],
+                    "items": {
+                      "type": "integer",
+                      "minimum": 0,
+                      "maximum": 604800
+                    },
+                    "maxItems": 32
+                  }
+                }
+              },
+              "maxDeliveries": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 1000,
+                "deprecated": true
+              },
+              "backoffSeconds": {
+                "type": [
+                  "array",
+                  "null"
+                ],
+                "items": {
+                  "type": "integer",
+                  "minimum": 0,
+                  "maximum": 604800
+                },
+                "maxItems": 32,
+                "deprecated": true
+              },
+              "maxOutstanding": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 100000,
+                "deprecated": true
               }
             }
           },
@@ -520,7 +560,7 @@ export const fileSchema: object = {
                   null
                 ]
               },
-              "maxInFlight": {
+              "concurrency": {
                 "type": [
                   "integer",
                   "null"
@@ -644,7 +684,12 @@ export const fileSchema: object = {
                 ],
                 "additionalProperties": false,
                 "properties": {
-                  "scheduleSeconds": {
+                  "maxAttempts": {
+                    "type": "integer",
+                    "minimum": 1,
+                    "maximum": 33
+                  },
+                  "backoffSeconds": {
                     "type": [
                       "array",
                       "null"
@@ -663,6 +708,19 @@ export const fileSchema: object = {
                     ],
                     "minimum": 0,
                     "maximum": 1
+                  },
+                  "scheduleSeconds": {
+                    "type": [
+                      "array",
+                      "null"
+                    ],
+                    "items": {
+                      "type": "integer",
+                      "minimum": 0,
+                      "maximum": 604800
+                    },
+                    "maxItems": 32,
+                    "deprecated": true
                   }
                 }
               },
@@ -810,6 +868,15 @@ export const fileSchema: object = {
               },
               "secret": {
                 "type": "string"
+              },
+              "maxInFlight": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 256,
+                "deprecated": true
               }
             }
           },

@@ -234,7 +234,7 @@ describe('the plan', () => {
   it('refuses a queue that waits longer than its new topic keeps events', () => {
     const file = {
       topics: { orders: { retentionSeconds: 60 } },
-      subscriptions: { jobs: { ...jobs, queue: { backoffSeconds: [90] } } },
+      subscriptions: { jobs: { ...jobs, queue: { retry: { backoffSeconds: [90] } } } },
     };
     const rehearsals = { jobs: { code: 'CATALOG.TOPIC_NOT_FOUND' } };
     expect(planned(file, { topics: [], rehearsals }).refused).toContain('for 90 s');

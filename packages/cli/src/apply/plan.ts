@@ -275,7 +275,11 @@ function planSubscription(
           allTenants: body.allTenants ?? false,
           raw: body.raw ?? false,
           transform: body.transform ?? null,
-          queue: present.queue && { ...present.queue, ...body.queue },
+          queue: present.queue && {
+            ...present.queue,
+            ...body.queue,
+            retry: { ...present.queue.retry, ...body.queue?.retry },
+          },
           webhook: present.webhook && {
             ...present.webhook,
             debounce: body.webhook?.debounce ?? null,

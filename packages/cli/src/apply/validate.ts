@@ -31,7 +31,8 @@ function faultOf(error: ErrorObject): Fault {
   switch (keyword) {
     case 'additionalProperties': {
       const [field, known] = [params['additionalProperty'], parentSchema!['properties']];
-      return fault(`has no field "${field}". Use ${Object.keys(known).join(', ')}`, field);
+      const names = Object.keys(known).filter((name) => !known[name].deprecated);
+      return fault(`has no field "${field}". Use ${names.join(', ')}`, field);
     }
     case 'required':
       return fault(`needs the field "${params['missingProperty']}"`);

@@ -111,7 +111,7 @@ export const RETRY_REQUESTED = 'CLIENT.RETRY_REQUESTED';
 
 /**
  * A handler throws this to get its message again after a pause of its own choice, instead of the
- * queue's backoff. The delivery counts towards `maxDeliveries`.
+ * queue's backoff. The delivery counts towards `retry.maxAttempts`.
  */
 export class RetryMessage extends MillraceError {
   readonly delaySeconds: number;

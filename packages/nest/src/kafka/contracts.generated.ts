@@ -363,7 +363,7 @@ export interface components {
                         /** @description This subscription, or another of its kind. Its limit keeps their topic in one process. */
                         readonly subscription: string;
                         /** @enum {string} */
-                        readonly setting: "perTenant" | "perKey" | "maxInFlight" | "maxOutstanding";
+                        readonly setting: "perTenant" | "perKey" | "concurrency" | "maxInFlight" | "maxOutstanding";
                     };
                     /** UndeliveredView */
                     readonly undelivered: {
@@ -523,7 +523,7 @@ export interface components {
                         /** @description Why the worker cannot send the value. */
                         readonly error?: string;
                     }[];
-                    /** @description For `nack`: how long the messages wait. Default: the queue's `backoffSeconds`. */
+                    /** @description For `nack`: how long the messages wait. Default: the queue's `retry.backoffSeconds`. */
                     readonly delaySeconds?: number;
                     /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
                     readonly leaseSeconds?: number;
@@ -818,16 +818,12 @@ export interface components {
                         readonly queue?: {
                             /** @description How long a worker has a message, unless it asks for another time. */
                             readonly leaseSeconds?: number | null;
-                            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
-                            readonly maxDeliveries?: number | null;
                             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
-                            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
-                            readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that all workers together may have leased. */
-                            readonly maxOutstanding?: number | null;
+                            /** @description Jobs that all workers together may run at a time. */
+                            readonly concurrency?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
@@ -859,6 +855,27 @@ export interface components {
                                 /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
                                 readonly maxSeconds?: number | null;
                             } | null;
+                            readonly retry?: {
+                                /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
+                                readonly maxAttempts?: number | null;
+                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                                readonly backoffSeconds?: readonly number[] | null;
+                            } | null;
+                            /**
+                             * @deprecated
+                             * @description Use `retry.maxAttempts`.
+                             */
+                            readonly maxDeliveries?: number | null;
+                            /**
+                             * @deprecated
+                             * @description Use `retry.backoffSeconds`.
+                             */
+                            readonly backoffSeconds?: readonly number[] | null;
+                            /**
+                             * @deprecated
+                             * @description Use `concurrency`.
+                             */
+                            readonly maxOutstanding?: number | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
@@ -870,7 +887,7 @@ export interface components {
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
                             /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
-                            readonly maxInFlight?: number | null;
+                            readonly concurrency?: number | null;
                             /** @description The maximum number of requests per second, retries included. Null: no limit. */
                             readonly maxPerSecond?: number | null;
                             readonly timeoutSeconds?: number | null;
@@ -900,10 +917,17 @@ export interface components {
                                 readonly maxSeconds?: number | null;
                             } | null;
                             readonly retry?: {
-                                /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
-                                readonly scheduleSeconds?: readonly number[] | null;
+                                /** @description After this many failed attempts, a delivery is dead. 1: no retry. */
+                                readonly maxAttempts?: number;
+                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. */
+                                readonly backoffSeconds?: readonly number[] | null;
                                 /** @description Share of a pause that is added at random. */
                                 readonly jitter?: number | null;
+                                /**
+                                 * @deprecated
+                                 * @description Use `maxAttempts` and `backoffSeconds`.
+                                 */
+                                readonly scheduleSeconds?: readonly number[] | null;
                             } | null;
                             /** @description Null: one by one. */
                             readonly batch?: {
@@ -963,6 +987,11 @@ export interface components {
                              * @example whsec_…
                              */
                             readonly secret?: string;
+                            /**
+                             * @deprecated
+                             * @description Use `concurrency`.
+                             */
+                            readonly maxInFlight?: number | null;
                         } | null;
                         /** @description For kind `batch`. */
                         readonly batch?: {
@@ -1066,16 +1095,10 @@ export interface components {
                     readonly queue: {
                         /** @description How long a worker has a message, unless it asks for another time. */
                         readonly leaseSeconds: number;
-                        /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
-                        readonly maxDeliveries: number | null;
                         /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                         readonly delaySeconds: number;
-                        /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
-                        readonly backoffSeconds: readonly number[];
                         /** @enum {string} */
                         readonly ordering: "none" | "key";
-                        /** @description Messages that all workers together may have leased. */
-                        readonly maxOutstanding: number;
                         /** @description Messages that workers receive per second. Null: no limit. */
                         readonly maxPerSecond: number | null;
                         /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
@@ -1116,6 +1139,12 @@ export interface components {
                             /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
                             readonly maxSeconds: number;
                         } | null;
+                        /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
+                        readonly maxDeliveries: number | null;
+                        /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                        readonly backoffSeconds: readonly number[];
+                        /** @description Jobs that all workers together may run at a time. */
+                        readonly maxOutstanding: number;
                     } | null;
                     /**
                      * WebhookView
@@ -1125,8 +1154,6 @@ export interface components {
                         readonly url: string;
                         /** @enum {string} */
                         readonly ordering: "none" | "key";
-                        /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
-                        readonly maxInFlight: number | null;
                         /** @description The maximum number of requests per second, retries included. Null: no limit. */
                         readonly maxPerSecond: number | null;
                         readonly timeoutSeconds: number;
@@ -1166,7 +1193,7 @@ export interface components {
                         } | null;
                         /** RetryView */
                         readonly retry: {
-                            /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
+                            /** @description One pause before each further attempt. After the last attempt, the delivery is dead. */
                             readonly scheduleSeconds: readonly number[];
                             /** @description Share of a pause that is added at random. */
                             readonly jitter: number;
@@ -1233,6 +1260,8 @@ export interface components {
                             /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
                             readonly key: string;
                         } | null;
+                        /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
+                        readonly maxInFlight: number | null;
                     } | null;
                     /**
                      * BatchView
@@ -1437,16 +1466,10 @@ export interface components {
                         readonly queue: {
                             /** @description How long a worker has a message, unless it asks for another time. */
                             readonly leaseSeconds: number;
-                            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
-                            readonly maxDeliveries: number | null;
                             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds: number;
-                            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
-                            readonly backoffSeconds: readonly number[];
                             /** @enum {string} */
                             readonly ordering: "none" | "key";
-                            /** @description Messages that all workers together may have leased. */
-                            readonly maxOutstanding: number;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
@@ -1487,6 +1510,12 @@ export interface components {
                                 /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
                                 readonly maxSeconds: number;
                             } | null;
+                            /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
+                            readonly maxDeliveries: number | null;
+                            /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                            readonly backoffSeconds: readonly number[];
+                            /** @description Jobs that all workers together may run at a time. */
+                            readonly maxOutstanding: number;
                         } | null;
                         /**
                          * WebhookView
@@ -1496,8 +1525,6 @@ export interface components {
                             readonly url: string;
                             /** @enum {string} */
                             readonly ordering: "none" | "key";
-                            /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
-                            readonly maxInFlight: number | null;
                             /** @description The maximum number of requests per second, retries included. Null: no limit. */
                             readonly maxPerSecond: number | null;
                             readonly timeoutSeconds: number;
@@ -1537,7 +1564,7 @@ export interface components {
                             } | null;
                             /** RetryView */
                             readonly retry: {
-                                /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
+                                /** @description One pause before each further attempt. After the last attempt, the delivery is dead. */
                                 readonly scheduleSeconds: readonly number[];
                                 /** @description Share of a pause that is added at random. */
                                 readonly jitter: number;
@@ -1604,6 +1631,8 @@ export interface components {
                                 /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
                                 readonly key: string;
                             } | null;
+                            /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
+                            readonly maxInFlight: number | null;
                         } | null;
                         /**
                          * BatchView
@@ -1774,16 +1803,12 @@ export interface components {
                         readonly queue?: {
                             /** @description How long a worker has a message, unless it asks for another time. */
                             readonly leaseSeconds?: number | null;
-                            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
-                            readonly maxDeliveries?: number | null;
                             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
-                            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
-                            readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that all workers together may have leased. */
-                            readonly maxOutstanding?: number | null;
+                            /** @description Jobs that all workers together may run at a time. */
+                            readonly concurrency?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
@@ -1815,6 +1840,27 @@ export interface components {
                                 /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
                                 readonly maxSeconds?: number | null;
                             } | null;
+                            readonly retry?: {
+                                /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
+                                readonly maxAttempts?: number | null;
+                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                                readonly backoffSeconds?: readonly number[] | null;
+                            } | null;
+                            /**
+                             * @deprecated
+                             * @description Use `retry.maxAttempts`.
+                             */
+                            readonly maxDeliveries?: number | null;
+                            /**
+                             * @deprecated
+                             * @description Use `retry.backoffSeconds`.
+                             */
+                            readonly backoffSeconds?: readonly number[] | null;
+                            /**
+                             * @deprecated
+                             * @description Use `concurrency`.
+                             */
+                            readonly maxOutstanding?: number | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
@@ -1826,7 +1872,7 @@ export interface components {
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
                             /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
-                            readonly maxInFlight?: number | null;
+                            readonly concurrency?: number | null;
                             /** @description The maximum number of requests per second, retries included. Null: no limit. */
                             readonly maxPerSecond?: number | null;
                             readonly timeoutSeconds?: number | null;
@@ -1856,10 +1902,17 @@ export interface components {
                                 readonly maxSeconds?: number | null;
                             } | null;
                             readonly retry?: {
-                                /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
-                                readonly scheduleSeconds?: readonly number[] | null;
+                                /** @description After this many failed attempts, a delivery is dead. 1: no retry. */
+                                readonly maxAttempts?: number;
+                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. */
+                                readonly backoffSeconds?: readonly number[] | null;
                                 /** @description Share of a pause that is added at random. */
                                 readonly jitter?: number | null;
+                                /**
+                                 * @deprecated
+                                 * @description Use `maxAttempts` and `backoffSeconds`.
+                                 */
+                                readonly scheduleSeconds?: readonly number[] | null;
                             } | null;
                             /** @description Null: one by one. */
                             readonly batch?: {
@@ -1919,6 +1972,11 @@ export interface components {
                              * @example whsec_…
                              */
                             readonly secret?: string;
+                            /**
+                             * @deprecated
+                             * @description Use `concurrency`.
+                             */
+                            readonly maxInFlight?: number | null;
                         } | null;
                         /** @description For kind `batch`. */
                         readonly batch?: {
@@ -2054,16 +2112,12 @@ export interface components {
                         readonly queue?: {
                             /** @description How long a worker has a message, unless it asks for another time. */
                             readonly leaseSeconds?: number | null;
-                            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
-                            readonly maxDeliveries?: number | null;
                             /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
                             readonly delaySeconds?: number | null;
-                            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
-                            readonly backoffSeconds?: readonly number[] | null;
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
-                            /** @description Messages that all workers together may have leased. */
-                            readonly maxOutstanding?: number | null;
+                            /** @description Jobs that all workers together may run at a time. */
+                            readonly concurrency?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
                             /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
@@ -2095,6 +2149,27 @@ export interface components {
                                 /** @description The longest wait of a key that is never quiet. Default: ten times `seconds`. */
                                 readonly maxSeconds?: number | null;
                             } | null;
+                            readonly retry?: {
+                                /** @description After this many failed attempts, a job is dead. 1: no retry. Null: no limit, also in a patch. */
+                                readonly maxAttempts?: number | null;
+                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. Millrace adds up to a fifth at random. */
+                                readonly backoffSeconds?: readonly number[] | null;
+                            } | null;
+                            /**
+                             * @deprecated
+                             * @description Use `retry.maxAttempts`.
+                             */
+                            readonly maxDeliveries?: number | null;
+                            /**
+                             * @deprecated
+                             * @description Use `retry.backoffSeconds`.
+                             */
+                            readonly backoffSeconds?: readonly number[] | null;
+                            /**
+                             * @deprecated
+                             * @description Use `concurrency`.
+                             */
+                            readonly maxOutstanding?: number | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
@@ -2106,7 +2181,7 @@ export interface components {
                             /** @enum {string|null} */
                             readonly ordering?: "none" | "key" | null;
                             /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
-                            readonly maxInFlight?: number | null;
+                            readonly concurrency?: number | null;
                             /** @description The maximum number of requests per second, retries included. Null: no limit. */
                             readonly maxPerSecond?: number | null;
                             readonly timeoutSeconds?: number | null;
@@ -2136,10 +2211,17 @@ export interface components {
                                 readonly maxSeconds?: number | null;
                             } | null;
                             readonly retry?: {
-                                /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
-                                readonly scheduleSeconds?: readonly number[] | null;
+                                /** @description After this many failed attempts, a delivery is dead. 1: no retry. */
+                                readonly maxAttempts?: number;
+                                /** @description The pause after the first, second, … failed attempt. The last one repeats. Empty: no pause. */
+                                readonly backoffSeconds?: readonly number[] | null;
                                 /** @description Share of a pause that is added at random. */
                                 readonly jitter?: number | null;
+                                /**
+                                 * @deprecated
+                                 * @description Use `maxAttempts` and `backoffSeconds`.
+                                 */
+                                readonly scheduleSeconds?: readonly number[] | null;
                             } | null;
                             /** @description Null: one by one. */
                             readonly batch?: {
@@ -2199,6 +2281,11 @@ export interface components {
                              * @example whsec_…
                              */
                             readonly secret?: string;
+                            /**
+                             * @deprecated
+                             * @description Use `concurrency`.
+                             */
+                            readonly maxInFlight?: number | null;
                         } | null;
                         /** @description For kind `batch`. */
                         readonly batch?: {

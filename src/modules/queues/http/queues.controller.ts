@@ -116,7 +116,7 @@ export class QueuesController {
   @Explain({
     summary: 'Return failed messages',
     description:
-      "The messages return after `delaySeconds` or the queue's back-off. The delivery counts towards `maxDeliveries`.",
+      "The messages return after `delaySeconds` or the queue's back-off. The delivery counts towards `retry.maxAttempts`.",
     request: { receipts, delaySeconds: 60, reason: 'The bank does not respond.' },
     response,
   })

@@ -112,7 +112,7 @@ export function redrivePolicyIn(text: string): RedrivePolicy {
       throw refuse(`Redrive policy does not contain mandatory attribute: ${name}.`);
   const deadLetterTargetArn = String(policy['deadLetterTargetArn']);
   if (!nameInArn(deadLetterTargetArn)) throw refuse('Invalid value for deadLetterTargetArn.');
-  const count = between(1, queueLimits.maxDeliveries.maximum)(String(policy['maxReceiveCount']));
+  const count = between(1, queueLimits.maxAttempts.maximum)(String(policy['maxReceiveCount']));
   if (count === undefined) throw refuse('maxReceiveCount must be from 1 to 1000.');
   return { deadLetterTargetArn, maxReceiveCount: Number(count) };
 }
@@ -151,7 +151,7 @@ export function targetProblem(source: RedriveSource, target: Queue): string | un
 export const newQueueSettings = (isFifo: boolean): Partial<QueueSettings> => ({
   maxDeliveries: null,
   backoffSeconds: [],
-  maxOutstanding: queueLimits.maxOutstanding.maximum,
+  maxOutstanding: queueLimits.concurrency.maximum,
   ordering: isFifo ? 'key' : 'none',
 });
 

@@ -2,7 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { delayProblem } from '#common/events/delay.js';
 import * as s from '#common/json/schema.js';
-import { queueFields, queueLimits, type QueueSettings } from '#kafka/contracts/queue-settings.js';
+import {
+  queueFields,
+  queueLimits,
+  queueRetrySchema,
+  type QueueSettings,
+  type QueueView,
+} from '#kafka/contracts/queue-settings.js';
 import type { SubscriptionInput } from '#kafka/contracts/subscription-shapes.js';
 import { flowSettingsOf, type KindAndSettings } from '#kafka/contracts/subscriptions.contracts.js';
 import { designFlow } from './flow-definition.js';
@@ -13,14 +19,22 @@ import { QueueBackoffInvalid, QueueDelayInvalid } from './subscription.errors.js
 export const queueDefaults: QueueSettings = designQueue(null);
 
 /**
- * Completes a definition with the defaults. `maxDeliveries: null` stays, and means no limit.
+ * Completes a definition with the defaults, in the stored form. `maxAttempts: null` means no limit.
  * @throws QueueBackoffInvalid, FlowControlInvalid
  */
 export function designQueue(input: SubscriptionInput['queue']): QueueSettings {
-  const settings = s.withDefaults(queueFields, input);
+  const { concurrency, ...plain } = s.withDefaults(queueFields, input);
+  const { maxAttempts, backoffSeconds } = s.withDefaults(queueRetrySchema.properties, input?.retry);
   const { backoffEntries, delaySeconds } = queueLimits;
-  requirePauses(settings.backoffSeconds, backoffEntries.maximum, delaySeconds, QueueBackoffInvalid);
-  return { ...settings, ...designFlow(input ?? {}) };
+  requirePauses(backoffSeconds, backoffEntries.maximum, delaySeconds, QueueBackoffInvalid);
+  const renamed = { maxDeliveries: maxAttempts, backoffSeconds, maxOutstanding: concurrency };
+  return { ...plain, ...renamed, ...designFlow(input ?? {}) };
+}
+
+/** Stored settings as callers read and write them. */
+export function showQueue(settings: QueueSettings): QueueView {
+  const { maxDeliveries: maxAttempts, backoffSeconds, maxOutstanding, ...plain } = settings;
+  return { ...plain, retry: { maxAttempts, backoffSeconds }, concurrency: maxOutstanding };
 }
 
 /**
@@ -49,5 +63,5 @@ export function requireWithinRetention(
   const isKnown = [before, queueDefaults].some((each) =>
     isDeepStrictEqual(backoffSeconds, each.backoffSeconds),
   );
-  if (!isKnown) check('A pause of `backoffSeconds`', Math.max(0, ...backoffSeconds));
+  if (!isKnown) check('A pause of `retry.backoffSeconds`', Math.max(0, ...backoffSeconds));
 }

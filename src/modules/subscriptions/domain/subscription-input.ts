@@ -52,9 +52,10 @@ function patchQueue(
   present: SubscriptionView['queue'],
   patch: NonNullable<SubscriptionPatch['queue']>,
 ): object {
-  // `mergePatch` removes `maxDeliveries: null`, which would bring the default limit back.
-  const { maxDeliveries = present?.maxDeliveries } = patch;
-  return { ...(mergePatch(present, patch) as object), maxDeliveries };
+  const merged = mergePatch(present, patch) as typeof patch;
+  // `mergePatch` removes `maxAttempts: null`, which would bring the default limit back.
+  if (patch.retry?.maxAttempts !== null) return merged;
+  return { ...merged, retry: { ...merged.retry, maxAttempts: null } };
 }
 
 /** @throws UnknownKind */

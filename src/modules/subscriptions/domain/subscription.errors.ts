@@ -121,7 +121,7 @@ export class QueueBackoffInvalid extends errorClass(
   'invalid',
 ) {
   constructor(rule: string) {
-    super(`\`backoffSeconds\` ${rule}.`);
+    super(`\`retry.backoffSeconds\` ${rule}.`);
   }
 }
 

@@ -9,7 +9,7 @@ import {
   flowInputFields,
   groupLimitSchema,
 } from '#kafka/contracts/flow-settings.js';
-import { queueFields } from '#kafka/contracts/queue-settings.js';
+import { queueFields, queueRetrySchema } from '#kafka/contracts/queue-settings.js';
 import {
   clientCertificateSchema,
   credentialFields,
@@ -23,9 +23,21 @@ import {
 } from '#kafka/contracts/webhook-settings.js';
 import { FilesBody } from '#shared/subscriptions/file-settings/http/files.dto.js';
 
-/** When failed attempts are repeated. The domain checks the schedule. */
+/** When a webhook repeats failed attempts. The domain checks the pauses. */
 export class RetryBody extends settingsBodyOf(webhookRetrySchema.properties, {
-  scheduleSeconds: s.array(s.number()),
+  maxAttempts: OptionalField(
+    s.annotated(webhookRetrySchema.properties.maxAttempts, {
+      default: s.defaultsOf(webhookRetrySchema.properties).maxAttempts,
+    }),
+  ),
+  backoffSeconds: s.array(s.number()),
+}) {
+  declare readonly maxAttempts?: number;
+}
+
+/** When a queue repeats failed attempts. The domain checks the pauses. */
+export class QueueRetryBody extends settingsBodyOf(queueRetrySchema.properties, {
+  backoffSeconds: s.array(s.number()),
 }) {}
 
 /** The first of these limits closes a batch. The domain checks their ranges. */
@@ -92,11 +104,11 @@ export class WebhookPatchBody extends WebhookOptions {
   readonly url?: string;
 }
 
-/** The field `queue` of a subscription; null: the default. The domain checks the pauses. */
-export class QueueBody extends settingsBodyOf(
-  { ...queueFields, ...flowInputFields },
-  { ...flowBodies, backoffSeconds: s.array(s.number()) },
-) {}
+/** The field `queue` of a subscription; null: the default. */
+export class QueueBody extends settingsBodyOf({ ...queueFields, ...flowInputFields }, flowBodies) {
+  @OptionalObject(QueueRetryBody)
+  readonly retry?: QueueRetryBody | null;
+}
 
 /** The domain checks the ranges, because that error has a code of its own. */
 const checked = { maxEvents: s.integer(), maxBytes: s.integer(), maxSeconds: s.integer() };

@@ -16,7 +16,7 @@ import {
   resumeSubscription,
   updateSubscription,
 } from '#kafka/contracts/subscription-commands.contracts.js';
-import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
+import type { SubscriptionReply } from '#kafka/contracts/subscription-command-shapes.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -51,7 +51,7 @@ export class SubscriptionCommandsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload('subscription', validationPipe()) body: CreateSubscriptionBody,
     @Payload() { dryRun = false }: RequestOf<typeof createSubscription>,
-  ): Promise<SubscriptionView> {
+  ): Promise<SubscriptionReply> {
     return this.views.showInReply(await this.creating.execute(principal, body.id, body, dryRun));
   }
 
@@ -62,7 +62,7 @@ export class SubscriptionCommandsHandlers {
     @Payload('id', new EntityIdPipe()) id: string,
     @Payload('subscription', validationPipe()) body: PutSubscriptionBody,
     @Payload() { dryRun = false, ifMatch }: RequestOf<typeof putSubscription>,
-  ): Promise<SubscriptionView> {
+  ): Promise<SubscriptionReply> {
     const result = await this.changing.put(principal, id, body, { ifMatch, dryRun });
     return this.views.showInReply(result.subscription);
   }
@@ -73,7 +73,7 @@ export class SubscriptionCommandsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload('patch', validationPipe()) body: PatchSubscriptionBody,
     @Payload() { id, dryRun = false, ifMatch }: RequestOf<typeof updateSubscription>,
-  ): Promise<SubscriptionView> {
+  ): Promise<SubscriptionReply> {
     return this.views.showInReply(
       await this.changing.patch(principal, id, body, { ifMatch, dryRun }),
     );
@@ -84,7 +84,7 @@ export class SubscriptionCommandsHandlers {
   async get(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
-  ): Promise<SubscriptionView> {
+  ): Promise<SubscriptionReply> {
     return this.views.showInReply(await this.subscriptions.get(principal, id));
   }
 
@@ -93,7 +93,7 @@ export class SubscriptionCommandsHandlers {
   async list(
     @CurrentPrincipal() principal: Principal,
     @Payload() query: RequestOf<typeof listSubscriptions>,
-  ): Promise<Page<SubscriptionView>> {
+  ): Promise<Page<SubscriptionReply>> {
     const page = await this.subscriptions.list(principal, { limit: DEFAULT_PAGE_LIMIT, ...query });
     const shown = mapPage(page, (subscription) => this.views.showInReply(subscription));
     return fitPage(shown, MAX_REPLY_BYTES, ({ id }) => [id]);
@@ -104,7 +104,7 @@ export class SubscriptionCommandsHandlers {
   async pause(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
-  ): Promise<SubscriptionView> {
+  ): Promise<SubscriptionReply> {
     return this.views.showInReply(await this.changeStatus.pause(principal, id));
   }
 
@@ -113,7 +113,7 @@ export class SubscriptionCommandsHandlers {
   async resume(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
-  ): Promise<SubscriptionView> {
+  ): Promise<SubscriptionReply> {
     return this.views.showInReply(await this.changeStatus.resume(principal, id));
   }
 
@@ -122,7 +122,7 @@ export class SubscriptionCommandsHandlers {
   async enable(
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
-  ): Promise<SubscriptionView> {
+  ): Promise<SubscriptionReply> {
     return this.views.showInReply(await this.changeStatus.enable(principal, id));
   }
 

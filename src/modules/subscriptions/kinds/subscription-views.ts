@@ -1,16 +1,19 @@
 import { Injectable } from '@nestjs/common';
 
 import * as s from '#common/json/schema.js';
+import type { SubscriptionReply } from '#kafka/contracts/subscription-command-shapes.js';
 import { subscriptionSchema, type SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
 import { subscribedTopics } from '#kafka/contracts/subscription-topics.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 import { showBatch } from '../domain/batch-definition.js';
+import { showQueue } from '../domain/queue-definition.js';
 import {
   currentFilter,
   optionsOf,
   requestedTopics,
   type Subscription,
 } from '../domain/subscription.js';
+import { withSchedule } from '../domain/webhook/stored-names.js';
 import { hideUrls } from '../domain/webhook/webhook-secrets.js';
 import { WebhookDefinitions } from './webhook-definitions.js';
 
@@ -28,7 +31,7 @@ export class SubscriptionViews {
       ...optionsOf(subscription),
       topics: requestedTopics(subscription),
       currentTopics: subscription.topics && subscribedTopics(subscription),
-      queue: kind === 'queue' ? settings : null,
+      queue: kind === 'queue' ? showQueue(settings) : null,
       webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
       batch: kind === 'batch' ? showBatch(settings) : null,
       filter: currentFilter(subscription),
@@ -41,8 +44,12 @@ export class SubscriptionViews {
   }
 
   /** Like `show`, for a reply to a command. Kafka stores that, so it also hides a webhook's URLs. */
-  showInReply(subscription: Subscription): SubscriptionView {
+  showInReply(subscription: Subscription): SubscriptionReply {
     const view = this.show(subscription);
-    return { ...view, webhook: view.webhook && hideUrls(view.webhook) };
+    return {
+      ...view,
+      queue: subscription.kind === 'queue' ? subscription.settings : null,
+      webhook: view.webhook && withSchedule(hideUrls(view.webhook)),
+    };
   }
 }

@@ -10,7 +10,7 @@ describe("a webhook's stored settings", () => {
 
   it('return the definition that they were made of', () => {
     for (const limit of [null, 1, 16, 256]) {
-      const limits = { maxInFlight: limit, maxPerSecond: limit };
+      const limits = { concurrency: limit, maxPerSecond: limit };
       const definition = designWebhook({ url: 'https://example.com/hook', ...limits });
       expect(encryption.definitionOf('uid', encryption.encrypt('uid', definition, []))).toEqual(
         definition,

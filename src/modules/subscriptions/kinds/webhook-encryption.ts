@@ -9,6 +9,7 @@ import {
 } from '#kafka/contracts/webhook-credentials.js';
 import { HIDDEN_VALUE, withUrls, type WebhookSettings } from '#kafka/contracts/webhook-settings.js';
 import type { SigningSecret } from '../domain/webhook/signing-secrets.js';
+import { fromStored, toStored } from '../domain/webhook/stored-names.js';
 import type { WebhookDefinition } from '../domain/webhook/webhook-definition.js';
 
 function definitionOf(
@@ -18,7 +19,7 @@ function definitionOf(
   const { encryptedHeaders, secrets: _, ...open } = settings;
   const headers = encryptedHeaders === null ? '{}' : decrypt(encryptedHeaders);
   return {
-    ...open,
+    ...fromStored(open),
     url: decryptUrl(settings.url, decrypt),
     headers: JSON.parse(headers) as WebhookDefinition['headers'],
     ...decryptCredentials(settings, decrypt),
@@ -41,7 +42,7 @@ export class WebhookEncryption {
   ): WebhookSettings {
     const named = Object.keys(headers).length > 0;
     return this.encryptUrls(uid, {
-      ...open,
+      ...toStored(open),
       encryptedHeaders: named ? this.cipher.encrypt(JSON.stringify(headers), uid) : null,
       ...(oauth2 && { oauth2: this.encryptClient(uid, oauth2) }),
       ...(clientCertificate && { clientCertificate: this.encryptKey(uid, clientCertificate) }),

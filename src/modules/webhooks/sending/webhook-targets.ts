@@ -61,7 +61,7 @@ const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
     from: webhook.maxInFlight ?? FIRST_IN_FLIGHT,
     // Hundreds of batches at once would take too much memory.
     to:
-      webhook.maxInFlight ?? (webhook.batch ? FIRST_IN_FLIGHT : webhookLimits.maxInFlight.maximum),
+      webhook.maxInFlight ?? (webhook.batch ? FIRST_IN_FLIGHT : webhookLimits.concurrency.maximum),
   },
   maxInFlight: webhook.maxInFlight,
   maxPerSecond: webhook.maxPerSecond,

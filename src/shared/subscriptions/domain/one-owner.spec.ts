@@ -7,7 +7,7 @@ describe('one owner for a topic', () => {
   it.each([
     [{ maxOutstanding: 20_000, perKey: ONE }, 1, undefined],
     [{ maxInFlight: 1, perTenant: null }, 2, undefined],
-    [{ maxOutstanding: 19_999 }, 1, 'maxOutstanding'],
+    [{ maxOutstanding: 19_999 }, 1, 'concurrency'],
     [{ perTenant: ONE }, 1, 'perTenant'],
     [{ perKey: ONE }, 2, 'perKey'],
   ])('with %j in %d topics is needed for %s', (settings, topics, setting) => {

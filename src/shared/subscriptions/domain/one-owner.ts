@@ -21,7 +21,7 @@ export function oneOwnerSetting(
   // A key has one partition in each topic.
   if (perKey && topicCount > 1) return 'perKey';
   // Workers are meant to reach a lowered limit, also with the messages of one partition.
-  return maxOutstanding < DEFAULT_OUTSTANDING ? 'maxOutstanding' : undefined;
+  return maxOutstanding < DEFAULT_OUTSTANDING ? 'concurrency' : undefined;
 }
 
 /** The topics for which a subscription needs one owner, as the key of an index; undefined: none. */

@@ -47,7 +47,7 @@ const stall = (reason: Hold['reason'], message: string): QueueHold => ({
 export const tooManyLeased = (reached: string, limit: number): QueueHold =>
   stall(
     'too-many-leased',
-    `${reached} maxOutstanding of ${limit} with leased messages. Settle them, or raise the limit.`,
+    `${reached} concurrency of ${limit} with leased messages. Settle them, or raise the limit.`,
   );
 
 function limitOf({ maxOutstanding, unmet, brakedAfter, hasFullRows, isAtPart }: QueueFacts) {

@@ -22,7 +22,7 @@ describe('a queue with partitions in other processes', () => {
     await start();
     run.simulation.leasesElsewhere = [10_000, 1];
     expect((await Promise.all([received(), received()])).flat()).toEqual([0, 1]);
-    expect(queue().hold()?.message).toMatch(/their part of the maxOutstanding .* leased/);
+    expect(queue().hold()?.message).toMatch(/their part of the concurrency .* leased/);
     run.simulation.leasesElsewhere = [];
     run.simulation.now += 1_000;
     expect([await received(), await received()]).toEqual([[2, 3], []]);

@@ -9,12 +9,13 @@ describe("a webhook's definition", () => {
     const complete = {
       url,
       ordering: 'none',
-      maxInFlight: null,
+      concurrency: null,
       maxPerSecond: null,
       batch: null,
       timeoutSeconds: 15,
       retry: {
-        scheduleSeconds: [5, 300, 1800, 7200, 18000, 36000, 50400, 72000, 86400],
+        maxAttempts: 10,
+        backoffSeconds: [5, 300, 1800, 7200, 18000, 36000, 50400, 72000, 86400],
         jitter: 0.1,
       },
       payload: 'standard',
@@ -27,7 +28,7 @@ describe("a webhook's definition", () => {
       clientCertificate: null,
     };
     expect(designWebhook({ url })).toEqual(complete);
-    const nothing = { ordering: null, maxInFlight: null, timeoutSeconds: null, retry: null };
+    const nothing = { ordering: null, concurrency: null, timeoutSeconds: null, retry: null };
     expect(designWebhook({ url, ...nothing, payload: null, headers: null })).toEqual(complete);
   });
 
@@ -35,10 +36,10 @@ describe("a webhook's definition", () => {
     const said = {
       url,
       ordering: 'key',
-      maxInFlight: 1,
+      concurrency: 1,
       maxPerSecond: 0.5,
       timeoutSeconds: 60,
-      retry: { scheduleSeconds: [0, 604_800], jitter: 0 },
+      retry: { maxAttempts: 3, backoffSeconds: [0, 604_800], jitter: 0 },
       payload: 'cloudevents-binary',
       traceHeaders: false,
       perTenant: { concurrency: 2, maxPerSecond: 0.5 },
@@ -59,9 +60,7 @@ describe("a webhook's definition", () => {
   });
 
   it('can have no retries', () => {
-    expect(designWebhook({ url, retry: { scheduleSeconds: [] } }).retry.scheduleSeconds).toEqual(
-      [],
-    );
+    expect(designWebhook({ url, retry: { backoffSeconds: [] } }).retry.backoffSeconds).toEqual([]);
   });
 
   it('never contains the secret', () => {
@@ -74,16 +73,16 @@ describe("a webhook's definition", () => {
 
   it.each([[[-1]], [[604_801]], [[1.5]], [[Number.NaN]], [Array.from({ length: 33 }, () => 1)]])(
     'rejects a schedule of %j',
-    (scheduleSeconds) => {
-      expect(() => designWebhook({ url, retry: { scheduleSeconds } })).toThrow(
-        expect.objectContaining({ code: 'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID' }),
-      );
+    (backoffSeconds) => {
+      expect(() =>
+        designWebhook({ url, retry: { maxAttempts: backoffSeconds.length + 1, backoffSeconds } }),
+      ).toThrow(expect.objectContaining({ code: 'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID' }));
     },
   );
 });
 
 describe('a merge patch of a webhook', () => {
-  const present = designWebhook({ url, maxInFlight: 4, headers: { 'x-a': '1', 'x-b': '2' } });
+  const present = designWebhook({ url, concurrency: 4, headers: { 'x-a': '1', 'x-b': '2' } });
   const patched = (patch: WebhookInput) => designWebhook(patchWebhook(present, patch)!);
 
   it('changes what it names, and nothing else', () => {
@@ -93,7 +92,7 @@ describe('a merge patch of a webhook', () => {
   });
 
   it('restores the default for null', () => {
-    expect(patched({ maxInFlight: null })).toEqual({ ...present, maxInFlight: null });
+    expect(patched({ concurrency: null })).toEqual({ ...present, concurrency: null });
     expect(patched({ headers: null }).headers).toEqual({});
   });
 
@@ -110,8 +109,12 @@ describe('a merge patch of a webhook', () => {
     const limits = fc.option(fc.integer({ min: 1, max: 256 }));
     const schedule = fc.array(fc.integer({ min: 0, max: 604_800 }), { maxLength: 32 });
     fc.assert(
-      fc.property(schedule, limits, (scheduleSeconds, maxInFlight) => {
-        const definition = designWebhook({ url, maxInFlight, retry: { scheduleSeconds } });
+      fc.property(schedule, limits, (backoffSeconds, concurrency) => {
+        const definition = designWebhook({
+          url,
+          concurrency,
+          retry: { maxAttempts: backoffSeconds.length + 1, backoffSeconds },
+        });
         expect(designWebhook(patchWebhook(definition, definition)!)).toEqual(definition);
         expect(designWebhook(definition)).toEqual(definition);
       }),

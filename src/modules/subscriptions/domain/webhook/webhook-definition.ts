@@ -28,8 +28,8 @@ export type WebhookInput = Omit<NonNullable<SubscriptionInput['webhook']>, 'url'
 
 function designRetry(input: WebhookInput['retry']): WebhookDefinition['retry'] {
   const retry = s.withDefaults(webhookRetrySchema.properties, input);
-  const { scheduleEntries: entries, scheduleSeconds: seconds } = webhookLimits;
-  requirePauses(retry.scheduleSeconds, entries.maximum, seconds, WebhookScheduleInvalid);
+  const { backoffEntries: entries, backoffSeconds: seconds } = webhookLimits;
+  requirePauses(retry.backoffSeconds, entries.maximum, seconds, WebhookScheduleInvalid);
   return retry;
 }
 

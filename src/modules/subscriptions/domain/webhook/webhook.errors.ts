@@ -74,7 +74,7 @@ export class WebhookScheduleInvalid extends errorClass(
   'invalid',
 ) {
   constructor(rule: string) {
-    super(`A retry schedule ${rule}.`);
+    super(`\`retry.backoffSeconds\` ${rule}.`);
   }
 }
 

@@ -132,9 +132,9 @@ export class SharedPlaces {
       this.isFailing = false;
     } catch (error) {
       if (!this.isFailing)
-        log.warn(`${uid} waits for its maxInFlight: ${String(error)}`, {
+        log.warn(`${uid} waits for its concurrency: ${String(error)}`, {
           id: uid,
-          did: 'could not lease a place of maxInFlight',
+          did: 'could not lease a place of its concurrency',
         });
       this.isFailing = true;
       this.askAt = this.turnEndsAt = clock.monotonicMs() + LONGEST_POLL_MS;

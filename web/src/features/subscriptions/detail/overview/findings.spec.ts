@@ -4,7 +4,7 @@ import { findingsOf, heldState } from './findings';
 
 const settings = {
   webhook: { maxPerSecond: 5 },
-  queue: { maxOutstanding: 10, ordering: 'key' },
+  queue: { concurrency: 10, ordering: 'key' },
   batch: { maxSeconds: 60 },
 };
 const failingSince = '2026-03-01T10:00:00Z';

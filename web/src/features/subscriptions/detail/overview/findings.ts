@@ -84,10 +84,10 @@ function* ofQueue(
 ): Generator<Finding> {
   const { ready, unread, leased, delayed, blocked, limited = 0 } = stats;
   const limit = queue.maxPerSecond ? ` The queue allows ${queue.maxPerSecond} per second.` : '';
-  if (leased >= queue.maxOutstanding)
+  if (leased >= queue.concurrency)
     yield finding(
       'warn',
-      `It has reached its limit of ${plural(queue.maxOutstanding, 'outstanding message')}.`,
+      `It has reached its limit of ${plural(queue.concurrency, 'outstanding message')}.`,
       'Workers get new messages when they finish leased ones.',
     );
   else if (ready > limited && leased === 0)
@@ -127,7 +127,7 @@ function webhookPace(
   const events = `${isExact ? '' : 'at least '}${plural(count, 'event')}`;
   const limits = [
     webhook.maxPerSecond && `It may start ${webhook.maxPerSecond} requests per second.`,
-    webhook.maxInFlight && `It may run ${plural(webhook.maxInFlight, 'request')} at a time.`,
+    webhook.concurrency && `It may run ${plural(webhook.concurrency, 'request')} at a time.`,
     webhook.ordering === 'key' && 'Events with the same key go one at a time.',
   ];
   const pace = limits.filter(Boolean).join(' ') || "The receiver's speed sets the pace.";

@@ -27,12 +27,20 @@ const flowFacts = ({ perTenant, perKey, debounce }: Schemas['QueueView' | 'Webho
   }),
 });
 
+const retryFacts = ({ maxAttempts, backoffSeconds }: Schemas['QueueRetryView']) => ({
+  'Attempts at most': maxAttempts ?? 'No limit',
+  'Retries after':
+    maxAttempts === 1
+      ? 'No retries'
+      : pauses(backoffSeconds.slice(0, (maxAttempts ?? Infinity) - 1)) || 'No pause',
+});
+
 const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) => ({
   Payload: webhook.payload,
   Order: ORDER[webhook.ordering],
-  'Retries after': pauses(webhook.retry.scheduleSeconds) || 'No retries',
+  ...retryFacts(webhook.retry),
   Timeout: formatSeconds(webhook.timeoutSeconds),
-  Concurrency: webhook.maxInFlight ?? 'Automatic',
+  Concurrency: webhook.concurrency ?? 'Automatic',
   'Rate limit': perSecond(webhook.maxPerSecond),
   ...flowFacts(webhook),
   'A batch closes at': webhook.batch && limits(webhook.batch),
@@ -47,13 +55,12 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
 
 const queueFacts = (queue: Schemas['QueueView']) => ({
   Lease: formatSeconds(queue.leaseSeconds),
-  Deliveries: queue.maxDeliveries ?? 'No limit',
+  ...retryFacts(queue.retry),
   'Dead-letter topic': queue.deadLetterTopic,
   'Outcome topic': queue.outcomeTopic,
   Order: ORDER[queue.ordering],
   Delay: queue.delaySeconds > 0 && formatSeconds(queue.delaySeconds),
-  'Retries after': pauses(queue.backoffSeconds) || 'None',
-  Outstanding: formatCount(queue.maxOutstanding),
+  Concurrency: formatCount(queue.concurrency),
   'Rate limit': perSecond(queue.maxPerSecond),
   ...flowFacts(queue),
   'Results kept for': queue.resultSeconds && formatSeconds(queue.resultSeconds),

@@ -9,7 +9,7 @@ const stored = {
   webhook: {
     url: 'https://example.com',
     timeoutSeconds: 15,
-    retry: { scheduleSeconds: [5], jitter: 0.1 },
+    retry: { backoffSeconds: [5], jitter: 0.1 },
     batch: { maxEvents: 10 },
     headers: { kept: 'a', gone: 'b' },
   },
@@ -22,7 +22,7 @@ describe('the request of a draft', () => {
     [{ 'webhook.retry.jitter': '0' }, { webhook: { retry: { jitter: 0 } } }],
     [{ 'webhook.timeoutSeconds': '' }, { webhook: { timeoutSeconds: null } }],
     [{ 'webhook.timeoutSeconds': '5s' }, { webhook: { timeoutSeconds: '5s' } }],
-    [{ 'webhook.retry.scheduleSeconds': 'none' }, { webhook: { retry: { scheduleSeconds: [] } } }],
+    [{ 'webhook.retry.backoffSeconds': 'none' }, { webhook: { retry: { backoffSeconds: [] } } }],
     [{ 'webhook.batch': '', 'webhook.batch.maxEvents': '5' }, { webhook: { batch: null } }],
     [{ transform: '{"body":{"a":null}}' }, { transform: { omit: null, body: { a: null } } }],
     [{ transform: '{"omit":["b"]}' }, { transform: { omit: ['b'], body: null } }],
@@ -48,11 +48,11 @@ describe('the request of a draft', () => {
   });
 
   it('removes the limit of deliveries only for the word, not for an empty field', () => {
-    const typed = (text: string) => newDraft('queue', { 'queue.maxDeliveries': text });
-    const sent = (text: string, maxDeliveries: number | null) =>
-      JSON.stringify(bodyOf(typed(text), { queue: { maxDeliveries } } as Subscription));
-    expect(sent('unlimited', 10)).toBe('{"queue":{"maxDeliveries":null}}');
-    expect(sent('', 10)).toBe('{"queue":{}}');
+    const typed = (text: string) => newDraft('queue', { 'queue.retry.maxAttempts': text });
+    const sent = (text: string, maxAttempts: number | null) =>
+      JSON.stringify(bodyOf(typed(text), { queue: { retry: { maxAttempts } } } as Subscription));
+    expect(sent('unlimited', 10)).toBe('{"queue":{"retry":{"maxAttempts":null}}}');
+    expect(sent('', 10)).toBe('{"queue":{"retry":{}}}');
     expect(sent('unlimited', null)).toBe('{}');
     expect(bodyOf(typed(''))).toEqual({ kind: 'queue' });
   });

@@ -13,9 +13,9 @@ export const QUEUE: readonly Group[] = [
         type: 'number',
       },
       {
-        path: 'queue.maxDeliveries',
-        label: 'Deliveries per message',
-        hint: 'After this many without an ack, it is a dead letter. Or "unlimited".',
+        path: 'queue.retry.maxAttempts',
+        label: 'Attempts at most',
+        hint: 'After this many failures, the job is dead. Or "unlimited".',
         type: 'limit',
       },
       { path: 'queue.ordering', label: 'Order', choices: ORDERINGS },
@@ -31,15 +31,15 @@ export const QUEUE: readonly Group[] = [
         type: 'number',
       },
       {
-        path: 'queue.backoffSeconds',
+        path: 'queue.retry.backoffSeconds',
         label: 'Pauses before retries (seconds)',
         hint: 'Separated by commas, or "none". The last one is repeated.',
         type: 'numbers',
       },
       {
-        path: 'queue.maxOutstanding',
-        label: 'Outstanding messages',
-        hint: 'The most that are leased or returned. With an order, delayed ones count too.',
+        path: 'queue.concurrency',
+        label: 'Concurrency',
+        hint: 'Jobs that all workers together may run at a time.',
         type: 'number',
       },
       {

@@ -23,9 +23,15 @@ export const WEBHOOK: readonly Group[] = [
     title: 'Retries and limits',
     settings: [
       {
-        path: 'webhook.retry.scheduleSeconds',
+        path: 'webhook.retry.maxAttempts',
+        label: 'Attempts at most',
+        hint: 'After this many failures, the delivery is dead.',
+        type: 'limit',
+      },
+      {
+        path: 'webhook.retry.backoffSeconds',
         label: 'Pauses before retries (seconds)',
-        hint: 'Separated by commas, or "none". After the last retry, the event is a dead letter.',
+        hint: 'Separated by commas, or "none". The last one is repeated.',
         type: 'numbers',
       },
       {
@@ -36,9 +42,9 @@ export const WEBHOOK: readonly Group[] = [
       },
       { path: 'webhook.timeoutSeconds', label: 'Timeout (seconds)', type: 'number' },
       {
-        path: 'webhook.maxInFlight',
-        label: 'Concurrent requests',
-        hint: 'Empty: Millrace finds the limit.',
+        path: 'webhook.concurrency',
+        label: 'Concurrency',
+        hint: 'Requests at a time. Empty: Millrace finds the limit.',
         type: 'number',
       },
       {
